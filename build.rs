@@ -1,34 +1,37 @@
-//! Builds the site for a program that is being installed, and tells the linker what the page's module needs.
+//! Builds the site during `cargo install`, and passes the linker flags that the page's module needs.
 
 use std::process::Command;
 use std::{env, path::Path};
 
-/// `yes` builds the site into the program, `no` leaves it out. Without it, only `cargo install --git` builds it.
+/// The variable that controls embedding: `yes` builds the site into the program, and `no` leaves it out. By
+/// default only `cargo install --git` embeds it.
 const WITH_PAGE: &str = "FAULTLINE_WITH_PAGE";
 const BROWSER: &str = "wasm32-unknown-unknown";
 
 fn main() {
-    if env::var_os("CARGO_FEATURE_SPLIT").is_some() && told("TARGET") == BROWSER {
-        // By its relocations the module is cut into parts.
+    if env::var_os("CARGO_FEATURE_SPLIT").is_some() && cargo_variable("TARGET") == BROWSER {
+        // Splitting the module into parts needs its relocations.
         println!("cargo::rustc-link-arg-bins=--emit-relocs");
     }
     println!("cargo::rerun-if-env-changed={WITH_PAGE}");
-    // Cargo leaves this file in what it has fetched. In a developer's checkout, every changed line would cost minutes.
+    // Cargo leaves `.cargo-ok` in sources that it fetched. In a developer's checkout, every changed line
+    // would cost minutes.
     let is_wanted =
         env::var(WITH_PAGE).map_or_else(|_| Path::new(".cargo-ok").exists(), |said| said == "yes");
-    if is_wanted && told("TARGET") != BROWSER {
+    if is_wanted && cargo_variable("TARGET") != BROWSER {
         build_site();
     }
 }
 
-fn told(name: &str) -> String {
+fn cargo_variable(name: &str) -> String {
     env::var(name).unwrap_or_else(|_| panic!("cargo sets {name}"))
 }
 
-/// Has xtask write the site as a zip, which `src/bin/faultline/site.rs` includes.
+/// Runs xtask to build the site as a zip, which `src/bin/faultline/site.rs` embeds.
 fn build_site() {
-    let library =
-        Command::new(told("RUSTC")).args(["--print", "target-libdir", "--target", BROWSER]).output();
+    let library = Command::new(cargo_variable("RUSTC"))
+        .args(["--print", "target-libdir", "--target", BROWSER])
+        .output();
     let library =
         library.map(|said| String::from_utf8_lossy(&said.stdout).trim().to_owned()).unwrap_or_default();
     for source in ["src", "crates", "static", "index.html", "xtask/src", &library] {
@@ -42,8 +45,8 @@ fn build_site() {
         println!("cargo::rustc-env=FAULTLINE_NO_PAGE={why}");
         return;
     }
-    let folder = Path::new(&told("OUT_DIR")).join("site");
-    let mut cargo = Command::new(told("CARGO"));
+    let folder = Path::new(&cargo_variable("OUT_DIR")).join("site");
+    let mut cargo = Command::new(cargo_variable("CARGO"));
     cargo
         .args(["xtask", "build", "--to-install"])
         .env("CARGO_TARGET_DIR", &folder)

@@ -13,23 +13,28 @@ fn main() {}
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() {
-    use faultline::search::{Pass, Quest, Search, threads};
+    use faultline::search::{Pass, Search, SearchRequest, threads};
 
     /// A search that has found nothing by then counts as this many.
     const SCHEDULES: u32 = 500;
 
     let seeds = std::env::args().find_map(|word| word.parse::<u64>().ok()).unwrap_or(9).max(1);
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
-    let by_seed: Vec<Vec<Quest>> =
+    let by_seed: Vec<Vec<SearchRequest>> =
         (1..=seeds).map(|seed| known_designs::quests(known_designs::BREAKABLE, seed)).collect();
     let median = |mut numbers: Vec<f64>| {
         numbers.sort_by(f64::total_cmp);
         (numbers[numbers.len() / 2] + numbers[(numbers.len() - 1) / 2]) / 2.0
     };
     let schedules = |design: usize, pass: Pass, is_guided: bool| {
-        let count = |quests: &Vec<Quest>| {
-            let quest =
-                Quest { pass, is_guided, shrinks: false, schedules: SCHEDULES, ..quests[design].clone() };
+        let count = |quests: &Vec<SearchRequest>| {
+            let quest = SearchRequest {
+                pass,
+                is_guided,
+                shrinks: false,
+                schedules: SCHEDULES,
+                ..quests[design].clone()
+            };
             let mut search = Search::new(quest).expect("it can be searched");
             threads::finish(&mut search, cores, &mut ());
             f64::from(search.schedules())

@@ -1,7 +1,7 @@
 //! Faultline simulates data systems message by message, so that they can be broken on purpose.
 //!
-//! The code stands in the crates under `crates/`; `ARCHITECTURE.md` is their map. This library gathers them under the
-//! paths that programs use, which stay the same from release to release.
+//! The code lives in the crates under `crates/`, which `ARCHITECTURE.md` describes. This library re-exports
+//! them under paths that are stable across releases.
 
 pub use faultline_board as board;
 pub use faultline_by_hand as by_hand;
@@ -32,13 +32,14 @@ pub use faultline_texts as texts;
 pub use faultline_transaction as transaction;
 pub use faultline_workload as workload;
 
-/// Checkers: they read the history and say what was violated.
+/// Checkers, which read a history of operations and report violations.
 pub mod check {
     pub use faultline_check::*;
     pub use faultline_measure::{convergence, durability, updates};
 }
 
-/// Interviews, of both format versions.
+/// Practice interviews on system design. In the current kind the candidate draws a design; in the older kind,
+/// in the submodule `guided`, the candidate chooses from lists.
 pub mod interview {
     pub use faultline_guided as guided;
     pub use faultline_interview::*;

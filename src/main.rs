@@ -1,6 +1,7 @@
-//! The browser's entry: in a window the page, in a worker the simulation.
+//! The WebAssembly entry point, which starts the page in a window, or the simulation in a worker.
 //!
-//! This crate is compiled for speed, because that decides how the whole module is linked. Code that stood here would be large.
+//! This crate is optimised for speed, because its profile decides how the whole module is linked. Keep it
+//! small: code here is not optimised for size.
 
 #[cfg(target_arch = "wasm32")]
 fn main() {

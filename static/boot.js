@@ -62,6 +62,8 @@ async function start() {
     const { default: startPage } = await page;
     // In a course, the student's earlier work has to be there first: see scorm.js.
     await globalThis.faultline_ready;
+    // A plain page hands over to the live one: see plain.js.
+    globalThis.faultline_starting?.();
     await startPage({ module_or_path: webAssembly });
   } catch (error) {
     if (error.name === "CannotLoad") {
@@ -75,7 +77,7 @@ async function start() {
 
 /**
  * Begins the worker that the page will run its simulation in: so its files come while the WebAssembly does. If it fails, the
- * page begins another one, and hears why that fails. Its name tells it how many workers it may start: see crates/page/src/worker/crew.rs.
+ * page begins another one, and hears why that fails. Its name tells it how many workers it may start: see crates/page/src/worker/lane_pool.rs.
  */
 function beginWorker() {
   const name = `playground, cores: ${navigator.hardwareConcurrency || 1}`;
@@ -95,6 +97,7 @@ async function askForFirstScenario() {
 }
 
 function fail(what, details) {
+  document.getElementById("plain")?.classList.remove("awaits-program");
   // The page may have said something more precise already.
   if (!document.getElementById("failed").hidden) return;
   document.getElementById("failed-what").textContent = what;

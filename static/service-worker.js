@@ -1,7 +1,7 @@
 // Keeps the site for use without a network. Installed by offline.js once the page is up.
 //
 // The build writes before this what the site consists of (xtask/src/offline.rs): SITE.version, and SITE.files, a list of
-// [name, bytes, hash]. So this file changes with every version, by which browsers notice that there is a new one.
+// [name, hash]. So this file changes with every version, by which browsers notice that there is a new one.
 //
 // A version is kept whole or not at all, in a cache of its own, under names without `?v=`. Whoever asks for a version gets
 // files of that version: a page that was opened before an update goes on with its own.
@@ -28,6 +28,9 @@ const LANGUAGES = "static/texts/";
 const FORMER = "static/interviews/former/";
 /** The most files that are kept because they are listed or named. */
 const LISTED_MAX = 2_000;
+/** The list of the plain pages (crates/plain), and the form of their names: language, folder and name. */
+const PAGES = "static/pages.json";
+const PLAIN_PAGE = /^(?=.*\/)(?!static\/|manual\/)(?:(?!learn\/|walkthrough\/|plan\/)([\w-]+)\/)?(?:(learn|walkthrough|plan)\/)?([\w-]+)\.html$/;
 
 self.addEventListener("install", (event) => event.waitUntil(install()));
 self.addEventListener("activate", (event) => event.waitUntil(takeOver()));
@@ -57,6 +60,22 @@ async function install() {
     if (response) await cache.put(file[0], response);
   });
   await keepListed(async (name) => (await cache.match(name)) ?? refreshed(name));
+  await keepManual(cache).catch(() => {});
+}
+
+/** Keeps the manual's pages, if the site has them. Other plain pages have a live page that stands in for them. */
+async function keepManual(cache) {
+  const pages = await (await refreshed(PAGES)).json();
+  await inTurns(pages.filter((name) => name.startsWith("manual/")), async (name) => {
+    const response = await fetch(name);
+    if (response.ok) await cache.put(name, asKept(response, await response.arrayBuffer()));
+  });
+}
+
+/** Where no host answers, sends the reader of a plain page to the live page with the same content. */
+function toLivePage([, language, folder, name]) {
+  const route = folder ? `#/${folder}${name === "index" ? "" : `/${name}`}` : "";
+  return Response.redirect(`${self.registration.scope}${language ? `?lang=${language}` : ""}${route}`);
 }
 
 /** Keeps the texts and the lessons of a language. */
@@ -115,7 +134,7 @@ async function namedBy(name, response) {
 }
 
 /** A file as this version has it; nothing if a teacher has removed it. Hosts and what stands before them may still give out an older one. */
-async function right([name, , hash]) {
+async function right([name, hash]) {
   const url = `${name}?v=${SITE.version}`;
   // The page has loaded some by this very address: the browser need not load them twice. But content may have changed since.
   for (const cache of isContent(name) ? ["no-cache"] : ["default", "reload"]) {
@@ -178,6 +197,8 @@ async function answer(event, url) {
   const name = path === "" ? "index.html" : path;
   const version = url.searchParams.get("v") ?? SITE.version;
   const kept = await caches.match(name, { cacheName: OWN + version });
+  if (name.startsWith("manual/")) return fetch(event.request).catch(() => kept ?? Response.error());
+  if (PLAIN_PAGE.test(name)) return fetch(event.request).catch(() => toLivePage(name.match(PLAIN_PAGE)));
   if (!isContent(name) || version !== SITE.version) return kept ?? fetch(event.request);
   const ofHost = refreshed(name);
   // A host that is slow keeps nobody waiting. What it then has is offered by changes.js, which prefers to wait.

@@ -6,7 +6,7 @@ use std::{env, fs};
 
 use serde_json::Value;
 
-/// Each folder of `static/`, and the extension of its files.
+/// Each content folder in `static/`, with the extension of its files.
 const FOLDERS: [(&str, &str); 7] = [
     ("scenarios", "json"),
     ("lessons", "md"),
@@ -39,14 +39,15 @@ fn list(root: &Path, folder: &str, extension: &str) -> String {
             name.unwrap_or_else(|| panic!("static/{folder}/index.json: {entry} needs a `name` or a `file`"));
         let name = name.strip_suffix(&format!(".{extension}")).unwrap_or(name);
         let file = root.join(folder).join(format!("{name}.{extension}"));
-        writeln!(calls, "$each!({name:?}, include_str!({file:?})),").expect("a string takes everything");
+        writeln!(calls, "$each!({name:?}, include_str!({file:?})),")
+            .expect("writing to a string cannot fail");
     }
     format!(
         "/// The files of `static/{folder}/`.\n#[macro_export]\nmacro_rules! {folder} {{ ($each:ident) => {{ &[{calls}] }}; }}\n"
     )
 }
 
-/// Earlier editions of questions are in no list.
+/// Generates the macro that lists earlier editions of interview questions, which are in no `index.json`.
 fn former_interviews(root: &Path) -> String {
     let folder = root.join("interviews/former");
     println!("cargo::rerun-if-changed={}", folder.display());
@@ -57,7 +58,8 @@ fn former_interviews(root: &Path) -> String {
     let mut calls = String::new();
     for file in &files {
         let name = file.file_stem().expect("it has a name");
-        writeln!(calls, "$each!({name:?}, include_str!({file:?})),").expect("a string takes everything");
+        writeln!(calls, "$each!({name:?}, include_str!({file:?})),")
+            .expect("writing to a string cannot fail");
     }
     format!(
         "/// The files of `static/interviews/former/`.\n#[macro_export]\nmacro_rules! former_interviews {{ ($each:ident) => {{ &[{calls}] }}; }}\n"

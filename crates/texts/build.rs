@@ -1,11 +1,11 @@
-//! Makes the English texts known to the compiler, so that each stands in the program where it is said, and one that is
-//! missing is an error. See `src/lib.rs`.
+//! Generates a macro that holds the English texts, so that each text is inlined where it is used and a
+//! missing key is a compile error. See `src/lib.rs`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::{env, fs, path::Path};
 
-/// Relative to the checkout.
+/// The path of the English texts, relative to the repository root.
 const TEXTS: &str = "static/texts/en.json";
 
 fn main() {
@@ -16,14 +16,14 @@ fn main() {
         .unwrap_or_else(|error| panic!("{TEXTS} must be one object, a text for each key: {error}"));
     let mut arms = String::new();
     for (key, text) in texts {
-        writeln!(arms, "    ({key:?}) => {{ {text:?} }};").expect("a string takes everything");
+        writeln!(arms, "    ({key:?}) => {{ {text:?} }};").expect("writing to a string cannot fail");
     }
     // Without it, a missing text would be a rule that the compiler does not find.
     writeln!(
         arms,
         "    ($key:tt) => {{ compile_error!(concat!(\"{TEXTS} has no text \", stringify!($key))) }};"
     )
-    .expect("a string takes everything");
+    .expect("writing to a string cannot fail");
     let folder = env::var("OUT_DIR").expect("cargo sets it");
     let rules = format!("#[doc(hidden)]\n#[macro_export]\nmacro_rules! english {{\n{arms}}}\n");
     fs::write(Path::new(&folder).join("english.rs"), rules).expect("the folder can be written to");

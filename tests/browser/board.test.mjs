@@ -111,7 +111,7 @@ test("a change says what it did, and is taken back and done again", async () => 
   await part(opened, "Database").click();
   await side(opened).getByRole("button", { name: "More", exact: true }).click();
   await opened.page.getByText(/^Database has a copy, but only a person can make it the primary \(see Configuration service\): 99 of 100 answers within .* → .*, \+ \$[\d,.]+ a month$/).waitFor();
-  await button(opened, "Take back").click();
+  await button(opened, "Undo this").click();
   await showsCount(opened.page, 0);
   await opened.page.keyboard.press("Control+Shift+Z");
   await showsCount(opened.page, 1);
@@ -344,7 +344,7 @@ test("one press gives a part the defaults of a real system, and a shortened time
   await side(opened).getByText("How Faultline differs from Kafka 4").click();
   await side(opened).getByText(/^Transactions between topics/).waitFor();
   await side(opened).getByText("In-sync replicas (Kafka): off → on").waitFor();
-  await button(opened, "Take the defaults of Kafka 4").click();
+  await button(opened, "Use the defaults of Kafka 4").click();
   await button(opened, "It has the defaults of Kafka 4").waitFor();
   assert.ok(await side(opened).getByRole("switch", { name: "In-sync replicas (Kafka)" }).isChecked(), "it replicates as Kafka does");
   assert.equal(await shorter.count(), 0, "its session is Kafka's");

@@ -23,10 +23,10 @@ for (const { name } of await questionFile("index")) {
     });
     const { page } = opened;
     const press = (name) => page.getByRole("button", { name, exact: true }).click();
-    for (const button of ["Begin a mock interview", "Go on to the estimates"]) await press(button);
+    for (const button of ["Start a mock interview", "Go on to the estimates"]) await press(button);
     await goToBoard(page, name);
     await enact(page, (await questionFile(name)).candidates.strong);
-    await press("Hand in the design");
+    await press("Submit the design");
     await page.getByRole("heading", { name: ": Say why" }).waitFor();
 
     const file = path.join(folder, `${name}.json`);

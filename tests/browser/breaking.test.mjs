@@ -30,7 +30,7 @@ test("three workers find the faults and the run that the command line finds, als
   await deliver();
   await page.keyboard.press("Escape");
   await press("Can it be broken?");
-  await press("Go on");
+  await press("Continue");
   await page.getByText(titled(broken.sentence)).waitFor({ timeout: 90_000 });
 
   await press("Open the run at that moment");

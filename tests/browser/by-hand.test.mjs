@@ -12,7 +12,7 @@ before(async () => (browser = await launchBrowser()));
 after(() => browser.close());
 
 /** A button that is repeated adds to its name what it acts on, as in "Write: Ada". */
-const button = (within, name) => within.getByRole("button", { name: typeof name === "string" ? new RegExp(`^${name}(:|$)`) : name });
+const button = (within, name) => within.getByRole("button", { name: typeof name === "string" ? new RegExp(`^${name.replaceAll("?", "\\?")}(:|$)`) : name });
 
 /** Presses a button that changes the script, and waits for its scenes. */
 async function press(hand, within, name) {
@@ -88,7 +88,7 @@ async function seen(page, id) {
 async function graded(page) {
   await page.getByRole("textbox", { name: "Your name" }).fill("Ada Lovelace");
   const download = page.waitForEvent("download");
-  await button(page, "Save my hand-in").click();
+  await button(page, "Save my submission").click();
   return runCommandLine("grade", "--answers", "--lesson", PUZZLES, await (await download).path());
 }
 
@@ -238,6 +238,6 @@ test("each of a hundred terms of the usual courses leads to something that runs,
   assert.deepEqual(found, terms);
   await field.fill("CAP");
   await field.press("Enter");
-  await page.getByRole("heading", { name: "CAP and PACELC" }).waitFor();
+  await page.getByRole("heading", { name: "The CAP theorem and PACELC" }).waitFor();
   await opened.close();
 });

@@ -14,7 +14,7 @@ const YEAR_S = 365 * 24 * 3_600;
 /** A file that is a year old is kept for a month by browsers that are told nothing else. */
 const HOSTS = { "says how long files hold": { "Cache-Control": `max-age=${YEAR_S}` }, "says only when files were changed": {} };
 const CHANGED = [
-  ["lessons/quorums.md", "#/learn/quorums", "How many must agree?"],
+  ["lessons/quorums.md", "#/learn/quorums", "Quorums: N, R and W"],
   ["scenarios/primary-crash.json", "#/s/primary-crash", "The primary crashes"],
 ];
 

@@ -113,7 +113,7 @@ test("a package reports progress, score and time, and each student goes on with 
     API.LMSCommit = () => "false";
     frames[0].dispatchEvent(new Event("online"));
   });
-  await frame.getByRole("alert").filter({ hasText: "did not take your latest answers" }).waitFor();
+  await frame.getByRole("alert").filter({ hasText: "did not accept your latest answers" }).waitFor();
   await opened.close();
 });
 
@@ -145,7 +145,7 @@ test("a grade that Moodle lost in an outage arrives afterwards, and the student 
   await page.evaluate(() => (moodle.isDown = true));
   await frame.getByRole("textbox", { name: "Why?" }).fill("Every node is up.");
   await frame.locator(".own-words").getByRole("button").click();
-  await frame.getByRole("alert").filter({ hasText: "did not take your latest answers" }).waitFor();
+  await frame.getByRole("alert").filter({ hasText: "did not accept your latest answers" }).waitFor();
   await page.waitForFunction(() => API.LMSGetValue("cmi.core.lesson_status") === "completed");
   assert.equal(await stored("cmi.core.lesson_status"), "incomplete");
 
@@ -186,7 +186,7 @@ test("a plan is one package, whose lessons and exercises give one score", long, 
   assert.equal(left.core.score.raw, isRight ? "50" : "37.5");
 
   await launchPlan({ ...ADA, suspend_data: left.suspend_data });
-  await frame.getByText(`${isRight ? 1 : 0} of 4 right`).waitFor();
+  await frame.getByText(`Begun: ${isRight ? 1 : 0} of 1 right`).waitFor();
   opened.assertNoProblems();
   await opened.close();
 });

@@ -84,7 +84,7 @@ test("a changed design meets the same traffic, is shared by its link and saved a
   await opened.page.waitForFunction(() => location.hash.startsWith("#1."));
   const again = await openPage(browser, { url: opened.page.url() });
   await button(again, "Run to the end").waitFor();
-  assert.match(await summary(again).innerText(), /2 replicas each.*reads from replicas, no cache/);
+  assert.match(await summary(again).textContent(), /2 replicas each.*reads from replicas, no cache/);
   await button(again, "Settings").click();
   const sqlAgain = await openPart(again);
   assert.equal(await setting(sqlAgain, "Replicas per shard").inputValue(), "2");
@@ -200,7 +200,7 @@ test("a design goes back to its scenario, and forth again", long, async () => {
   await opened.page.getByText("2 shards, 1 replica each").waitFor();
   await button(opened, "Settings").waitFor();
   // By key: the toast gets other words when the comparison arrives, and its button moves.
-  await button(opened, "Take back").press("Enter");
+  await button(opened, "Undo this").press("Enter");
   await opened.page.getByText("4 shards, 1 replica each").waitFor();
   opened.assertNoProblems();
   await opened.close();
@@ -260,7 +260,7 @@ test("settings are found by any of their words, and lead to their part", long, a
   await search.fill("mbit");
   await toggle(scenario(opened), "Limited bandwidth").waitFor();
   await search.fill("no such thing");
-  await scenario(opened).getByText("No setting is called that.").waitFor();
+  await scenario(opened).getByText("No setting has that name.").waitFor();
   // The ring is another design: its board opens.
   await search.fill("fsync disk ring");
   await found.first().click();

@@ -195,7 +195,7 @@ test("several designs are kept, opened again and deleted", long, async () => {
   await comesTo(() => partNames(page), ["Database", "Service", "Users"]);
   await press(page, "My designs");
   await press(page, "Delete My design");
-  await press(page, "Delete My design for good?");
+  await press(page, "Delete My design permanently?");
   await comesTo(() => page.locator(".shelf li").count(), 1);
   opened.assertNoProblems();
 });

@@ -127,7 +127,7 @@ export async function choose(page, question, choices = {}) {
 export async function goToBoard(page, question, choices) {
   /** @type {(name: string) => Promise<void>} In practice, a step is handed in first. */
   const goOn = async (name) => {
-    const [handIn, on] = ["Hand in and compare", name].map((name) => page.getByRole("button", { name, exact: true }));
+    const [handIn, on] = ["Submit and compare", name].map((name) => page.getByRole("button", { name, exact: true }));
     await handIn.or(on).waitFor();
     if (await handIn.count()) await handIn.click();
     await on.click();

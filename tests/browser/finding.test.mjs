@@ -26,7 +26,7 @@ for (const [name, screen] of Object.entries(screens)) {
     assert.deepEqual(await opened.accessibilityViolations(), []);
     await opened.takeScreenshot(`finding-${name}`);
     await field.fill("no such thing");
-    await page.getByText("Nothing has these words").waitFor();
+    await page.getByText("Nothing matches these words").waitFor();
 
     // A fault opens its form, a setting leads to where it stands.
     await field.fill("cut the net");
@@ -43,7 +43,7 @@ for (const [name, screen] of Object.entries(screens)) {
     await field.fill("how many must agree");
     await first.filter({ hasText: "lesson" }).waitFor();
     await keyboard.press("Enter");
-    await page.getByRole("heading", { name: "How many must agree?", level: 1 }).waitFor();
+    await page.getByRole("heading", { name: "Quorums: N, R and W", level: 1 }).waitFor();
     opened.assertNoProblems();
     await opened.close();
   });

@@ -160,14 +160,14 @@ test("a run that fails says so, and can be tried again; one that takes too long 
   await page.getByText("30 %", { exact: true }).waitFor();
   await page.getByRole("textbox").press("Tab");
   await page.getByRole("button", { name: "Run it" }).click();
-  await page.getByRole("alert").filter({ hasText: "The run did not come to its end" }).waitFor();
+  await page.getByRole("alert").filter({ hasText: "The run did not finish" }).waitFor();
   isBroken = false;
   await page.getByRole("button", { name: "Try again" }).click();
   await page.getByRole("button", { name: "Stop it" }).click();
   await page.getByRole("alert").filter({ hasText: "you stopped it" }).waitFor();
   await page.getByRole("button", { name: "Try again" }).click();
   await page.getByText("Two thirds of the customers").waitFor({ timeout: 120_000 });
-  assert.equal(await page.getByRole("alert").filter({ hasText: "did not come to its end" }).count(), 0);
+  assert.equal(await page.getByRole("alert").filter({ hasText: "did not finish" }).count(), 0);
   await page.context().close();
 });
 

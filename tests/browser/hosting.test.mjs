@@ -52,6 +52,19 @@ test("on a slow connection the gallery can be read within 2 s, and stays readabl
   await opened.close();
 });
 
+for (const [name, heading] of [["", "People write comments"], ["learn/quorums.html", "Quorums"]]) {
+  test(`on a slow connection the plain page "${name}" can be read within 2 s`, long, async (context) => {
+    const isPainted = async (page) => {
+      await page.locator("#plain").getByRole("heading", { name: heading, level: 1 }).waitFor();
+      await page.waitForFunction(() => performance.getEntriesByName("first-contentful-paint").length > 0);
+    };
+    const { opened, ms } = await timed(name, isPainted, { isNewcomer: true, keepsFiles: true });
+    context.diagnostic(`"${name}" readable after ${Math.round(ms)} ms`);
+    assert.ok(ms <= READABLE_MS_MAX, `${ms} ms`);
+    await opened.close();
+  });
+}
+
 for (const [where, hash, isNewcomer, press] of [
   ["the first minute", "", true, "Pull the plug on the database"],
   ["the playground", "", false, "Crash a node"],

@@ -56,6 +56,6 @@ for (const [way, installed, beside] of ways) {
     await assert.rejects(run("site", "own"), { code: 2, stderr: /own is not empty/ });
     const own = await play("--site", "own");
     assert.equal(await (await fetch(`${own}/static/lessons/Übung 1.md`)).text(), "mine");
-    await assert.rejects(run("play", "--site", "."), { code: 2, stderr: /is no site of Faultline/ });
+    await assert.rejects(run("play", "--site", "."), { code: 2, stderr: /is not a Faultline site/ });
   });
 }

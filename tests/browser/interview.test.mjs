@@ -26,7 +26,7 @@ async function begin(mode, options = {}, question = "url-shortener") {
 }
 
 test("a mock interview shows no judgement until its verdict, and goes on after reloads", long, async () => {
-  const { opened, page, press, ask } = await begin("Begin a mock interview");
+  const { opened, page, press, ask } = await begin("Start a mock interview");
   const isSilent = async () => assert.equal(await page.locator(".judgements, .side-by-side").count(), 0);
   await ask("how many requests per secnod", "clicks and");
   await ask("and the other thing?", "What do you mean?");
@@ -43,7 +43,7 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   // A second press, before the board is there, hands nothing in.
   await page.getByRole("button", { name: "Go on to the board" }).evaluate((button) => (button.click(), button.click()));
   await page.locator(".board-start").waitFor();
-  await press("Hand in the design");
+  await press("Submit the design");
   await page.getByText("A design needs users").waitFor();
   for (const part of ["Users", "Service", "Database"]) await page.locator(".board-palette").getByRole("button", { name: part, exact: true }).click();
   await page.waitForFunction(() => localStorage["faultline-interview-url-shortener"].includes('"database"'));
@@ -51,7 +51,7 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   await page.reload();
   await page.getByRole("listitem").filter({ hasText: "Continue: Draw" }).getByRole("link").click();
   await partIn(page, "Database").waitFor();
-  await press("Hand in the design");
+  await press("Submit the design");
 
   await page.locator("textarea").first().fill("One server is enough for me.");
   await page.reload();
@@ -63,7 +63,7 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   }
   await isSilent();
   await press("Go on");
-  await press("Hand in the design");
+  await press("Submit the design");
 
   await page.getByText("that you never asked about").waitFor({ timeout: 90_000 });
   await page.locator("summary", { hasText: "Estimating" }).click();
@@ -90,7 +90,7 @@ test("practice helps on a phone, and tells no number that was not asked for", as
   assert.deepEqual(await opened.accessibilityViolations(), []);
   await press("Go on to the estimates");
   await page.getByLabel("Clicks a second").fill("7k");
-  await press("Hand in and compare");
+  await press("Submit and compare");
   await page.locator('[data-grade="ok"]', { hasText: "You said 7,000/s" }).waitFor();
   await page.getByText("You have not asked for").first().waitFor();
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "the page is too wide");
@@ -99,7 +99,7 @@ test("practice helps on a phone, and tells no number that was not asked for", as
 });
 
 test("the interviewer speaks up when a phase runs over, and ends at 45 minutes", async () => {
-  const { opened, page } = await begin("Begin a mock interview");
+  const { opened, page } = await begin("Start a mock interview");
   const spend = (seconds) =>
     page.evaluate((seconds) => {
       const key = "faultline-interview-url-shortener";
@@ -119,7 +119,7 @@ test("a candidate makes a write conditional on the board, and may change no othe
   const answers = { "booking-seats.json": async (route) => route.fulfill({ json: await questionFile("former/booking-seats-1") }) };
   const { opened, page, press, ask } = await begin("Practise", { answers }, "booking-seats");
   await ask("may a seat be sold twice?", "No seat may be sold twice");
-  for (const name of ["Go on to the estimates", "Hand in and compare", "Go on to the board", "Users", "Service", "Database"]) await press(name);
+  for (const name of ["Go on to the estimates", "Submit and compare", "Go on to the board", "Users", "Service", "Database"]) await press(name);
   await partIn(page, "Users").click();
   const steps = page.getByRole("textbox", { name: "What a request does" });
   const written = await steps.inputValue();
@@ -129,7 +129,7 @@ test("a candidate makes a write conditional on the board, and may change no othe
     await page.waitForFunction((kept) => localStorage["faultline-interview-booking-seats"].includes(kept), kept);
   };
   await write("read tickets", "read tickets");
-  await press("Hand in the design");
+  await press("Submit the design");
   await page.getByText("The requests follow from the question").waitFor();
   await write("write if unchanged seats", "write_if_unchanged");
   await press("Check it");
@@ -137,14 +137,14 @@ test("a candidate makes a write conditional on the board, and may change no othe
   await partIn(page, "Database").click();
   const settings = await page.locator(".board-part").boundingBox();
   assert.ok(settings.y < 400, `the settings begin at ${settings.y} px`);
-  await press("Hand in the design");
+  await press("Submit the design");
   await page.getByRole("heading", { name: "Booking seats: Say why" }).waitFor();
   opened.assertNoProblems();
   await opened.close();
 });
 
 test("views are counted with the parts of the books, and the first setting of the workers is what they do", long, async () => {
-  const { opened, page, press } = await begin("Begin a mock interview", {}, "count-video-views");
+  const { opened, page, press } = await begin("Start a mock interview", {}, "count-video-views");
   await press("Go on to the estimates");
   await goToBoard(page, "count-video-views");
   for (const name of ["Users", "Load balancer", "Service", "Event log", "Workers", "Database"]) await press(name);
@@ -152,7 +152,7 @@ test("views are counted with the parts of the books, and the first setting of th
   await page.getByLabel("What they do", { exact: true }).selectOption({ label: "add events up" });
   await page.waitForFunction(() => localStorage["faultline-interview-count-video-views"].includes('"add_up"'));
   await page.getByLabel("Window", { exact: true }).first().waitFor();
-  await press("Hand in the design");
+  await press("Submit the design");
   await page.getByRole("heading", { name: "Count video views: Say why" }).waitFor();
   opened.assertNoProblems();
   await opened.close();
@@ -167,7 +167,7 @@ test("an interview that was begun on an earlier edition goes on with it, and the
   const steps = () => page.getByRole("list", { name: "Steps of the interview" }).innerText();
   await page.getByRole("log").getByText("Do not draw it").waitFor();
   assert.doesNotMatch(await steps(), /API and data/);
-  for (const name of ["Begin again", "Practise"]) await press(name);
+  for (const name of ["Restart the interview", "Practise"]) await press(name);
   await page.getByLabel("Your question").fill("Do we talk to the bank ourselves?");
   await page.keyboard.press("Enter");
   await page.getByRole("log").getByText("provider").first().waitFor();
@@ -200,12 +200,12 @@ test("a shard key is chosen before the board, acts on its run, and can be change
 });
 
 test("a ring that is put on the board fits a question that counts", long, async () => {
-  const { opened, page, press } = await begin("Begin a mock interview", {}, "shopping-cart");
+  const { opened, page, press } = await begin("Start a mock interview", {}, "shopping-cart");
   await press("Go on to the estimates");
   await goToBoard(page, "shopping-cart");
   for (const name of ["Users", "Load balancer", "Service", "Ring"]) await press(name);
   await page.waitForFunction(() => localStorage["faultline-interview-shopping-cart"].includes("pn_counter"));
-  await press("Hand in the design");
+  await press("Submit the design");
   await page.getByRole("heading", { name: ": Say why" }).waitFor();
   opened.assertNoProblems();
   await opened.close();

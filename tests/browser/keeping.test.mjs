@@ -193,7 +193,7 @@ test("a challenge keeps an unfinished drawing, does not judge it, and can be sta
 test("an interview keeps an unfinished drawing, also when an answer changes its load", long, async () => {
   const opened = await open("#/interview/url-shortener");
   const { page } = opened;
-  for (const name of ["Begin a mock interview", "Go on to the estimates"]) await press(page, name);
+  for (const name of ["Start a mock interview", "Go on to the estimates"]) await press(page, name);
   await goToBoard(page, "url-shortener");
   await addParts(page, "Users", "Service", "Database");
   await addAlone(page, "Load balancer");
@@ -215,7 +215,7 @@ test("an interview keeps an unfinished drawing, also when an answer changes its 
   await addAlone(second, "Workers");
   await shows(page, [...parts, "Workers"].sort(), 2);
   await second.close();
-  await press(page, "Hand in the design");
+  await press(page, "Submit the design");
   await page.getByText("Your last change cannot run").waitFor();
   await opened.takeScreenshot("keeping-interview");
   opened.assertNoProblems();
@@ -224,7 +224,7 @@ test("an interview keeps an unfinished drawing, also when an answer changes its 
 test("the clock of an interview does not write over what another tab has drawn", long, async () => {
   const opened = await open("#/interview/url-shortener");
   const { page } = opened;
-  for (const name of ["Begin a mock interview", "Go on to the estimates"]) await press(page, name);
+  for (const name of ["Start a mock interview", "Go on to the estimates"]) await press(page, name);
   await goToBoard(page, "url-shortener");
   await addParts(page, "Users", "Service", "Database");
   const parts = ["Database", "Service", "Users"];

@@ -49,11 +49,23 @@ test("a lesson's language is the page's while it is open", async () => {
 
 test("a lesson is translated until its English text changes", long, async () => {
   const english = await readFile(new URL("../../static/lessons/latency-and-queues.md", import.meta.url), "utf8");
-  for (const [body, title] of [[english, /\p{Script=Han}/u], [`${english}\nOne more sentence.\n`, /How busy/]]) {
+  for (const [body, title] of [[english, /\p{Script=Han}/u], [`${english}\nOne more sentence.\n`, /^Latency/]]) {
     const answers = { "lessons/latency-and-queues.md": (route) => route.fulfill({ body }) };
     const opened = await openPage(browser, { url: `${settings.url}?lang=zh#/learn/latency-and-queues`, answers });
     await opened.page.getByRole("heading", { name: title, level: 1 }).waitFor();
     await speaks(opened.page, "zh");
+    await opened.page.locator(`.lesson-head > ${body === english ? ".translated" : ".in-english"}:last-child`).waitFor();
+    opened.assertNoProblems();
+    await opened.close();
+  }
+});
+
+test("what stays English says so, but only in another language", async () => {
+  for (const [tag, notes] of [["de", ["Dieser Inhalt ist auf Englisch."]], ["en", []]]) {
+    const opened = await openPage(browser, { url: `${settings.url}?lang=${tag}#/challenges` });
+    await opened.page.locator(".card h2[lang=en]").first().waitFor();
+    await speaks(opened.page, tag);
+    assert.deepEqual(await opened.page.locator(".in-english").allInnerTexts(), notes);
     opened.assertNoProblems();
     await opened.close();
   }

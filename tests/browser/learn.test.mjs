@@ -47,7 +47,7 @@ async function tabTo(opened, locator) {
 }
 
 test("the lesson that is tested holds, and is won by its idea alone", async () => {
-  assert.match(await runCommandLine("lesson", "check", LESSON), /all that it says holds/);
+  assert.match(await runCommandLine("lesson", "check", LESSON), /the lesson passes all checks/);
 });
 
 test("a lesson is found, walked, reached and handed in by keyboard and accessibility tree alone", async () => {
@@ -123,14 +123,14 @@ test("a number is graded as it was meant, and what has two readings is asked bef
   for (const options of [{ screen: { viewport: { width: 1280, height: 720 } } }, { screen: screens.phone, colorScheme: "dark" }]) {
     const opened = await openPage(browser, { url: `${settings.url}#/learn/caching-and-staleness`, ...options });
     const { page } = opened;
-    const form = page.locator("form.expectation").filter({ hasText: "How old is the oldest read" });
+    const form = page.locator("form.expectation").filter({ hasText: "How far out of date is the oldest answer" });
     const field = form.getByRole("textbox", { name: "Your number" });
     const lock = form.getByRole("button", { name: "That is what I expect" });
     await field.fill("25,5");
     await form.getByText("25.5 ms", { exact: true }).waitFor();
     await field.fill("soon");
     await field.press("Enter");
-    await form.getByText("“soon” is no number.").waitFor();
+    await form.getByText("“soon” is not a number.").waitFor();
     assert.equal(await field.inputValue(), "soon");
     assert.ok(await lock.isDisabled());
     await field.fill("2 MB");
@@ -192,9 +192,9 @@ test("every lesson of the site has its figures, and fits a phone, also with text
   const index = await (await fetch(`${settings.url}static/lessons/index.json`)).json();
   assert.ok(index.length >= 14, `there are ${index.length}`);
   const opened = await openPage(browser, { url: `${settings.url}#/learn`, screen: screens.phone });
-  for (const { file, title } of index) {
+  for (const { file, topic } of index) {
     await opened.page.goto(`${settings.url}#/learn/${file.replace(".md", "")}`);
-    await opened.page.getByRole("heading", { name: title, level: 1 }).waitFor();
+    await opened.page.getByRole("heading", { name: topic, level: 1 }).waitFor();
     for (const figure of await opened.page.getByRole("figure").filter({ hasText: " assumes: " }).all()) {
       // A script that waits for a prediction has no link yet, which would give the answer away.
       const sign = figure.getByRole("link", { name: "Open in Faultline" }).or(figure.getByText("Say what you expect first"));

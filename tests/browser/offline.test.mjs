@@ -1,6 +1,7 @@
 // After one visit the site works without its host, and a new version of it is offered, never forced.
 
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { cp, mkdtemp, readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -34,11 +35,17 @@ async function listed() {
   return JSON.parse(first.replace(/^const SITE=|;$/g, ""));
 }
 
-test("the service worker lists all of the site, with the size of each file", async () => {
-  const { files } = await listed();
-  for (const [name, bytes] of files) assert.equal((await readFile(path.join(SITE, name))).length, bytes, name);
+test("the service worker lists all of the site, with the hash of each file", async () => {
+  const { files, version } = await listed();
+  for (const [name, hash] of files) {
+    const content = await readFile(path.join(SITE, name));
+    // The worker knows a page by the version in it: the plain pages are added to index.html later.
+    if (name.endsWith(".html")) assert.ok(content.includes(`?v=${version}`), name);
+    else assert.ok(createHash("sha256").update(content).digest("hex").startsWith(hash), name);
+  }
+  const generated = JSON.parse(await readFile(path.join(SITE, "static/pages.json"), "utf8")).filter((name) => name !== "index.html");
   const there = (await readdir(SITE, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile());
-  assert.equal(files.length + 3, there.length, "all but service-worker.js, version.txt and .nojekyll");
+  assert.equal(files.length + generated.length + 3, there.length, "all but the plain pages, service-worker.js, version.txt and .nojekyll");
 });
 
 test("an earlier edition of a question is kept only for an interview that was begun on it", long, async () => {
@@ -87,6 +94,10 @@ test("after one visit all of it works from a deep path with its server stopped",
   await opened.page.getByRole("link", { name: "Clock" }).first().waitFor();
   await opened.page.goto(`${host.url}embed.html#/s/primary-crash`);
   await opened.page.getByRole("button", { name: "Play", exact: true }).waitFor();
+  await opened.page.goto(`${host.url}learn/quorums.html`);
+  await opened.page.locator("#app main.lesson").waitFor();
+  await opened.page.goto(`${host.url}manual/studying.html`);
+  await opened.page.getByRole("heading", { name: "Studying" }).waitFor();
   await opened.page.goto(`${host.url}kept.html`);
   await opened.page.getByRole("listitem").filter({ hasText: "without a network" }).waitFor();
   // The host is asked whether it is there, and is not.

@@ -25,7 +25,7 @@ test("a night is solved by keyboard, and leads to its run", async () => {
   await press("Give my diagnosis");
   await page.locator(":focus", { hasText: "2 of 3 answers are right" }).waitFor();
   // The command line draws the same from this seed (tests/program/on_call.rs).
-  await page.getByText("service-3 stood still").waitFor();
+  await page.getByText("service-3 was paused").waitFor();
 
   await press("Give each process eight cores");
   await page.getByText("The promise is still broken").waitFor();
@@ -46,7 +46,7 @@ test("on a phone, a wrong address leads to the list, and a night has its seed in
   const url = `${settings.url}#/on-call/the-shop/soon`;
   const opened = await openPage(browser, { url, screen: screens.phone, colorScheme: "dark" });
   const { page } = opened;
-  await page.getByText("This address names no night").waitFor();
+  await page.getByText("This address names no incident").waitFor();
   await page.getByRole("link", { name: "Practise" }).click();
   await page.getByRole("link", { name: "On call" }).click();
   await page.getByRole("link", { name: "The game" }).click();

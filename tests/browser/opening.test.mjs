@@ -197,7 +197,7 @@ test("a lesson and an interview open on their pages, beside those of the site, a
   const opened = await openPage(browser, { url: `${settings.url}#/s/primary-crash` });
   await title(opened, "The primary crashes").waitFor();
   const lesson = await site("lessons/quorums.md");
-  const titled = (words) => lesson.replace(/title = "[^"]*"/, `title = "${words}"`);
+  const titled = (words) => lesson.replace(/topic = "[^"]*"/, `topic = "${words}"`);
   await drop(opened, "quorums.md", titled("My quorums"));
   await title(opened, "My quorums").waitFor();
   await drop(opened, "quorums.md", titled("My better quorums"));
@@ -205,7 +205,7 @@ test("a lesson and an interview open on their pages, beside those of the site, a
   await opened.page.reload();
   await title(opened, "My better quorums").waitFor();
   await opened.page.goto(`${settings.url}#/learn/quorums`);
-  await title(opened, "How many must agree?").waitFor();
+  await title(opened, "Quorums: N, R and W").waitFor();
   // One with a mistake says where it is.
   await drop(opened, "wrong.md", '+++\ntitle = "A"\nabout = "B"\n+++\n\n<b>bold</b>\n');
   await opened.page.getByRole("alert").filter({ hasText: "line 6: HTML cannot be shown" }).waitFor();
@@ -231,20 +231,20 @@ test("a hand-in shows what was answered, and leads to the runs of its tasks", lo
   await page.getByRole("textbox", { name: "Your name" }).fill("Ada Lovelace");
   const [download] = await Promise.all([
     page.waitForEvent("download"),
-    page.getByRole("button", { name: "Save my hand-in" }).click(),
+    page.getByRole("button", { name: "Save my submission" }).click(),
   ]);
   const handIn = await readFile(await download.path());
   await page.goto(`${settings.url}#/`);
   await title(opened, "What would you like to break?").waitFor();
   await drop(opened, "it.txt", handIn);
-  const panel = page.getByRole("dialog", { name: "Hand-in of Ada Lovelace" });
+  const panel = page.getByRole("dialog", { name: "Submission of Ada Lovelace" });
   await panel.getByText("An old row").waitFor();
   await panel.getByText("Not reached.").waitFor();
   await page.keyboard.press("Escape");
   await panel.waitFor({ state: "detached" });
   // Somebody changed it.
   await drop(opened, "it.txt", handIn.toString().replace('"choice":', '"choice": 1'));
-  await said(opened, "it.txt looks like a hand-in, but it cannot be used").waitFor();
+  await said(opened, "it.txt looks like a submission, but it cannot be used").waitFor();
   opened.assertNoProblems();
   await opened.close();
 });
@@ -276,7 +276,7 @@ test("what cannot be used is named, nothing changes, and a broken scenario says 
     ["d.csv", "name;age\nAda;36\n", /d\.csv is a table, but not recorded traffic.*time_ms/],
     ["e.log", "0, jump, /watch\ntime_ms, operation, key\n", /recorded traffic|e\.log is/],
     ["f.png", Buffer.from("89504e470d0a1a0a0000", "hex"), /f\.png is a picture.*You can open scenarios/],
-    ["g.xlsx", Buffer.from("504b030414000000", "hex"), /g\.xlsx is a packed file/],
+    ["g.xlsx", Buffer.from("504b030414000000", "hex"), /g\.xlsx is a compressed file/],
     ["h", "", /h is empty.*You can open/],
   ]) {
     await drop(opened, name, content);

@@ -23,10 +23,13 @@ const open = (hash, options = {}) => openPage(browser, { url: `${settings.url}#$
 const button = (within, name) => within.getByRole("button", { name, exact: true });
 const shown = async (kind, level, seed) => JSON.parse(await runCommandLine("exercise", "show", kind, "--level", level, "--seed", seed, "--json"));
 
+/** With exactly three decimals, the page would ask whether they are thousands. */
+const typed = (number) => String(number).replace(/\.\d{3}$/, "$&0");
+
 /** Enters what the command line gives as the answer, and checks it. */
 async function solve(card, { fields, answer }) {
   for (const { id, label, input } of fields) {
-    if (input === "number" || input === "vector") await card.getByRole("textbox", { name: label || "Your answer", exact: true }).fill([answer[id]].flat().join(" "));
+    if (input === "number" || input === "vector") await card.getByRole("textbox", { name: label || "Your answer", exact: true }).fill([answer[id]].flat().map(typed).join(" "));
     else for (const option of [answer[id]].flat()) await card.locator(`input[name$="-${id}"][value="${option}"]`).check();
   }
   await button(card, "Check").click();
@@ -49,6 +52,7 @@ async function solveKinds(kinds, levels, screen) {
       const card = page.locator(".exercise-card", { hasText: exercise.question.split("\n")[0] });
       await card.waitFor();
       assert.deepEqual(await illegible(page), [], `${kind}, level ${level}`);
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), screen.viewport.width, `${kind} is wider than the screen`);
       await solve(card, exercise);
       await card.getByText("Right.", { exact: true }).waitFor();
       assert.deepEqual(await illegible(page), [], `${kind}, level ${level}, solved`);
@@ -153,7 +157,7 @@ test("a teacher ticks a plan, a student does it as homework, and one file is gra
 
   // The sheet with solutions for her name has her numbers.
   await teacher.page.goto(`${link}/answers`);
-  await teacher.page.getByRole("textbox", { name: "Own numbers for this name:" }).fill("Ada Lovelace");
+  await teacher.page.getByRole("textbox", { name: "Personal numbers for this name:" }).fill("Ada Lovelace");
   await teacher.page.keyboard.press("Enter");
   await teacher.page.locator(".paper").getByText((await shown(...first.link.split("/").slice(2))).explanation.split("\n")[0]).waitFor();
   for (const opened of [teacher, student]) {

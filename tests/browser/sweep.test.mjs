@@ -59,7 +59,7 @@ test("a search finds the same as the command line, and its points open their run
   await fill(opened, "Runs at most", "40");
   await button(opened, "Start").click();
   await untilOver(opened);
-  assert.match(await status(opened).innerText(), /^Done: .* The cheapest that keeps the target costs \$\d+ a month\./);
+  assert.match(await status(opened).innerText(), /^Done: .* The cheapest that meets the target costs \$\d+ a month\./);
 
   const file = path.join(folder, "small.json");
   await writeFile(file, JSON.stringify(small));
@@ -136,7 +136,7 @@ test("every combination gives the command line's trace hashes", long, async () =
   const opened = await openSizing(small, "Sharded SQL");
   await button(opened, "Every combination").click();
   const vary = ["workload.rate_per_s=100,400", "clusters.sharded_sql.replicas=0,1"];
-  await field(opened, "Values: a path and its values a line").fill(vary.join("\n"));
+  await field(opened, "Values: one path and its values per line").fill(vary.join("\n"));
   await fill(opened, "Seeds, from..to", "1..2");
   await button(opened, "Start").click();
   await untilOver(opened);
@@ -150,7 +150,7 @@ test("every combination gives the command line's trace hashes", long, async () =
   await fill(opened, "Seeds, from..to", "1..4000");
   await button(opened, "Start").click();
   await opened.page.getByRole("alert").getByText("16,000 runs; the page does at most 400").waitFor();
-  await field(opened, "Values: a path and its values a line").fill("workload.rate=1");
+  await field(opened, "Values: one path and its values per line").fill("workload.rate=1");
   await button(opened, "Start").click();
   await opened.page.getByRole("alert").getByText("did you mean `rate_per_s`?").waitFor();
   opened.assertNoProblems();

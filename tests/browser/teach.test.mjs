@@ -41,8 +41,8 @@ test("what students hand in is graded from a dropped folder, with the tables of 
   await role("link", "For teachers").waitFor();
   await drop(page, await write("weights.md", LESSON));
   await role("textbox", "Why does nothing fail?").fill("Keine Ahnung.");
-  await role("button", "Begin this lesson anew").click();
-  await role("button", "Delete it and begin anew").click();
+  await role("button", "Start this lesson over").click();
+  await role("button", "Delete it and start over").click();
   await role("textbox", "Why does nothing fail?").fill("Alle Knoten laufen; größtenteils.");
   assert.equal(await page.getByText("Every node is up.").count(), 0, "the model answer waits");
   await page.reload();
@@ -56,7 +56,7 @@ test("what students hand in is graded from a dropped folder, with the tables of 
   const handIn = async (name, id) => {
     await role("textbox", "Your name").fill(name);
     await role("textbox", "Student number").fill(id);
-    return saved(page, "Save my hand-in");
+    return saved(page, "Save my submission");
   };
   const first = await handIn("李雷", "1");
   await page.getByRole("spinbutton").fill("500");
@@ -70,8 +70,8 @@ test("what students hand in is graded from a dropped folder, with the tables of 
   await write("course/lessons/weights.md", LESSON.replace("> 60", "> 70"));
 
   await drop(page, path.join(scratch, "course"));
-  await page.getByText("2 of 3 hand-ins graded, from 3 students.").waitFor();
-  await page.getByText("course/d/essay.pdf is not a hand-in").waitFor();
+  await page.getByText("2 of 3 submissions graded, from 3 students.").waitFor();
+  await page.getByText("course/d/essay.pdf is not a submission").waitFor();
   await role("row", /Jörg.*attempt 2 at the lesson.*first saved under the name 李雷/).waitFor();
   await role("row", /Eve.*Not graded.*changed after it was exported/).waitFor();
   for (const [button, option] of [["Save CSV by student", "--students-csv"], ["Save CSV by file", "--csv"]]) {
@@ -96,13 +96,13 @@ test("what students hand in is graded from a dropped folder, with the tables of 
   await opened.takeScreenshot("teach-marks", { fullPage: true });
   assert.deepEqual(await opened.accessibilityViolations(), []);
   await role("button", "3.5 of 4.5").click();
-  await role("dialog", "Hand-in of Jörg Müller").getByText("Alle Knoten laufen; größtenteils.").waitFor();
+  await role("dialog", "Submission of Jörg Müller").getByText("Alle Knoten laufen; größtenteils.").waitFor();
   await role("link", "Open the run").click();
   await page.locator(".time[data-trace]").waitFor({ state: "attached" });
   await page.goBack();
   await role("row", /Jörg.*0\.5 of \d.* 4 of /).waitFor();
-  await page.getByRole("listitem").filter({ hasText: "This file graded 2 hand-ins." }).getByRole("button", { name: "Remove" }).click();
-  await page.getByText("The lesson is missing for 2 hand-ins.").waitFor();
+  await page.getByRole("listitem").filter({ hasText: "This file graded 2 submissions." }).getByRole("button", { name: "Remove" }).click();
+  await page.getByText("The lesson is missing for 2 submissions.").waitFor();
   opened.assertNoProblems();
   await opened.close();
 });
@@ -118,10 +118,10 @@ test("a lesson from a chosen folder is checked with its own scenario, and its me
   await choose();
   const native = await runCommandLine("lesson", "check", file).catch((failed) => failed.stdout);
   assert.equal(`${file}: ${await page.locator(".mistakes li").textContent()}\n`, native);
-  assert.equal(await saved(page, "Save the mended lesson"), right);
+  assert.equal(await saved(page, "Save the fixed lesson"), right);
   await writeFile(file, right);
   await choose();
-  await page.getByText("All that it says holds.").waitFor();
+  await page.getByText("The lesson passes all checks.").waitFor();
   await page.getByRole("link", { name: "Open", exact: true }).first().click();
   await page.getByRole("heading", { name: "Weights", level: 1 }).waitFor();
   opened.assertNoProblems();

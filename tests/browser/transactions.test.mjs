@@ -11,7 +11,7 @@ before(async () => (browser = await launchBrowser()));
 after(() => browser.close());
 
 /** A button that is repeated adds to its name what it acts on, as in "Write: Ada". */
-const button = (within, name) => within.getByRole("button", { name: typeof name === "string" ? new RegExp(`^${name}(:|$)`) : name });
+const button = (within, name) => within.getByRole("button", { name: typeof name === "string" ? new RegExp(`^${name.replaceAll("?", "\\?")}(:|$)`) : name });
 const cells = (page, engine, anomaly) => page.getByRole("table", { name: engine }).getByRole("row", { name: anomaly }).getByRole("link");
 
 for (const [screen, options] of [["desktop", {}], ["phone", long]]) {
@@ -19,7 +19,7 @@ for (const [screen, options] of [["desktop", {}], ["phone", long]]) {
     const opened = await openPage(browser, { url: `${settings.url}#/isolation`, screen: screens[screen] });
     const { page } = opened;
     await cells(page, "MySQL", "Lost update").first().waitFor();
-    assert.deepEqual(await cells(page, "MySQL", "Lost update").allInnerTexts(), ["happens", "happens", "happens", "no: deadlock"]);
+    assert.deepEqual(await cells(page, "MySQL", "Lost update").allInnerTexts(), ["happens", "happens", "happens", "prevented by a deadlock"]);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "the page scrolls sideways");
     assert.deepEqual(await opened.accessibilityViolations(), []);
     await cells(page, "PostgreSQL", "Lost update").nth(2).click();

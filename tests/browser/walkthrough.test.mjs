@@ -131,7 +131,7 @@ test("the interviewer asks why not a ring, runs it, and the verdict shows the mo
   await page.getByRole("columnheader", { name: /With a ring/ }).waitFor({ timeout: 90_000 });
   await press("Go on");
   await page.locator("svg .part").first().waitFor();
-  await press("Hand in the design");
+  await press("Submit the design");
   await page.getByRole("heading", { name: "The model answer", exact: true }).waitFor({ timeout: 90_000 });
   await page.getByText("I need transactions.").waitFor();
   await page.locator("summary", { hasText: "Designing" }).click();

@@ -57,8 +57,8 @@ fn the_search_breaks_each_bundled_architecture() {
 }
 
 fn example() -> String {
-    let manual = fs::read_to_string(root().join("docs/architectures.md")).unwrap();
-    manual.split("```").nth(1).and_then(|block| block.strip_prefix("json")).unwrap().to_string()
+    let manual = fs::read_to_string(root().join("docs/designs.md")).unwrap();
+    manual.split("```").find_map(|block| block.strip_prefix("json file=orders.json")).unwrap().to_string()
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn a_fault_that_cannot_happen_to_what_it_names_gets_a_warning() {
     };
     assert!(
         said(r#""slow_machine": {"nodes": {"parts": ["mail"]}, "factor": 2}"#)
-            .contains("has no machine of yours")
+            .contains("does not run on your machines")
     );
     assert!(!said(r#""kill": {"nodes": {"parts": ["mail"]}}"#).contains("warning"));
     assert!(

@@ -191,7 +191,7 @@ fn errors_say_how_to_mend_the_call() {
         ("run_scenario", json!({"scenario": small(), "more": ["costs"]}), "did you mean `cost`?"),
         ("make_design", json!({"scenario": "one-server", "set": {"workload.reads": 90}}), "from 0 to 1"),
         ("make_design", json!({"scenario": {"parts": {}}}), "a design alone"),
-        ("find_break", json!({"scenario": small()}), "say by `cluster`"),
+        ("find_break", json!({"scenario": small()}), "choose one with `cluster`"),
         ("find_break", json!({"scenario": "one-server", "promise": "fast"}), "p99-below"),
         ("explain", json!({"scenario": small(), "from_ms": 9000}), "below 2000"),
         ("get_link", json!({"scenario": small(), "at_ms": 9000}), "after the end"),

@@ -120,7 +120,7 @@ fn a_run_is_billed_by_another_sheet_and_by_single_prices() {
     refused(&["run", "video-views", "--prices", "own-hardwear"], &["did you mean `own-hardware`?"]);
     refused(&["run", "video-views", "--price", "EC2 m6i.lrge=1"], &["did you mean `EC2 m6i.large`?"]);
     refused(&["run", "video-views", "--price", "EC2 m6i.large"], &["it must be an item and a price"]);
-    refused(&["run", "video-views", "--price", "EC2 m6i.large=dear"], &["`dear` is no price"]);
+    refused(&["run", "video-views", "--price", "EC2 m6i.large=dear"], &["`dear` is not a price"]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use crate::command_line::{Scratch, error, faultline, out, refused};
 use faultline::challenge::attempt::design_in;
 use faultline::interview::question::Question;
-use faultline::interview::sitting::Sitting;
+use faultline::interview::state::InterviewState;
 use faultline::scenario::draft::{DRAFT_WIRES_MAX, as_on_board};
 use faultline::scenario::{Scenario, parse};
 use faultline::session::Session;
@@ -109,11 +109,12 @@ fn an_interview_keeps_its_draft_and_a_design_that_has_become_impossible() {
     let question =
         Question::parse(include_str!("../../static/interviews/former/url-shortener-1.json")).expect("valid");
     let mut sitting =
-        Sitting::from_json(include_str!("../released/3/interview-with-draft.json")).expect("it opens");
+        InterviewState::from_json(include_str!("../released/3/interview-with-draft.json")).expect("it opens");
     let board = sitting.on_board(&question).expect("a board");
     assert_eq!(marks(board.clone()), ["db", "people!", "ring"]);
     sitting.keep_board(json!(board));
-    let again = Sitting::decode(sitting.address().expect("a link").rsplit('/').next().expect("its end"));
+    let again =
+        InterviewState::decode(sitting.address().expect("a link").rsplit('/').next().expect("its end"));
     assert_eq!(again.expect("it opens").on_board(&question), Ok(board));
 
     (sitting.board, sitting.drawn) = (None, Some(json!({"name": "Mine", "parts": {"app": {"service": {}}}})));

@@ -63,5 +63,5 @@ fn the_command_takes_folders_and_pipes_and_gives_every_answer() {
     let said = out(&piped.output().expect("it starts"));
     assert!(said.contains("there is no lesson `weights` here; name its file: --lesson weights.md"), "{said}");
     refused(&with(&["--csv", "-", "--students-csv", "-"]), &["two tables"]);
-    refused(&["grade", &lessons], &["there is no hand-in in this folder"]);
+    refused(&["grade", &lessons], &["there is no submission in this folder"]);
 }

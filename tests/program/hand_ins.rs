@@ -83,18 +83,17 @@ fn a_hand_in_of_another_behaviour_is_graded_and_only_what_is_known_of_it_is_said
         (output.status.code(), out(&output), std::fs::read_to_string(&csv).expect("it was written"))
     };
     let ada = hand_in("Ada", 300);
-    let remark = format!("made with behaviour {other} of the simulator");
+    let remark = format!("made with simulator version {other}");
 
     let (code, text, csv) = grade("same.json", &made_with(other, &ada));
     assert!(code == Some(0) && text.contains("2 of 2") && text.contains(&remark), "{text}");
-    assert!(csv.contains(&remark) && !text.contains("only a program"), "{text}{csv}");
+    assert!(csv.contains(&remark) && !text.contains("only simulator version"), "{text}{csv}");
 
     let mut changed = ada.clone();
     changed.tasks.get_mut("task-1").expect("it is there").trace_hash = "0123456789abcdef".to_string();
     let (code, text, csv) = grade("other.json", &made_with(other, &changed));
     assert!(code == Some(3) && text.contains("2 of 2") && !text.contains("forged"), "{text}");
-    let unproven =
-        format!("only a program with behaviour {other} can tell whether task-1 was run as the file says");
+    let unproven = format!("only simulator version {other} can tell whether task-1 was run as the file says");
     assert!(text.contains(&unproven) && csv.contains(&unproven), "{text}{csv}");
     let (code, text, _) = grade("forged.json", &made_with(BEHAVIOUR, &changed));
     assert!(code == Some(1) && text.contains("forged: task task-1 has the trace hash"), "{text}");

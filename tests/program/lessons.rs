@@ -1,8 +1,8 @@
 //! On the command line: checking and showing lessons.
 
 use crate::command_line::{Scratch, error, faultline, out, refused};
-use faultline::learn::examination::{Scenarios, examine};
 use faultline::learn::lesson::Lesson;
+use faultline::learn::verification::{Scenarios, examine};
 use faultline::scenario::presets;
 
 const PRESETS: Scenarios = &|name| {
@@ -17,14 +17,14 @@ fn holds(name: &str, lesson: &Lesson) {
 
 #[test]
 fn the_example_of_the_authoring_guide_holds() {
-    let guide = include_str!("../../docs/authoring.md");
+    let guide = include_str!("../../docs/authoring/lessons.md");
     let example = guide
-        .split_once("````markdown\n")
+        .split_once("````markdown file=slow-disk.md\n")
         .and_then(|(_, rest)| rest.split_once("\n````"))
         .expect("an example")
         .0;
     let lesson = Lesson::parse(example).unwrap_or_else(|mistakes| panic!("{mistakes:#?}"));
-    holds("docs/authoring.md", &lesson);
+    holds("docs/authoring/lessons.md", &lesson);
 }
 
 /// A lesson that is wrong in as many ways as one can be held against its runs.

@@ -15,8 +15,8 @@ fn the_command_line_tells_the_answer_only_when_asked() {
     };
     assert_eq!(run("list").1.lines().count(), INCIDENTS.len());
     let (_, looked) = run("show the-shop --look service-3");
-    assert!(looked.contains("Age of the process") && !looked.contains("stood still"), "{looked}");
-    assert!(run("show the-shop --answer").1.contains("service-3 stood still"));
+    assert!(looked.contains("Process uptime") && !looked.contains("was paused"), "{looked}");
+    assert!(run("show the-shop --answer").1.contains("service-3 was paused"));
     for (words, code) in
         [("check the-shop --seeds 1", 0), ("check the-shoe", 2), ("show the-shop --look nobody", 2)]
     {

@@ -3,8 +3,8 @@
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
 use crate::sample_class::{LESSON, hand_in, with_task};
 use faultline::learn::grades::book::Book;
+use faultline::learn::grades::catalog::{Catalog, Source};
 use faultline::learn::grades::sheet::Sheet;
-use faultline::learn::grades::shelf::{Shelf, Source};
 use faultline::learn::hand_in::seed_of;
 use faultline::learn::lessons::LESSONS;
 use faultline::learn::plan::draft::{Draft, Edit};
@@ -50,8 +50,9 @@ fn graded(submission: &Submission, given: &[Plan]) -> Sheet {
         ..Source::default()
     };
     let plans = given.iter().map(|plan| source("plan.json", "", plan.to_text()));
-    let shelf =
-        Shelf::new([source("weights.md", "weights", LESSON.to_string())].into_iter().chain(plans).collect());
+    let shelf = Catalog::new(
+        [source("weights.md", "weights", LESSON.to_string())].into_iter().chain(plans).collect(),
+    );
     Sheet::of(&submission.file_name(), &submission.to_text().expect("it can be written"), &shelf)
 }
 
@@ -107,7 +108,7 @@ fn a_wrong_plan_is_refused_with_its_place_and_what_would_be_right() {
         (json!({"exercise": "deadlock", "level": 4}), &["levels are 1, 2 and 3"]),
         (json!({"exercise": "deadlock", "count": 0}), &["from 1 to 10"]),
         (json!({"lesson": "quorums", "challenge": "two-of-three"}), &["exactly one of"]),
-        (json!({"lesson": "../secret"}), &["is no name"]),
+        (json!({"lesson": "../secret"}), &["is not a valid name"]),
         (json!({"lesson": "quorum"}), &["quorums"]),
         (json!({"leson": "quorums"}), &["lesson"]),
     ] {
@@ -165,7 +166,7 @@ fn the_work_of_another_student_earns_nothing() {
     }
     let edited = ada.to_text().expect("it can be written").replacen("\"count\":2", "\"count\":1", 1);
     assert!(
-        Sheet::of("a.json", &edited, &Shelf::new(Vec::new()))
+        Sheet::of("a.json", &edited, &Catalog::new(Vec::new()))
             .problem
             .is_some_and(|problem| problem.contains("changed"))
     );

@@ -11,7 +11,7 @@ use faultline::engine::SimTime;
 use faultline::interview::guided::answers::Answers;
 use faultline::interview::guided::check::check;
 use faultline::interview::guided::walk::Walk;
-use faultline::learn::grades::shelf::Shelf;
+use faultline::learn::grades::catalog::Catalog;
 use faultline::learn::hand_in::HandIn;
 use faultline::learn::lesson::Lesson;
 use faultline::learn::lessons;
@@ -81,7 +81,7 @@ fn hand_ins_of_release_1_are_graded_and_called_forged_by_nobody() {
     let (lesson, ada, bob) = (path("a-cut.md"), path("hand-ins/ada.json"), path("hand-ins/bob.json"));
     let output = faultline(&["grade", "--lesson", &lesson, &ada, &bob]);
     let text = out(&output);
-    let remarks = text.matches("made with behaviour 1 of the simulator").count();
+    let remarks = text.matches("made with simulator version 1,").count();
     if BEHAVIOUR == FIRST_BEHAVIOUR {
         assert_eq!((output.status.code(), remarks), (Some(0), 0), "{text}");
     } else {
@@ -115,7 +115,7 @@ fn scenarios_lessons_and_interviews_of_release_1_can_be_read() {
 fn hand_ins_of_the_lessons_of_release_1_are_for_the_lessons_as_they_are() {
     let hashes: BTreeMap<String, String> =
         serde_json::from_str(&text(&own("lessons.json"))).expect("hashes by lesson");
-    let shelf = Shelf::new(Vec::new());
+    let shelf = Catalog::new(Vec::new());
     for (name, hash) in hashes {
         let lesson = lessons::find(&name).expect("it is still there").lesson().expect("it can be read");
         let mut hand_in = HandIn::new(&name, &lesson, "Ada");

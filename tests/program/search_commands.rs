@@ -50,7 +50,7 @@ fn a_search_goes_on_from_its_journal_and_overwrites_no_other_file() {
     assert_ne!(answer(&["break", &design, "--schedules", "40", "--journal", &journal], 0), whole);
 
     let before = fs::read(&design).expect("it is there");
-    assert!(error(&faultline(&["break", &design, "--journal", &design])).contains("no journal"));
+    assert!(error(&faultline(&["break", &design, "--journal", &design])).contains("not a search journal"));
     assert!(error(&faultline(&["break", &design, "--out", &design])).contains("name another file"));
     assert_eq!(fs::read(&design).expect("it is there"), before);
 }
@@ -66,7 +66,7 @@ fn what_cannot_be_searched_is_refused_with_what_would_be_right() {
         ("--faults", "any-cuts", "any-cut"),
         ("--faults", "crash,fire", "one-way-cut"),
         ("--spare", "dbb", "db"),
-        ("--spare", "mysql,service", "spare fewer"),
+        ("--spare", "mysql,service", "exclude fewer"),
         ("--schedules", "0", "1..="),
     ] {
         let output = faultline(&["break", "one-server", option, value]);

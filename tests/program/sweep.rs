@@ -211,7 +211,7 @@ fn a_table_of_something_else_is_left_as_it_is() {
     let notes = scratch.file("notes.csv", "a,b\n1,2\n");
     refused(&arguments(&file, &["--out", &notes]), &["notes.csv", "there is no", "plan.json"]);
     fs::write(&table, [&before[..], b"19,and,more\n"].concat()).expect("it can be written");
-    refused(&arguments(&file, &["--out", &table]), &["its line 20 is none of this sweep"]);
+    refused(&arguments(&file, &["--out", &table]), &["its line 20 does not belong to this sweep"]);
     let nowhere = scratch.path("no-such-directory/table.csv");
     refused(&arguments(&file, &["--out", &nowhere]), &["cannot write"]);
 }

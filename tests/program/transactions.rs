@@ -63,7 +63,7 @@ fn recorded_interleavings_get_the_answers_of_the_real_servers() {
 fn the_example_of_the_manual_loses_money_unless_it_commits_in_two_phases() {
     let manual = fs::read_to_string(root().join("docs/transactions.md")).expect("it is there");
     let example =
-        manual.split("```").nth(1).and_then(|block| block.strip_prefix("json")).expect("a scenario");
+        manual.split("```").find_map(|block| block.strip_prefix("json file=bank.json")).expect("a scenario");
     let scratch = Scratch::new("bank");
     let best_effort = faultline(&["run", &scratch.file("best.json", example)]);
     assert_eq!(best_effort.status.code(), Some(1));

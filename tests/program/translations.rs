@@ -1,7 +1,7 @@
 //! Translations: what is missing or outdated is said in English, and what is there fits its English text.
 
 use crate::checkout::root;
-use crate::command_line::{Scratch, error, faultline, json_of, refused};
+use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
 use faultline::learn::first_minute::FirstMinute;
 use faultline::learn::glossary::Glossary;
 use faultline::learn::translation::{FOLDER, lesson_file, localise, problem, problem_of_lesson, sources};
@@ -87,6 +87,41 @@ fn what_is_shipped_fits_its_english_text_and_leaves_the_files_readable() {
             .zip(&scenario.clusters)
         {
             assert_eq!(step.design, design.name(), "{tag}");
+        }
+    }
+}
+
+#[test]
+fn names_are_listed_and_translated_only_for_display() {
+    let sources = sources(&read);
+    let source = |name: &str| sources.iter().find(|source| source.area == "names" && source.english == name);
+    assert!(source("Bank").is_some() && source("db-mysql-1-1").is_none());
+    translate([(source("Gossip ring").unwrap().key.as_str(), "Gossip-Ring")]);
+    assert_eq!(["Gossip ring", "Mine"].map(faultline::texts::name), ["Gossip-Ring", "Mine"]);
+    let path = "static/scenarios/hot-key-spike.json";
+    assert_eq!(localise(path, read(path).unwrap()), read(path).unwrap());
+}
+
+#[test]
+#[ignore = "a missing translation never fails the build"]
+fn all_content_is_translated_into_german_and_chinese() {
+    let sources = sources(&read);
+    for tag in ["de", "zh"] {
+        let texts: BTreeMap<String, String> =
+            serde_json::from_str(&read(&format!("{FOLDER}/{tag}.json")).unwrap()).unwrap();
+        let left: Vec<&String> =
+            sources.iter().map(|source| &source.key).filter(|key| !texts.contains_key(*key)).collect();
+        assert!(left.is_empty(), "{tag} lacks {left:?}");
+    }
+}
+
+#[test]
+#[ignore = "cargo xtask test --long content"]
+fn all_content_numbers_in_translated_lessons_are_those_of_their_runs() {
+    for tag in ["de", "zh"] {
+        for file in fs::read_dir(root().join(FOLDER).join(tag)).unwrap() {
+            let output = faultline(&["lesson", "check", file.unwrap().path().to_str().unwrap()]);
+            assert!(output.status.success(), "{}{}", out(&output), error(&output));
         }
     }
 }

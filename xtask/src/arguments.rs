@@ -1,10 +1,10 @@
-//! What can be asked of `cargo xtask`.
+//! Parses the arguments of `cargo xtask`.
 
 use std::fmt;
 
 use lexopt::Arg::{Long, Short, Value};
 
-use crate::compile::For;
+use crate::compile::Purpose;
 use crate::long_tests::{PARTS, Part};
 
 /// Where `play` serves the site when no `--port` is given.
@@ -40,7 +40,7 @@ Environment:
 
 Parts of test --long:";
 
-/// What `cargo xtask` prints when it is asked for nothing else.
+/// Returns the help text, including the names of the long test suites.
 pub fn help() -> String {
     PARTS.iter().fold(HELP.to_owned(), |help, part| {
         format!(
@@ -51,7 +51,7 @@ pub fn help() -> String {
     })
 }
 
-/// One understood command line.
+/// A parsed `cargo xtask` command.
 #[derive(Debug, PartialEq)]
 pub enum Command {
     Help,
@@ -64,9 +64,12 @@ pub enum Command {
     },
     PageTest(Vec<String>),
     LongTest(Vec<&'static Part>),
-    /// The hook of `Trunk.toml`.
+    /// The post-build hook that `Trunk.toml` calls.
     AfterTrunk,
-    Build(For),
+    Build(Purpose),
+    /// The site build that `test` runs in the background. It skips the static HTML pages, which `test` adds
+    /// itself.
+    BuildForTests,
     Package,
     Bench,
     Swarm {
@@ -75,24 +78,24 @@ pub enum Command {
     },
 }
 
-/// Why a command line was not understood, and what would have been right. Nothing was done.
+/// A usage error, with a message that says what would be right.
 #[derive(Debug, PartialEq, Eq)]
-pub struct NotUnderstood(String);
+pub struct UsageError(String);
 
-impl fmt::Display for NotUnderstood {
+impl fmt::Display for UsageError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.0)
     }
 }
 
-/// Reads a command line, without the program's own name.
-pub fn parse(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
+/// Parses the command-line arguments, excluding the program name.
+pub fn parse(mut parser: lexopt::Parser) -> Result<Command, UsageError> {
     let name = match next(&mut parser)? {
         None | Some(Long("help") | Short('h')) => return Ok(Command::Help),
         Some(Value(name)) => name.to_string_lossy().into_owned(),
         Some(option) => {
             let option = spelled(&option);
-            return Err(NotUnderstood(format!(
+            return Err(UsageError(format!(
                 "a command must come before {option}, as in `cargo xtask play {option}`"
             )));
         }
@@ -102,31 +105,32 @@ pub fn parse(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
         "bench" => without_options(parser, &name, Command::Bench),
         "package" => without_options(parser, &name, Command::Package),
         "build" => Ok(match flags(parser, &name, ["quick", "to-install"])? {
-            Some([_, true]) => Command::Build(For::Installing),
-            Some([true, _]) => Command::Build(For::ThisMachine),
-            Some(_) => Command::Build(For::Hosts),
+            Some([_, true]) => Command::Build(Purpose::Installing),
+            Some([true, _]) => Command::Build(Purpose::ThisMachine),
+            Some(_) => Command::Build(Purpose::Hosts),
             None => Command::Help,
         }),
         "play" => parse_play(parser),
         "test" => parse_test(parser),
+        "build-for-tests" => without_options(parser, &name, Command::BuildForTests),
         "after-trunk" => without_options(parser, &name, Command::AfterTrunk),
         "swarm" => parse_swarm(parser),
-        _ => Err(NotUnderstood(format!(
+        _ => Err(UsageError(format!(
             "there is no command `{name}`; there are play, test, build, swarm, bench, package and help"
         ))),
     }
 }
 
-fn parse_test(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
+fn parse_test(mut parser: lexopt::Parser) -> Result<Command, UsageError> {
     let (mut browser, mut long, mut parts) = (true, false, Vec::new());
     while let Some(argument) = next(&mut parser)? {
         match argument {
             Long("no-browser") => browser = false,
             Long("long") => long = true,
             Long("page") => {
-                let names = parser.values().map_err(|_| {
-                    NotUnderstood("--page needs the name of a test file, such as learn".into())
-                })?;
+                let names = parser
+                    .values()
+                    .map_err(|_| UsageError("--page needs the name of a test file, such as learn".into()))?;
                 return Ok(Command::PageTest(
                     names.map(|name| name.to_string_lossy().into_owned()).collect(),
                 ));
@@ -158,7 +162,7 @@ fn parse_test(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
     Ok(if long { Command::LongTest(parts) } else { Command::Test { browser } })
 }
 
-fn parse_play(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
+fn parse_play(mut parser: lexopt::Parser) -> Result<Command, UsageError> {
     let (mut open, mut port) = (false, DEFAULT_PORT);
     while let Some(argument) = next(&mut parser)? {
         match argument {
@@ -171,12 +175,12 @@ fn parse_play(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
     Ok(Command::Play { open, port })
 }
 
-/// Which of a command's options stand there; nothing where help is asked for.
+/// Returns which of the named flags are present, or `None` if help was requested.
 fn flags<const N: usize>(
     mut parser: lexopt::Parser,
     command: &str,
     names: [&str; N],
-) -> Result<Option<[bool; N]>, NotUnderstood> {
+) -> Result<Option<[bool; N]>, UsageError> {
     let mut is_there = [false; N];
     while let Some(argument) = next(&mut parser)? {
         match (names.iter().position(|name| argument == Long(name)), argument) {
@@ -190,7 +194,7 @@ fn flags<const N: usize>(
     Ok(Some(is_there))
 }
 
-fn parse_swarm(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
+fn parse_swarm(mut parser: lexopt::Parser) -> Result<Command, UsageError> {
     let (mut runs, mut seed) = (None, 1);
     while let Some(argument) = next(&mut parser)? {
         match argument {
@@ -202,16 +206,12 @@ fn parse_swarm(mut parser: lexopt::Parser) -> Result<Command, NotUnderstood> {
             other => return Err(unknown("swarm", &spelled(&other), "--runs N and --seed S")),
         }
     }
-    let runs = runs
-        .ok_or_else(|| NotUnderstood("swarm needs --runs N, as in `cargo xtask swarm --runs 1000`".into()))?;
+    let runs =
+        runs.ok_or_else(|| UsageError("swarm needs --runs N, as in `cargo xtask swarm --runs 1000`".into()))?;
     Ok(Command::Swarm { runs, seed })
 }
 
-fn without_options(
-    mut parser: lexopt::Parser,
-    name: &str,
-    command: Command,
-) -> Result<Command, NotUnderstood> {
+fn without_options(mut parser: lexopt::Parser, name: &str, command: Command) -> Result<Command, UsageError> {
     match next(&mut parser)? {
         None => Ok(command),
         Some(Long("help") | Short('h')) => Ok(Command::Help),
@@ -219,8 +219,8 @@ fn without_options(
     }
 }
 
-fn next(parser: &mut lexopt::Parser) -> Result<Option<lexopt::Arg<'_>>, NotUnderstood> {
-    parser.next().map_err(|error| NotUnderstood(error.to_string()))
+fn next(parser: &mut lexopt::Parser) -> Result<Option<lexopt::Arg<'_>>, UsageError> {
+    parser.next().map_err(|error| UsageError(error.to_string()))
 }
 
 fn spelled(argument: &lexopt::Arg<'_>) -> String {
@@ -231,20 +231,20 @@ fn spelled(argument: &lexopt::Arg<'_>) -> String {
     }
 }
 
-fn unknown(command: &str, argument: &str, known: &str) -> NotUnderstood {
-    NotUnderstood(format!("{command} does not know `{argument}`; it takes {known}"))
+fn unknown(command: &str, argument: &str, known: &str) -> UsageError {
+    UsageError(format!("{command} does not know `{argument}`; it takes {known}"))
 }
 
-/// The number that follows `option`, at least `least`.
-fn number<N>(parser: &mut lexopt::Parser, option: &str, expected: &str, least: N) -> Result<N, NotUnderstood>
+/// Parses the number that follows `option`, which must be at least `least`.
+fn number<N>(parser: &mut lexopt::Parser, option: &str, expected: &str, least: N) -> Result<N, UsageError>
 where
     N: std::str::FromStr + PartialOrd,
 {
-    let value = parser.value().map_err(|_| NotUnderstood(format!("{option} needs {expected}")))?;
+    let value = parser.value().map_err(|_| UsageError(format!("{option} needs {expected}")))?;
     let value = value.to_string_lossy();
     match value.parse() {
         Ok(number) if number >= least => Ok(number),
-        _ => Err(NotUnderstood(format!("{option} is `{value}`; it must be {expected}"))),
+        _ => Err(UsageError(format!("{option} is `{value}`; it must be {expected}"))),
     }
 }
 
@@ -252,7 +252,7 @@ where
 mod tests {
     use super::*;
 
-    fn parsed(line: &str) -> Result<Command, NotUnderstood> {
+    fn parsed(line: &str) -> Result<Command, UsageError> {
         parse(lexopt::Parser::from_args(line.split_whitespace()))
     }
 
@@ -270,8 +270,8 @@ mod tests {
         assert_eq!(parsed("test --page learn"), Ok(Command::PageTest(vec!["learn".to_owned()])));
         assert_eq!(parsed("package"), Ok(Command::Package));
         assert_eq!(parsed("test --no-browser"), Ok(Command::Test { browser: false }));
-        assert_eq!(parsed("build"), Ok(Command::Build(For::Hosts)));
-        assert_eq!(parsed("build --quick"), Ok(Command::Build(For::ThisMachine)));
+        assert_eq!(parsed("build"), Ok(Command::Build(Purpose::Hosts)));
+        assert_eq!(parsed("build --quick"), Ok(Command::Build(Purpose::ThisMachine)));
         assert_eq!(parsed("swarm --runs 5 --seed=7"), Ok(Command::Swarm { runs: 5, seed: 7 }));
     }
 
@@ -294,7 +294,7 @@ mod tests {
             ("swarm --runs 0", "a whole number from 1"),
             ("swarm --runs 1 --seed -1", "a whole number from 0"),
         ] {
-            let NotUnderstood(message) = parsed(line).expect_err(line);
+            let UsageError(message) = parsed(line).expect_err(line);
             assert!(message.contains(told), "`{line}` was told: {message}");
         }
     }

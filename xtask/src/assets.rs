@@ -1,9 +1,9 @@
-//! What `index.html` and `Trunk.toml` ask for beside the module: the files that the page names, and the tags that load it.
+//! Copies the assets that `index.html` lists, and inserts the script tags that `Trunk.toml` defines.
 //!
-//! Trunk would do this. Building Trunk takes longer than everything else together, so the little that it does is done here.
+//! Trunk would do this, but building Trunk takes longer than everything else together.
 //!
-//! **To add a file to the site.** A `data-trunk` line in `index.html`. The build adds it to what works without a network
-//! (`xtask/src/offline.rs`). Test: `tests/browser/offline.test.mjs`.
+//! **To add a file to the site.** Add a `data-trunk` line to `index.html`. The build also caches the file for
+//! offline use (`xtask/src/offline.rs`). Test: `tests/browser/offline.test.mjs`.
 
 use std::fs;
 use std::path::Path;
@@ -15,7 +15,7 @@ use crate::{checkout, compile, process};
 
 const SETTINGS: &str = "Trunk.toml";
 
-/// Empties `site`, and fills it as Trunk would.
+/// Empties `site`, and fills it with `index.html` and its assets, as the Trunk bundler would.
 pub fn lay_out(site: &Path) -> Result<()> {
     process::empty(site)?;
     let source = checkout::root().join("index.html");
@@ -28,7 +28,7 @@ pub fn lay_out(site: &Path) -> Result<()> {
     Ok(())
 }
 
-/// What `Trunk.toml` puts in place of the module's link.
+/// The script and preload tags from `Trunk.toml`, which load the WebAssembly module.
 struct Patterns {
     script: String,
     preload: String,
@@ -54,18 +54,18 @@ impl Patterns {
     }
 }
 
-/// `index.html` as it is served, and what it had copied.
+/// The processed `index.html`, and the assets that it lists.
 struct Page {
     html: String,
     assets: Vec<Asset>,
 }
 
-/// A file or folder that the page wants beside it.
+/// A file or folder to copy into the site.
 #[derive(Debug, PartialEq, Eq)]
 struct Asset {
-    /// Relative to the checkout.
+    /// The asset's source path, relative to the checkout.
     from: String,
-    /// The folder of the site that it is put into; for a folder, what it becomes.
+    /// The target folder within the site. A folder's content is copied directly into it.
     into: String,
     is_folder: bool,
 }

@@ -1,4 +1,4 @@
-//! Running the page's tests, which stand in `tests/browser/`.
+//! Runs the page's tests in `tests/browser/`.
 
 use std::fmt::Display;
 use std::fs;
@@ -9,7 +9,8 @@ use anyhow::{Context, Result, ensure};
 
 use crate::{browsers, checkout, node, package, process};
 
-/// Node.js, about to run a script of `tests/browser/` that holds the page against the command line of `profile`.
+/// Returns a Node.js command for a script of `tests/browser/`, which compares the page with the command line
+/// built with `profile`.
 pub fn script(name: &str, profile: &str) -> Result<Command> {
     node::set_up()?;
     let screenshots = checkout::target().join("screenshots");
@@ -28,7 +29,8 @@ pub fn run(files: &[impl Display], profile: &str, variables: &[(&str, PathBuf)])
     process::run(node.envs(variables.iter().cloned()))
 }
 
-/// The names of the test files for Chromium. How Node's test runner reads a folder's name differs between its versions.
+/// Lists the test files for Chromium, except `left_out`. They are listed here because Node's versions treat a
+/// folder argument differently.
 pub fn all_but(left_out: &[&str]) -> Result<Vec<String>> {
     let folder = checkout::browser_tests();
     let mut names = Vec::new();

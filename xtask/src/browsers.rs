@@ -7,10 +7,10 @@ use anyhow::{Context, Result, bail};
 
 use crate::debian;
 
-/// Names the browser to take, before all others.
+/// The environment variable that overrides the choice of Chromium.
 const CHOSEN: &str = "FAULTLINE_CHROMIUM";
 
-/// Chromium without a window, of a Debian package of its own: the tests take three quarters of the time with it.
+/// The path of Debian's headless Chromium, with which the tests take three quarters of the time.
 const WINDOWLESS: &str = "/usr/bin/chromium-headless-shell";
 
 /// Where the platforms' packages put Chromium, Chrome and Edge.
@@ -45,7 +45,7 @@ pub fn chromium() -> Result<PathBuf> {
         return Ok(chosen);
     }
     if debian::is_debian() && !Path::new(WINDOWLESS).is_file() {
-        // With a font: without any, every text is a row of boxes, and nothing is as wide as it should be.
+        // Install a font too: without one, text renders as boxes of the wrong width.
         let installed =
             debian::install(&["chromium-headless-shell", "fonts-dejavu-core"], "the browser's tests");
         match (installed, find()) {
@@ -62,7 +62,7 @@ fn find() -> Option<PathBuf> {
     USUAL_PLACES.iter().map(PathBuf::from).find(|place| place.is_file())
 }
 
-/// Firefox; none where it is missing and cannot be installed.
+/// Returns the path of Firefox, or `None` if it is missing and cannot be installed.
 pub fn firefox() -> Result<Option<PathBuf>> {
     let places = [
         "/usr/bin/firefox-esr",
@@ -73,7 +73,7 @@ pub fn firefox() -> Result<Option<PathBuf>> {
     find_or_install("FAULTLINE_FIREFOX", &places, &["firefox-esr"], "the tests in Firefox")
 }
 
-/// WebKit's WebDriver; none where it is missing and cannot be installed.
+/// Returns the path of WebKit's WebDriver, or `None` if it is missing and cannot be installed.
 pub fn webkit_driver() -> Result<Option<PathBuf>> {
     let packages = ["webkit2gtk-driver", "xvfb", "xauth"];
     find_or_install(

@@ -1,7 +1,6 @@
-//! Making the site's JavaScript and styles smaller with esbuild, from npm.
+//! Bundles and minifies the site's JavaScript and CSS with esbuild, from npm.
 //!
-//! A script gets what it imports from npm's packages into its own file: `boot.js` the decoder of xz. Comments
-//! that name a licence stay.
+//! Imports from npm packages are inlined, such as the xz decoder in `boot.js`. Licence comments are kept.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -12,7 +11,7 @@ use crate::{node, process};
 
 /// Bundles and minifies `files` in place.
 pub fn run(files: &[PathBuf]) -> Result<()> {
-    // By its interface: how its command is installed depends on whether npm may run install scripts.
+    // Use esbuild's API, because how its command is installed depends on whether npm may run install scripts.
     let mut command = Command::new("node");
     command.arg("-e").arg(BUNDLE).arg(node::packages()).args(files);
     process::run(&mut command).context("bundling scripts and styles")

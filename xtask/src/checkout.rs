@@ -1,4 +1,4 @@
-//! Where things stand in this checkout.
+//! Paths within this checkout.
 
 use std::path::{Path, PathBuf};
 
@@ -14,18 +14,19 @@ pub fn dist() -> PathBuf {
     elsewhere().unwrap_or_else(|| root().to_owned()).join("dist")
 }
 
-/// Everything that can be deleted and made again. `CARGO_TARGET_DIR` is not heeded: what this crate keeps
-/// there must not be shared between checkouts.
+/// Returns the folder for build artefacts. `CARGO_TARGET_DIR` is ignored, because xtask's files must not be
+/// shared between checkouts.
 pub fn target() -> PathBuf {
     elsewhere().unwrap_or_else(|| root().join("target"))
 }
 
-/// The folder that `build.rs` names: while a program is installed, nothing may be written beside its source.
+/// Returns the build folder that `build.rs` sets during `cargo install`, when nothing may be written beside
+/// the source.
 fn elsewhere() -> Option<PathBuf> {
     std::env::var_os("FAULTLINE_BUILD_IN").map(PathBuf::from)
 }
 
-/// The browser's tests and their Node packages.
+/// Returns the folder of the browser tests and their Node packages.
 pub fn browser_tests() -> PathBuf {
     root().join("tests").join("browser")
 }

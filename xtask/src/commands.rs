@@ -1,4 +1,4 @@
-//! What each command does.
+//! The implementation of each `cargo xtask` command.
 
 use std::fs;
 
@@ -6,23 +6,27 @@ use anyhow::Result;
 use site_server::Server;
 
 use crate::arguments::{Command, help};
-use crate::compile::{Compiling, For};
+use crate::compile::{PageCompiler, Purpose};
 use crate::process::native_cargo as cargo;
 use crate::steps::Steps;
-use crate::{browser_tests, checkout, long_tests, package, process, quick_tests, site};
+use crate::{browser_tests, checkout, long_tests, package, plain_pages, process, quick_tests, site};
 
-/// Does what was asked for.
+/// Executes a parsed command.
 pub fn run(command: Command) -> Result<()> {
     match command {
         Command::Help => println!("{}", help()),
-        Command::Build(page_is_for) => {
-            site::build(&Compiling::set_up(page_is_for)?)?;
-            if page_is_for == For::Installing {
+        Command::Build(purpose) => {
+            site::build(&PageCompiler::set_up(purpose)?)?;
+            if purpose == Purpose::Installing {
                 package::zip(&checkout::dist(), &checkout::target().join("site.zip"))?;
+            } else {
+                plain_pages::write(&checkout::dist())?;
             }
         }
+        Command::BuildForTests => site::build(&PageCompiler::set_up(Purpose::ThisMachine)?)?,
         Command::Package => {
-            site::build(&Compiling::set_up(For::Hosts)?)?;
+            site::build(&PageCompiler::set_up(Purpose::Hosts)?)?;
+            plain_pages::write(&checkout::dist())?;
             package::write(&checkout::target().join("package"))?;
         }
         Command::Bench => bench()?,
@@ -37,17 +41,19 @@ pub fn run(command: Command) -> Result<()> {
 }
 
 fn play(open: bool, port: u16) -> Result<()> {
-    // First of all: that the port is in use should not be said after minutes of building.
+    // Bind the port first, so that a port in use is reported before minutes of building.
     let server = Server::listen(Box::new(|name| fs::read(checkout::dist().join(name)).ok()), port)?;
     say_how_long();
-    site::build(&Compiling::set_up(For::ThisMachine)?)?;
+    site::build(&PageCompiler::set_up(Purpose::ThisMachine)?)?;
+    // The page needs no plain pages, so it is served while the program that writes them compiles.
+    std::thread::spawn(|| plain_pages::write(&checkout::dist()).inspect_err(|error| eprintln!("{error:#}")));
     println!("{}", server.greeting());
     server.serve(open)
 }
 
-/// What somebody who waits for the first page wants to know.
+/// Prints an estimate of how long building the page will take.
 fn say_how_long() {
-    if For::ThisMachine.module().exists() {
+    if Purpose::ThisMachine.module().exists() {
         println!("Building the page: under a minute after a small change.");
     } else {
         println!("Building the page for the first time: about 5 minutes on two cores; later under a minute.");
@@ -55,7 +61,8 @@ fn say_how_long() {
 }
 
 fn bench() -> Result<()> {
-    site::build(&Compiling::set_up(For::Hosts)?)?;
+    site::build(&PageCompiler::set_up(Purpose::Hosts)?)?;
+    plain_pages::write(&checkout::dist())?;
     process::run(&mut cargo(&["build", "--release", "--package", "faultline"]))?;
     process::run(&mut browser_tests::script("bench-response.mjs", "release")?)?;
     process::run(&mut browser_tests::script("bench.mjs", "release")?)

@@ -1,4 +1,4 @@
-//! Compiling the page for the browser: a release build or a development build.
+//! Compiles the page for the browser: a release build or a development build.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -8,78 +8,80 @@ use anyhow::{Context, Result};
 use crate::wasm_target::{self, WasmRust};
 use crate::{checkout, process};
 
-/// The program that is the page and its worker.
+/// The name of the binary that is both the page and its worker.
 pub const PROGRAM: &str = "faultline-ui";
 pub const TARGET: &str = "wasm32-unknown-unknown";
 
-/// Settings of the profile `site` for a page that comes from the user's own disk: its size does not matter.
+/// Overrides of the `site` profile that compile faster, for a page that is served locally, where size does
+/// not matter.
 const INSTALLED: [(&str, &str); 2] =
     [("CARGO_PROFILE_SITE_LTO", "false"), ("CARGO_PROFILE_SITE_CODEGEN_UNITS", "8")];
 
-/// Who the page is for.
+/// The purpose of a site build, which decides its optimisation and compression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum For {
-    /// Everybody who opens it from a host: small and fast.
+pub enum Purpose {
+    /// A release build for static hosts: small and fast.
     Hosts,
-    /// Whoever builds it, on this machine.
+    /// A development build for this machine, which compiles quickly.
     ThisMachine,
-    /// Whoever installs the program by cargo, and may have nothing but Rust.
+    /// A build during `cargo install`, where Rust may be the only tool available.
     Installing,
 }
 
-impl For {
-    /// In `Cargo.toml`.
+impl Purpose {
+    /// Returns the name of the build's Cargo profile.
     fn profile(self) -> &'static str {
-        if self == For::ThisMachine { "site-quick" } else { "site" }
+        if self == Purpose::ThisMachine { "site-quick" } else { "site" }
     }
 
-    /// Where the compiled module stands.
+    /// Returns the path of the compiled WebAssembly module.
     pub fn module(self) -> PathBuf {
         target_folder().join(TARGET).join(self.profile()).join(format!("{PROGRAM}.wasm"))
     }
 }
 
-/// All that it takes to compile the page.
-pub struct Compiling {
+/// The toolchain and settings for compiling the page.
+pub struct PageCompiler {
     rust: WasmRust,
-    pub page_is_for: For,
+    pub purpose: Purpose,
 }
 
-impl Compiling {
-    /// Finds or sets up what is needed.
-    pub fn set_up(page_is_for: For) -> Result<Compiling> {
-        if page_is_for == For::Installing {
-            // `build.rs` has found the target. Installing one program is no permission to install others.
-            return Ok(Compiling { rust: WasmRust::Rustup, page_is_for });
+impl PageCompiler {
+    /// Finds or installs a toolchain for WebAssembly, and fetches the dependencies.
+    pub fn set_up(purpose: Purpose) -> Result<PageCompiler> {
+        if purpose == Purpose::Installing {
+            // `build.rs` has found the target already. Installing one program gives no permission to install
+            // others.
+            return Ok(PageCompiler { rust: WasmRust::Rustup, purpose });
         }
         process::run(process::cargo().current_dir(checkout::root()).args(["fetch", "--quiet"]))
             .context("the crates that Faultline depends on could not be fetched; is there a network?")?;
-        Ok(Compiling { rust: wasm_target::set_up()?, page_is_for })
+        Ok(PageCompiler { rust: wasm_target::set_up()?, purpose })
     }
 
-    /// Whether the Rust that runs us, and so its linter, compiles for the browser.
+    /// Returns whether the toolchain that runs xtask, and therefore its clippy, can compile for WebAssembly.
     pub fn is_by_our_rust(&self) -> bool {
         self.rust == WasmRust::Rustup
     }
 
-    /// Compiles the page, and returns its module.
+    /// Compiles the page, and returns the path of its WebAssembly module.
     pub fn run(&self) -> Result<PathBuf> {
         let mut cargo = Command::new(self.rust.cargo());
         self.rust.configure(&mut cargo);
         cargo.env("PATH", process::path_with_first(self.rust.programs().as_slice())?);
         cargo.env("CARGO_TARGET_DIR", target_folder());
-        if self.page_is_for == For::Installing {
+        if self.purpose == Purpose::Installing {
             cargo.envs(INSTALLED);
         }
         cargo.current_dir(checkout::root()).args(["build", "--package", "faultline", "--bin", PROGRAM]);
-        cargo.args(["--features", "split", "--target", TARGET, "--profile", self.page_is_for.profile()]);
+        cargo.args(["--features", "split", "--target", TARGET, "--profile", self.purpose.profile()]);
         process::run(&mut cargo).context("the site could not be built")?;
-        Ok(self.page_is_for.module())
+        Ok(self.purpose.module())
     }
 }
 
-/// A folder of its own: the Rust that compiles for the browser may not be the one that compiles for this machine, and each
-/// would compile everything anew after the other.
+/// Returns the target folder for WebAssembly. It is separate because the WebAssembly toolchain may differ
+/// from the native one, and they would invalidate each other's builds.
 fn target_folder() -> PathBuf {
     checkout::target().join("wasm")
 }

@@ -1,7 +1,7 @@
-//! Compressing the site's WebAssembly with xz, which `static/web-assembly.js` undoes while the file arrives.
+//! Compresses the site's WebAssembly with xz. `static/web-assembly.js` decompresses it while it downloads.
 //!
-//! Hosts of static files compress with gzip at best, and many not at all: gzip makes the module a fifth
-//! larger than xz does, and leaving it as it is makes it three times as large.
+//! Static hosts offer gzip at best, and many no compression at all. With gzip the module is a fifth larger
+//! than with xz, and uncompressed it is three times as large.
 
 use std::fs;
 use std::io::Write;
@@ -11,10 +11,10 @@ use anyhow::{Context, Result};
 use flate2::write::GzEncoder;
 use lzma_rust2::{CheckType, XzOptions, XzWriter};
 
-/// How far back a repetition is looked for. The page has to hold as much while it decompresses.
+/// The xz dictionary size. The page needs as much memory while it decompresses.
 const DICTIONARY_BYTES: u32 = 4 << 20;
 
-/// Of xz's levels, the one that takes least time and the one that gives least bytes.
+/// The fastest xz preset. `SMALLEST` is the preset that compresses best.
 const FASTEST: u32 = 0;
 const SMALLEST: u32 = 9;
 
@@ -23,11 +23,11 @@ const SMALLEST: u32 = 9;
 pub enum Compression {
     SmallestXz,
     FastestXz,
-    /// For a site that is built without npm, which has the decoder of xz. Browsers undo gzip themselves.
+    /// Gzip, for a site built without npm, which supplies the xz decoder. Browsers decompress gzip natively.
     Gzip,
 }
 
-/// Replaces each module by its compressed self, which has `.xz` or `.gz` behind its name.
+/// Replaces each module with a compressed file that ends in `.xz` or `.gz`.
 pub fn run(modules: &[PathBuf], compression: Compression) -> Result<()> {
     for file in modules {
         let module = fs::read(file).with_context(|| format!("reading {}", file.display()))?;
@@ -50,7 +50,7 @@ pub fn run(modules: &[PathBuf], compression: Compression) -> Result<()> {
     Ok(())
 }
 
-/// Tells the scripts and pages that load modules that these are compressed with gzip.
+/// Rewrites the scripts and pages that load modules to fetch the gzip files instead of the xz files.
 pub fn ask_for_gzip(loaders: &[PathBuf]) -> Result<()> {
     for file in loaders {
         let text = fs::read_to_string(file)?.replace(".wasm.xz", ".wasm.gz");
@@ -63,11 +63,11 @@ pub fn ask_for_gzip(loaders: &[PathBuf]) -> Result<()> {
 
 fn compressed(bytes: &[u8], level: u32) -> std::io::Result<Vec<u8>> {
     let mut options = XzOptions::with_preset(level);
-    // The one check that every decoder of xz knows.
+    // CRC32 is the only integrity check that every xz decoder supports.
     options.set_check_sum_type(CheckType::Crc32);
     options.lzma_options.dict_size = DICTIONARY_BYTES;
-    // What comes next is guessed from the whole byte before it, and not from where it stands: instructions
-    // of WebAssembly are not aligned.
+    // Use more context bits from the previous byte and none from the position, because WebAssembly
+    // instructions are not aligned.
     options.lzma_options.lc = 4;
     options.lzma_options.pb = 0;
     if level == SMALLEST {
@@ -97,7 +97,7 @@ mod tests {
     #[test]
     fn the_check_is_one_that_small_decoders_know() {
         let compressed = compressed(b"module", FASTEST).expect("it can be compressed");
-        // Behind the six bytes that say `xz` stand the flags of the stream; 1 is CRC32.
+        // The stream flags follow the six magic bytes, and 1 means CRC32.
         assert_eq!(compressed[..8], *b"\xfd7zXZ\0\0\x01");
     }
 }

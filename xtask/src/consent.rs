@@ -1,4 +1,4 @@
-//! Asking before anything outside the checkout and the user's caches is changed.
+//! Asks for consent before anything outside the checkout and the user's caches is changed.
 
 use std::io::{self, BufRead, IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -7,13 +7,13 @@ use anyhow::{Result, bail};
 
 static IS_GIVEN: AtomicBool = AtomicBool::new(false);
 
-/// Agrees to everything for the rest of this command.
+/// Grants consent to all system changes for the rest of this command.
 pub fn give() {
     IS_GIVEN.store(true, Ordering::Relaxed);
 }
 
-/// Whether somebody could answer a question.
-pub fn is_anybody_there() -> bool {
+/// Returns whether standard input is a terminal, so that a user could answer a prompt.
+pub fn is_interactive() -> bool {
     io::stdin().is_terminal()
 }
 

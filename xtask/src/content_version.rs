@@ -1,10 +1,10 @@
-//! The site's version: a hash over all its files, so that a browser that kept old files never mixes them with
-//! new ones.
+//! Cache busting: the site's version is a hash of all its files, so a browser never mixes cached old files
+//! with new ones.
 //!
-//! Only pages are told: `?v=<version>` is added to every file of the site that one names. From there on
-//! the version is inherited instead of written: `boot.js` reads it from its own URL and adds it to whatever
-//! it loads, the page's WebAssembly and worker included, and these do the same. No compiled file has to be
-//! edited, every URL stays relative, and the same files work without a version.
+//! Only HTML pages are rewritten, by appending `?v=<version>` to every site file that they refer to. From
+//! there the version is inherited: `boot.js` reads it from its own URL and adds it to whatever it loads,
+//! including the WebAssembly and the worker, which do the same. No compiled file has to be edited, every URL
+//! stays relative, and the same files work without a version.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -13,11 +13,10 @@ use anyhow::{Context, Result};
 
 use crate::fingerprint;
 
-/// How much of the hash is kept, in hexadecimal digits: 48 bits are ample to tell one deployment from the
-/// next.
+/// The length of the site's version in hex digits. 48 bits are ample to tell deployments apart.
 const VERSION_LENGTH: usize = 12;
 
-/// Adds the version to what the pages of the site name, and returns it.
+/// Computes the site's version, appends it to the URLs in the site's pages, and returns it.
 pub fn stamp(site: &Path) -> Result<String> {
     let version = version_of(site)?;
     for page in
@@ -43,12 +42,12 @@ fn version_of(site: &Path) -> Result<String> {
     Ok(version)
 }
 
-/// The name of a file of the site as it stands in a URL: the same on every platform.
+/// Returns a site file's URL path, with forward slashes on every platform.
 pub fn name_in(site: &Path, file: &Path) -> Result<String> {
     Ok(file.strip_prefix(site)?.to_string_lossy().replace('\\', "/"))
 }
 
-/// All files of a folder and of the folders in it, in order.
+/// Lists all files under a folder recursively, sorted.
 pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(folder).with_context(|| format!("reading {}", folder.display()))? {
@@ -63,7 +62,7 @@ pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// `html` with `?v=<version>` after each `href` and `src` that names a file of the site.
+/// Returns `html` with `?v=<version>` appended to each `href` and `src` that names a site file.
 fn stamp_html(html: &str, version: &str, is_file_of_site: impl Fn(&str) -> bool) -> String {
     let mut stamped = String::with_capacity(html.len());
     let mut rest = html;
@@ -80,8 +79,7 @@ fn stamp_html(html: &str, version: &str, is_file_of_site: impl Fn(&str) -> bool)
     stamped + rest
 }
 
-/// Splits `html` at its first `href` or `src`: what stands before its value, the quote, the value, what
-/// follows it.
+/// Splits `html` at its first `href` or `src` value, into (text before, quote character, value, text after).
 fn next_reference(html: &str) -> Option<(&str, char, &str, &str)> {
     let attributes = [" href=\"", " src=\"", " href='", " src='"];
     let (start, attribute) = attributes.iter().filter_map(|name| Some((html.find(name)?, name))).min()?;

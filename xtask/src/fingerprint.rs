@@ -1,8 +1,8 @@
-//! Telling contents apart by a hash.
+//! Content hashes for versions and caches.
 
 use sha2::{Digest, Sha256};
 
-/// SHA-256 of all pieces, one behind the other, in hexadecimal digits.
+/// Returns the SHA-256 of the concatenated pieces, in hexadecimal.
 pub fn of<Piece: AsRef<[u8]>>(pieces: impl IntoIterator<Item = Piece>) -> String {
     let mut hash = Sha256::new();
     for piece in pieces {

@@ -1,4 +1,5 @@
-//! Installs the program as users do, each way into an empty folder. `tests/browser/installed.test.mjs` then plays it.
+//! Installs the program as users do, each method into an empty folder, for `tests/browser/installed.test.mjs`
+//! to test.
 
 use std::fs::File;
 use std::path::PathBuf;
@@ -8,7 +9,7 @@ use zip::ZipArchive;
 
 use crate::{checkout, package, process};
 
-/// Unpacks a package of the site that is built. Returns the program.
+/// Packages the built site with the program, and unpacks the package. Returns the executable's path.
 pub fn from_package() -> Result<PathBuf> {
     let folder = checkout::target().join("installed/package");
     let package = package::write(&folder)?;
@@ -16,7 +17,8 @@ pub fn from_package() -> Result<PathBuf> {
     Ok(folder.join("unpacked").join(package::program()))
 }
 
-/// Installs the last commit of this checkout, which compiles everything anew. Returns the program.
+/// Installs this checkout's last commit with `cargo install --git`, which recompiles everything. Returns the
+/// executable's path.
 pub fn from_git() -> Result<PathBuf> {
     let folder = checkout::target().join("installed/git");
     process::empty(&folder)?;

@@ -1,18 +1,18 @@
-//! `cargo xtask test --long`: all that is too slow for every change, in parts that can be run alone.
+//! `cargo xtask test --long`: the tests that are too slow for every change, in parts that can be run alone.
 
 use std::path::PathBuf;
 
 use anyhow::Result;
 
-use crate::compile::{Compiling, For};
+use crate::compile::{PageCompiler, Purpose};
 use crate::quick_tests::{CHECKED, native_tests};
 use crate::steps::Steps;
-use crate::{browser_tests, browsers, installing, process, site, trunk, twins};
+use crate::{browser_tests, browsers, checkout, installing, plain_pages, process, site, trunk, twins};
 
-/// What stands in the names of tests that play every bundled file of a kind, or that check what a bundled scenario claims.
+/// Name filters for the tests that play all bundled content, or check a bundled scenario's claims.
 const CONTENT: [&str; 2] = ["all_content_", "_scenarios::"];
 
-/// A part of the long tests.
+/// One named suite of the long tests.
 #[derive(Debug)]
 pub struct Part {
     pub name: &'static str,
@@ -27,7 +27,7 @@ impl PartialEq for Part {
     }
 }
 
-/// The first two divide the native tests between them, so that none is left out.
+/// The suites of the long tests. The first two together cover all native tests, so that none is left out.
 pub static PARTS: [Part; 9] = [
     Part {
         name: "content",
@@ -46,7 +46,7 @@ pub static PARTS: [Part; 9] = [
     },
     Part {
         name: "twins",
-        about: "experiments on real nginx, HAProxy, MySQL, PostgreSQL, Redis and etcd, held against the simulator",
+        about: "experiments on real nginx, HAProxy, MySQL, PostgreSQL, Redis and etcd, compared with the simulator",
         needs_browser: false,
         run: twins::test,
     },
@@ -78,16 +78,17 @@ pub static PARTS: [Part; 9] = [
     Part { name: "hour", about: "the page's memory during an hour of play", needs_browser: true, run: hour },
 ];
 
-/// Runs all of `parts`, also after one has failed: each takes too long to be asked for twice. Returns the first failure.
+/// Runs all of `parts`, even after a failure, because a rerun takes long. Returns the first failure.
 pub fn run(parts: &[&Part], steps: &mut Steps) -> Result<()> {
     let results: Vec<Result<()>> = parts.iter().map(|part| steps.run(part.name, part.run)).collect();
     results.into_iter().collect()
 }
 
-/// Builds the site for hosts, and the command line that it is held against.
+/// Builds the release site, and the command line that the browser tests compare it with.
 fn build() -> Result<()> {
-    site::build(&Compiling::set_up(For::Hosts)?)?;
-    process::run(native_tests().arg("--no-run"))
+    site::build(&PageCompiler::set_up(Purpose::Hosts)?)?;
+    process::run(native_tests().arg("--no-run"))?;
+    plain_pages::write_without_compiling(&checkout::dist())
 }
 
 fn long() -> (&'static str, PathBuf) {
@@ -96,7 +97,7 @@ fn long() -> (&'static str, PathBuf) {
 
 fn site_for_hosts() -> Result<()> {
     build()?;
-    // The page's speed is held against that of the program that users have.
+    // The page's speed is compared with that of the release build of the command line.
     process::run(&mut process::native_cargo(&["build", "--release", "--package", "faultline"]))?;
     browser_tests::run(&browser_tests::all_but(&["installed", "memory"])?, "release", &[long()])?;
     process::run(&mut browser_tests::script("bench.mjs", "release")?)

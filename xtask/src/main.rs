@@ -1,30 +1,30 @@
-//! `cargo xtask`: everything that is done to Faultline from a command line, on every platform the same.
+//! `cargo xtask`: builds, serves, tests and packages Faultline, in the same way on every platform.
 //!
-//! A fresh machine needs only rustup's Rust and Node.js; the rest is set up by the command that first needs
-//! it, is kept, and is not mentioned again. The files, in the order in which a command goes through them:
+//! A fresh machine needs only rustup's Rust and Node.js. Everything else is set up once, by the first command that
+//! needs it. The modules, in the order in which a command uses them:
 //!
-//! | file | what it knows |
+//! | module | purpose |
 //! |---|---|
-//! | [`arguments`] | what can be asked for, and the help |
-//! | [`steps`] | a named, timed step, and the table at the end |
-//! | [`meanwhile`] | a step that goes on beside others |
-//! | [`process`] | running another program, and what to say when it fails |
-//! | [`checkout`] | where things stand in this checkout |
-//! | [`fingerprint`] | telling contents apart by a hash |
+//! | [`arguments`] | argument parsing and the help text |
+//! | [`steps`] | named, timed steps, and their summary table |
+//! | [`background`] | a step that runs beside others |
+//! | [`process`] | running other programs, and reporting their failures |
+//! | [`checkout`] | paths within this checkout |
+//! | [`fingerprint`] | content hashes |
 //! | [`consent`], [`debian`] | asking before the machine is changed, and installing Debian packages |
-//! | [`wasm_target`] | a Rust that compiles for `wasm32-unknown-unknown` |
+//! | [`wasm_target`] | a toolchain that compiles for `wasm32-unknown-unknown` |
 //! | [`compile`] | compiling the page |
 //! | [`node`] | Node.js and the packages of `tests/browser/` |
 //! | [`site`] | the static site in `dist/` |
-//! | [`assets`] | what `index.html` and `Trunk.toml` ask for, without Trunk |
-//! | [`parts`] | what of the site's WebAssembly is loaded at first, and what later |
-//! | [`scheduler`] | that the page draws what an event caused before the next one comes |
-//! | [`wasm_opt`], [`compress`], [`bundle`], [`content_version`] | the finishing steps of the site |
-//! | [`pages`], [`model_cards`], [`offline`] | what is written into the site, and what is kept of it without a network |
-//! | [`package`], [`installing`] | the program with the site inside, and installing it as users do |
+//! | [`assets`] | copying the assets of `index.html` without Trunk |
+//! | [`parts`] | splitting the WebAssembly for lazy loading |
+//! | [`scheduler`] | patching Yew, so that each event is rendered before the next |
+//! | [`wasm_opt`], [`compress`], [`bundle`], [`content_version`] | optimising, compressing and versioning the site |
+//! | [`pages`], [`model_cards`], [`offline`] | generated site files, and the offline cache list |
+//! | [`package`], [`installing`] | packaging the program with its site, and installing it as users do |
 //! | [`quick_tests`], [`long_tests`] | the two tiers of tests |
-//! | [`browsers`], [`browser_tests`], [`trunk`] | the page's tests, and what they run in |
-//! | [`commands`] | what each command does with all these |
+//! | [`browsers`], [`browser_tests`], [`trunk`] | the page's tests and their browsers |
+//! | [`commands`] | the implementation of each command |
 
 // The lists in clippy.toml keep wall clocks and hash maps out of the simulation; this crate is not part of
 // it.
@@ -32,6 +32,7 @@
 
 mod arguments;
 mod assets;
+mod background;
 mod browser_tests;
 mod browsers;
 mod bundle;
@@ -45,13 +46,13 @@ mod debian;
 mod fingerprint;
 mod installing;
 mod long_tests;
-mod meanwhile;
 mod model_cards;
 mod node;
 mod offline;
 mod package;
 mod pages;
 mod parts;
+mod plain_pages;
 mod process;
 mod quick_tests;
 mod scheduler;
@@ -78,9 +79,8 @@ fn main() -> ExitCode {
             return ExitCode::from(NOT_UNDERSTOOD);
         }
     };
-    // A script that builds or tests has asked for all that this takes. Whoever only wants to play has not.
-    if !yes.is_empty() || !consent::is_anybody_there() && !matches!(command, arguments::Command::Play { .. })
-    {
+    // A non-interactive build or test implies consent to its setup. `play` does not.
+    if !yes.is_empty() || !consent::is_interactive() && !matches!(command, arguments::Command::Play { .. }) {
         consent::give();
     }
     match commands::run(command) {

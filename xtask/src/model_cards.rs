@@ -1,6 +1,5 @@
-//! Takes the model cards out of the module docs, so that there is one source:
-//! what the inspector shows beside a node is what the module says of itself. The
-//! page fetches a card when somebody opens it.
+//! Extracts the model cards from module docs, so that code and page share one source. The page's inspector
+//! fetches a node's card when the user opens it.
 
 use std::fs;
 use std::path::Path;
@@ -9,9 +8,9 @@ use anyhow::{Context, Result};
 
 use crate::checkout;
 
-/// Role name and the module whose doc is its model card.
+/// Each node role, with the module whose doc comment describes how that role is modelled.
 const CARDS: [(&str, &str); 25] = [
-    // Of no role: the search shows it.
+    // Not a role: the fault search shows this card.
     ("fault-model", "crates/scenario/src/fault_model.rs"),
     ("client", "crates/workload/src/client/mod.rs"),
     ("query-proxy", "crates/sql/src/query_proxy/mod.rs"),
@@ -19,7 +18,7 @@ const CARDS: [(&str, &str); 25] = [
     ("backup-store", "crates/sql/src/backup_store.rs"),
     ("shard-proxy", "crates/sql/src/shard_proxy/mod.rs"),
     ("mysql", "crates/sql/src/mysql/mod.rs"),
-    // Of a database server whose shard replicates by Raft.
+    // For a database server whose shard replicates by Raft.
     ("raft", "crates/sql/src/mysql/consensus/mod.rs"),
     ("ring-node", "crates/ring/src/ring_node/mod.rs"),
     ("collector", "crates/service/src/collector.rs"),
@@ -30,7 +29,7 @@ const CARDS: [(&str, &str); 25] = [
     ("load-balancer", "crates/front/src/balancer/mod.rs"),
     ("service", "crates/front/src/application/mod.rs"),
     ("cache", "crates/front/src/cache.rs"),
-    // Of a cache that is the store itself.
+    // For a cache that is itself the store.
     ("memory-store", "crates/front/src/memory_store.rs"),
     ("edge", "crates/front/src/edge.rs"),
     ("queue", "crates/front/src/queue.rs"),
@@ -38,11 +37,11 @@ const CARDS: [(&str, &str); 25] = [
     ("third-party", "crates/front/src/third_party.rs"),
     ("connector", "crates/front/src/consumer/capture.rs"),
     ("autoscaler", "crates/front/src/autoscaler.rs"),
-    // Of a worker where nobody counts views.
+    // For a worker outside a counting service.
     ("consumer", "crates/front/src/consumer/mod.rs"),
 ];
 
-/// Writes one file for each role into a folder.
+/// Writes the description of how each node role is modelled into a folder, one file per role.
 pub fn write(folder: &Path) -> Result<()> {
     fs::create_dir_all(folder)?;
     for (role, path) in CARDS {
@@ -53,7 +52,8 @@ pub fn write(folder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// The text of the leading `//!` lines, paragraphs separated by blank lines, wrapped lines joined.
+/// Returns the text of a file's leading `//!` lines, with wrapped lines joined and paragraphs separated by
+/// blank lines.
 fn module_doc(source: &str) -> String {
     let lines = source.lines().take_while(|line| line.starts_with("//!")).map(|line| line[3..].trim());
     let mut text = String::new();

@@ -1,5 +1,5 @@
-//! Node.js and the packages of `tests/browser/`: the browser's driver, the accessibility checker, and what the
-//! site is made with.
+//! Sets up the Node packages of `tests/browser/`: the browser driver, the accessibility checker, and the
+//! site's build tools.
 
 use std::fs;
 use std::path::PathBuf;
@@ -9,16 +9,16 @@ use anyhow::{Context, Result, bail};
 
 use crate::{checkout, fingerprint, process};
 
-/// The first Node.js that has what playwright-core and we ask of it. Debian 12's own is older.
+/// The minimum Node.js version that playwright-core and our scripts need. Debian 12's is older.
 const OLDEST_VERSION: (u32, u32) = (20, 11);
 
-/// Installs the Node packages, unless those of the present lock file are installed.
+/// Installs the Node packages, unless they already match the lock file.
 pub fn set_up() -> Result<()> {
     let folder = checkout::browser_tests();
     let lock =
         fs::read(folder.join("package-lock.json")).context("reading tests/browser/package-lock.json")?;
     let lock_hash = fingerprint::of([&lock]);
-    // Written last: where an installation was broken off, it is missing.
+    // Written last, so that it is missing after an interrupted installation.
     let installed_lock_hash = packages().join(".installed-lock-hash");
     if fs::read_to_string(&installed_lock_hash).is_ok_and(|installed| installed == lock_hash) {
         return Ok(());
@@ -36,7 +36,8 @@ pub fn packages() -> PathBuf {
     checkout::browser_tests().join("node_modules")
 }
 
-/// Nothing is installed here: Node.js comes from a different place on every platform.
+/// Checks that a recent Node.js and npm are available. It installs nothing, because that differs on every
+/// platform.
 fn check_node() -> Result<()> {
     let version = process::answer(Command::new("node").arg("--version"));
     let is_new_enough =
@@ -56,7 +57,7 @@ fn parse_version(answer: &str) -> Option<(u32, u32)> {
     Some((numbers.next()??, numbers.next()??))
 }
 
-/// npm, which is a script on Windows and must be named as such.
+/// Returns a command for npm, which is the script `npm.cmd` on Windows.
 pub fn npm() -> Command {
     Command::new(if cfg!(windows) { "npm.cmd" } else { "npm" })
 }

@@ -1,7 +1,7 @@
-//! What the site's service worker keeps for use without a network: every file of it.
+//! Writes the list of files that the service worker caches for offline use, which is the whole site.
 //!
-//! The list stands in `service-worker.js` itself, so that this file changes with every version: that is how browsers notice
-//! one. `version.txt` lets it ask which version the host has.
+//! The list is written into `service-worker.js` itself, so that the file changes with every version, which is
+//! how browsers notice an update. `version.txt` lets the worker ask which version the host has.
 
 use std::fs;
 use std::path::Path;
@@ -13,10 +13,10 @@ use crate::content_version::{files_below, name_in};
 use crate::fingerprint;
 
 const WORKER: &str = "service-worker.js";
-/// Of a file's hash, as of the site's version.
+/// The length of each file's hash in hex digits, the same as for the site's version.
 const HASH_LENGTH: usize = 12;
 
-/// Tells the service worker of `site` what belongs to this version. Comes last: every other file is as it stays.
+/// Writes the version and file list into the service worker. Call it last, when all other files are final.
 pub fn write(site: &Path, version: &str) -> Result<()> {
     let path = site.join(WORKER);
     let worker = fs::read_to_string(&path).with_context(|| format!("reading {}", path.display()))?;
@@ -28,7 +28,7 @@ pub fn write(site: &Path, version: &str) -> Result<()> {
     Ok(())
 }
 
-/// Name, size and hash of each file, and the size of all.
+/// Returns the name and hash of each site file, and their total size.
 fn list(site: &Path) -> Result<(Vec<Value>, usize)> {
     let (mut files, mut bytes) = (Vec::new(), 0);
     for path in files_below(site)? {
@@ -39,7 +39,7 @@ fn list(site: &Path) -> Result<(Vec<Value>, usize)> {
         let content = fs::read(&path).with_context(|| format!("reading {}", path.display()))?;
         let hash = fingerprint::of([&content]);
         bytes += content.len();
-        files.push(json!([name, content.len(), hash[..HASH_LENGTH]]));
+        files.push(json!([name, hash[..HASH_LENGTH]]));
     }
     Ok((files, bytes))
 }
@@ -58,7 +58,7 @@ mod tests {
         let worker = fs::read_to_string(site.join(WORKER)).expect("read");
         let version = fs::read_to_string(site.join("version.txt")).expect("read");
         fs::remove_dir_all(&site).expect("deleted");
-        let list = r#""files":[["static/one.json",3,"ba7816bf8f01"]]"#;
+        let list = r#""files":[["static/one.json","ba7816bf8f01"]]"#;
         assert!(worker.starts_with("const SITE={") && worker.contains(list), "{worker}");
         assert!(worker.ends_with("\nSITE.version"));
         assert_eq!(version, "0123456789ab");

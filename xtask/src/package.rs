@@ -1,4 +1,4 @@
-//! What people download: the program with the site inside, and the site alone for hosts.
+//! Builds the downloads: the program with the site embedded, and the site alone for hosts.
 
 use std::env::consts::{ARCH, EXE_SUFFIX, OS};
 use std::fs::{self, File};
@@ -13,7 +13,7 @@ use zip::write::SimpleFileOptions;
 use crate::content_version::{files_below, name_in};
 use crate::{checkout, fingerprint, process};
 
-/// Shells, and what each calls a file of completions.
+/// Each supported shell, with the name of its completion file.
 const COMPLETIONS: [(&str, &str); 4] = [
     ("bash", "faultline.bash"),
     ("zsh", "_faultline"),
@@ -21,18 +21,19 @@ const COMPLETIONS: [(&str, &str); 4] = [
     ("powershell", "faultline.ps1"),
 ];
 
-/// The name of the program's file.
+/// Returns the file name of the executable on this platform.
 pub fn program() -> String {
     format!("faultline{EXE_SUFFIX}")
 }
 
-/// Packs the site that is built, and a release build of the program around it, into an emptied `folder`. Returns the program's zip.
+/// Empties `folder`, and packages the built site and a release build that embeds it. Returns the path of the
+/// program's zip.
 pub fn write(folder: &Path) -> Result<PathBuf> {
     process::empty(folder)?;
     let name = format!("faultline-{}", checkout::locked_version("faultline")?);
     let site = folder.join(format!("{name}-site.zip"));
     zip(&checkout::dist(), &site)?;
-    // Only the program's own crate hears of the site: the library is not compiled again.
+    // Only the binary crate gets the `site_inside` flag, so the library is not recompiled.
     let compile =
         ["rustc", "--package", "faultline", "--bin", "faultline", "--release", "--", "--cfg", "site_inside"];
     process::run(process::native_cargo(&compile).env("FAULTLINE_SITE_ZIP", &site))?;
@@ -50,7 +51,7 @@ pub fn write(folder: &Path) -> Result<PathBuf> {
     Ok(package)
 }
 
-/// The program, its manual and its completions.
+/// Copies the program into `folder`, with its documentation, manual pages and shell completions.
 fn lay_out(built: &Path, folder: &Path) -> Result<()> {
     let root = checkout::root();
     for below in ["docs", "completions"] {

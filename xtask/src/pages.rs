@@ -1,8 +1,8 @@
-//! What the build writes into the site's pages.
+//! Generates parts of the site's HTML pages.
 //!
-//! `index.html` gets the text of all scenarios: who follows a link to the gallery (`#/`) can read it long before the
-//! WebAssembly is there, and also without. `embed.html`, the page for an iframe, is made of `index.html`, so that both
-//! load the same, with the same Content-Security-Policy.
+//! `index.html` gets the text of all scenarios, so that the gallery (`#/`) is readable before or without the
+//! WebAssembly. `embed.html`, the page for an iframe, is derived from `index.html`, so that both load the
+//! same files under the same Content-Security-Policy.
 
 use std::fmt::Write;
 use std::fs;
@@ -11,12 +11,12 @@ use std::path::Path;
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 
-/// Where `index.html` wants the scenarios.
+/// The placeholder in `index.html` that the gallery of scenarios replaces.
 const GALLERY: &str = "<!-- The scenarios, to be read while the page loads. -->";
-/// Around what only `index.html` has.
+/// The markers around the section of `index.html` that `embed.html` omits.
 const LEFT_OUT: (&str, &str) = ("<!-- Left out of embed.html", "<!-- Until here. -->");
 
-/// Finishes the pages in `site`.
+/// Generates `embed.html`, and inserts the gallery into `index.html`.
 pub fn write(site: &Path) -> Result<()> {
     let index = site.join("index.html");
     let html = fs::read_to_string(&index).with_context(|| format!("reading {}", index.display()))?;
@@ -38,13 +38,14 @@ pub fn allow_live_reload(site: &Path) -> Result<()> {
     Ok(fs::write(index, replaced(&html, "<script type=\"module\" src=\"afterwards.js\"></script>", "")?)?)
 }
 
-/// Only the figure, which tells its height to the page around it.
+/// Derives `embed.html` from `index.html`: a page with only the figure, which reports its height to the
+/// embedding page.
 fn embedded(html: &str) -> Result<String> {
     let (before, rest) = html.split_once(LEFT_OUT.0).context("index.html marks nothing to be left out")?;
     let (_, after) = rest.split_once(LEFT_OUT.1).context("index.html does not say where that ends")?;
     let html = format!("{before}<script type=\"module\" src=\"embed.js\"></script>{after}");
     let html = replaced(&html, "<html ", "<html data-page=\"embed\" ")?;
-    // A figure is a part of a text, not a page: this one gives it what every page has.
+    // A figure has no `main` element or heading of its own, so the embedding page adds them.
     let beginning = "<main><h1 class=\"hidden\">A run of Faultline</h1><div id=\"app\" data-page=\"embed\">";
     let html = replaced(&html, "<div id=\"app\">", beginning)?;
     let html = replaced(&html, "<main class=\"waiting\">", "<div class=\"waiting\">")?;
@@ -61,7 +62,7 @@ fn replaced(html: &str, old: &str, new: &str) -> Result<String> {
     Ok(html.replace(old, new))
 }
 
-/// The gallery's text, which shows where the address ends with its id, `#/`; the style sheet does that.
+/// Renders the static gallery of scenarios. The style sheet shows it when the URL ends in its id, `#/`.
 fn gallery(scenarios: &Path) -> Result<String> {
     let read = |name: &str| -> Result<Value> {
         let path = scenarios.join(name);

@@ -1,9 +1,9 @@
-//! Cutting the site's WebAssembly into parts: what the first page needs, and what is loaded when it is first needed.
+//! Splits the site's WebAssembly into a main module for the first page, and parts that are loaded on demand.
 //!
-//! The functions that a later part is entered by are marked in the source (`crates/page/src/later.rs`). What else goes there
-//! follows from who calls and reads what: all that the first page can't reach without them. The linker is asked to
-//! leave in the module what that is known by, its relocations; so the cut comes before wasm-bindgen, which makes the
-//! JavaScript of the first part alone. Later parts ask nothing of the browser but through the first.
+//! The entry functions of lazy parts are marked in the source (`crates/page/src/later.rs`). A part also gets
+//! all code and data that the first page can reach only through those functions. The split needs the linker's
+//! relocations, so it runs before wasm-bindgen, which generates JavaScript only for the main module. Lazy
+//! parts call the browser only through the main module.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -16,17 +16,19 @@ use wasm_split_cli_support::{Options, transform};
 
 use crate::{checkout, compile};
 
-/// The script from which the first part imports what loads the others, as `static/parts.js` says.
+/// The script from which the main WebAssembly module imports the loaders of lazily loaded modules. See
+/// `static/parts.js`.
 pub const LOADERS: &str = "./parts.js";
 
-/// Each set of parts that share code has a module, and most of these are a function or two. Modules up to this size travel
-/// together in one file, which saves some two hundred requests.
+/// Maximum size of a shared WebAssembly module that is bundled with other small ones. Code splitting makes a
+/// module for every set of lazy modules that share code, mostly a function or two, so bundling saves some two
+/// hundred requests.
 const SMALL_BYTES_MAX: u64 = 12 << 10;
-/// The name of that file.
+/// The name of the file that bundles the small shared modules.
 const SMALL: &str = "small";
 
-/// Puts the parts of the compiled module into `site`, and the script between the first one and the browser. Returns the
-/// modules that have to be [`pack`]ed.
+/// Splits the linked module into `site`, and generates the JavaScript bindings. Returns the small modules to
+/// bundle with [`pack`].
 pub fn cut(linked: &Path, site: &Path) -> Result<BTreeSet<String>> {
     let module = fs::read(linked).with_context(|| format!("reading {}", linked.display()))?;
     let folder = checkout::target().join("parts");
@@ -38,9 +40,9 @@ pub fn cut(linked: &Path, site: &Path) -> Result<BTreeSet<String>> {
     let parts = transform(options).map_err(|error| anyhow!("{error:#}")).context("cutting the module")?;
 
     let mut bindgen = Bindgen::new();
-    // Later parts need the first one's table of functions, which the linker has exported.
+    // Lazy parts need the main module's function table, which the linker has exported.
     bindgen.web(true)?.typescript(false).keep_lld_exports(true);
-    // They are a quarter of a development build, which every test of the page would have to decompress.
+    // Function names are a quarter of a development build, which every browser test would have to decompress.
     bindgen.remove_name_section(!keeps_names());
     bindgen.input_path(&first).out_name(compile::PROGRAM).generate(site).context("binding the first part")?;
     for part in &parts.split_modules {
@@ -54,7 +56,8 @@ pub fn cut(linked: &Path, site: &Path) -> Result<BTreeSet<String>> {
     Ok(small)
 }
 
-/// Returns the modules that travel together, and names their file in place of them in each part's list of files.
+/// Returns the small shared WebAssembly modules, and replaces them with the bundle's name in each lazy
+/// module's list of files.
 fn gather_small(
     files_of: &mut BTreeMap<String, Vec<String>>,
     bytes: impl Fn(&str) -> u64,
@@ -68,7 +71,7 @@ fn gather_small(
     small
 }
 
-/// Replaces `modules` by one empty module that has each of them as a custom section without a name.
+/// Bundles `modules` into one otherwise empty module, as unnamed custom sections, and deletes the originals.
 pub fn pack(modules: &BTreeSet<String>, site: &Path) -> Result<()> {
     let mut packed = wasm_encoder::Module::new();
     for module in modules {
@@ -79,7 +82,7 @@ pub fn pack(modules: &BTreeSet<String>, site: &Path) -> Result<()> {
     Ok(fs::write(file(site, SMALL), packed.finish())?)
 }
 
-/// Whether functions keep their names, for a profiler or a stack trace.
+/// Returns whether the WebAssembly keeps its function names, for a profiler or a stack trace.
 pub fn keeps_names() -> bool {
     std::env::var_os("FAULTLINE_KEEP_NAMES").is_some()
 }
@@ -88,7 +91,8 @@ fn file(site: &Path, module: &str) -> PathBuf {
     site.join(module).with_extension("wasm")
 }
 
-/// Puts a loader for each later part into the first part's script, in place of its import of them.
+/// Inlines a loader for each lazily loaded module into the main module's script, replacing its import of the
+/// loaders.
 fn write_loaders(files_of: BTreeMap<String, Vec<String>>, site: &Path) -> Result<()> {
     let source = checkout::root().join("static/parts.js");
     let mut script = fs::read_to_string(&source).with_context(|| format!("reading {}", source.display()))?;

@@ -12,10 +12,10 @@ use anyhow::{Context, Result, bail};
 
 use crate::checkout;
 
-/// How often a program with a time limit is asked whether it has ended.
+/// The interval at which a child process with a time limit is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Runs `command`, its output going where ours goes.
+/// Runs `command` with inherited output, and fails if it does.
 pub fn run(command: &mut Command) -> Result<()> {
     let line = spelled(command);
     let status = command.status().with_context(|| format!("could not start `{line}`"))?;
@@ -25,7 +25,7 @@ pub fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// Runs `command`, and passes on what it says only where it fails.
+/// Runs `command`, and shows its standard error only if it fails.
 pub fn run_quietly(command: &mut Command) -> Result<()> {
     let line = spelled(command);
     let output = command.output().with_context(|| format!("could not start `{line}`"))?;
@@ -35,7 +35,7 @@ pub fn run_quietly(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// Runs `command`, and ends it when it takes longer than `limit`.
+/// Runs `command`, and kills it if it takes longer than `limit`.
 pub fn run_within(command: &mut Command, limit: Duration) -> Result<()> {
     let line = spelled(command);
     let started = Instant::now();
@@ -53,27 +53,28 @@ pub fn run_within(command: &mut Command, limit: Duration) -> Result<()> {
     }
 }
 
-/// What `command` prints, or nothing where it can't be started or fails. Its complaints are not shown.
+/// Returns the trimmed standard output of `command`, or `None` if it cannot start or fails. Standard error is
+/// discarded.
 pub fn answer(command: &mut Command) -> Option<String> {
     let output = command.stdin(Stdio::null()).stderr(Stdio::null()).output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-/// A command for the cargo that runs us.
+/// Returns a command for the cargo that runs xtask.
 pub fn cargo() -> Command {
     let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     forget_outer_cargo(&mut command);
     command
 }
 
-/// Cargo for this machine's own programs, which go to the checkout's `target/`.
+/// Returns a cargo command for native builds, which go to the checkout's `target/`.
 pub fn native_cargo(arguments: &[&str]) -> Command {
     let mut cargo = cargo();
     cargo.current_dir(checkout::root()).args(arguments).env("CARGO_TARGET_DIR", checkout::target());
     cargo
 }
 
-/// Leaves an empty `folder` for a program to write into.
+/// Creates `folder`, deleting any previous content.
 pub fn empty(folder: &Path) -> Result<()> {
     if folder.exists() {
         fs::remove_dir_all(folder).with_context(|| format!("deleting the old {}", folder.display()))?;
@@ -81,8 +82,8 @@ pub fn empty(folder: &Path) -> Result<()> {
     fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))
 }
 
-/// Takes away what `cargo run` told us about ourselves, which would otherwise be taken for facts about what
-/// `command` builds: `CARGO_MANIFEST_DIR`, `CARGO_PKG_NAME` and the like.
+/// Removes the variables that `cargo run` set for xtask, such as `CARGO_MANIFEST_DIR` and `CARGO_PKG_NAME`,
+/// so that they do not leak into the build that `command` starts.
 pub fn forget_outer_cargo(command: &mut Command) {
     for (name, _) in env::vars_os() {
         let name = name.to_string_lossy();
@@ -92,14 +93,14 @@ pub fn forget_outer_cargo(command: &mut Command) {
     }
 }
 
-/// `PATH` with `folders` before everything else.
+/// Returns `PATH` with `folders` prepended.
 pub fn path_with_first(folders: &[PathBuf]) -> Result<OsString> {
     let inherited = env::var_os("PATH").unwrap_or_default();
     let all = folders.iter().cloned().chain(env::split_paths(&inherited));
     env::join_paths(all).context("a folder's name can't stand in PATH")
 }
 
-/// The command line as it would be typed.
+/// Formats a command as it would be typed, for error messages.
 fn spelled(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     words.map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" ")

@@ -5,11 +5,11 @@ use std::process::Command;
 
 use anyhow::{Result, bail};
 
-use crate::compile::{self, Compiling, For};
-use crate::meanwhile::Meanwhile;
+use crate::background::BackgroundStep;
+use crate::compile::{self, PageCompiler, Purpose};
 use crate::process::native_cargo as cargo;
 use crate::steps::Steps;
-use crate::{browser_tests, browsers, checkout, node, process, site};
+use crate::{browser_tests, browsers, checkout, node, plain_pages, process, site};
 
 /// The profile in `Cargo.toml` that all tests run with.
 pub const CHECKED: &str = "checked";
@@ -17,20 +17,20 @@ pub const CHECKED: &str = "checked";
 /// Test files of the page that only `--long` runs. Other files mark single tests as `long` (`tests/browser/harness.mjs`).
 const LONG_FILES: [&str; 3] = ["installed", "memory", "speed"];
 
-/// The cheapest step first; the browser's tests, which need all the others, last. The site is built beside them, because
-/// crates that wait for each other leave a core idle.
+/// Runs the quick tests, the cheapest step first and the browser tests last. The site is built in the
+/// background, because dependencies between crates leave a core idle.
 pub fn run(browser: bool, steps: &mut Steps) -> Result<()> {
     run_component(steps, "format", "fmt", &["fmt", "--all", "--check"])?;
-    let compiling =
-        steps.run("set up", || node::set_up().and_then(|()| Compiling::set_up(For::ThisMachine)))?;
-    let site = Meanwhile::start("build site", Command::new(env::current_exe()?).args(["build", "--quick"]))?;
+    let compiler =
+        steps.run("set up", || node::set_up().and_then(|()| PageCompiler::set_up(Purpose::ThisMachine)))?;
+    let site = BackgroundStep::start("build site", Command::new(env::current_exe()?).arg("build-for-tests"))?;
     steps.run("lint of JavaScript", || {
         process::run(node::npm().current_dir(checkout::browser_tests()).args(["run", "--silent", "lint"]))
     })?;
     // In the tests' profile, so that macros and build scripts are compiled once for both.
     let lint = |arguments: &[&'static str]| [&["clippy"], arguments, &["--", "-D", "warnings"]].concat();
     run_component(steps, "lint", "clippy", &lint(&["--all-targets", "--profile", CHECKED]))?;
-    if compiling.is_by_our_rust() {
+    if compiler.is_by_our_rust() {
         let page = ["--package", "faultline", "--bin", compile::PROGRAM, "--features", "split"];
         let page = [&page[..], &["--target", compile::TARGET, "--profile", CHECKED]].concat();
         run_component(steps, "lint of the page", "clippy", &lint(&page))?;
@@ -42,6 +42,7 @@ pub fn run(browser: bool, steps: &mut Steps) -> Result<()> {
     steps.run("compile native tests", || process::run(native_tests().arg("--no-run")))?;
     steps.run("native tests", || process::run(&mut native_tests()))?;
     site.finish(steps)?;
+    steps.run("plain pages", || plain_pages::write_without_compiling(&checkout::dist()))?;
     if !browser {
         steps.skip("browser tests", "--no-browser");
         return Ok(());
@@ -60,23 +61,25 @@ pub fn run(browser: bool, steps: &mut Steps) -> Result<()> {
     Ok(())
 }
 
-/// Runs some files of the page's tests, their long tests too.
+/// Runs the named browser test files, including their long tests.
 pub fn run_page(names: &[String]) -> Result<()> {
     let known = browser_tests::all_but(&[])?;
     if let Some(unknown) = names.iter().find(|name| !known.contains(name)) {
         bail!("there is no tests/browser/{unknown}.test.mjs; there are {}", known.join(", "));
     }
-    site::build(&Compiling::set_up(For::ThisMachine)?)?;
+    site::build(&PageCompiler::set_up(Purpose::ThisMachine)?)?;
     process::run(native_tests().args(["--no-run", "--test", "program"]))?;
+    plain_pages::write_without_compiling(&checkout::dist())?;
     browser_tests::run(names, CHECKED, &[("FAULTLINE_LONG", "yes".into())])
 }
 
-/// Cargo, about to run the tests of every crate. Every caller selects the same crates, so that they are compiled once.
+/// Returns the cargo command that tests every crate. All callers select the same crates, so that they are
+/// compiled once.
 pub fn native_tests() -> Command {
     cargo(&["test", "--profile", CHECKED, "--no-fail-fast"])
 }
 
-/// Runs a cargo command that is a rustup component, which a machine may lack.
+/// Runs a cargo subcommand from a rustup component as a step, or skips it if the component is not installed.
 fn run_component(steps: &mut Steps, name: &'static str, component: &str, arguments: &[&str]) -> Result<()> {
     if process::answer(&mut cargo(&[component, "--version"])).is_none() {
         steps.skip(name, format!("`cargo {component}` is not installed (rustup component add {component})"));

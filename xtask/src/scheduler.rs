@@ -1,24 +1,26 @@
-//! Lets the page draw what an event has caused before the next event comes.
+//! Patches Yew's scheduler, so that the page renders each event before it handles the next.
 //!
-//! Once it has worked for 16 ms, Yew 0.23 sets a timer and takes no message until that fires. Browsers deliver keys before
-//! timers. On a slow device a key then meets the page as it was before the last one: Enter finds its button still disabled,
-//! or locks a number without its last digits. Yew has no setting for this, so its timer becomes a microtask.
+//! After 16 ms of work, Yew 0.23 sets a timer, and handles no message until it fires. Browsers deliver key
+//! events before timers. On a slow device a key then reaches a stale page: Enter finds its button still
+//! disabled, or locks a number without its last digits. Yew has no setting for this, so its timer is replaced
+//! by a microtask.
 
 use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 
-/// How wasm-bindgen calls Yew's timer, and gloo's. Those of gloo are the page's own, and stay.
+/// The JavaScript call that wasm-bindgen generates for both Yew's and gloo's timers. Only Yew's is replaced,
+/// since gloo's are the page's own timers.
 const TIMER: &str = "setTimeout(arg0, arg1)";
-/// Only gloo asks to hear of exceptions, so only its call stands behind this.
+/// The wrapper that marks gloo's timer call, because only gloo catches exceptions.
 const CATCHING: &str = "handleError(";
-/// How the name of each import begins.
+/// The name prefix of every wasm-bindgen import.
 const IMPORT: &str = "__wbg_";
-/// Yew does not use the timer's number.
+/// The replacement for Yew's timer call. Yew ignores the returned timer id.
 const MICROTASK: &str = "(queueMicrotask(arg0), 0)";
 
-/// Changes the script that wasm-bindgen has made for the page.
+/// Replaces Yew's timer with a microtask in the script that wasm-bindgen generated.
 pub fn keep_order(script: &Path) -> Result<()> {
     let text = fs::read_to_string(script).with_context(|| format!("reading {}", script.display()))?;
     Ok(fs::write(script, without_timer(&text)?)?)

@@ -1,37 +1,38 @@
-//! The static site in `dist/`.
+//! Builds the static site in `dist/`.
 //!
-//! [`build`] compiles the page, which is its own worker, puts the static files beside it, and cuts the WebAssembly into what
-//! is loaded at first and what later. Plain Trunk does the first two, and its hook calls [`after_trunk`]. Both then [`finish`]
-//! the site in the same way. The result loads everything by relative URL, so it works at any path of any static host.
+//! [`build`] compiles the page, which is also its own worker, copies the static files, and splits the
+//! WebAssembly for lazy loading. Plain Trunk does the first two, and its hook calls [`after_trunk`]. Both
+//! then [`finish`] the site in the same way. The result loads everything by relative URL, so it works at any
+//! path of any static host.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use anyhow::{Context, Result};
 
-use crate::compile::{Compiling, For, PROGRAM};
+use crate::compile::{PROGRAM, PageCompiler, Purpose};
 use crate::compress::Compression;
 use crate::{
-    assets, bundle, checkout, compress, content_version, model_cards, node, offline, pages, parts, scheduler,
-    wasm_opt,
+    assets, bundle, checkout, compress, content_version, model_cards, node, offline, pages, parts,
+    plain_pages, scheduler, wasm_opt,
 };
 
 /// Builds the site.
-pub fn build(compiling: &Compiling) -> Result<()> {
-    let compression = match compiling.page_is_for {
-        For::Hosts => Compression::SmallestXz,
-        For::ThisMachine => Compression::FastestXz,
-        For::Installing => Compression::Gzip,
+pub fn build(compiler: &PageCompiler) -> Result<()> {
+    let compression = match compiler.purpose {
+        Purpose::Hosts => Compression::SmallestXz,
+        Purpose::ThisMachine => Compression::FastestXz,
+        Purpose::Installing => Compression::Gzip,
     };
     if compression != Compression::Gzip {
         // A missing Node.js is reported before the minutes of compiling.
         node::set_up()?;
     }
-    let module = compiling.run()?;
+    let module = compiler.run()?;
     let site = checkout::dist();
     assets::lay_out(&site)?;
     let small = parts::cut(&module, &site)?;
-    if compiling.page_is_for == For::Hosts && !parts::keeps_names() {
+    if compiler.purpose == Purpose::Hosts && !parts::keeps_names() {
         wasm_opt::run(&files_of(&site, &["wasm"])?)?;
     }
     parts::pack(&small, &site)?;
@@ -55,11 +56,13 @@ pub fn after_trunk() -> Result<()> {
         }
     };
     pages::allow_live_reload(&site)?;
-    finish(&site, compression).map(drop)
+    finish(&site, compression)?;
+    // `trunk serve` rebuilds after every change, and would wait for the native program each time.
+    if is_release { plain_pages::write(&site) } else { Ok(()) }
 }
 
-/// Patches Yew's timer, compresses the WebAssembly, bundles scripts and styles, and writes what is made of other files: model
-/// cards, `embed.html`, and the service worker's list. Returns the site's version, which every page is told.
+/// Patches Yew's timer, compresses the WebAssembly, bundles scripts and styles, and generates the model
+/// cards, `embed.html` and the service worker's file list. Returns the site's version.
 fn finish(site: &Path, compression: Compression) -> Result<String> {
     scheduler::keep_order(&site.join(PROGRAM).with_extension("js"))?;
     compress::run(&files_of(site, &["wasm"])?, compression)?;
@@ -77,7 +80,7 @@ fn finish(site: &Path, compression: Compression) -> Result<String> {
     Ok(version)
 }
 
-/// The files of `site` itself with one of these extensions.
+/// Lists the top-level files of `site` that have one of these extensions.
 fn files_of(site: &Path, extensions: &[&str]) -> Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(site).with_context(|| format!("reading {}", site.display()))? {

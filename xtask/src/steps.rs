@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
 
-/// The steps that a command went through.
+/// A record of a command's steps, with their outcomes and durations.
 pub struct Steps {
     started: Instant,
     done: Vec<Step>,
@@ -22,12 +22,12 @@ enum Outcome {
 }
 
 impl Steps {
-    /// None yet; time counts from now.
+    /// Creates an empty record of steps, and starts its clock.
     pub fn begin() -> Steps {
         Steps { started: Instant::now(), done: Vec::new() }
     }
 
-    /// Announces the step, does it, and notes how long it took.
+    /// Announces a step, runs it, and records how long it took.
     pub fn run<T>(&mut self, name: &'static str, action: impl FnOnce() -> Result<T>) -> Result<T> {
         self.announce(name);
         let started = Instant::now();
@@ -36,18 +36,18 @@ impl Steps {
         result
     }
 
-    /// Prints the step's name, and when it begins: of a run that is broken off, this is all that is left.
+    /// Prints a step's name and start time, which is the only timing left if the run is interrupted.
     pub fn announce(&self, name: &str) {
         println!("\n==> {name} (at {} s)", self.started.elapsed().as_secs());
     }
 
-    /// Notes a step that went on beside others.
+    /// Records the duration and outcome of a finished step.
     pub fn note(&mut self, name: &'static str, elapsed: Duration, passed: bool) {
         let outcome = if passed { Outcome::Passed(elapsed) } else { Outcome::Failed(elapsed) };
         self.done.push(Step { name, outcome });
     }
 
-    /// Says that the step is left out, and why.
+    /// Records and prints that a step is skipped, with the reason.
     pub fn skip(&mut self, name: &'static str, reason: impl Into<String>) {
         let reason = reason.into();
         println!("\n==> {name}: skipped, {reason}");

@@ -1,4 +1,5 @@
-//! The part `twins` of the long tests: experiments are recorded anew on real servers, and held against the simulator.
+//! The `twins` part of the long tests: records experiments on real servers, and compares them with the
+//! simulator.
 
 use std::process::Command;
 
@@ -7,7 +8,8 @@ use anyhow::Result;
 use crate::quick_tests::native_tests;
 use crate::{checkout, node, process};
 
-/// The servers have to be on `PATH`; the recorder says how to get one that is missing.
+/// Records experiments on real servers, and compares them with the simulator. The servers must be on `PATH`,
+/// and the recorder says how to get a missing one.
 pub fn test() -> Result<()> {
     // Nothing may be compiled while servers are timed.
     process::run(native_tests().arg("--no-run"))?;

@@ -1,6 +1,6 @@
-//! Making the site's WebAssembly smaller and faster with Binaryen, which wasm-opt is made of, from npm.
+//! Optimises the site's WebAssembly for size and speed with Binaryen (wasm-opt) from npm.
 //!
-//! What was optimised once is kept under `target/wasm-opt/`.
+//! Results are cached under `target/wasm-opt/`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ use crate::{checkout, fingerprint, node, process};
 
 const OPTIMISE: &str = include_str!("wasm_opt.js");
 
-/// A module, and its entry in the cache.
+/// A WebAssembly module's path, and the path of its optimised copy in the cache.
 struct Module<'a> {
     file: &'a Path,
     entry: PathBuf,
@@ -36,7 +36,7 @@ pub fn run(files: &[PathBuf]) -> Result<()> {
     forget_all_but(&modules, &cache)
 }
 
-/// Fills in the entries that are missing.
+/// Optimises the modules that are not in the cache yet.
 fn optimise(modules: &[Module]) -> Result<()> {
     let unfinished = |module: &Module| module.entry.with_extension("unfinished");
     let new: Vec<&Module> = modules.iter().filter(|module| !module.entry.is_file()).collect();
@@ -48,7 +48,7 @@ fn optimise(modules: &[Module]) -> Result<()> {
     for module in &new {
         command.arg(module.file).arg(unfinished(module));
     }
-    // It warns of every kind of name that it does not know, though none is kept.
+    // Binaryen warns about every unknown name subsection, although none is kept.
     process::run_quietly(&mut command).context("optimising WebAssembly")?;
     new.iter().try_for_each(|module| fs::rename(unfinished(module), &module.entry)).map_err(Into::into)
 }

@@ -1,15 +1,15 @@
-//! A Rust that compiles for `wasm32-unknown-unknown`.
+//! Finds or installs a Rust toolchain that compiles for `wasm32-unknown-unknown`.
 //!
-//! Tried in this order, and whatever is found or made is kept:
+//! These options are tried in order, and anything installed is kept:
 //!
-//! 1. the Rust that runs us, where rustup has added the target;
-//! 2. Debian's own newer Rust, where an earlier run has made a standard library for it;
+//! 1. the toolchain that runs xtask, if rustup has added the target;
+//! 2. Debian's newer Rust, if an earlier run has built a standard library for it;
 //! 3. `rustup target add`, which is the ordinary way;
-//! 4. on Debian, where rustup may reach no server: Debian's `rustc-web` with the standard library's source,
-//!    from which the wasm32 standard library is built and put where that compiler looks for it.
+//! 4. on Debian, if rustup reaches no server: Debian's `rustc-web`, with a wasm32 standard library built from
+//!    source.
 //!
-//! Whether a Rust will do is found out by compiling two lines with it. That also catches a standard library
-//! that was left half-made, and one made for a compiler that Debian has since replaced.
+//! A toolchain is tested by compiling a two-line probe. That also catches a half-built standard library, and
+//! one built for a compiler that Debian has since replaced.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -22,21 +22,24 @@ use crate::{checkout, consent, debian, process};
 
 const TARGET: &str = "wasm32-unknown-unknown";
 
-/// `rustup target add` downloads about 20 MB. Where it reaches no server it may hang.
+/// The time limit for `rustup target add`, which downloads about 20 MB and may hang without a network.
 const RUSTUP_TIME_LIMIT: Duration = Duration::from_secs(60);
 
 const BY_HAND: &str = "by hand: rustup target add wasm32-unknown-unknown";
 
-/// Debian's Rust, which installs beside rustup's, its source, and a linker of the same LLVM.
+/// The Debian packages for its Rust toolchain (installed beside rustup's), the library source, and a linker
+/// of the same LLVM version.
 const DEBIAN_PACKAGES: [&str; 4] = ["rustc-web", "cargo-web", "rust-web-src", "lld-22"];
 const DEBIAN_PROGRAMS: &str = "/usr/bin";
 const DEBIAN_LINKER: &str = "/usr/lib/llvm-22/bin/wasm-ld";
 const DEBIAN_TARGET_LIBRARY: &str = "/usr/lib/rustlib/wasm32-unknown-unknown";
 
-/// A package's name becomes its library's: this one must be told from the standard library's.
+/// The name of the dummy package used to build the standard library. It must differ from that library's crate
+/// names.
 const SCRATCH_PACKAGE: &str = "standard_library_scratch";
 
-/// A library that needs allocation, so that it needs the standard library's files too.
+/// The source of a small library that tests a WebAssembly toolchain. It allocates, so linking it requires the
+/// standard library.
 const PROBE: &str = "\
 #[unsafe(no_mangle)]
 pub extern \"C\" fn probe() {
@@ -44,17 +47,17 @@ pub extern \"C\" fn probe() {
 }
 ";
 
-/// A Rust that compiles for the browser.
+/// A Rust toolchain that compiles for WebAssembly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WasmRust {
-    /// The Rust that runs us.
+    /// The toolchain that runs xtask.
     Rustup,
-    /// Debian's, in `/usr/bin`.
+    /// Debian's toolchain, in `/usr/bin`.
     Debian,
 }
 
 impl WasmRust {
-    /// The folder that must come first on PATH for this Rust's cargo and rustc to be the ones that are found.
+    /// Returns the folder that must come first on PATH to select this toolchain's cargo and rustc.
     pub fn programs(self) -> Option<PathBuf> {
         match self {
             WasmRust::Rustup => None,
@@ -62,7 +65,7 @@ impl WasmRust {
         }
     }
 
-    /// Its cargo.
+    /// Returns the path of this toolchain's cargo.
     pub fn cargo(self) -> PathBuf {
         match self {
             WasmRust::Rustup => PathBuf::from(process::cargo().get_program()),
@@ -70,7 +73,7 @@ impl WasmRust {
         }
     }
 
-    /// Lets `command` and what it starts compile with this Rust. PATH is the caller's to set.
+    /// Sets up the environment of `command` to compile with this toolchain. The caller sets PATH.
     pub fn configure(self, command: &mut Command) {
         process::forget_outer_cargo(command);
         if self == WasmRust::Debian {
@@ -83,7 +86,7 @@ impl WasmRust {
         }
     }
 
-    /// Whether it compiles and links the probe.
+    /// Returns whether this toolchain can compile and link a small test library for WebAssembly.
     fn works(self, scratch: &Path) -> bool {
         let compile = || -> Result<()> {
             fs::create_dir_all(scratch)?;
@@ -104,7 +107,7 @@ impl WasmRust {
     }
 }
 
-/// Finds a Rust that compiles for the browser, or sets one up.
+/// Finds or installs a toolchain that compiles for WebAssembly.
 pub fn set_up() -> Result<WasmRust> {
     let scratch = checkout::target().join("wasm-rust");
     let probe = scratch.join("probe");
@@ -125,7 +128,7 @@ pub fn set_up() -> Result<WasmRust> {
     }
     println!("rustup could not ({refusal:#}). Taking Debian's own Rust for the browser's part instead.");
     let result = set_up_debian(&scratch);
-    // Somebody else may have done it at the same time, in another checkout.
+    // Another checkout may have set it up concurrently.
     if WasmRust::Debian.works(&probe) {
         return Ok(WasmRust::Debian);
     }
@@ -141,7 +144,7 @@ fn set_up_debian(scratch: &Path) -> Result<()> {
     install_standard_library(&libraries)
 }
 
-/// Builds the standard library from Debian's source of it, and returns its files.
+/// Builds the wasm32 standard library from Debian's source package, and returns its `.rlib` files.
 fn build_standard_library(scratch: &Path) -> Result<Vec<PathBuf>> {
     if scratch.exists() {
         fs::remove_dir_all(scratch)?;
@@ -181,7 +184,7 @@ fn build_standard_library(scratch: &Path) -> Result<Vec<PathBuf>> {
     Ok(libraries)
 }
 
-/// Puts the standard library where Debian's compiler looks for it: whole or not at all.
+/// Installs the standard library where Debian's compiler looks for it, completely or not at all.
 fn install_standard_library(libraries: &[PathBuf]) -> Result<()> {
     let unfinished = format!("{DEBIAN_TARGET_LIBRARY}.unfinished-{}", std::process::id());
     process::run(debian::as_root("rm")?.args(["-rf", &unfinished]))?;

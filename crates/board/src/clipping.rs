@@ -1,19 +1,19 @@
 //! Copying parts, and pasting them into the same design or another.
 
 use super::BOARD;
-use super::drawing::{Drawing, Place, ends, inner, list};
+use super::drawing::{Drawing, Position, ends, inner, list};
 use super::kind::Kind;
 use faultline_texts::text;
 use serde_json::{Value, json};
 
-/// From the lowest part that was copied to the highest one that is pasted.
+/// The vertical gap on the design board between copied components and their pasted copies.
 const ROW_GAP: f32 = 110.0;
 
-/// Some parts with their settings and places, and the wires between them.
+/// The clipboard's contents: copied parts with their settings and positions, and the wires between them.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Clipping {
-    parts: Vec<(String, Kind, Value, Option<Place>)>,
-    /// Of each part, as they are typed.
+    parts: Vec<(String, Kind, Value, Option<Position>)>,
+    /// The regions of each copied part, as a comma-separated list.
     regions: Vec<String>,
     wires: Vec<Value>,
 }
@@ -45,7 +45,7 @@ impl Drawing {
         }
     }
 
-    /// Returns the keys of the new parts. The error says why they cannot be added; nothing has changed then.
+    /// Pastes copied parts, and returns the keys of the new parts. On error, the drawing is unchanged.
     pub fn paste(&mut self, clipping: &Clipping) -> Result<Vec<String>, String> {
         let mut pasted = self.clone();
         let mut keys = Vec::new();
@@ -55,7 +55,7 @@ impl Drawing {
                 return Err(text!("board.one-counting-service").to_string());
             }
             let key = pasted.put(*kind, section.clone())?;
-            pasted.name_apart(&key);
+            pasted.make_name_unique(&key);
             pasted.set_regions(&key, regions);
             if let Some((x, y)) = *place {
                 pasted.move_to(&key, (x, y + shift));
@@ -81,7 +81,8 @@ impl Drawing {
         Ok(keys)
     }
 
-    /// How far down a clipping is pasted, so that it stands clear of its originals. It goes up if there is more room.
+    /// Returns the vertical offset that keeps pasted components from overlapping their originals. The offset
+    /// is upward if there is more room there.
     fn shift_for(&self, clipping: &Clipping) -> f32 {
         if clipping.parts.iter().all(|(key, .., place)| self.place(key) != *place) {
             return 0.0;
@@ -92,8 +93,9 @@ impl Drawing {
         if BOARD.1 - bottom >= top.min(distance) { distance } else { -distance }
     }
 
-    /// Numbers the name of a part if another one has it: the story has to tell them apart.
-    pub(super) fn name_apart(&mut self, key: &str) {
+    /// Appends a number to a part's name if another part has the same name, so that the run's narration can
+    /// tell them apart.
+    pub(super) fn make_name_unique(&mut self, key: &str) {
         let is_taken =
             |name: &String| self.parts().iter().any(|part| part.key != key && self.name(part.key) == *name);
         let name = self.name(key);

@@ -1,7 +1,7 @@
-//! Which kinds of data go along a wire, as people say it on the board.
+//! Edits the fields of wires, chiefly the kinds of data that a wire carries.
 //!
-//! A wire names kinds, and the workload of the scenario has to know them. Here both are changed together: whoever gives a
-//! second store *photos* has a kind of data called so, and one for everything else.
+//! The scenario's workload must define every kind that a wire names, so both are updated together. Naming
+//! *photos* on the wire to a second store creates that kind of data, and another for everything else.
 
 use super::drawing::{Drawing, ends, fields, inner};
 use super::kind::Kind;
@@ -10,12 +10,13 @@ use faultline_scenario::meaning::{Meaning, Operations};
 use faultline_texts::text;
 use serde_json::{Map, Value, json};
 
-/// The kind of whatever no wire names.
+/// The name of the catch-all data category, which covers the rows that no wire of the design names.
 const OTHERS: &str = "others";
-/// Longest name of a kind.
+/// Maximum length of a data category's name, such as `photos`.
 const NAME_CHARS_MAX: usize = 24;
 
-/// The kinds that a wire is for; none if it is for all that no other wire of its caller names.
+/// Returns the data categories, such as `photos`, that a wire carries. Empty means all that the caller's
+/// other wires do not name.
 pub fn data_of<'s>(scenario: &'s Value, cluster: usize, wire: (&str, &str)) -> Vec<&'s str> {
     data_in(&scenario["clusters"][cluster]["design"], wire)
 }
@@ -26,7 +27,7 @@ fn data_in<'d>(design: &'d Value, wire: (&str, &str)) -> Vec<&'d str> {
 }
 
 impl Drawing {
-    /// What a wire says is done with the cache that it leads to, in the words of files; none for the usual.
+    /// Returns the caching strategy that a wire states, as named in files; `None` for the default.
     pub fn caching(&self, wire: (&str, &str)) -> Option<&str> {
         self.design()["wires"].as_array()?.iter().find(|other| ends(other) == Some(wire))?["cache"].as_str()
     }
@@ -35,7 +36,8 @@ impl Drawing {
         set_on_wire(self.design_mut(), wire, "cache", caching.map(Value::from));
     }
 
-    /// Says what a wire does; with none, it does the usual.
+    /// Sets how a caller uses a wire's target (the wire's `as` field), and removes the fields that no longer
+    /// apply. `None` restores the default.
     pub fn set_meaning(&mut self, wire: (&str, &str), meaning: Option<Meaning>) {
         set_on_wire(self.design_mut(), wire, "as", meaning.map(|meaning| meaning.name().into()));
         if meaning != Some(Meaning::Derives) {
@@ -55,13 +57,13 @@ impl Drawing {
         }
     }
 
-    /// Lets a wire apply to reads, to writes or to both; with none, to the usual ones.
+    /// Sets whether a wire applies to reads, writes or both. `None` restores the default.
     pub fn set_operations(&mut self, wire: (&str, &str), operations: Option<Operations>) {
         set_on_wire(self.design_mut(), wire, "on", operations.map(|operations| operations.name().into()));
     }
 
-    /// Gives a wire a percentage of the requests, as it was typed: `10` or `2.5 %`. With nothing typed, it gets the usual.
-    /// The error says what would be right; nothing has changed then.
+    /// Sets a wire's share of the requests from a typed percentage, such as `10` or `2.5 %`. Empty input
+    /// restores the default. On error, the drawing is unchanged.
     pub fn type_share(&mut self, wire: (&str, &str), typed: &str) -> Result<(), String> {
         let number = typed.trim().trim_end_matches('%').trim_end().replace(',', ".");
         let percent = number.parse::<f64>().ok().filter(|percent| *percent > 0.0 && *percent <= 100.0);
@@ -72,23 +74,24 @@ impl Drawing {
         Ok(())
     }
 
-    /// What a wire says beside its ends: `as`, `fan_out` …
+    /// Returns a field of a wire, such as `as` or `fan_out`, if the wire sets it.
     pub fn said_on(&self, wire: (&str, &str), field: &str) -> Option<&Value> {
         self.design()["wires"].as_array()?.iter().find(|other| ends(other) == Some(wire))?.get(field)
     }
 
-    /// Lets workers write so many rows of their own for each event.
+    /// Sets the number of derived rows that workers write over a wire for each event.
     pub fn set_fan_out(&mut self, wire: (&str, &str), rows: u32) {
         set_on_wire(self.design_mut(), wire, "fan_out", Some(rows.into()));
     }
 
-    /// See [`data_of`].
+    /// Returns the data categories that a wire of this design names. See [`data_of`].
     pub fn data_of(&self, wire: (&str, &str)) -> Vec<&str> {
         data_in(self.design(), wire)
     }
 }
 
-/// The same as people type it: each with its percentage of all rows, where somebody said one.
+/// Formats the data categories that a wire carries, for the text field. Each shows its percentage of all rows
+/// if shares are set.
 pub fn data_as_typed(scenario: &Value, cluster: usize, wire: (&str, &str)) -> String {
     let known = scenario["workload"]["data"].as_object();
     let is_shared = known.into_iter().flatten().any(|(_, kind)| kind.get("share").is_some());
@@ -100,8 +103,8 @@ pub fn data_as_typed(scenario: &Value, cluster: usize, wire: (&str, &str)) -> St
     data_of(scenario, cluster, wire).into_iter().map(words).collect::<Vec<String>>().join(", ")
 }
 
-/// Lets a wire be for some kinds of data, separated by commas, or for everything else if nothing is typed. `photos 30 %` are
-/// so much of all rows.
+/// Sets the data categories that a wire carries from a comma-separated list; empty input means all the rest.
+/// `photos 30 %` also sets that category's share of all rows.
 pub fn name_data(scenario: &mut Value, cluster: usize, wire: (&str, &str), typed: &str) {
     // A comma between digits belongs to a number: `30,5 %`.
     let letters: Vec<char> = typed.chars().collect();
@@ -114,12 +117,12 @@ pub fn name_data(scenario: &mut Value, cluster: usize, wire: (&str, &str), typed
     let kinds: Vec<&String> = typed.iter().map(|(kind, _)| kind).collect();
     let Some(design) = scenario.pointer_mut(&format!("/clusters/{cluster}/design")) else { return };
     set_on_wire(design, wire, "data", (!kinds.is_empty()).then(|| json!(kinds)));
-    know_kinds(scenario);
+    sync_workload_kinds(scenario);
     share_out(scenario, &typed);
 }
 
-/// Names the kind of data that workers derive along a wire, and lets the services that call its store read that kind there. With
-/// nothing typed, nobody reads those rows.
+/// Names the category of derived data that workers write over a wire, and makes the services that call the
+/// target store read that category there. With empty input, the derived rows are never read.
 pub fn name_derived(scenario: &mut Value, cluster: usize, wire: (&str, &str), typed: &str) {
     let Some(design) = scenario.pointer_mut(&format!("/clusters/{cluster}/design")) else { return };
     let name = Some(kind(typed)).filter(|name| !name.is_empty());
@@ -133,10 +136,11 @@ pub fn name_derived(scenario: &mut Value, cluster: usize, wire: (&str, &str), ty
         set_on_wire(design, (&service, wire.1), "data", name.as_ref().map(|name| json!([name])));
     }
     set_on_wire(design, wire, "into", name.map(Value::from));
-    know_kinds(scenario);
+    sync_workload_kinds(scenario);
 }
 
-/// Writes a field of a wire, or takes it away. A wire that says nothing but its ends is written as a pair.
+/// Sets a field of a wire, or removes it if `value` is `None`. A wire with no fields besides its ends is
+/// stored as a pair.
 fn set_on_wire(design: &mut Value, wire: (&str, &str), field: &str, value: Option<Value>) {
     let wires = design.get_mut("wires").and_then(Value::as_array_mut);
     let Some(found) = wires.into_iter().flatten().find(|other| ends(other) == Some(wire)) else { return };
@@ -157,18 +161,19 @@ fn share(kind: &Value) -> f64 {
     kind["share"].as_f64().unwrap_or(1.0)
 }
 
-/// `photos 30 %` is a name and a number.
+/// Splits input such as `photos 30 %` into a name and an optional percentage.
 fn percentage(typed: &str) -> (&str, Option<f64>) {
     let Some(words) = typed.trim().strip_suffix('%').map(str::trim_end) else { return (typed, None) };
     let name = words.trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '.');
     match words[name.len()..].parse::<f64>() {
-        // Nothing is all of it, and nothing none: it would not be a kind then.
+        // A kind can have neither all rows nor none.
         Ok(percent) => (name, Some(percent.clamp(0.1, 99.9))),
         Err(_) => (typed, None),
     }
 }
 
-/// Gives kinds the percentages that were typed, and the rest to the others, as they had it among themselves.
+/// Gives data categories the percentages that the user typed, and divides the rest among the other categories
+/// in their existing proportions.
 fn share_out(scenario: &mut Value, typed: &[(String, Option<f64>)]) {
     let Some(Value::Object(known)) = scenario.pointer_mut("/workload/data") else { return };
     let given: f64 = typed.iter().filter_map(|(_, percent)| *percent).sum();
@@ -178,7 +183,7 @@ fn share_out(scenario: &mut Value, typed: &[(String, Option<f64>)]) {
     if given == 0.0 && (shares.is_empty() || shares.len() == known.len()) {
         return;
     }
-    // Who has none yet is as large as the others are on average.
+    // A kind without a share gets the average of the others.
     let usual = if shares.is_empty() { 1.0 } else { shares.iter().sum::<f64>() / shares.len() as f64 };
     let now = |kind: &Value| kind["share"].as_f64().unwrap_or(usual);
     let others: f64 =
@@ -190,7 +195,7 @@ fn share_out(scenario: &mut Value, typed: &[(String, Option<f64>)]) {
     }
 }
 
-/// As a scenario writes it: `Profile pictures` is `profile-pictures`.
+/// Converts typed text into a valid name: `Profile pictures` becomes `profile-pictures`.
 pub(super) fn kind(typed: &str) -> String {
     let letters = typed.trim().to_ascii_lowercase();
     let letters = letters.chars().map(|letter| if letter.is_ascii_alphanumeric() { letter } else { '-' });
@@ -198,7 +203,7 @@ pub(super) fn kind(typed: &str) -> String {
     all.trim_matches('-').trim_start_matches(|letter: char| letter.is_ascii_digit()).to_string()
 }
 
-/// When wires went, forgets the kinds that only they were for: their rows belong to whoever has the others.
+/// Removes the data categories that only deleted wires named. Their rows go to the remaining categories.
 pub fn forget_lost_kinds(before: &Value, scenario: &mut Value) {
     let all = |scenario: &Value| -> Vec<String> {
         let clusters = scenario["clusters"].as_array().into_iter().flatten();
@@ -207,7 +212,7 @@ pub fn forget_lost_kinds(before: &Value, scenario: &mut Value) {
     };
     let left = all(scenario);
     if all(before).iter().any(|kind| !left.contains(kind)) {
-        know_kinds(scenario);
+        sync_workload_kinds(scenario);
     }
 }
 
@@ -215,8 +220,9 @@ fn named(wire: &Value) -> Vec<&str> {
     wire["data"].as_array().into_iter().flatten().filter_map(Value::as_str).collect()
 }
 
-/// Gives the workload the kinds that wires and requests name, and one more where a wire is for everything else.
-pub(super) fn know_kinds(scenario: &mut Value) {
+/// Updates the workload to define the data categories that wires and requests name, plus a catch-all category
+/// if some wire carries all the rest.
+pub(super) fn sync_workload_kinds(scenario: &mut Value) {
     let (mut kinds, mut has_others) = (Vec::new(), false);
     for cluster in scenario["clusters"].as_array().into_iter().flatten() {
         let wires = cluster["design"]["wires"].as_array().map_or(&[][..], Vec::as_slice);

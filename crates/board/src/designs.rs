@@ -1,14 +1,15 @@
-//! The designs of a scenario, which run beside each other: with the same traffic, on one clock.
+//! Duplicates, removes and renames the designs of a scenario, which run side by side with the same traffic
+//! and clock.
 
 use super::drawing::{NAME_CHARS_MAX, fields};
 use faultline_texts::text;
 use serde_json::Value;
 
-/// Designs of one scenario.
+/// Maximum number of designs in a scenario.
 pub const DESIGNS_MAX: usize = 4;
 
-/// Puts a copy of a design beside it, under a name of its own. The error says why there can be no other; nothing has
-/// changed then.
+/// Inserts a copy of a design after the original, under a new name. Fails, without changes, if the scenario
+/// has no room for another design.
 pub fn duplicate_design(scenario: &mut Value, number: usize) -> Result<(), String> {
     let names = names(scenario);
     let Some(clusters) = clusters(scenario).filter(|clusters| number < clusters.len()) else { return Ok(()) };
@@ -21,7 +22,7 @@ pub fn duplicate_design(scenario: &mut Value, number: usize) -> Result<(), Strin
     Ok(())
 }
 
-/// Takes a design away. The last one stays: then the error says so.
+/// Removes a design from a scenario. Fails if it is the only design.
 pub fn remove_design(scenario: &mut Value, number: usize) -> Result<(), String> {
     match clusters(scenario) {
         Some(clusters) if clusters.len() > 1 && number < clusters.len() => {
@@ -32,7 +33,7 @@ pub fn remove_design(scenario: &mut Value, number: usize) -> Result<(), String> 
     }
 }
 
-/// Calls a design otherwise. The error says why it can't be called so; nothing has changed then.
+/// Renames a design. Fails, without changes, if the name is empty or taken.
 pub fn rename_design(scenario: &mut Value, number: usize, name: &str) -> Result<(), String> {
     let name: String = name.trim().chars().take(NAME_CHARS_MAX).collect();
     let mut others = names(scenario).into_iter().enumerate().filter(|(other, _)| *other != number);
@@ -58,7 +59,7 @@ fn call(cluster: &mut Value, name: String) {
     }
 }
 
-/// What the clusters of a scenario are called, in order.
+/// Returns the names of a scenario's clusters, in order.
 fn names(scenario: &Value) -> Vec<String> {
     let clusters = scenario["clusters"].as_array().map_or(&[][..], Vec::as_slice);
     let name = |cluster: &Value| {
@@ -68,7 +69,8 @@ fn names(scenario: &Value) -> Vec<String> {
     clusters.iter().map(name).collect()
 }
 
-/// `Mine 2` for a copy of `Mine`, and `Mine 3` for the next, whichever of them it is a copy of.
+/// Returns an unused name for a copy: `Mine 2` for the first copy of `Mine`, and `Mine 3` for the next copy
+/// of either.
 fn free_name(name: &str, taken: &[String]) -> String {
     // Room for a blank and a number.
     const NUMBER_CHARS: usize = 4;

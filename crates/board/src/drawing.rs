@@ -1,4 +1,4 @@
-//! The `design` section of a scenario, and what people do to its parts and wires.
+//! The editable `design` section of a scenario, with the operations on its parts and wires.
 
 use super::PARTS_MAX;
 use super::kind::Kind;
@@ -7,31 +7,32 @@ use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 use serde_json::{Map, Value};
 
-/// Where the middle of a part stands, from the left and from the top of a [`BOARD`](super::BOARD).
-pub type Place = (f32, f32);
+/// The position of a part's centre, measured from the top left of the [`BOARD`](super::BOARD).
+pub type Position = (f32, f32);
 
 /// Longest name of a part, in characters.
 pub const NAME_CHARS_MAX: usize = 64;
-/// From a part to the one that is put beside it.
+/// The distance between a part and a new part that is added beside it.
 const BESIDE: f32 = 170.0;
 
-/// A design that is being drawn.
+/// A design that is being edited on the board, held as JSON.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Drawing {
     design: Value,
 }
 
-/// One part of a drawing.
+/// One component of the design being edited, such as a database or a cache.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Part<'d> {
     pub key: &'d str,
     pub kind: Kind,
-    /// Its settings; what is not there is the simplest.
+    /// The part's settings as JSON. Omitted fields default to the simplest setup.
     pub section: &'d Value,
 }
 
 impl Part<'_> {
-    /// A name that only repeats the key is no name that somebody gave, and must not become one under another key.
+    /// Returns the settings for a copy of this component. A display name that only repeats the key is
+    /// dropped, because it would look user-chosen under the copy's key.
     pub(super) fn section_of_copy(&self) -> Value {
         let mut section = self.section.clone();
         if section["name"] == self.key {
@@ -41,16 +42,17 @@ impl Part<'_> {
     }
 }
 
-/// What came of putting a part on the board.
+/// The result of adding a part to the board.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Added {
     pub key: String,
-    /// Why no wire joins it to the part that it was put beside.
+    /// Why the new part could not be wired to the part that it was added beside; `None` if there was no
+    /// problem.
     pub unwired: Option<String>,
 }
 
 impl Drawing {
-    /// Of the `design` section of a cluster.
+    /// Creates a drawing from the `design` section of a cluster.
     pub fn new(design: Value) -> Drawing {
         Drawing { design }
     }
@@ -63,7 +65,7 @@ impl Drawing {
         &mut self.design
     }
 
-    /// In the order of their keys.
+    /// Returns the drawing's parts, ordered by key.
     pub fn parts(&self) -> Vec<Part<'_>> {
         let Some(parts) = self.design["parts"].as_object() else { return Vec::new() };
         parts.iter().filter_map(|(key, part)| part_of(key, part)).collect()
@@ -78,14 +80,14 @@ impl Drawing {
         Some(part_of(key, &self.design["parts"][key])?.kind)
     }
 
-    /// What people call a part: by the name that it was given, else by its kind.
+    /// Returns a part's display name: its given name, or else a name made from its kind.
     pub fn name(&self, key: &str) -> String {
         let Some(part) = self.part(key) else { return key.to_string() };
         let given = part.section["title"].as_str().or(part.section["name"].as_str());
         part.kind.name_of(key, given.unwrap_or_default())
     }
 
-    /// Who calls whom, in order.
+    /// Returns the drawing's wires as pairs of part keys (from, to), in file order.
     pub fn wires(&self) -> Vec<(&str, &str)> {
         let wires = self.design["wires"].as_array().map_or(&[][..], Vec::as_slice);
         wires.iter().filter_map(ends).collect()
@@ -95,9 +97,9 @@ impl Drawing {
         self.wires().contains(&(from, to))
     }
 
-    /// Puts a part on the board. Beside another one it is joined to it, as far as the two can be.
-    /// The error says why there can be no other part; nothing has changed then.
-    pub fn add(&mut self, kind: Kind, beside: Option<&str>, at: Option<Place>) -> Result<Added, String> {
+    /// Adds a part to the board, and wires it to the part `beside` if possible. On error, the drawing is
+    /// unchanged.
+    pub fn add(&mut self, kind: Kind, beside: Option<&str>, at: Option<Position>) -> Result<Added, String> {
         if kind.counts_views() {
             return self.add_counting(kind, beside);
         }
@@ -124,8 +126,8 @@ impl Drawing {
         Ok(Added { key, unwired })
     }
 
-    /// Takes a part away, with its wires. Whoever called nobody else calls the first that this part called, if it may.
-    /// The parts of the counting service go together.
+    /// Removes a component and its wires. A caller left without a target is wired to the first suitable
+    /// component that the removed one called. A view-counting service is removed as a whole.
     pub fn remove(&mut self, key: &str) {
         let Some(kind) = self.kind(key) else { return };
         let go_together = kind.is_counting() && self.counts_views();
@@ -143,8 +145,8 @@ impl Drawing {
         self.list_open(|open| open.retain(|key| !is_gone(key)));
     }
 
-    /// Puts a part like this one on the board. It calls and reads what this one does, and load balancers share requests with it.
-    /// The error says why there can be no other part; nothing has changed then.
+    /// Duplicates a part, and returns the copy's key. The copy calls and consumes the same parts as the
+    /// original, and load balancers route to both. On error, the drawing is unchanged.
     pub fn duplicate(&mut self, key: &str) -> Result<String, String> {
         let part = self.part(key).ok_or_else(|| text!("board.no-such-part").to_string())?;
         if part.kind.is_counting() && self.counts_views() {
@@ -152,7 +154,7 @@ impl Drawing {
         }
         let (kind, section) = (part.kind, part.section_of_copy());
         let copy = self.put(kind, section)?;
-        self.name_apart(&copy);
+        self.make_name_unique(&copy);
         self.set_regions(&copy, &self.regions_of(key));
         if let Some((x, y)) = self.place(key) {
             self.move_to(&copy, (x, y + BESIDE / 2.0));
@@ -169,12 +171,13 @@ impl Drawing {
         Ok(copy)
     }
 
-    /// Whether there is a counting service.
+    /// Returns whether the design includes a service that counts video views.
     pub fn counts_views(&self) -> bool {
         self.parts().iter().any(|part| part.kind.counts_views())
     }
 
-    /// Draws a wire, and changes no other. The error says why it cannot be drawn; nothing has changed then.
+    /// Adds a wire between two parts. If the wire is not allowed, returns the reason and leaves the drawing
+    /// unchanged.
     pub fn wire(&mut self, from: &str, to: &str) -> Result<(), String> {
         if let Some(why) = why_not(self, from, to) {
             return Err(why);
@@ -183,7 +186,8 @@ impl Drawing {
         Ok(())
     }
 
-    /// The logs and queues that workers read: those with a wire to them, or else the first that they have a wire to.
+    /// Returns the logs and queues that a group of workers consumes: those with a wire to the workers, or
+    /// else the first that the workers have a wire to.
     pub fn sources_of(&self, workers: &str) -> Vec<String> {
         let drawn = self.callers(workers, Kind::is_channel);
         let called = self.called(workers).into_iter().find(|to| self.kind(to).is_some_and(Kind::is_channel));
@@ -194,7 +198,8 @@ impl Drawing {
         self.keep_wires(|caller, called| (caller, called) != (from, to));
     }
 
-    /// One more of what a part has several of, or one fewer. The error says why not; nothing has changed then.
+    /// Changes a part's number of nodes or replicas by `step`. Fails, without changes, if the result is out
+    /// of range.
     pub fn count_by(&mut self, key: &str, step: i64) -> Result<(), String> {
         let (number, least, most) = self.count(key).ok_or_else(|| text!("board.no-count").to_string())?;
         let wanted = number.saturating_add_signed(step);
@@ -214,14 +219,15 @@ impl Drawing {
         Ok(())
     }
 
-    /// The same with a number as it was typed.
+    /// Sets a part's number of nodes or replicas from typed text. On error, the drawing is unchanged.
     pub fn count_as_typed(&mut self, key: &str, typed: &str) -> Result<(), String> {
         let (number, least, most) = self.count(key).ok_or_else(|| text!("board.no-count").to_string())?;
         let wanted = typed.trim().parse::<u32>().map_err(|_| text!("board.count-refused", least, most))?;
         self.count_by(key, i64::from(wanted) - number as i64)
     }
 
-    /// Whether a database has copies, and nobody but a person who could make one the primary.
+    /// Returns whether a database has replicas but no automatic failover, so that an operator must promote a
+    /// replica.
     pub fn waits_for_person(&self, key: &str) -> bool {
         let number = |part: &Part, field: &str| part.section[field].as_u64().unwrap_or_default();
         self.part(key).is_some_and(|part| {
@@ -232,7 +238,7 @@ impl Drawing {
         })
     }
 
-    /// How many a part has of what its buttons + and − change, and the least and the most that it can have.
+    /// Returns the current, minimum and maximum value of the count that a part's + and − buttons change.
     pub fn count(&self, key: &str) -> Option<(u64, u64, u64)> {
         let part = self.part(key)?;
         let count = part.kind.count()?;
@@ -243,14 +249,14 @@ impl Drawing {
         Some((number(count.field, usual), least, count.most))
     }
 
-    /// Writes a value into the section of a part: `retries.attempts` is the field of an object.
+    /// Sets a value in a part's settings. `path` is dotted for nested fields, such as `retries.attempts`.
     pub fn set(&mut self, key: &str, path: &str, value: Value) {
         let Some(kind) = self.kind(key) else { return };
         let section = inner(inner(inner(&mut self.design, "parts"), key), kind.name());
         *path.split('.').fold(section, inner) = value;
     }
 
-    /// Calls a part otherwise; without a name it is called after its kind.
+    /// Renames a part. An empty name restores the default, which is made from the part's kind.
     pub fn rename(&mut self, key: &str, name: &str) {
         let Some(kind) = self.kind(key) else { return };
         let name: String = name.trim().chars().take(NAME_CHARS_MAX).collect();
@@ -263,28 +269,28 @@ impl Drawing {
         }
     }
 
-    /// The nodes that have a name of their own on the board, each with that name.
+    /// Returns the nodes that have a custom display name on the board, each with that name.
     pub fn node_names(&self) -> Vec<(&str, &str)> {
         let names = self.design["board"]["names"].as_array().into_iter().flatten();
         names.filter_map(|given| given["node"].as_str().zip(given["name"].as_str())).collect()
     }
 
-    /// Where somebody put a part; none if the tidy layout decides.
-    pub fn place(&self, key: &str) -> Option<Place> {
+    /// Returns the position at which the user placed a part; `None` if automatic layout decides.
+    pub fn place(&self, key: &str) -> Option<Position> {
         place_of(&self.design["board"]["places"][key])
     }
 
-    pub fn move_to(&mut self, key: &str, place: Place) {
+    pub fn move_to(&mut self, key: &str, place: Position) {
         let places = inner(inner(&mut self.design, "board"), "places");
         fields(places).insert(key.to_string(), written(place));
     }
 
-    /// Lets the tidy layout decide where every part stands.
+    /// Clears all manual positions, so that every part is laid out automatically.
     pub fn tidy(&mut self) {
         fields(inner(&mut self.design, "board")).remove("places");
     }
 
-    /// Whether a part shows its nodes.
+    /// Returns whether a part is expanded to show its nodes.
     pub fn is_open(&self, key: &str) -> bool {
         let open = self.design["board"]["open"].as_array();
         open.is_some_and(|open| open.iter().any(|open| open == key))
@@ -299,18 +305,19 @@ impl Drawing {
         });
     }
 
-    /// Whom a part calls, in the order of its wires.
+    /// Returns the keys of the parts that a part calls, in wire order.
     pub fn called(&self, key: &str) -> Vec<&str> {
         self.wires().into_iter().filter(|(from, _)| *from == key).map(|(_, to)| to).collect()
     }
 
-    /// Those of some kinds that call a part.
+    /// Returns the keys of a part's callers whose kind `is_wanted` accepts.
     pub(super) fn callers(&self, key: &str, is_wanted: impl Fn(Kind) -> bool) -> Vec<String> {
         let callers = self.wires().into_iter().filter(|(_, to)| *to == key).map(|(from, _)| from);
         callers.filter(|from| self.kind(from).is_some_and(&is_wanted)).map(str::to_string).collect()
     }
 
-    /// Puts a part where there is room for one more, under a key of its own: `db`, `db-2` …
+    /// Inserts an unwired part under a fresh key (`db`, `db-2` …), and returns the key. Fails if the design
+    /// is full.
     pub(super) fn put(&mut self, kind: Kind, section: Value) -> Result<String, String> {
         if self.parts().iter().any(|part| part.kind == kind) {
             // Nodes of two parts cannot be called the same.
@@ -388,7 +395,7 @@ fn part_of<'d>(key: &'d str, part: &'d Value) -> Option<Part<'d>> {
     Some(Part { key, kind, section })
 }
 
-/// `["app", "db"]`, or `{"from": "app", "to": "db"}`.
+/// Returns the two part keys of a wire, which is written as `["app", "db"]` or `{"from": "app", "to": "db"}`.
 pub(super) fn ends(wire: &Value) -> Option<(&str, &str)> {
     let (from, to) = match wire {
         Value::Array(ends) => (ends.first()?, ends.get(1)?),
@@ -397,16 +404,16 @@ pub(super) fn ends(wire: &Value) -> Option<(&str, &str)> {
     Some((from.as_str()?, to.as_str()?))
 }
 
-pub(super) fn place_of(place: &Value) -> Option<Place> {
+pub(super) fn place_of(place: &Value) -> Option<Position> {
     Some((place[0].as_f64()? as f32, place[1].as_f64()? as f32))
 }
 
-/// In whole units: nobody sees less.
-pub(super) fn written((x, y): Place) -> Value {
+/// Converts a position to JSON, truncated to whole units because smaller differences are invisible.
+pub(super) fn written((x, y): Position) -> Value {
     Value::Array(vec![Value::from(x as i64), Value::from(y as i64)])
 }
 
-/// The fields of an object; whatever else stood there gives way to one.
+/// Returns a JSON value's fields, first replacing the value with an empty object if it is not an object.
 pub(super) fn fields(value: &mut Value) -> &mut Map<String, Value> {
     if !value.is_object() {
         *value = Value::Object(Map::new());
@@ -414,7 +421,7 @@ pub(super) fn fields(value: &mut Value) -> &mut Map<String, Value> {
     value.as_object_mut().expect("it was made an object")
 }
 
-/// A field, made if it is missing.
+/// Returns a field of a JSON object, inserting null if the field is missing.
 pub(super) fn inner<'v>(around: &'v mut Value, field: &str) -> &'v mut Value {
     fields(around).entry(field).or_insert(Value::Null)
 }

@@ -1,13 +1,13 @@
-//! Taking changes back, and making them again.
+//! Undo and redo.
 
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
-/// What is kept of former states, in bytes of their text: some hundred changes of a usual design. Beyond it the oldest is
-/// forgotten. A browser's storage has to hold several histories.
+/// The size limit of the undo history, in bytes of text: a few hundred edits of a typical design. The oldest
+/// states are dropped beyond it, because the browser's storage must hold several histories.
 pub const HISTORY_BYTES_MAX: usize = 1_000_000;
 
-/// States before and after the one that is shown, as texts.
+/// The undo and redo stacks, which hold serialized states.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct History {
     past: VecDeque<String>,
@@ -15,7 +15,7 @@ pub struct History {
 }
 
 impl History {
-    /// A drawing was changed: it is kept as it was. What was taken back before is gone.
+    /// Records the state before an edit, and clears the redo stack.
     pub fn keep(&mut self, before: String) {
         self.future.clear();
         self.past.push_back(before);
@@ -26,14 +26,14 @@ impl History {
         }
     }
 
-    /// The drawing before the last change, given the one that is shown.
+    /// Returns the state before the last edit, and pushes the current state `now` onto the redo stack.
     pub fn undo(&mut self, now: String) -> Option<String> {
         let before = self.past.pop_back()?;
         self.future.push(now);
         Some(before)
     }
 
-    /// The drawing that was taken back last, given the one that is shown.
+    /// Returns the most recently undone state, and pushes the current state `now` onto the undo stack.
     pub fn redo(&mut self, now: String) -> Option<String> {
         let after = self.future.pop()?;
         self.past.push_back(now);

@@ -1,66 +1,70 @@
-//! Where boxes stand: from left to right as wires lead, none on another, all within their frame.
+//! Lays out boxes from left to right along their wires, without overlaps and within a frame.
 //!
-//! [`tidy`] gives every box a place by its wires alone. [`arrange`] starts from there, or from where somebody put a
-//! box, and moves each as little as it takes until none lies on another. Where there is no room for that, boxes
-//! get smaller. The same boxes stand in the same places every time.
+//! [`tidy`] positions every box by its wires alone. [`arrange`] starts from those positions, or from the
+//! user's, and moves each box as little as needed to remove overlaps. If there is not enough room, the boxes
+//! shrink. The layout is deterministic.
 //!
-//! A picture that is narrow and high shows the board turned: what stands to the right elsewhere stands below there ([`seen`]).
+//! A tall, narrow viewport shows the board transposed, so that it flows from top to bottom ([`seen`]).
 
 use super::BOARD;
 
 /// A point, or a width and a height.
 pub type Pair = (f32, f32);
 
-/// From this width on a board is never turned.
+/// The viewport width at or above which the design board is always laid out left to right, never top to
+/// bottom.
 pub const WIDE_FROM: f32 = 1_600.0;
 
-/// Whether a picture of some size shows the board turned.
+/// Returns whether a viewport of this size shows the design board with its x and y axes swapped.
 pub fn is_turned((width, height): Pair) -> bool {
     width < WIDE_FROM && width < height
 }
 
-/// Where a place of the board is seen in a picture of some size.
+/// Converts a board position to a point in a viewport of the given size.
 pub fn seen((x, y): Pair, (width, height): Pair) -> Pair {
     let (right, down) = (x / BOARD.0, y / BOARD.1);
     if !is_turned((width, height)) { (right * width, down * height) } else { (down * width, right * height) }
 }
 
-/// The place of the board that is seen at a point of such a picture.
+/// Converts a point in a viewport of the given size to a board position.
 pub fn place_seen((x, y): Pair, (width, height): Pair) -> Pair {
     let (across, down) = (x / width.max(1.0), y / height.max(1.0));
     let (right, down) = if !is_turned((width, height)) { (across, down) } else { (down, across) };
     (right * BOARD.0, down * BOARD.1)
 }
 
-/// A box that needs a place.
+/// A box to be laid out, with its preferred size and position.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Wanted {
-    /// Its width and height, if there is room for them.
+pub struct BoxRequest {
+    /// The box's preferred width and height.
     pub size: Pair,
-    /// Where somebody put its middle.
+    /// The position at which the user placed the box's centre, if any.
     pub at: Option<Pair>,
 }
 
-/// A box with its place.
+#[doc(hidden)]
+pub use self::BoxRequest as Wanted;
+
+/// A box with its final position and size.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Placed {
-    /// Its middle.
+    /// The position of the box's centre.
     pub at: Pair,
     pub size: Pair,
 }
 
-/// From box to box, and from a box to the edge of the frame, at least.
+/// The minimum distance between boxes in the diagram, and between a box and the diagram's edge.
 pub const GAP: f32 = 10.0;
-/// By how much boxes get smaller at a time where there is no room for all.
-const SMALLER: f32 = 0.88;
-/// Boxes get no smaller than this share of their size: nothing would be seen of them. A picture that was not measured yet has
-/// room for none.
-const LEAST: f32 = 0.05;
-/// From one place that is tried to the next, as a share of the smallest box.
+/// The factor by which boxes shrink on each attempt when they do not all fit.
+const SHRINK_FACTOR: f32 = 0.88;
+/// The scale at which boxes stop shrinking, because they would be invisible. The limit is needed for an
+/// unmeasured viewport, in which no box fits.
+const SCALE_MIN: f32 = 0.05;
+/// The grid spacing of the search for a free position, as a fraction of the smallest box.
 const STEP: f32 = 0.25;
 
-/// Places boxes within a frame. Wires go from box to box, by number.
-pub fn arrange(boxes: &[Wanted], wires: &[(u8, u8)], frame: Pair) -> Vec<Placed> {
+/// Positions and sizes the diagram's boxes within the available area. Each wire is a pair of box indices.
+pub fn arrange(boxes: &[BoxRequest], wires: &[(u8, u8)], frame: Pair) -> Vec<Placed> {
     let mut scale = 1.0;
     loop {
         let sizes: Vec<Pair> = boxes.iter().map(|one| (one.size.0 * scale, one.size.1 * scale)).collect();
@@ -68,14 +72,15 @@ pub fn arrange(boxes: &[Wanted], wires: &[(u8, u8)], frame: Pair) -> Vec<Placed>
         let wanted: Vec<Pair> = boxes.iter().zip(&tidy).map(|(one, tidy)| one.at.unwrap_or(*tidy)).collect();
         let is_put = |number: usize| boxes[number].at.is_some();
         let settled = settle(&sizes, &wanted, is_put, frame, GAP * scale);
-        if let Some(places) = settled.or((scale < LEAST).then_some(tidy)) {
+        if let Some(places) = settled.or((scale < SCALE_MIN).then_some(tidy)) {
             return places.into_iter().zip(sizes).map(|(at, size)| Placed { at, size }).collect();
         }
-        scale *= SMALLER;
+        scale *= SHRINK_FACTOR;
     }
 }
 
-/// The smallest frame in which boxes stand in their columns at full size, with these gaps across and down.
+/// Returns the smallest area that holds the diagram's boxes in their columns at full size, with the given
+/// horizontal and vertical gaps.
 pub fn room_for(sizes: &[Pair], wires: &[(u8, u8)], gaps: Pair) -> Pair {
     let columns = columns(sizes.len(), wires);
     let width =
@@ -84,13 +89,13 @@ pub fn room_for(sizes: &[Pair], wires: &[(u8, u8)], gaps: Pair) -> Pair {
     (columns.iter().map(width).sum(), columns.iter().map(height).fold(0.0, f32::max))
 }
 
-/// The middles of boxes in columns: callers to the left of those they call. Frame and boxes can be turned: then they stand in
-/// rows.
+/// Returns the centres of boxes arranged in columns, with callers to the left of the boxes that they call.
+/// Swapping all widths and heights gives rows instead.
 pub fn tidy(sizes: &[Pair], wires: &[(u8, u8)], frame: Pair) -> Vec<Pair> {
     spread(&columns(sizes.len(), wires), sizes, frame)
 }
 
-/// The middles of boxes in these columns, with the spare room shared evenly.
+/// Returns the centres of boxes in the given columns, with the spare room distributed evenly.
 #[doc(hidden)]
 pub fn spread(columns: &[Vec<usize>], sizes: &[Pair], frame: Pair) -> Vec<Pair> {
     let width_of = |column: &Vec<usize>| column.iter().map(|number| sizes[*number].0).fold(0.0, f32::max);
@@ -112,7 +117,8 @@ pub fn spread(columns: &[Vec<usize>], sizes: &[Pair], frame: Pair) -> Vec<Pair> 
     places
 }
 
-/// Boxes by column, each column from top to bottom. A box stands about as high as those that call it.
+/// Assigns boxes to columns, and orders each column from top to bottom. A box is placed near the average
+/// height of its callers.
 #[doc(hidden)]
 pub fn columns(count: usize, wires: &[(u8, u8)]) -> Vec<Vec<usize>> {
     let wires: Vec<(usize, usize)> = wires
@@ -156,8 +162,8 @@ pub fn columns(count: usize, wires: &[(u8, u8)]) -> Vec<Vec<usize>> {
     columns
 }
 
-/// The place for each box that is nearest to where it is wanted and free; none where there is no room. Large boxes come first,
-/// then those that somebody put there.
+/// Returns, for each box, the free position nearest to its preferred one; `None` if the boxes do not fit.
+/// Larger boxes choose first, and ties go to boxes that the user placed.
 #[doc(hidden)]
 pub fn settle(
     sizes: &[Pair],
@@ -188,15 +194,15 @@ pub fn settle(
     places.into_iter().collect()
 }
 
-/// Whether two boxes are closer to each other than a gap.
+/// Returns whether two boxes are less than `gap` apart.
 fn is_near(one: Pair, size: Pair, other: Pair, other_size: Pair, gap: f32) -> bool {
-    // Rounding must not part what just fits.
+    // Tolerance, so that rounding does not separate boxes that just fit.
     const ROUNDED: f32 = 0.01;
     let (across, down) = ((size.0 + other_size.0) / 2.0 + gap, (size.1 + other_size.1) / 2.0 + gap);
     (one.0 - other.0).abs() < across - ROUNDED && (one.1 - other.1).abs() < down - ROUNDED
 }
 
-/// The free place that is nearest to one that is wanted, within the frame.
+/// Returns the free position for a box in the diagram that is nearest to `wanted`, if there is one.
 fn nearest(
     size: Pair,
     wanted: Pair,

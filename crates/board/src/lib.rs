@@ -1,20 +1,24 @@
-//! A design as people draw it: parts, wires between them, notes.
+//! The editing model behind the board: a design's parts, wires and notes.
 //!
-//! [`Drawing`] reads and changes the `design` section of a scenario, as a tree of JSON: what it says of parts that nobody
-//! touched stays as it is. [`Kind`] says what differs between the kinds of part, [`wire`] who may call whom, [`data`] which
-//! kinds of data go where, [`requests`] what people ask for and [`load`] how much, a [`Clipping`] is copied and pasted, [`History`]
-//! takes changes back, [`layout`] finds a place for every box and [`routes`] a way for every wire. [`duplicate_design`] and what stands beside it are about whole designs.
+//! [`Drawing`] reads and edits a scenario's `design` section as a JSON tree, and preserves everything that an
+//! edit does not touch.
 //!
-//! Whether a design can run is not known here: the worker says so, and [`refusal`] words it. Some designs that cannot run are steps on the way to
-//! one that can, such as users who reach nothing yet, and can be drawn.
+//! - [`Kind`] describes the kinds of part, and [`wire`] decides which may call which.
+//! - [`data`] edits the kinds of data on wires, [`requests`] the kinds of request, and [`load`] the request
+//!   rate.
+//! - [`Clipping`] implements copy and paste, and [`History`] undo and redo.
+//! - [`layout`] positions the boxes, and [`routes`] routes the wires.
+//! - [`duplicate_design`] and its sibling functions edit whole designs.
+//!
+//! The worker decides whether a design can run, and [`refusal`] rewords its error. Invalid designs may be
+//! drawn, because they are often steps toward a valid one, such as users who are not wired yet.
 
+mod auto_wiring;
 mod clipping;
 pub mod data;
 mod designs;
 mod drawing;
-mod fitting;
 mod history;
-mod joining;
 pub mod layout;
 pub mod load;
 mod notes;
@@ -27,10 +31,11 @@ pub mod routes;
 #[doc(hidden)]
 pub mod user_groups;
 pub mod wire;
+mod workload_defaults;
 
 pub use clipping::Clipping;
 pub use designs::{DESIGNS_MAX, duplicate_design, remove_design, rename_design};
-pub use drawing::{Added, Drawing, NAME_CHARS_MAX, Part, Place};
+pub use drawing::{Added, Drawing, NAME_CHARS_MAX, Part, Position};
 use faultline_scenario::kind;
 pub use faultline_scenario::limits::{NOTES_MAX, PARTS_MAX};
 pub use history::{HISTORY_BYTES_MAX, History};
@@ -38,5 +43,8 @@ pub use kind::{Count, Kind, OF_COUNTING_WORKERS, OF_PLAIN_WORKERS};
 pub use notes::{NOTE_CHARS_MAX, Note};
 pub use regions::forget_lost_regions;
 
-/// The width and height of a board, in the units of its places.
+/// The width and height of the board, in the units of part positions.
 pub const BOARD: (f32, f32) = (884.0, 520.0);
+
+#[doc(hidden)]
+pub use self::Position as Place;

@@ -1,13 +1,13 @@
-//! The load of a scenario as people say it: `5,000 reads and 200 writes a second`.
+//! Parses and formats a scenario's load as a phrase, such as `5,000 reads and 200 writes a second`.
 
 use faultline_quantity::Unit;
 use faultline_quantity::typed::{Field, Reading};
 use faultline_texts::text;
 use serde_json::Value;
 
-/// Longest text that is read, in characters.
+/// Maximum length, in characters, of the phrase in which a user types a request rate.
 const CHARS_MAX: usize = 200;
-/// Spans of time, with their lengths in seconds.
+/// The recognized words for time units, with each unit's length in seconds.
 const SPANS: [(&[&str], f64); 5] = [
     (&["s", "sec", "second", "rps", "qps"], 1.0),
     (&["min", "minute"], 60.0),
@@ -15,10 +15,10 @@ const SPANS: [(&[&str], f64); 5] = [
     (&["d", "day"], 86_400.0),
     (&["month"], 30.0 * 86_400.0),
 ];
-/// Words that only join others.
-const JOINING: [&str; 9] = ["and", "plus", "+", "&", "a", "an", "per", "each", "about"];
+/// Filler words that the load parser skips.
+const FILLER_WORDS: [&str; 9] = ["and", "plus", "+", "&", "a", "an", "per", "each", "about"];
 
-/// What is counted.
+/// The type of operation that a number in a typed request rate refers to.
 #[derive(Clone, Copy, PartialEq)]
 enum Counted {
     Reads,
@@ -26,14 +26,15 @@ enum Counted {
     Requests,
 }
 
-/// A number, what it counts, and in how many seconds, as far as those are said.
+/// One quantity parsed from a typed request rate: a number, with its operation type and period in seconds if
+/// the text gives them.
 struct Amount {
     number: f64,
     counted: Option<Counted>,
     seconds: Option<f64>,
 }
 
-/// The load of a scenario in the words that [`type_load`] reads.
+/// Formats a scenario's load as a phrase that [`type_load`] can parse.
 pub fn load_as_typed(scenario: &Value) -> String {
     let workload = &scenario["workload"];
     let rate = workload["rate_per_s"].as_f64().unwrap_or_default();
@@ -52,8 +53,8 @@ pub fn load_as_typed(scenario: &Value) -> String {
     }
 }
 
-/// Sets the rate of a scenario, and its share of reads if that is said. The error says what could not be read; nothing has changed
-/// then.
+/// Sets a scenario's request rate from a typed phrase, and its share of reads if the phrase gives one. On
+/// error, the scenario is unchanged.
 pub fn type_load(scenario: &mut Value, typed: &str) -> Result<(), String> {
     if typed.chars().count() > CHARS_MAX {
         return Err(text!("board.load.too-long", most = CHARS_MAX));
@@ -96,7 +97,8 @@ pub fn type_load(scenario: &mut Value, typed: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// The text without its last clause, if that gives the share of reads: `99 % reads`, `1 % writes`, or `10:1 read to write`.
+/// Splits off a final clause that gives the share of reads, such as `99 % reads`, `1 % writes` or `10:1 read
+/// to write`. Returns the remaining text and the share.
 fn without_share(typed: &str) -> (String, Option<f64>) {
     let share = typed.rsplit_once([',', ';']).and_then(|(rest, clause)| {
         let clause = clause.to_lowercase();
@@ -131,7 +133,7 @@ fn amounts(typed: &str) -> Result<Vec<Amount>, String> {
         };
         let seconds =
             SPANS.iter().find(|(names, _)| names.contains(&small.as_str())).map(|(_, seconds)| *seconds);
-        if counted.is_none() && seconds.is_none() && !JOINING.contains(&small.as_str()) {
+        if counted.is_none() && seconds.is_none() && !FILLER_WORDS.contains(&small.as_str()) {
             number.push(word);
             continue;
         }
@@ -144,7 +146,7 @@ fn amounts(typed: &str) -> Result<Vec<Amount>, String> {
     Ok(amounts)
 }
 
-/// Reads the words since the last one that was no part of a number.
+/// Parses the buffered `words` as one number, and appends it to `amounts`.
 fn end_number(words: &mut Vec<&str>, amounts: &mut Vec<Amount>) -> Result<(), String> {
     let written = std::mem::take(words).join(" ");
     let number = match Field::called("").whole(true).within(0.0, f64::MAX).read(&written) {

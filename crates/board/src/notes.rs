@@ -1,7 +1,7 @@
-//! Words on the board, which belong to no part.
+//! Free-standing text notes on the board.
 
 use super::NOTES_MAX;
-use super::drawing::{Drawing, Place, fields, inner, place_of, written};
+use super::drawing::{Drawing, Position, fields, inner, place_of, written};
 use faultline_texts::text;
 use serde_json::Value;
 
@@ -10,7 +10,7 @@ pub const NOTE_CHARS_MAX: usize = 400;
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Note {
-    pub at: Place,
+    pub at: Position,
     pub text: String,
 }
 
@@ -26,7 +26,7 @@ impl Drawing {
         notes.iter().filter_map(note).collect()
     }
 
-    /// Puts a note on the board. The error says why there can be no other one.
+    /// Adds a note to the board. Fails if the board already has the maximum number of notes.
     pub fn add_note(&mut self, note: Note) -> Result<(), String> {
         let mut notes = self.notes();
         if notes.len() >= NOTES_MAX {
@@ -37,7 +37,7 @@ impl Drawing {
         Ok(())
     }
 
-    /// Changes a note by its number. One without words goes.
+    /// Edits the note with this index. A note whose text becomes blank is removed.
     pub fn change_note(&mut self, number: usize, change: impl FnOnce(&mut Note)) {
         let mut notes = self.notes();
         if let Some(note) = notes.get_mut(number) {

@@ -1,4 +1,4 @@
-//! Requests that one press puts on the board, each with the rows that it needs.
+//! Request templates that one click adds to a scenario, together with the rows that they need.
 
 use super::requests::{requests_of, write_requests};
 use faultline_texts::text;
@@ -35,8 +35,9 @@ impl ReadyMade {
         }
     }
 
-    /// Its lines in the editor, and the kind of data whose rows begin with a value. Stock and on call read without a lock, as
-    /// most programs do, so they are right only at some isolation levels.
+    /// Returns a request template's editor text, the data category that it uses, and that category's initial
+    /// row value. The stock and on-call templates read without a lock, as most programs do, so they are
+    /// correct only at some isolation levels.
     fn parts(self) -> (&'static [&'static str], &'static str, i32) {
         match self {
             ReadyMade::Transfer => (
@@ -85,7 +86,7 @@ impl ReadyMade {
         }
     }
 
-    /// Adds its requests to those of a scenario, unless that has them already.
+    /// Adds the template's requests to a scenario, skipping those that the scenario already has.
     pub fn add_to(self, scenario: &mut Value) {
         let (lines, data, initial) = self.parts();
         let is_new = |line: &&&str| {

@@ -1,7 +1,7 @@
-//! Why a drawing cannot run, in the words of the board, and the edits that let it run.
+//! Explains in the board's terms why a drawing cannot run, and suggests edits that fix it.
 //!
-//! The simulator refuses a scenario in the words of its file. [`in_words`] puts the labels of settings and the names of parts in
-//! their place. [`fixes`] tries the edits that one press can make, and keeps those that help.
+//! Validation errors use the terms of the file format. [`in_words`] replaces those with the labels of
+//! settings and the names of parts. [`fixes`] tries one-click edits, and keeps those that help.
 
 use super::drawing::Drawing;
 use super::kind::Kind;
@@ -9,16 +9,20 @@ use faultline_scenario::meaning::{Meaning, meanings};
 use faultline_scenario::parse::from_tree;
 use serde_json::Value;
 
-/// Fixes that are offered at once.
+/// Maximum number of fixes offered for one error.
 const FIXES_MAX: usize = 2;
-/// Parts that are tried beside one that cannot run, the most usual first.
+/// The component types that a suggested fix may add next to an invalid component, most common first.
 const TRIED: [Kind; 6] =
     [Kind::Database, Kind::Service, Kind::Workers, Kind::EventLog, Kind::Cache, Kind::LoadBalancer];
-/// Behind these, a word such as `cache` is an ordinary word, and no key of a part.
+/// Words such as articles, after which `cache` in an error message is an ordinary noun rather than a
+/// component's key.
 const ARTICLES: [&str; 12] =
     ["a", "an", "the", "one", "no", "each", "event", "its", "second", "shared", "other", "add"];
+/// Chinese punctuation, which ends a word without a space.
+const WIDE_MARKS: [char; 6] = ['，', '；', '：', '、', '（', '）'];
 
-/// The same sentence without the syntax of files. `label` gives what the page calls a setting, if it has one of that path.
+/// Rewrites a validation message in the UI's terms instead of the scenario file's. `label` returns the UI
+/// label for a setting's path, if there is one.
 pub fn in_words(problem: &str, drawing: &Drawing, mut label: impl FnMut(&str) -> Option<String>) -> String {
     // An example in JSON is for whoever writes a file.
     let problem = problem.split(": {").next().unwrap_or(problem);
@@ -33,7 +37,10 @@ pub fn in_words(problem: &str, drawing: &Drawing, mut label: impl FnMut(&str) ->
         aside.map_or_else(|| problem.to_string(), |aside| problem.replace(&format!(" ({aside})"), ""));
     let piece = |(number, piece): (usize, &str)| {
         if number % 2 == 0 {
-            return with_names(piece, drawing);
+            return piece
+                .split_inclusive(WIDE_MARKS)
+                .map(|clause| with_names(clause, drawing))
+                .collect::<String>();
         }
         let unknown = || piece.rsplit('.').next().unwrap_or(piece).replace('_', " ");
         format!("“{}”", label(piece).unwrap_or_else(unknown))
@@ -44,7 +51,7 @@ pub fn in_words(problem: &str, drawing: &Drawing, mut label: impl FnMut(&str) ->
 fn with_names(text: &str, drawing: &Drawing) -> String {
     let mut before = "";
     let words = text.split(' ').map(|word| {
-        let bare = word.trim_end_matches([',', ';', ':', '.']);
+        let bare = word.trim_end_matches(WIDE_MARKS).trim_end_matches([',', ';', ':', '.']);
         let is_key =
             drawing.kind(bare).is_some() && !ARTICLES.contains(&std::mem::replace(&mut before, word));
         before = word;
@@ -53,39 +60,40 @@ fn with_names(text: &str, drawing: &Drawing) -> String {
     words.collect::<Vec<String>>().join(" ")
 }
 
-/// The cluster and the part that a field belongs to: `clusters[0].design.parts.db.database.replicas`.
+/// Extracts the cluster index and part key from a field path such as
+/// `clusters[0].design.parts.db.database.replicas`.
 pub fn part_of(field: &str) -> Option<(u8, &str)> {
     let (number, rest) = field.strip_prefix("clusters[")?.split_once(']')?;
     let key = rest.strip_prefix(".design.parts.").and_then(|rest| rest.split('.').next());
     Some((number.parse().ok()?, key.unwrap_or_default()))
 }
 
-/// The wire that a field belongs to: `clusters[0].design.wires[2]`.
+/// Returns the ends of the wire that a field path such as `clusters[0].design.wires[2]` refers to.
 pub fn wire_of<'d>(field: &str, drawing: &'d Drawing) -> Option<(&'d str, &'d str)> {
     let (place, _) = field.split_once(".design.wires[")?.1.split_once(']')?;
     drawing.wires().get(place.parse::<usize>().ok()?).copied()
 }
 
-/// An edit that one press makes.
+/// A one-click edit that may fix an invalid drawing.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Fix {
     Wire {
         from: String,
         to: String,
     },
-    /// A new part, joined to one that is there.
+    /// Adds a new part, wired to an existing one.
     Add {
         kind: Kind,
         beside: String,
     },
-    /// A query proxy for a database that has none.
+    /// Gives a query proxy to a database that has none.
     QueryProxy(String),
     Remove(String),
     Unwire {
         from: String,
         to: String,
     },
-    /// Another meaning for a wire.
+    /// Changes how a caller uses a wire's target.
     Mean {
         from: String,
         to: String,
@@ -94,7 +102,7 @@ pub enum Fix {
 }
 
 impl Fix {
-    /// The error says why it cannot be made; the drawing may have changed then.
+    /// Applies the fix to a drawing. On error, the drawing may be partly changed.
     pub fn make(&self, drawing: &mut Drawing) -> Result<(), String> {
         match self {
             Fix::Wire { from, to } => drawing.wire(from, to),
@@ -119,8 +127,8 @@ impl Fix {
     }
 }
 
-/// Edits at the part that keeps a scenario from running: those after which it runs, or else those after which another part is in
-/// the way. Taking the part away comes last.
+/// Returns suggested fixes for the component that makes a scenario invalid: edits that make it valid, or else
+/// edits that move the error to another component. Removing the component is offered last.
 pub fn fixes(scenario: &Value, cluster: usize, key: &str) -> Vec<Fix> {
     let drawing = Drawing::new(scenario["clusters"][cluster]["design"].clone());
     let mut others: Vec<&str> =
@@ -165,7 +173,8 @@ pub fn fixes(scenario: &Value, cluster: usize, key: &str) -> Vec<Fix> {
     helping.into_iter().map(|(_, fix)| fix).chain(removal).take(FIXES_MAX).collect()
 }
 
-/// The same for a wire that keeps a scenario from running: other meanings that let it run, and then taking it away.
+/// Returns suggested fixes for a wire that makes a scenario invalid: other valid ways to use the wire's
+/// target, and then removing the wire.
 pub fn wire_fixes(scenario: &Value, cluster: usize, (from, to): (&str, &str)) -> Vec<Fix> {
     let drawing = Drawing::new(scenario["clusters"][cluster]["design"].clone());
     let possible = drawing.kind(from).zip(drawing.kind(to)).map_or(&[][..], |(from, to)| meanings(from, to));
@@ -176,7 +185,8 @@ pub fn wire_fixes(scenario: &Value, cluster: usize, (from, to): (&str, &str)) ->
     running.chain([Fix::Unwire { from: from.to_string(), to: to.to_string() }]).collect()
 }
 
-/// Ranks a fix 0 if the scenario runs after it, and 1 if another field than the `blamed` one is in the way then.
+/// Tries a fix and ranks it: 0 if the scenario becomes valid, 1 if the error moves away from the `blamed`
+/// field, and `None` if the fix does not help.
 fn ranked(scenario: &Value, cluster: usize, blamed: &str, fix: Fix) -> Option<(u8, Fix)> {
     let mut scenario = scenario.clone();
     let design = scenario.pointer_mut(&format!("/clusters/{cluster}/design"))?;

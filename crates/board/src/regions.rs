@@ -1,11 +1,11 @@
-//! Which parts of a drawing stand in which region.
+//! Edits the assignment of a drawing's parts to regions.
 
 use super::drawing::{Drawing, fields, inner, list};
 use faultline_scenario::limits::PART_CHARS_MAX;
 use serde_json::{Value, json};
 
 impl Drawing {
-    /// Each region with its parts.
+    /// Returns each region's name with the keys of its parts.
     pub fn regions(&self) -> Vec<(&str, Vec<&str>)> {
         let frames = self.design()["regions"].as_array().into_iter().flatten();
         frames
@@ -18,13 +18,13 @@ impl Drawing {
             .collect()
     }
 
-    /// The regions of a part as people type them, separated by commas.
+    /// Returns a part's regions as a comma-separated list.
     pub fn regions_of(&self, key: &str) -> String {
         let own = self.regions().into_iter().filter(|(_, parts)| parts.contains(&key));
         own.map(|(name, _)| name).collect::<Vec<_>>().join(", ")
     }
 
-    /// Puts a part into the regions that were typed, and takes it out of all others. A region without parts goes.
+    /// Sets a part's regions from a comma-separated list. Regions left without parts are removed.
     pub fn set_regions(&mut self, key: &str, typed: &str) {
         let names = typed.split(',').map(|name| name.trim().chars().take(PART_CHARS_MAX).collect::<String>());
         let frames = list(inner(self.design_mut(), "regions"));
@@ -45,7 +45,7 @@ impl Drawing {
     }
 }
 
-/// Takes the regions out of a scenario that its designs named before and name no more, with the zones that were made for them.
+/// Removes the regions that an edit left unreferenced from a scenario, along with the zones created for them.
 pub fn forget_lost_regions(before: &Value, scenario: &mut Value) {
     let named = |scenario: &Value| -> Vec<Value> {
         let clusters = scenario["clusters"].as_array().into_iter().flatten();

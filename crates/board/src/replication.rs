@@ -1,11 +1,12 @@
-//! What goes with a choice of replication.
+//! Adjusts a database's other settings when its replication mode changes.
 
 use serde_json::Value;
 
-/// With two followers, a majority is left when one server dies.
+/// The number of followers given to a new Raft shard. With two, a majority survives the loss of one server.
 pub const RAFT_FOLLOWERS: u64 = 2;
 
-/// Gives each database for which Raft was just chosen enough followers to survive a crash. Says whether there was one.
+/// Gives each database that was just switched to Raft enough followers to survive a crash. Returns whether
+/// any database changed.
 pub fn add_raft_followers(before: &Value, scenario: &mut Value) -> bool {
     let clusters = scenario.get_mut("clusters").and_then(Value::as_array_mut).into_iter().flatten();
     let mut has_added = false;

@@ -1,22 +1,23 @@
-//! Kinds of requests, as people write them on the board: a line for each.
+//! The text format of the board's request editor, with one line for each kind of request.
 //!
 //! ```text
 //! 3 look: read seats
 //! book: read seats, write if unchanged seats, append payments
 //! ```
 //!
-//! A number says how many there are beside the others. Kinds of data that a line names need not be named anywhere else.
+//! A leading number is the request's relative weight. Kinds of data that a line names are added to the
+//! workload automatically.
 
-use super::data::{kind, know_kinds};
+use super::data::{kind, sync_workload_kinds};
 use super::drawing::{fields, inner};
 use faultline_quantity::typed::{Field, Reading};
 use faultline_scenario::requests::statement::Statement;
 use serde_json::{Map, Value, json};
 
-/// The name of one that has none.
+/// The default name of a request that the user typed into the request editor without one.
 const UNNAMED: &str = "request";
 
-/// What is written there; nothing where each request is one read or write.
+/// Formats a scenario's requests for the editor; empty if every request is a single read or write.
 pub fn requests_of(scenario: &Value) -> String {
     let kinds = scenario["workload"]["requests"].as_object();
     let share = |kind: &Value| match kind["share"].as_str() {
@@ -35,7 +36,8 @@ pub fn requests_of(scenario: &Value) -> String {
     kinds.into_iter().flatten().map(line).collect::<Vec<String>>().join("\n")
 }
 
-/// The first word of a title and the rest. A space between thousands, as in `1 000 watch`, does not end the word.
+/// Splits a request's title into its first word (its share of the load, if it is a number) and the rest. A
+/// space between thousands, as in `1 000 watch`, does not end the word.
 fn share_and_name(title: &str) -> (&str, &str) {
     let is_thousands = |word: &&str| word.len() == 3 && word.bytes().all(|byte| byte.is_ascii_digit());
     let mut words = title.split(' ');
@@ -43,7 +45,8 @@ fn share_and_name(title: &str) -> (&str, &str) {
     (&title[..end], title[end..].trim_start())
 }
 
-/// Lets requests be what is written. A step that cannot be read stays as it is, for whoever says what is wrong with it.
+/// Replaces a scenario's requests with those in the editor's text. A step that cannot be parsed is kept, so
+/// that validation can report it.
 pub fn write_requests(scenario: &mut Value, written: &str) {
     let mut kinds = Map::new();
     for line in written.lines().filter(|line| !line.trim().is_empty()) {
@@ -72,17 +75,17 @@ pub fn write_requests(scenario: &mut Value, written: &str) {
         true => drop(workload.remove("requests")),
         false => drop(workload.insert("requests".to_string(), Value::Object(kinds))),
     }
-    know_kinds(scenario);
+    sync_workload_kinds(scenario);
 }
 
-/// As a scenario writes it: `Write if unchanged Seats` is `write_if_unchanged seats`.
+/// Normalizes a typed step to file syntax: `Write if unchanged Seats` becomes `write_if_unchanged seats`.
 fn step(written: &str) -> String {
     let words: Vec<&str> = written.split(|letter: char| letter.is_whitespace() || letter == '_').collect();
     let words = words.into_iter().filter(|word| !word.is_empty()).collect::<Vec<&str>>().join(" ");
     words.to_ascii_lowercase().replace("write if unchanged", "write_if_unchanged")
 }
 
-/// Each kind of request by its name, with the steps that can be read.
+/// Returns the name of each kind of request, with those of its steps that can be parsed.
 pub(super) fn statements(scenario: &Value) -> impl Iterator<Item = (&String, Vec<Statement>)> {
     scenario["workload"]["requests"].as_object().into_iter().flatten().map(|(name, kind)| {
         let steps = kind["steps"].as_array().into_iter().flatten().filter_map(Value::as_str);
@@ -90,7 +93,7 @@ pub(super) fn statements(scenario: &Value) -> impl Iterator<Item = (&String, Vec
     })
 }
 
-/// The SQL that the steps of all requests stand for.
+/// Returns the SQL equivalent of the steps of all requests.
 pub fn sql_of(scenario: &Value) -> String {
     let of_request = |(name, steps): (&String, Vec<Statement>)| {
         steps.iter().fold(format!("-- {name}"), |sql, step| sql + "\n" + &step.sql())
@@ -98,7 +101,7 @@ pub fn sql_of(scenario: &Value) -> String {
     statements(scenario).map(of_request).collect::<Vec<String>>().join("\n\n")
 }
 
-/// The kinds of data that requests name.
+/// Returns the data categories, such as `seats`, that the scenario's requests access.
 pub(super) fn data_of_requests(scenario: &Value) -> Vec<String> {
     let steps: Vec<Statement> = statements(scenario).flat_map(|(_, steps)| steps).collect();
     let rows = steps.iter().flat_map(Statement::rows).map(|row| row.data.clone());

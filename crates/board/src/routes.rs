@@ -1,30 +1,34 @@
-//! Where wires run: from the side of one box to the side of another, and behind no box.
+//! Routes each wire from the side of one box to the side of another, without passing behind any box.
 //!
-//! A wire is an S-curve if that is free. Otherwise it takes the shortest way round the corners of the boxes (Dijkstra's algorithm on
-//! the visibility graph), with its bends rounded. Wires that share a side of a box meet it at places of their own.
+//! A wire is an S-curve if nothing is in the way. Otherwise it takes the shortest path round the corners of
+//! the boxes (Dijkstra's algorithm on the visibility graph), with rounded bends. Wires that share a side of a
+//! box attach at separate points.
 
 use super::layout::{GAP, Pair, Placed};
 
-/// From one wire to the next at the side of a box, at most.
+/// Maximum distance between neighbouring wires on one side of a box.
 const PORTS_APART: f32 = 70.0;
-/// Boxes that are this far apart in the direction of the layout are joined in that direction.
+/// The minimum gap between two boxes, along the layout's main direction, for their wire to run in that
+/// direction.
 const ROOM_MIN: f32 = 30.0;
-/// How far a detour keeps from boxes. The last always fits, because boxes keep [`GAP`] from each other.
+/// The distances that a wire tries to keep from the boxes that it detours around, widest first. The last
+/// always fits, because boxes are at least [`GAP`] apart.
 const MARGINS: [f32; 3] = [26.0, 14.0, GAP * 0.4];
-/// Straight pieces of one curve.
+/// The number of line segments that approximate one curve.
 const PIECES: usize = 16;
 
-/// The points of a wire, from where it begins to its arrowhead.
+/// A wire's polyline, from its start to its arrowhead.
 pub type Route = Vec<Pair>;
 
-/// Where a wire meets a box, and the direction in which it leaves there.
+/// The point at which a wire attaches to a box, with the outward direction there.
 #[derive(Clone, Copy)]
 struct Port {
     at: Pair,
     out: Pair,
 }
 
-/// A route for each wire, which goes from box to box by number. `is_turned` says that the layout runs downwards.
+/// Returns a route for each wire, given as a pair of box indices. `is_turned` means that the layout runs from
+/// top to bottom.
 pub fn routes(boxes: &[Placed], wires: &[(u8, u8)], frame: Pair, is_turned: bool) -> Vec<Route> {
     // Both ends of every wire: the box, the box at the other end, and the side.
     let ends: Vec<(usize, usize, Pair)> = wires
@@ -51,7 +55,7 @@ pub fn routes(boxes: &[Placed], wires: &[(u8, u8)], frame: Pair, is_turned: bool
     (0..wires.len()).map(route).collect()
 }
 
-/// The direction in which a wire leaves one box for another.
+/// Returns the direction in which a wire leaves the box `from` toward the box `to`.
 fn side(from: &Placed, to: &Placed, is_turned: bool) -> Pair {
     let (dx, dy) = (to.at.0 - from.at.0, to.at.1 - from.at.1);
     let across = dx.abs() - (from.size.0 + to.size.0) / 2.0;
@@ -61,7 +65,8 @@ fn side(from: &Placed, to: &Placed, is_turned: bool) -> Pair {
     if is_across { (dx.signum(), 0.0) } else { (0.0, dy.signum()) }
 }
 
-/// Wires meet a side in the order in which their other ends stand, so that they do not cross there.
+/// Returns the attachment point of one end of a wire. Wires on the same side are ordered by the positions of
+/// their other ends, so that they do not cross there.
 fn port(boxes: &[Placed], ends: &[(usize, usize, Pair)], end: usize) -> Port {
     let (own, _, out) = ends[end];
     let along = |pair: Pair| if out.0 == 0.0 { pair.0 } else { pair.1 };
@@ -80,7 +85,7 @@ fn port(boxes: &[Placed], ends: &[(usize, usize, Pair)], end: usize) -> Port {
     }
 }
 
-/// A cubic Bézier curve that leaves and enters at right angles.
+/// Returns a cubic Bézier curve that leaves and enters its boxes at right angles.
 fn s_curve(from: Port, to: Port) -> Route {
     let reach = ((to.at.0 - from.at.0) * from.out.0 + (to.at.1 - from.at.1) * from.out.1) * 0.6;
     let (leave, enter) = (ahead(from, reach), ahead(to, reach));
@@ -89,7 +94,7 @@ fn s_curve(from: Port, to: Port) -> Route {
     (0..=PIECES).map(|piece| point(piece as f32 / PIECES as f32)).collect()
 }
 
-/// The shortest way that keeps a margin from all boxes; none if there is none.
+/// Returns the shortest route that keeps `margin` from all boxes; `None` if there is none.
 fn detour(boxes: &[Placed], (from, to): (Port, Port), margin: f32, frame: Pair) -> Option<Route> {
     let corners = boxes.iter().flat_map(|one| {
         let half = (one.size.0 / 2.0 + margin, one.size.1 / 2.0 + margin);
@@ -121,7 +126,7 @@ fn detour(boxes: &[Placed], (from, to): (Port, Port), margin: f32, frame: Pair) 
     Some(rounded(&way, margin * 1.5))
 }
 
-/// The same way with a curve in the place of each corner.
+/// Replaces each corner of a polyline with a curve.
 fn rounded(way: &[Pair], radius: f32) -> Route {
     let mut route = vec![way[0]];
     for corner in way.windows(3) {
@@ -136,7 +141,7 @@ fn rounded(way: &[Pair], radius: f32) -> Route {
     route
 }
 
-/// Whether a line comes within a margin of a box (Liang and Barsky's clipping).
+/// Returns whether a polyline comes within `margin` of a box (Liang-Barsky clipping).
 pub fn passes_behind(line: &[Pair], place: &Placed, margin: f32) -> bool {
     line.windows(2).any(|piece| {
         let axes = [
@@ -156,7 +161,8 @@ pub fn passes_behind(line: &[Pair], place: &Placed, margin: f32) -> bool {
     })
 }
 
-/// A place beside a route for a label of this size: near its middle, and on as few of the taken places as can be.
+/// Positions a label beside a route: near the route's middle, and overlapping the `taken` boxes as little as
+/// possible.
 pub fn label_place(route: &[Pair], size: Pair, taken: &[Placed], frame: Pair) -> Placed {
     const BESIDE: f32 = 7.0;
     let (across, down) = (size.0 / 2.0 + BESIDE, size.1 / 2.0 + BESIDE);
@@ -184,7 +190,7 @@ fn shared_area(one: &Placed, other: &Placed) -> f32 {
         * shared(one.at.1, one.size.1, other.at.1, other.size.1)
 }
 
-/// The point at a share of a route's length, 0 to 1.
+/// Returns the point at a fraction (0 to 1) of a route's length.
 pub fn point_on(route: &[Pair], share: f32) -> Pair {
     let mut left = length(route) * share;
     for piece in route.windows(2) {
@@ -205,7 +211,7 @@ fn ahead(port: Port, by: f32) -> Pair {
     (port.at.0 + port.out.0 * by, port.at.1 + port.out.1 * by)
 }
 
-/// A point of a quadratic Bézier curve.
+/// Returns the point at parameter `share` on a quadratic Bézier curve.
 fn bend(from: Pair, control: Pair, to: Pair, share: f32) -> Pair {
     between(between(from, control, share), between(control, to, share), share)
 }

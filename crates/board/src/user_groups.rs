@@ -1,7 +1,8 @@
-//! The load of one *Users* part among several.
+//! Edits the load of one *Users* part among several.
 //!
-//! The workload has one rate, and `workload.groups` divides it. A part gets a group of its own when it is added or its load is first
-//! changed, so that the others keep theirs. All designs of a scenario still get the same requests.
+//! The workload has one rate, which `workload.groups` divides. A part gets its own group when it is added or
+//! its load first changes, so that the other parts keep their load. All designs of a scenario still get the
+//! same requests.
 
 use super::drawing::{Drawing, fields, inner};
 use super::kind::Kind;
@@ -12,10 +13,10 @@ use faultline_scenario::limits::CLIENTS_USUAL;
 use faultline_texts::text;
 use serde_json::{Map, Value, json};
 
-/// The requests that one part sends as one group.
+/// The traffic that one *Users* component sends for one group of the workload.
 struct Stream {
     part: String,
-    /// Empty if the workload has no groups.
+    /// The workload group's name; empty if the workload has no groups.
     group: String,
     rate_per_s: f64,
 }
@@ -24,12 +25,13 @@ fn drawing(scenario: &Value, cluster: usize) -> Drawing {
     Drawing::new(scenario["clusters"][cluster]["design"].clone())
 }
 
-/// Whether a design has more than one *Users* part.
+/// Returns whether a design has more than one *Users* component.
 pub fn has_several_users(scenario: &Value, cluster: usize) -> bool {
     drawing(scenario, cluster).parts().iter().filter(|part| part.kind == Kind::Users).count() > 1
 }
 
-/// A group goes to the parts that name it, or else to those that name none, or else to all.
+/// Splits the workload's request rate by *Users* component and workload group. A group's traffic comes from
+/// the components that name it, or else from those that name no group, or else from all.
 fn streams(scenario: &Value, cluster: usize) -> Vec<Stream> {
     let (drawing, workload) = (drawing(scenario, cluster), &scenario["workload"]);
     let users: Vec<_> = drawing.parts().into_iter().filter(|part| part.kind == Kind::Users).collect();
@@ -58,7 +60,7 @@ fn streams(scenario: &Value, cluster: usize) -> Vec<Stream> {
     streams
 }
 
-/// The requests a second of one part.
+/// Returns the requests per second that one *Users* component sends.
 pub fn rate_of(scenario: &Value, cluster: usize, users: &str) -> f64 {
     let rate: f64 = streams(scenario, cluster)
         .iter()
@@ -69,7 +71,8 @@ pub fn rate_of(scenario: &Value, cluster: usize, users: &str) -> f64 {
     (rate * 1e6).round() / 1e6
 }
 
-/// Whether the wires of a part take only reads (`true`) or only writes (`false`). `None` if they take both, or the part does not run.
+/// Returns whether a *Users* component's wires carry only reads (`true`) or only writes (`false`). `None` if
+/// they carry both, or the component is not simulated.
 fn only_reads(scenario: &Value, cluster: usize, users: &str) -> Option<bool> {
     let design = Design::of(without_idle(scenario).ok()?.0.clusters.get(cluster)?);
     let users = design.parts.iter().position(|part| part.key == users)?;
@@ -81,7 +84,7 @@ fn only_reads(scenario: &Value, cluster: usize, users: &str) -> Option<bool> {
     Some(takes(false)).filter(|reads| *reads != takes(true))
 }
 
-/// A scenario whose whole workload is the load of one part.
+/// Returns a stub scenario whose whole workload is the load of one *Users* component.
 fn alone(scenario: &Value, cluster: usize, users: &str) -> Value {
     let (workload, rate) = (&scenario["workload"], rate_of(scenario, cluster, users));
     let reads = |stream: &Stream| {
@@ -93,12 +96,14 @@ fn alone(scenario: &Value, cluster: usize, users: &str) -> Value {
     json!({"workload": {"rate_per_s": rate, "reads": reads, "requests": workload["requests"]}})
 }
 
-/// The load of one part, in the words that [`type_load_of`] reads. Users whose wires take only writes send no reads.
+/// Formats the load of one *Users* component as a phrase that [`type_load_of`] can parse. Users whose wires
+/// carry only writes send no reads.
 pub fn load_of(scenario: &Value, cluster: usize, users: &str) -> String {
     load_as_typed(&alone(scenario, cluster, users))
 }
 
-/// Sets the load of one part, and leaves that of the others. The error says why not; nothing has changed then.
+/// Sets the load of one *Users* component from a typed phrase, and keeps the others' load. On error, the
+/// scenario is unchanged.
 pub fn type_load_of(scenario: &mut Value, cluster: usize, users: &str, typed: &str) -> Result<(), String> {
     if !has_several_users(scenario, cluster) && scenario["workload"]["groups"].is_null() {
         return type_load(scenario, typed);
@@ -122,7 +127,7 @@ pub fn type_load_of(scenario: &mut Value, cluster: usize, users: &str, typed: &s
     })
 }
 
-/// Multiplies the load of one part, down to one request a second.
+/// Multiplies the load of one *Users* component by `factor`, with a minimum of one request per second.
 pub fn scale_load_of(scenario: &mut Value, cluster: usize, users: &str, factor: f64) -> Result<(), String> {
     let before = rate_of(scenario, cluster, users);
     let after = (before * factor).max(1.0).round();
@@ -133,7 +138,7 @@ pub fn scale_load_of(scenario: &mut Value, cluster: usize, users: &str, factor: 
     Ok(())
 }
 
-/// Each kind of request of the workload, and whether a part makes it.
+/// Returns each kind of request in the workload, and whether the given *Users* component sends it.
 pub fn requests_of(scenario: &Value, cluster: usize, users: &str) -> Vec<(String, bool)> {
     let (workload, streams) = (&scenario["workload"], streams(scenario, cluster));
     let makes = |request: &str| {
@@ -153,7 +158,7 @@ pub fn requests_of(scenario: &Value, cluster: usize, users: &str) -> Vec<(String
         .collect()
 }
 
-/// Lets a part make a kind of request, or stop making it. The error says why not; nothing has changed then.
+/// Toggles whether a *Users* component sends a kind of request. On error, the scenario is unchanged.
 pub fn toggle_request(
     scenario: &mut Value,
     cluster: usize,
@@ -169,7 +174,8 @@ pub fn toggle_request(
     change(scenario, cluster, users, |_, group| *inner(group, "requests") = json!(made))
 }
 
-/// Gives every part groups of its own, and changes the rate and the settings of each group of one part.
+/// Gives every *Users* component its own workload groups, and then applies `edit` to the rate and settings of
+/// each group of the component `users`.
 fn change(
     scenario: &mut Value,
     cluster: usize,
@@ -210,7 +216,8 @@ fn free_name(key: &str, is_taken: impl Fn(&str) -> bool) -> String {
     names.find(|name| !is_taken(name)).unwrap_or_default()
 }
 
-/// Each group comes with its name, its rate and its other settings. Shares are written as percentages.
+/// Writes the workload's groups, each given as name, rate and other settings. Shares are stored as
+/// percentages.
 fn write_groups(scenario: &mut Value, groups: Vec<(String, f64, Value)>) {
     let total: f64 = groups.iter().map(|(_, rate, _)| rate).sum();
     let workload = fields(inner(scenario, "workload"));
@@ -229,8 +236,9 @@ fn write_groups(scenario: &mut Value, groups: Vec<(String, f64, Value)>) {
     workload.insert("rate_per_s".to_string(), ((total * 1e6).round() / 1e6).into());
 }
 
-/// The first users keep their whole load when a second part is added. In a design with regions the parts are the same people in
-/// different places, and beside another design the load has to stay comparable. There, they share it.
+/// Lets the first *Users* component keep its whole load when a second is added. The two share the load
+/// instead if the design has regions (they are then the same users in different places), or if the scenario
+/// has other designs (the load must stay comparable).
 fn give_first_users_a_group(before: &Value, scenario: &mut Value, cluster: usize) {
     let earlier = streams(before, cluster);
     let [Stream { part, group, rate_per_s }] = earlier.as_slice() else { return };
@@ -245,8 +253,8 @@ fn give_first_users_a_group(before: &Value, scenario: &mut Value, cluster: usize
     }
 }
 
-/// Keeps the groups in step with a changed drawing. The load of a part that was removed goes with it, and a new part that would
-/// get no requests gets as many as the smallest group.
+/// Updates the workload's groups after a design was edited. A removed *Users* component takes its load with
+/// it, and a new one that would send no requests gets the rate of the smallest group.
 pub fn follow_drawing(before: &Value, scenario: &mut Value, cluster: usize) {
     give_first_users_a_group(before, scenario, cluster);
     let Some(known) = scenario["workload"]["groups"].as_object().filter(|groups| !groups.is_empty()) else {

@@ -1,23 +1,25 @@
-//! Who may call whom, and why somebody else may not.
+//! Decides which wires may be drawn, and explains why others may not.
 
 use super::drawing::Drawing;
 use super::kind::Kind;
 pub use faultline_scenario::kind::may_call;
 use faultline_texts::text;
 
-/// Whether users of a counting service have both of these wires: to collectors, and to readers or a CDN before them.
+/// Returns whether two component types are the write and read entry points of a view-counting service: its
+/// collectors, and its readers or their CDN.
 #[deprecated = "users can have any number of wires"]
 pub fn go_together(one: Kind, other: Kind) -> bool {
     use Kind::{Cdn, Collectors, Readers};
     matches!((one, other), (Collectors, Readers | Cdn) | (Readers | Cdn, Collectors))
 }
 
-/// Whether a wire is drawn from an event log or a queue to workers, which means that they read it.
+/// Returns whether a wire runs from an event log or queue to workers, which means that the workers consume
+/// it.
 pub fn is_way_of_events(drawing: &Drawing, from: &str, to: &str) -> bool {
     drawing.kind(from).is_some_and(Kind::is_channel) && drawing.kind(to) == Some(Kind::Workers)
 }
 
-/// Why there can be no wire from one part to another, in a sentence; none if there can be one.
+/// Returns a sentence that says why a wire between two parts is not allowed; `None` if it is allowed.
 pub fn why_not(drawing: &Drawing, from: &str, to: &str) -> Option<String> {
     let (Some(caller), Some(called)) = (drawing.kind(from), drawing.kind(to)) else {
         return Some(text!("board.no-such-part").to_string());
@@ -36,7 +38,7 @@ pub fn why_not(drawing: &Drawing, from: &str, to: &str) -> Option<String> {
         .then(|| text!("board.no-circle", from = caller_name, to = called_name))
 }
 
-/// Why no part of one kind calls any of another.
+/// Returns a sentence that explains why components of one type can never call those of another.
 fn why_never(from: Kind, to: Kind, caller: &str) -> String {
     match (from, to) {
         (_, Kind::Users) => text!("board.no-wire-to-users").to_string(),
@@ -45,7 +47,8 @@ fn why_never(from: Kind, to: Kind, caller: &str) -> String {
     }
 }
 
-/// Whether a wire would let a request wait for itself. A loop through a log, a queue or a connector does not.
+/// Returns whether a new wire would create a cycle of synchronous calls. A loop through a log, a queue or a
+/// connector does not count.
 fn is_circle_of_calls(drawing: &Drawing, from: &str, to: &str) -> bool {
     let waits = |part: &str| drawing.kind(part).is_some_and(|kind| kind == Kind::Service || kind.is_router());
     let wires = drawing.wires();

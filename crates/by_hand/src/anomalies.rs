@@ -1,6 +1,8 @@
-//! The table of anomalies against engines and isolation levels. Each cell is what came of a script.
+//! The table of isolation anomalies by engine and isolation level. Each cell is the result of running a
+//! script.
 //!
-//! The scripts stand in `static/anomalies.json`. An anomaly has happened if every step gets the answer that it expects.
+//! The scripts are in `static/anomalies.json`. An anomaly has occurred if every step gets the answer that it
+//! expects.
 
 use faultline_report::script::{ScriptReport, unmet};
 use faultline_scenario::Scenario;
@@ -15,7 +17,8 @@ use serde_json::{Value, json};
 
 const VALID: &str = "a test plays every script of the file";
 
-/// One anomaly, and its cells engine by engine, from the weakest level to the strongest.
+/// One row of the anomaly table, with its cells ordered by engine, and then from the weakest isolation level
+/// to the strongest.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Anomaly {
     pub name: String,
@@ -26,15 +29,15 @@ pub struct Anomaly {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Cell {
-    /// As a scenario writes them.
+    /// The engine and the isolation level, by their names in scenario files.
     pub engine: String,
     pub isolation: String,
     pub ending: Ending,
-    /// Opens the script on the page.
+    /// The URL fragment that opens the script behind this cell of the anomaly table.
     pub address: String,
 }
 
-/// Whether the anomaly happens, and if not, what prevents it.
+/// Whether an isolation anomaly occurs, and if not, what prevents it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ending {
@@ -69,7 +72,7 @@ impl Ending {
     }
 }
 
-/// Each as a scenario writes it, and as people do.
+/// The database engines of the anomaly table, each with its name in scenario files and its display name.
 pub const ENGINES: [(&str, &str); 2] = [("mysql", "MySQL"), ("postgresql", "PostgreSQL")];
 
 pub fn levels() -> [(&'static str, &'static str); 4] {
@@ -81,7 +84,7 @@ pub fn levels() -> [(&'static str, &'static str); 4] {
     ]
 }
 
-/// Plays every script at every level of both engines.
+/// Builds the anomaly table by playing every script at every isolation level of both engines.
 pub fn table() -> Vec<Anomaly> {
     let file = parse_tree(include_str!("../../../static/anomalies.json")).expect(VALID);
     let anomaly = |entry: &Value| {
@@ -105,7 +108,7 @@ fn cell(entry: &Value, (engine, engine_title): (&str, &str), (isolation, level):
     let mut session = Session::open(scenario.clone(), None, Vec::new(), None).expect(VALID);
     session.without_checkpoints();
     session.run_until(session.end());
-    // Whoever opens it can change the level, so nothing is expected there.
+    // The user who opens the link can change the level, so the steps expect nothing.
     scenario.script.iter_mut().flat_map(|script| &mut script.steps).for_each(|step| step.expect = None);
     let link = ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None };
     Cell {

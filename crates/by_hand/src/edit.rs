@@ -1,6 +1,7 @@
-//! What a press does: it adds a step to the script at the scene that is shown. The steps after that scene are dropped.
+//! Edits a script in response to the page's buttons. A new step is added at the scene that is shown, and the
+//! steps after that scene are dropped.
 
-use crate::playback::{Message, MessageState, Place, Playback, Played, Target};
+use crate::playback::{Message, MessageState, Playback, Played, ScriptPosition, Target};
 use crate::scenes::KEYS_SHOWN_MAX;
 use faultline_engine::SimTime;
 use faultline_scenario::design::Design;
@@ -19,17 +20,18 @@ use serde_json::{Value, json};
 
 pub use crate::values::client_title;
 
-/// The clients of a script that is begun on the page.
+/// The client names for a script that is created on the page.
 pub const CLIENTS: [&str; 3] = ["ada", "bob", "cy"];
-/// Its rows, with their values at the start.
+/// The rows of a script that is created on the page, with their initial values.
 pub const ROWS: [(&str, Number); KEYS_SHOWN_MAX] = [("price", 10), ("stock", 5), ("likes", 0)];
-/// A run in which nothing has been broken is taken over after this time at the latest, so that nobody waits for it.
+/// The latest start time, in milliseconds, of a script that continues a fault-free run. The cap spares the
+/// user a long replay.
 const CALM_MS: f64 = 2_000.0;
-/// How far a clock is set back.
+/// How far the clock skew fault sets a node's clock back, in milliseconds.
 const SKEW_MS: f64 = 5_000.0;
 
-/// The script that has come to a place, and then does this.
-pub fn with_step(script: &Script, playback: &Playback, place: Place, action: Action) -> Script {
+/// Returns the script truncated at the position `place`, with `action` appended as a new step.
+pub fn with_step(script: &Script, playback: &Playback, place: ScriptPosition, action: Action) -> Script {
     let order = playback.designs.first().map_or(&[][..], |design| &design.order);
     let sent = &order[..place.steps_sent.min(order.len())];
     let quiet_ns = playback.designs.iter().map(|design| quiet_since_turn(design, place));
@@ -49,8 +51,9 @@ pub fn with_step(script: &Script, playback: &Playback, place: Place, action: Act
     script
 }
 
-/// The time from the end of the last step to a place. None if that step is not over, or more has happened and still does.
-fn quiet_since_turn(design: &Played, place: Place) -> Option<u64> {
+/// Returns the nanoseconds from the completion of the latest script step to the position `place`. `None` if
+/// that step is not complete, or the design is still active after it.
+fn quiet_since_turn(design: &Played, place: ScriptPosition) -> Option<u64> {
     let shown = design.scene_at(place);
     let mut of_step =
         design.scenes[..=shown].iter().rev().take_while(|scene| scene.place.steps_sent == place.steps_sent);
@@ -60,7 +63,7 @@ fn quiet_since_turn(design: &Played, place: Place) -> Option<u64> {
     (scene.is_turn || is_quiet).then_some(scene.at_ns - turn.at_ns)
 }
 
-/// What names one of a scene's messages in a step.
+/// Returns the selector by which a script step can name one of the messages on display.
 pub fn selector(design: &Played, messages: &[Message], index: usize) -> Messages {
     let message = &messages[index];
     let is_alike = |other: &&Message| {
@@ -79,10 +82,11 @@ pub fn selector(design: &Played, messages: &[Message], index: usize) -> Messages
     }
 }
 
-/// The kinds of faults that can be aimed at one node by hand, by their names in scenarios.
+/// The kinds of fault that the user can apply to a single node by hand, by their names in scenario files.
 pub const FAULTS: [&str; 5] = ["crash", "kill", "pause", "partition", "clock_skew"];
 
-/// A fault of one of the [`FAULTS`]. A cut runs between the node and the others of its part, so that clients still reach it.
+/// Builds one of the [`FAULTS`] for a node, or `None` for an unknown kind. A partition separates the node
+/// from the rest of its part, so that clients still reach it.
 pub fn fault(kind: &str, target: &Target, all: &[Target]) -> Option<FaultSpec> {
     let nodes = Selector::node(&target.name);
     let peers: Vec<String> = all
@@ -104,7 +108,7 @@ pub fn fault(kind: &str, target: &Target, all: &[Target]) -> Option<FaultSpec> {
     })
 }
 
-/// One fault that hits the nodes of two of the same kind.
+/// Merges two faults of the same kind into one fault that affects the nodes of both.
 #[doc(hidden)]
 pub fn joined(mut one: FaultSpec, other: FaultSpec) -> FaultSpec {
     for (own, more) in one.selectors_mut().into_iter().zip(other.selectors()) {
@@ -117,12 +121,14 @@ pub fn joined(mut one: FaultSpec, other: FaultSpec) -> FaultSpec {
     one
 }
 
-/// The verbs that every design of a scenario takes from its first client, each with the number 1.
+/// Returns the verbs (read, write and so on) that every design of a scenario accepts from its first client.
+/// Verbs with an operand have the operand 1.
 pub fn verbs(scenario: &Scenario) -> Vec<Verb> {
     verbs_of(scenario, 0)
 }
 
-/// The same for each client. They can differ only in a design with several parts of users.
+/// Returns the verbs that each client of a script can send. They differ only in a design with several *Users*
+/// parts.
 pub fn verbs_by_client(scenario: &Scenario) -> Vec<Vec<Verb>> {
     let clients = scenario.script.as_ref().map_or(0, |script| script.all_clients().len());
     match scenario.clusters.iter().any(|design| Design::of(design).parts_of(Kind::Users).count() > 1) {
@@ -137,7 +143,7 @@ fn verbs_of(scenario: &Scenario, client: usize) -> Vec<Verb> {
     let is_taken = |verb: &Verb| {
         let Some((client, key)) = clients.get(client).zip(keys.first()) else { return false };
         let request = Request::new((*client).clone(), verb.clone(), (*key).clone());
-        // The verbs of transactions are taken where a transaction can begin.
+        // Transaction verbs are accepted wherever a transaction can begin.
         let begin = (!verb.has_key() || *verb == Verb::ReadForUpdate).then(|| Request {
             verb: Verb::Begin,
             key: None,
@@ -164,8 +170,8 @@ fn verbs_of(scenario: &Scenario, client: usize) -> Vec<Verb> {
     .collect()
 }
 
-/// The scenario of a run as one to send requests by hand in. A run without a script gets an empty one, which begins where the
-/// run stands. Faults that have begun by then stay, and later ones are dropped.
+/// Converts a run into a scenario for sending requests by hand. A run without a script gets an empty script
+/// that starts at the run's current time. Faults that have begun by then stay, and later faults are dropped.
 pub fn taken_over(run: ShareLink) -> Scenario {
     let mut scenario = Scenario { seed: run.seed, ..run.scenario.without_draft() };
     add_commands(&mut scenario.faults, &run.commands);
@@ -206,11 +212,12 @@ pub fn taken_over(run: ShareLink) -> Scenario {
     }
 }
 
-/// Ada and Bob. If the parts of users differ in whom they call, one client of each part, so that each way can be tried.
+/// Returns the clients for a new script: Ada and Bob, or one client for each *Users* part if those parts call
+/// different targets, so that each route can be tried.
 fn first_clients(scenario: &Scenario) -> Vec<Label> {
     let of_parts = |design: Design| {
         let mut users: Vec<usize> = design.parts_of(Kind::Users).collect();
-        // Those who can write come first.
+        // Users that can write come first.
         users.sort_by_key(|users| design.called_by(*users).all(|wire| !wire.applies_to(true)));
         let called = |users: usize| Vec::from_iter(design.called_by(users).map(|wire| wire.to));
         let differ = users.iter().any(|other| called(*other) != called(users[0]));
@@ -221,14 +228,14 @@ fn first_clients(scenario: &Scenario) -> Vec<Label> {
     designs.find_map(of_parts).unwrap_or_else(|| CLIENTS[..2].iter().map(|name| Label::of(name)).collect())
 }
 
-/// Whether workers add up all writes of users, in every design.
+/// Whether every design aggregates all of the users' writes into sums.
 pub fn has_only_sums(scenario: &Scenario) -> bool {
     let adds_up =
         |design: Design| design.kinds(&scenario.workload).all(|data| design.aggregator_of(data).is_some());
     scenario.counts_views() || scenario.clusters.iter().map(Design::of).all(adds_up)
 }
 
-/// Makes scheduled faults of what was done to a run.
+/// Converts the user's commands of a run into scheduled faults.
 fn add_commands(faults: &mut Vec<ScheduledFault>, commands: &[faultline_session::command::LoggedCommand]) {
     for logged in commands {
         let at_ms = logged.at.as_ms_f64();
@@ -245,17 +252,17 @@ fn add_commands(faults: &mut Vec<ScheduledFault>, commands: &[faultline_session:
     }
 }
 
-/// A design to compare the first one with.
+/// The choice of a second design, to compare with the first.
 #[derive(Clone, Copy, Debug)]
 pub enum Second {
-    /// The same, so that one of its settings can be changed.
+    /// The second design is a copy of the first, in which the user can then change a setting.
     Copy,
     Database,
     Ring,
     Raft,
 }
 
-/// The scenario with a second design, which plays the same script.
+/// Returns the scenario with its first design and a new second design, which play the same script.
 pub fn with_second(scenario: &Scenario, second: Second) -> Result<Scenario, ScenarioError> {
     let mut tree = json!(scenario);
     let drawn = |store: Value| json!({"design": {"parts": {"users": {"users": {}}, "store": store}, "wires": [["users", "store"]]}});
@@ -273,19 +280,19 @@ pub fn with_second(scenario: &Scenario, second: Second) -> Result<Scenario, Scen
     from_tree(&tree, None)
 }
 
-/// The scenario with one of its designs.
+/// Returns the scenario with only the design at index `cluster`.
 pub fn with_only(scenario: &Scenario, cluster: usize) -> Result<Scenario, ScenarioError> {
     checked(scenario, |scenario, _| {
         scenario.clusters = scenario.clusters.get(cluster).cloned().into_iter().collect()
     })
 }
 
-/// The scenario with its traffic paused if it goes on, and the reverse.
+/// Returns the scenario with the generated traffic during its script toggled on or off.
 pub fn with_other_traffic(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     checked(scenario, |_, script| script.traffic ^= true)
 }
 
-/// The scenario that shows the Raft of its event log if it does not, and the reverse.
+/// Returns the scenario with the option toggled that shows the event log's Raft messages.
 pub fn with_other_raft_view(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     checked(scenario, |_, script| script.shows_raft ^= true)
 }

@@ -1,4 +1,4 @@
-//! What the checkers of transactions have found in a script, with the names of its clients.
+//! Describes what the transaction checkers found in a script, using the names of its clients.
 
 use crate::values::{Subject, list};
 use faultline_check::dependencies::{Anomaly, Dependency, Edge};
@@ -7,11 +7,13 @@ use faultline_session::transaction_words::{anomaly_name, is_phantom};
 use faultline_texts::text;
 use faultline_workload::operation::OperationId;
 
-/// Anomalies that are told at most.
+/// Maximum number of anomalies that are described for one script.
 const ANOMALIES_MAX: usize = 2;
 
 impl Subject<'_> {
-    /// Nothing where other traffic goes on, whose anomalies are not those of the script. Names stand between `**`.
+    /// Describes a script's isolation anomalies, and any change in a sum of rows that should stay constant.
+    /// Names are enclosed in `**`. Empty if generated traffic also runs, because its anomalies are not the
+    /// script's.
     pub fn findings(&self) -> Vec<String> {
         if self.run.runner().is_none_or(|runner| runner.script().traffic) {
             return Vec::new();

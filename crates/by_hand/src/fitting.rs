@@ -1,29 +1,31 @@
-//! Chooses the geometry of a design for the room that it has. Text keeps its size, so nodes move closer together instead.
+//! Chooses a design's geometry to fit the available space. Text keeps its size, so nodes move closer together
+//! instead.
 
 use crate::geometry::{Geometry, HEAD, PERSON, Peers, Point, ROW, Rect, Spacing};
 use crate::playback::{Node, Played, Row};
 use faultline_picture::lettering::width_of;
 use faultline_picture::{TEXT_INSET, TEXT_SIZE, TITLE_INSET};
 
-/// The least and the most width of a node.
+/// The minimum and maximum width of a node's box, in pixels.
 const WIDTHS: Point = (96.0, 250.0);
-/// The room for a message between two nodes, in the order in which it is tried.
+/// Candidate gaps, in pixels, between two drawn nodes that exchange messages. The layout tries them in order.
 const WIRES: [f64; 3] = [84.0, 66.0, 52.0];
-/// From a value to its key.
+/// The gap in pixels between a row's key and the badge that shows its value.
 pub const CHIP_GAP: f64 = 6.0;
-/// A padlock with the initial of its owner.
+/// The width of a padlock icon with its owner's initial, in pixels.
 pub const LOCK_WIDTH: f64 = 24.0;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Fitted {
     pub geometry: Geometry,
-    /// Raft servers go without their values if room is short, because the table of their logs has those too.
+    /// Whether the drawn nodes show their stored values. Raft servers hide them if space is short, because
+    /// the table of Raft logs shows them too.
     pub shows_values: bool,
-    /// Whether all of it is within the room.
+    /// Whether the whole picture fits into the available space.
     pub fits: bool,
 }
 
-/// Of regular type, in pixels.
+/// Estimates the width of a text in regular type, in pixels.
 pub fn text_width(text: &str) -> f64 {
     f64::from(width_of(text, TEXT_SIZE)) * 0.88
 }
@@ -33,7 +35,8 @@ pub fn chip_width(text: &str) -> f64 {
 }
 
 impl Node {
-    /// What tells it from the other nodes of its part, and then the name of that part, if it has both.
+    /// Splits a node's title into its name within its part, and the part's name. The second is empty if the
+    /// title has only one piece.
     pub fn names(&self) -> (&str, &str) {
         self.title.split_once(", ").map_or((&self.title, ""), |(part, own)| (own, part))
     }
@@ -68,7 +71,7 @@ pub fn fit(design: &Played, room: Point) -> Fitted {
     best.expect("there are spacings")
 }
 
-/// A node is as large as it has to be in any scene.
+/// Returns the size of a node's box in the picture, large enough for its contents throughout the playback.
 fn size(design: &Played, index: usize, shows_values: bool) -> Point {
     let node = &design.nodes[index];
     let shown = || design.scenes.iter().map(|scene| &scene.nodes[index]);

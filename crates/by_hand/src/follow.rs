@@ -1,6 +1,7 @@
-//! Follows one write of a large run: the row of a stale read or of a lost write, in the same scenes as a script has.
+//! Replays the row of a stale read or a lost write in a large run, in the same kind of scenes as a script
+//! has.
 
-use crate::playback::{Place, Playback};
+use crate::playback::{Playback, ScriptPosition};
 use crate::scenes::played;
 use faultline_check::violation::Broken;
 use faultline_cluster::script::Focus;
@@ -10,10 +11,11 @@ use faultline_session::layout::layout;
 use faultline_session::state::Mark;
 use faultline_session::titles::Titles;
 
-/// How long it is looked on after the violation, for copies that come too late.
+/// How long the replay continues after the violation, to show replication messages that arrive too late.
 const AFTERWARDS: SimDuration = SimDuration::from_ms(200);
 
-/// Runs the time of a violation once more, and watches its operations. None if they send no message about one row.
+/// Replays the time around a consistency violation, and builds a message-by-message playback of the
+/// operations involved. `None` if they send no message about the affected row.
 pub fn follow(session: &Session, mark: &Mark) -> Option<Playback> {
     let mut witnesses = mark.violation.witnesses.clone();
     // The write that a stale read has returned may be long past, and its value is in the first scene.
@@ -35,7 +37,7 @@ pub fn follow(session: &Session, mark: &Mark) -> Option<Playback> {
     let mut design = played(&state.clusters[cluster], Titles::of(&layout(session), Some(mark.cluster)))?;
     // No step is sent, so only the moments tell the scenes apart.
     for (since_step, scene) in (0..).zip(&mut design.scenes) {
-        scene.place = Place { steps_sent: 0, since_step };
+        scene.place = ScriptPosition { steps_sent: 0, since_step };
     }
     let has_messages = design.scenes.iter().any(|scene| !scene.messages.is_empty());
     has_messages.then(|| Playback { designs: vec![design], ..Playback::default() })

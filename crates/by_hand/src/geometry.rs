@@ -1,24 +1,26 @@
-//! Where the nodes of a picture stand, and how lines run between them.
+//! Positions the nodes of a "by hand" picture, and routes the lines between them.
 //!
-//! Requests go from left to right, one column for each hop; on a narrow screen they go from top to bottom. Peers stand in a circle,
-//! so that there is room for the messages between them. A line bends until it passes behind no other node.
+//! Requests go from left to right, one column for each hop; on a narrow screen they go from top to bottom.
+//! Peers are arranged in a circle, so that there is space for the messages between them. A line bends until
+//! it passes behind no other node.
 
 use crate::playback::Node;
 use std::f64::consts::{PI, TAU};
 
-/// The height of a node's title, and of each of its rows.
+/// The height of a node's title, and of each of its rows, in pixels.
 pub const HEAD: f64 = 40.0;
 pub const ROW: f64 = 31.0;
-/// The height of the figure that stands for a client, with its name.
+/// The height in pixels of the person icon that depicts a client, including its name.
 pub const PERSON: f64 = 54.0;
 
 const HOLDER_WIDTH: f64 = 152.0;
 const PLAIN_WIDTH: f64 = 116.0;
 const MARGIN: f64 = 6.0;
-/// Between nodes that exchange messages, and between those that do not.
+/// The gap between nodes that exchange messages (`WIRE`), and between other nodes (`GAP`), in pixels.
 const WIRE: f64 = 84.0;
 const GAP: f64 = 14.0;
-/// How far the middle of a line is moved aside, in the order in which that is tried.
+/// Candidate sideways offsets, in pixels, for bending a line between two nodes. The layout tries them in
+/// order.
 const BENDS: [f64; 11] = [0.0, 30.0, -30.0, 55.0, -55.0, 80.0, -80.0, 110.0, -110.0, 150.0, -150.0];
 const SAMPLES: u32 = 64;
 
@@ -41,26 +43,27 @@ pub struct Curve {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Geometry {
-    /// By node.
+    /// The box of each node, indexed by node.
     pub nodes: Vec<Rect>,
-    /// By link, from its first node to its second.
+    /// The curve of each link, from its first node to its second.
     pub links: Vec<Curve>,
-    /// All of it, with a margin.
+    /// The bounding box of the whole picture, including a margin.
     pub bounds: Rect,
 }
 
-/// How the nodes of a group stand.
+/// The arrangement of the nodes in a group of peers.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Peers {
     Circle,
-    /// Two abreast, which needs less room across the way of requests.
+    /// Peer nodes are drawn two abreast, which needs less space than a circle across the direction of
+    /// requests.
     Pairs,
 }
 
 #[derive(Clone, Copy)]
 pub(crate) struct Spacing {
     pub peers: Peers,
-    /// Between nodes that exchange messages.
+    /// The gap between nodes that exchange messages, in pixels.
     pub wire: f64,
     pub is_upright: bool,
 }
@@ -180,7 +183,7 @@ fn usual_size(node: &Node) -> Point {
     }
 }
 
-/// Puts the groups of a column below each other.
+/// Stacks the groups of nodes in one column vertically.
 fn place_column(nodes: &[Node], rects: &mut [Rect], spacing: Spacing) {
     let (mut first, mut top) = (0, 0.0);
     for group in nodes.chunk_by(|one, next| one.group.is_some() && one.group == next.group) {
@@ -193,7 +196,7 @@ fn place_column(nodes: &[Node], rects: &mut [Rect], spacing: Spacing) {
     }
 }
 
-/// The first two face the callers, and the others follow around the circle.
+/// Arranges a group of peers in a circle or in pairs. The first two peers face the callers.
 fn place_peers(rects: &mut [Rect], Spacing { peers, wire, .. }: Spacing) {
     let count = rects.len() as f64;
     if rects.len() < 2 {
@@ -225,7 +228,7 @@ fn place_peers(rects: &mut [Rect], Spacing { peers, wire, .. }: Spacing) {
     }
 }
 
-/// The straightest line that passes behind the fewest nodes.
+/// Returns the straightest curve between two nodes that passes behind the fewest other nodes.
 fn route(nodes: &[Rect], (one, other): (usize, usize)) -> Curve {
     let hidden = |curve: &Curve| {
         let others = nodes.iter().enumerate().filter(|(node, _)| ![one, other].contains(node));

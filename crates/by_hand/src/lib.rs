@@ -1,10 +1,11 @@
-//! A few rows, message by message.
+//! Shows what happens to a few rows, message by message.
 //!
-//! A cluster keeps the moments of a script (`faultline_cluster::script`). This crate makes a [`playback`] of them: [`scenes`] for
-//! the page, each with its sentence from the [`words`], on a [`stage`] of the nodes that take part. [`geometry`] places those
-//! nodes. A [`cursor`] goes through the scenes, and a press [`edit`]s the script, which is then played anew. [`follow`] makes a
-//! playback of one write of a large run, and [`table`] writes a script for the command line. [`anomalies`] plays the lecture's
-//! scripts at every isolation level.
+//! A cluster records a snapshot (a moment) for each event of a script (`faultline_cluster::script`). This
+//! crate turns them into a [`playback`]: [`scenes`] for the page, each with a sentence from [`words`],
+//! showing the nodes that are [`participants`]. [`geometry`] positions those nodes. A [`cursor`] navigates
+//! the scenes, and each button press [`edit`]s the script, which is then replayed. [`follow`] makes a
+//! playback of one write in a large run, and [`table`] prints a script for the command line. [`anomalies`]
+//! plays the textbook anomaly scripts at every isolation level.
 
 pub mod anomalies;
 pub mod cursor;
@@ -15,10 +16,10 @@ pub mod fitting;
 pub mod follow;
 pub mod geometry;
 mod locks;
+mod participants;
 pub mod playback;
 mod raft;
 mod scenes;
-mod stage;
 pub mod table;
 mod values;
 mod words;

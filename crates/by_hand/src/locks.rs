@@ -1,26 +1,27 @@
-//! Who waits for whom: the arrows of the wait-for graph.
+//! Builds the edges of the wait-for graph between a script's clients.
 
 use crate::playback::{Exchange, Row, Scene, Wait};
 use faultline_texts::text;
 
-/// The rows that stand for locks, with their keys.
+/// Returns the locks in a scene, each as its row, its client's index, and whether the client is still waiting
+/// for it.
 fn locks(scene: &Scene) -> impl Iterator<Item = (&Row, usize, bool)> {
     let rows = scene.nodes.iter().flat_map(|node| &node.rows);
     rows.filter_map(|row| Some((row, usize::from(row.chip.hue?), row.lock?.is_waiting)))
 }
 
-/// An arrow from a client to each other client that has a lock on a key.
+/// Returns a wait-for edge from `waiter` to each other client that holds a lock on `key`.
 fn arrows<'s>(scene: &'s Scene, waiter: usize, key: &'s str) -> impl Iterator<Item = Wait> + 's {
     let holders = locks(scene)
         .filter(move |(row, client, is_waiting)| row.key == key && *client != waiter && !is_waiting);
     holders.map(move |(_, holder, _)| Wait { waiter, holder, key: key.to_string(), is_deadlock: false })
 }
 
-/// Gives each scene its arrows. `deadlocks` are the indexes of the requests that were rolled back to end one, and `keys` has the key
-/// of each request.
+/// Adds the edges of the lock wait-for graph to each snapshot of a playback. `deadlocks` has the indexes of
+/// the requests that were deadlock victims, and `keys` has the key of each request.
 ///
-/// A server ends a deadlock in the moment in which the circle closes, so no scene has both arrows by itself. The whole circle is
-/// shown in the last scene before that, in which each client still has its locks.
+/// A server breaks a deadlock as soon as the cycle closes, so no snapshot contains the whole cycle. It is
+/// drawn in the last earlier snapshot in which each client still holds its locks.
 pub(crate) fn add_waits(scenes: &mut [Scene], requests: &[Exchange], keys: &[String], deadlocks: &[usize]) {
     for scene in scenes.iter_mut() {
         let waiting = locks(scene).filter(|(.., is_waiting)| *is_waiting);
@@ -42,7 +43,7 @@ pub(crate) fn add_waits(scenes: &mut [Scene], requests: &[Exchange], keys: &[Str
         circle.iter_mut().for_each(|wait| wait.is_deadlock = true);
         scenes[before].waits = circle;
     }
-    // The answer to an earlier request would seem to be that of the one that waits.
+    // The answer to an earlier request would look like the answer to the waiting request.
     for scene in scenes {
         for wait in &scene.waits {
             scene.nodes[wait.waiter].rows =

@@ -1,11 +1,11 @@
-//! What the page is sent of a script: every scene of every design, ready to be drawn.
+//! The result of a script as the page receives it: every scene of every design, ready to draw.
 
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Playback {
     pub designs: Vec<Played>,
-    /// The share link of the scenario; empty if it is too large for one.
+    /// The scenario's share link. Empty if the scenario is too large for a link.
     pub link: String,
     /// The report of the whole run, as JSON.
     pub report: String,
@@ -13,43 +13,44 @@ pub struct Playback {
     pub trace_hash: u64,
 }
 
-/// A script in one design.
+/// The result of playing a script in one design.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Played {
     pub name: String,
-    /// The nodes of the picture, clients first. Everything else refers to them by index.
+    /// The nodes in the picture, clients first. The other fields refer to them by index.
     pub nodes: Vec<Node>,
     /// Pairs of nodes with a line between them, the smaller index first.
     pub links: Vec<(usize, usize)>,
-    /// Every node that a fault can be aimed at, whether it is in the picture or not.
+    /// Every node that a fault can target, including nodes that are not in the picture.
     pub targets: Vec<Target>,
-    /// At least one: the first shows how things stand before anything is done.
+    /// The scenes in chronological order. There is at least one, which shows the state before any step.
     pub scenes: Vec<Scene>,
-    /// The indexes of the steps, as they were sent.
+    /// The indexes of the script's steps, in the order in which they were sent.
     pub order: Vec<usize>,
     pub requests: Vec<Exchange>,
-    /// Whether there were more moments than scenes.
+    /// Whether later scenes are missing, because the script exceeded the limit on snapshots.
     pub is_cut_short: bool,
-    /// What the checkers of transactions say of the whole script. Names stand between `**`.
+    /// The transaction checkers' findings on the whole script. Names are enclosed in `**`.
     pub findings: Vec<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Node {
-    /// What steps call it.
+    /// The name by which script steps refer to the node.
     pub name: String,
     pub title: String,
-    /// The kind of its part.
+    /// The kind of the node's part, such as `database`.
     pub kind: String,
-    /// The colour of a client.
+    /// The colour index of a client. `None` for other nodes.
     pub hue: Option<u8>,
-    /// Hops from the clients.
+    /// The node's column in the picture, counted in hops from the clients.
     pub column: u8,
-    /// Nodes of one group exchange messages with each other, and stand in a circle.
+    /// The id of the node's peer group: nodes that exchange messages and are drawn in a circle. `None` if it
+    /// has no peers.
     pub group: Option<u16>,
-    /// The most rows that it shows in any scene.
+    /// The largest number of data rows that the node's box shows during the playback.
     pub rows: u8,
-    /// Of a client: the targets that it can be told to ask.
+    /// For a client, the nodes that the user can direct its requests to, as indexes into `targets`.
     pub endpoints: Vec<usize>,
 }
 
@@ -57,82 +58,88 @@ pub struct Node {
 pub struct Target {
     pub name: String,
     pub title: String,
-    /// Nodes of one part have the same number.
+    /// The index of the node's part in the design.
     pub part: u8,
 }
 
-/// One moment.
+/// One snapshot of a script's playback, ready to draw.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Scene {
     pub at_ns: u64,
-    /// What has just happened. Names stand between `**`.
+    /// A sentence on what has just happened. Names are enclosed in `**`.
     pub sentence: String,
-    /// What the script's author says here.
+    /// The script author's caption for this scene. Empty if there is none.
     pub caption: String,
-    /// By node.
+    /// The displayed state of each node, indexed by node.
     pub nodes: Vec<Shown>,
     pub messages: Vec<Message>,
-    /// The Raft groups that have a watched row.
+    /// The Raft groups that replicate a row which the script displays.
     pub groups: Vec<Group>,
-    /// The clients that wait for each other's locks.
+    /// The edges of the wait-for graph between clients.
     pub waits: Vec<Wait>,
-    /// The indexes of the links that are cut, in one direction or both.
+    /// The indexes of the links that a network fault blocks, in one direction or both.
     pub cuts: Vec<usize>,
-    /// The steps whose faults last, each with its words.
+    /// The index and the description of each script step whose fault is active.
     pub faults: Vec<(usize, String)>,
-    /// Whether a fault lasts that is no step.
+    /// Whether a fault is active that no script step began.
     pub has_other_faults: bool,
-    pub place: Place,
-    /// Whether the last step is over here.
+    pub place: ScriptPosition,
+    /// Whether the latest script step is complete in this scene.
     pub is_turn: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Group {
-    /// The index of the first entry that is shown.
+    /// The Raft log index of the first entry that is shown.
     pub first_index: u64,
     pub servers: Vec<ServerLog>,
 }
 
-/// One server of a Raft group.
+/// The displayed state and log of one server in a Raft group.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ServerLog {
-    /// What steps call it.
+    /// The name by which script steps refer to the server.
     pub name: String,
     pub title: String,
-    /// Its role, its term and its vote.
+    /// A description of the server's Raft role, term and vote.
     pub state: String,
     pub is_leader: bool,
     pub is_down: bool,
-    /// What is left of its election timer, and the most that it can have, in ms.
+    /// The remaining and the maximum time of the server's election timer, in milliseconds.
     pub timer: Option<(u32, u32)>,
-    /// By index, equally many for all servers of the group.
+    /// The server's log entries from the group's `first_index` on, with `None` where it has no entry. All
+    /// servers of a group have equally many.
     pub entries: Vec<Option<LogEntry>>,
 }
 
-/// Its chip is an outline until the server knows that it is committed.
+/// A displayed Raft log entry. Its value is drawn as an outline until the server knows that the entry is
+/// committed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct LogEntry {
     pub term: u32,
     pub chip: Chip,
 }
 
-/// How far a script has come. Designs that play the same script are kept in step by it.
+/// A position in a script's playback: the steps sent so far, and the snapshots since the latest step. It
+/// keeps side-by-side designs in sync.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Place {
+pub struct ScriptPosition {
     pub steps_sent: usize,
     pub since_step: u32,
 }
 
-/// One node in one scene.
+#[doc(hidden)]
+pub use self::ScriptPosition as Place;
+
+/// The displayed state of one node in one scene.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Shown {
-    /// `primary`, `crashed` and the like; mostly empty.
+    /// A status label such as `primary` or `crashed`. Usually empty.
     pub state: String,
     pub is_down: bool,
-    /// Whether it takes the writes of its group.
+    /// Whether the node is the primary of its group.
     pub is_primary: bool,
-    /// Whether the sentence is about it.
+    /// Whether the sentence that narrates the current snapshot is about this node.
     pub acts: bool,
     pub rows: Vec<Row>,
 }
@@ -142,9 +149,10 @@ pub struct Shown {
 pub struct Row {
     pub key: String,
     pub chip: Chip,
-    /// How it is kept, and its version.
+    /// A note on how the value is stored, or on its version.
     pub note: String,
-    /// Set if it is no value, but a lock on the key. Its chip then has the colour of the client, and its note says it in words.
+    /// Set if this display row shows a lock on the key instead of a value. Its badge then has the client's
+    /// colour, and its note describes the lock.
     pub lock: Option<RowLock>,
 }
 
@@ -155,14 +163,14 @@ pub struct RowLock {
     pub is_waiting: bool,
 }
 
-/// An arrow of the wait-for graph, between two clients.
+/// An edge of the wait-for graph: one client waits for a lock that another client holds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Wait {
     pub waiter: usize,
     pub holder: usize,
     pub key: String,
-    /// Whether it is part of a circle that the server is about to break.
+    /// Whether the edge is part of a deadlock cycle that the server is about to break.
     pub is_deadlock: bool,
 }
 
@@ -171,19 +179,19 @@ impl Shown {
         self.rows.iter().filter(|row| row.lock.is_none())
     }
 
-    /// The locks that are held on a key.
+    /// Returns the locks that this node has granted on a key.
     pub fn locks_on<'s>(&'s self, key: &'s str) -> impl Iterator<Item = &'s Row> {
         self.rows.iter().filter(move |row| row.key == key && row.lock.is_some_and(|lock| !lock.is_waiting))
     }
 }
 
-/// A value as it is drawn.
+/// A small coloured badge that displays a value.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Chip {
     pub text: String,
-    /// The colour of the client that wrote it.
+    /// The colour index of the client that wrote the value.
     pub hue: Option<u8>,
-    /// Whether reads do not see it yet, or there is nothing.
+    /// Whether the badge is drawn as an outline, because the value is absent or not yet visible to reads.
     pub is_outline: bool,
 }
 
@@ -192,10 +200,10 @@ pub struct Message {
     pub from: usize,
     pub to: usize,
     pub key: String,
-    /// What it is, in a word or two.
+    /// The kind of message, in a word or two.
     pub label: String,
     pub chips: Vec<Chip>,
-    /// The colour of the client whose request it serves.
+    /// The colour index of the client whose request the message serves.
     pub hue: Option<u8>,
     pub state: MessageState,
 }
@@ -205,11 +213,11 @@ pub enum MessageState {
     #[default]
     Travels,
     Held,
-    /// It waits on its connection behind a held message.
+    /// The message waits on its connection behind a message that the script holds back.
     Queued,
-    /// A cut has stopped it, and it is sent again when the cut is over.
+    /// A network cut has stopped the message, which is resent when the cut ends.
     Cut,
-    /// It has just been lost. The next scene does not have it.
+    /// The message has just been lost, and is absent from the next scene.
     Lost,
 }
 
@@ -217,16 +225,16 @@ pub enum MessageState {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Exchange {
     pub client: usize,
-    /// Its index in the script.
+    /// The index of the request's step in the script.
     pub step: usize,
-    /// `write price 12`
+    /// A description of the request, such as `write price 12`.
     pub request: String,
-    /// The scenes in which it is sent, and in which it ends.
+    /// The indexes of the playback snapshots in which the request is sent, and in which it ends.
     pub sent: usize,
     pub ended: Option<usize>,
     pub answer: String,
     pub tone: Tone,
-    /// Whether its client has a transaction open afterwards.
+    /// Whether the client has an open transaction after this request.
     pub leaves_open: bool,
 }
 

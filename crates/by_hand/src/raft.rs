@@ -1,16 +1,17 @@
-//! Raft by hand: the logs of each group as a table, and the words for its servers and messages.
+//! Shows Raft in a script: each group's logs as a table, and the texts for its servers and messages.
 
 use crate::playback::{Chip, Group, LogEntry, ServerLog};
 use crate::values::{Subject, value_text};
 use faultline_cluster::script::Moment;
 use faultline_cluster::script::consensus::{
-    Content, ENTRIES_SHOWN, Election, Objection, Office, Says, Server, Turn,
+    Content, ENTRIES_SHOWN, Election, Objection, RaftSummary, Server, ServerRole, Turn,
 };
 use faultline_engine::NodeId;
 use faultline_texts::text;
 
 impl Subject<'_> {
-    /// Every watched group. Its logs are shown up to the end of the longest.
+    /// Builds the table of log entries for each displayed Raft group. Each table extends to the end of the
+    /// group's longest log.
     pub fn groups(&self, moment: &Moment) -> Vec<Group> {
         let server = |node: NodeId| Some((node, moment.nodes[node.index()].raft.as_ref()?));
         let firsts =
@@ -23,8 +24,8 @@ impl Subject<'_> {
                 name: self.run.blueprint().directory.names[node.index()].clone(),
                 title: self.name(node).to_string(),
                 state: self.office(own),
-                is_leader: own.office == Office::Leader,
-                is_down: own.office == Office::Down,
+                is_leader: own.office == ServerRole::Leader,
+                is_down: own.office == ServerRole::Down,
                 timer: moment.timers.iter().find(|timer| timer.node == node).map(|timer| {
                     ((timer.left.0 / 1_000_000) as u32, (timer.longest.0 / 1_000_000).max(1) as u32)
                 }),
@@ -51,11 +52,11 @@ impl Subject<'_> {
         Some(LogEntry { term: *term, chip: Chip { text, hue, is_outline: index > server.commit_index } })
     }
 
-    /// `follower in term 2, voted for B`
+    /// Describes a Raft server's role, term and vote, such as `follower in term 2, voted for B`.
     fn office(&self, server: &Server) -> String {
         let office = short_office(server);
         match (server.office, server.voted_for) {
-            (Office::Follower { .. } | Office::Down, Some(node)) if server.term > 1 => {
+            (ServerRole::Follower { .. } | ServerRole::Down, Some(node)) if server.term > 1 => {
                 text!("hand.raft.voted", office, node = self.name(node))
             }
             _ => office,
@@ -66,45 +67,45 @@ impl Subject<'_> {
 pub(crate) fn short_office(server: &Server) -> String {
     let term = server.term;
     match server.office {
-        Office::Leader => text!("said.state.raft.leader", term),
-        Office::Candidate => text!("said.state.raft.candidate", term),
-        Office::PreCandidate => text!("said.state.raft.seeks", term),
-        Office::Follower { .. } if !server.is_voter => text!("said.state.raft.learner", term),
-        Office::Follower { .. } => text!("said.state.raft.follower", term),
-        Office::Down => text!("hand.raft.down", term),
+        ServerRole::Leader => text!("said.state.raft.leader", term),
+        ServerRole::Candidate => text!("said.state.raft.candidate", term),
+        ServerRole::PreCandidate => text!("said.state.raft.seeks", term),
+        ServerRole::Follower { .. } if !server.is_voter => text!("said.state.raft.learner", term),
+        ServerRole::Follower { .. } => text!("said.state.raft.follower", term),
+        ServerRole::Down => text!("hand.raft.down", term),
     }
 }
 
-/// What stands on a message.
-pub(crate) fn label(says: Says) -> &'static str {
+/// Returns the label that is drawn on a Raft message.
+pub(crate) fn label(says: RaftSummary) -> &'static str {
     match says {
-        Says::RequestVote { election: Election::PreVote, .. } => text!("hand.label.pre-vote"),
-        Says::RequestVote { .. } => text!("hand.label.request-vote"),
-        Says::Vote { is_pre_vote: true, .. } | Says::Confirmed => text!("hand.label.yes"),
-        Says::Vote { .. } => text!("hand.label.vote"),
-        Says::Entry { .. } => text!("hand.label.entry"),
-        Says::Appended { .. } => text!("hand.label.appended"),
-        Says::Rejected { .. } => text!("hand.label.rejected"),
-        Says::Snapshot => text!("hand.label.snapshot"),
-        Says::Confirm => text!("hand.label.confirm"),
-        Says::TimeoutNow => text!("hand.label.timeout-now"),
+        RaftSummary::RequestVote { election: Election::PreVote, .. } => text!("hand.label.pre-vote"),
+        RaftSummary::RequestVote { .. } => text!("hand.label.request-vote"),
+        RaftSummary::Vote { is_pre_vote: true, .. } | RaftSummary::Confirmed => text!("hand.label.yes"),
+        RaftSummary::Vote { .. } => text!("hand.label.vote"),
+        RaftSummary::Entry { .. } => text!("hand.label.entry"),
+        RaftSummary::Appended { .. } => text!("hand.label.appended"),
+        RaftSummary::Rejected { .. } => text!("hand.label.rejected"),
+        RaftSummary::Snapshot => text!("hand.label.snapshot"),
+        RaftSummary::Confirm => text!("hand.label.confirm"),
+        RaftSummary::TimeoutNow => text!("hand.label.timeout-now"),
     }
 }
 
-pub(crate) fn sent(says: Says, from: &str, to: &str) -> String {
+pub(crate) fn sent(says: RaftSummary, from: &str, to: &str) -> String {
     match says {
-        Says::RequestVote { term, election, .. } => {
+        RaftSummary::RequestVote { term, election, .. } => {
             text!("hand.sent.request-vote", from, to, term, is_pre_vote = election == Election::PreVote)
         }
-        Says::Vote { term, is_pre_vote: true } => text!("hand.sent.pre-vote", from, to, term),
-        Says::Vote { term, .. } => text!("hand.sent.vote", from, to, term),
-        Says::Entry { index } => text!("hand.sent.entry", from, to, index),
-        Says::Appended { index } => text!("hand.sent.appended", from, to, index),
-        Says::Rejected { index } => text!("hand.sent.rejected", from, to, index),
-        Says::Snapshot => text!("hand.sent.snapshot", from, to),
-        Says::Confirm => text!("hand.sent.confirm", from, to),
-        Says::Confirmed => text!("hand.sent.confirmed", from, to),
-        Says::TimeoutNow => text!("hand.sent.timeout-now", from, to),
+        RaftSummary::Vote { term, is_pre_vote: true } => text!("hand.sent.pre-vote", from, to, term),
+        RaftSummary::Vote { term, .. } => text!("hand.sent.vote", from, to, term),
+        RaftSummary::Entry { index } => text!("hand.sent.entry", from, to, index),
+        RaftSummary::Appended { index } => text!("hand.sent.appended", from, to, index),
+        RaftSummary::Rejected { index } => text!("hand.sent.rejected", from, to, index),
+        RaftSummary::Snapshot => text!("hand.sent.snapshot", from, to),
+        RaftSummary::Confirm => text!("hand.sent.confirm", from, to),
+        RaftSummary::Confirmed => text!("hand.sent.confirmed", from, to),
+        RaftSummary::TimeoutNow => text!("hand.sent.timeout-now", from, to),
     }
 }
 

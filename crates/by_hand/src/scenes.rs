@@ -1,14 +1,14 @@
-//! Makes a scene of each moment of a watched cluster.
+//! Turns each snapshot (moment) of a watched cluster into a scene for the page.
 
 use crate::locks::add_waits;
+use crate::participants::Participants;
 use crate::playback::{
-    Chip, Exchange, Message, MessageState, Place, Playback, Played, Row, RowLock, Scene, Shown, Tone,
+    Chip, Exchange, Message, MessageState, Playback, Played, Row, RowLock, Scene, ScriptPosition, Shown, Tone,
 };
-use crate::stage::Stage;
 use crate::values::{Subject, label};
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::script::holdings::Value;
-use faultline_cluster::script::{Answer, Happening, Moment, NodeState, Passage, Standing, UnderWay};
+use faultline_cluster::script::{Answer, Moment, NodeState, Passage, ProcessState, ScriptEvent, UnderWay};
 use faultline_engine::NodeId;
 use faultline_report::run_report::RunReport;
 use faultline_scenario::script::{Action, Verb};
@@ -20,9 +20,10 @@ use faultline_session::titles::Titles;
 use faultline_texts::text;
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Outcome};
 
-/// Keys that are all shown in every scene. Of a script with more, a scene shows the key of the last request.
+/// Maximum number of keys that are shown together. In a script with more keys, a scene shows only the key of
+/// the latest request.
 pub const KEYS_SHOWN_MAX: usize = 3;
-/// Values that one node shows at most.
+/// Maximum numbers of values and of locks that one node shows.
 const ROWS_MAX: usize = 6;
 const LOCKS_MAX: usize = 4;
 
@@ -45,25 +46,25 @@ pub fn play(player: &mut ScriptPlayer, scenario: Scenario) -> Result<Playback, S
     })
 }
 
-/// None if nothing has been watched.
+/// Builds the drawable playback of a script in one cluster. `None` if the cluster recorded no snapshots.
 pub(crate) fn played(run: &ClusterRun, titles: Titles) -> Option<Played> {
     let subject = Subject::of(run, Some(titles)).filter(|subject| !subject.runner.moments().is_empty())?;
-    let (stage, runner) = (Stage::of(&subject), subject.runner);
-    let mut writer = Writer {
-        last_answers: vec![None; stage.ids.len()],
+    let (participants, runner) = (Participants::of(&subject), subject.runner);
+    let mut builder = SceneBuilder {
+        last_answers: vec![None; participants.ids.len()],
         keys: runner.focus().keys.iter().copied().take(KEYS_SHOWN_MAX).collect(),
         requests: Vec::new(),
         request_keys: Vec::new(),
         deadlocks: Vec::new(),
         subject: &subject,
-        stage: &stage,
+        participants: &participants,
     };
     let mut scenes: Vec<Scene> =
-        runner.moments().iter().enumerate().map(|(index, moment)| writer.scene(index, moment)).collect();
+        runner.moments().iter().enumerate().map(|(index, moment)| builder.scene(index, moment)).collect();
     add_captions(&mut scenes, &subject);
-    add_waits(&mut scenes, &writer.requests, &writer.request_keys, &writer.deadlocks);
-    let requests = writer.requests;
-    let Stage { mut nodes, links, targets, .. } = stage;
+    add_waits(&mut scenes, &builder.requests, &builder.request_keys, &builder.deadlocks);
+    let requests = builder.requests;
+    let Participants { mut nodes, links, targets, .. } = participants;
     for (index, node) in nodes.iter_mut().enumerate() {
         node.rows = scenes.iter().map(|scene| scene.nodes[index].rows.len() as u8).max().unwrap_or(0);
     }
@@ -81,7 +82,8 @@ pub(crate) fn played(run: &ClusterRun, titles: Titles) -> Option<Played> {
     })
 }
 
-/// A step's caption stands where the step is over, or where the next step interrupts it.
+/// Attaches each step's caption to the scene in which the step completes, or in which the next step
+/// interrupts it.
 fn add_captions(scenes: &mut [Scene], subject: &Subject) {
     let (steps, mut sent) = (&subject.runner.script().steps, 0);
     for turn in scenes.chunk_by_mut(|one, next| one.place.steps_sent == next.place.steps_sent) {
@@ -94,67 +96,72 @@ fn add_captions(scenes: &mut [Scene], subject: &Subject) {
     }
 }
 
-/// Goes through the moments in their order.
-struct Writer<'a> {
+/// Converts a cluster's snapshots into scenes in order, and tracks the clients' requests on the way.
+struct SceneBuilder<'a> {
     subject: &'a Subject<'a>,
-    stage: &'a Stage,
-    /// The keys that are shown now.
+    participants: &'a Participants,
+    /// The row keys that the playback currently displays.
     keys: Vec<KeyId>,
-    /// By node: what a client has read last.
+    /// The rows that show each client's latest answer, indexed by node.
     last_answers: Vec<Option<Vec<Row>>>,
     requests: Vec<Exchange>,
-    /// The key of each request, and the indexes of those that were rolled back to end a deadlock.
+    /// The key of each request, and the indexes of the requests that were deadlock victims.
     request_keys: Vec<String>,
     deadlocks: Vec<usize>,
 }
 
-impl Writer<'_> {
+impl SceneBuilder<'_> {
     fn scene(&mut self, index: usize, moment: &Moment) -> Scene {
-        let (subject, stage) = (self.subject, self.stage);
-        moment.happenings.iter().for_each(|happening| self.hear(index, happening));
+        let (subject, participants) = (self.subject, self.participants);
+        moment.happenings.iter().for_each(|happening| self.on_event(index, happening));
         let steps = &subject.runner.script().steps;
         let fault = |step: &usize| match &steps[*step].action {
             Action::Do { fault, .. } => Some((*step, subject.fault(fault))),
             _ => None,
         };
         let is_cut = |link: &usize| {
-            let (one, other) = (stage.ids[stage.links[*link].0], stage.ids[stage.links[*link].1]);
+            let (one, other) = (
+                participants.ids[participants.links[*link].0],
+                participants.ids[participants.links[*link].1],
+            );
             moment.link_faults.iter().any(|fault| fault.cuts(one, other) || fault.cuts(other, one))
         };
         Scene {
             at_ns: moment.at.0,
             sentence: subject.sentence(moment),
             caption: String::new(),
-            nodes: (0..stage.ids.len()).map(|node| self.node(node, moment)).collect(),
+            nodes: (0..participants.ids.len()).map(|node| self.node(node, moment)).collect(),
             messages: self.messages(moment),
             groups: subject.groups(moment),
             waits: Vec::new(),
-            cuts: (0..stage.links.len()).filter(is_cut).collect(),
+            cuts: (0..participants.links.len()).filter(is_cut).collect(),
             faults: moment.faults.iter().filter_map(fault).collect(),
             has_other_faults: moment.has_other_faults,
-            place: Place { steps_sent: moment.steps_sent, since_step: moment.since_step },
+            place: ScriptPosition { steps_sent: moment.steps_sent, since_step: moment.since_step },
             is_turn: moment.is_turn,
         }
     }
 
-    /// Keeps the list of requests, and what is shown, up to date.
-    fn hear(&mut self, scene: usize, happening: &Happening) {
+    /// Updates the list of requests, the shown keys and the clients' latest answers for one event.
+    fn on_event(&mut self, scene: usize, happening: &ScriptEvent) {
         let (subject, runner) = (self.subject, self.subject.runner);
         match happening {
-            Happening::Step { index, .. }
+            ScriptEvent::Step { index, .. }
                 if let Action::Send(request) = &runner.script().steps[*index].action =>
             {
                 if let Some(key) = request.key.as_ref().filter(|_| runner.focus().keys.len() > KEYS_SHOWN_MAX)
                 {
                     self.keys = runner.cast().key(key).into_iter().collect();
                 }
-                let Some(client) =
-                    runner.cast().client(&request.client).and_then(|client| self.stage.place(client))
+                let Some(client) = runner
+                    .cast()
+                    .client(&request.client)
+                    .and_then(|client| self.participants.index_of(client))
                 else {
                     return;
                 };
                 let answer = runner.results()[*index].answer.as_ref();
-                let is_it = |happening: &Happening| matches!(happening, Happening::Answered { answer: other, .. } if Some(other) == answer);
+                let is_it = |happening: &ScriptEvent| matches!(happening, ScriptEvent::Answered { answer: other, .. } if Some(other) == answer);
                 let ended = runner
                     .moments()
                     .iter()
@@ -181,7 +188,9 @@ impl Writer<'_> {
                     leaves_open: self.is_open_after(client, &request.verb, answer),
                 });
             }
-            Happening::Answered { client, answer } if let Some(client) = self.stage.place(*client) => {
+            ScriptEvent::Answered { client, answer }
+                if let Some(client) = self.participants.index_of(*client) =>
+            {
                 self.last_answers[client] = Some(self.rows_of(answer));
             }
             _ => {}
@@ -201,7 +210,7 @@ impl Writer<'_> {
         goes_on && (*verb == Verb::Begin || was_open && verb.has_key())
     }
 
-    /// What a client shows of an answer.
+    /// Converts a client's answer into the lines that are drawn at that client.
     fn rows_of(&self, answer: &Answer) -> Vec<Row> {
         let (done, subject) = (answer.done, self.subject);
         let (words, _) = subject.answer(answer);
@@ -217,7 +226,7 @@ impl Writer<'_> {
     }
 
     fn node(&self, node: usize, moment: &Moment) -> Shown {
-        let id = self.stage.ids[node];
+        let id = self.participants.ids[node];
         let NodeState { standing, is_primary, holdings, locks, raft, ballots } = &*moment.nodes[id.index()];
         // With several keys, the one of the latest ballot is shown.
         let latest =
@@ -225,17 +234,22 @@ impl Writer<'_> {
         let promised = latest.and_then(|ballot| self.subject.ballot(ballot));
         let office = raft.as_ref().map(crate::raft::short_office);
         let office = office.or(promised.map(|ballot| text!("hand.state.promised", ballot)));
-        let has_peers =
-            self.stage.nodes.iter().filter(|other| other.group == self.stage.nodes[node].group).count() > 1;
+        let has_peers = self
+            .participants
+            .nodes
+            .iter()
+            .filter(|other| other.group == self.participants.nodes[node].group)
+            .count()
+            > 1;
         let state = match (standing, is_primary) {
-            (Standing::Crashed, _) => text!("hand.state.crashed"),
-            (Standing::Killed, _) => text!("hand.state.killed"),
-            (Standing::Starting, _) => text!("hand.state.starting"),
-            (Standing::Paused, _) => text!("hand.state.paused"),
-            (Standing::Up, _) if let Some(office) = &office => office,
-            (Standing::Up, Some(true)) if has_peers => text!("hand.state.primary"),
-            (Standing::Up, Some(false)) => text!("hand.state.replica"),
-            (Standing::Up, _) => "",
+            (ProcessState::Crashed, _) => text!("hand.state.crashed"),
+            (ProcessState::Killed, _) => text!("hand.state.killed"),
+            (ProcessState::Starting, _) => text!("hand.state.starting"),
+            (ProcessState::Paused, _) => text!("hand.state.paused"),
+            (ProcessState::Up, _) if let Some(office) = &office => office,
+            (ProcessState::Up, Some(true)) if has_peers => text!("hand.state.primary"),
+            (ProcessState::Up, Some(false)) => text!("hand.state.replica"),
+            (ProcessState::Up, _) => "",
         };
         let held = holdings.iter().filter(|holding| self.keys.contains(&holding.key)).take(ROWS_MAX);
         let mut rows = self.subject.rows(&held.collect::<Vec<_>>());
@@ -254,8 +268,8 @@ impl Writer<'_> {
         }));
         Shown {
             state: state.to_string(),
-            is_down: *standing != Standing::Up,
-            is_primary: *standing == Standing::Up && *is_primary == Some(true) && has_peers,
+            is_down: *standing != ProcessState::Up,
+            is_primary: *standing == ProcessState::Up && *is_primary == Some(true) && has_peers,
             acts: moment.happenings.iter().any(|happening| actor(happening) == Some(id)),
             rows: self.last_answers[node].clone().unwrap_or(rows),
         }
@@ -267,16 +281,16 @@ impl Writer<'_> {
             moment.under_way.iter().map(|message| (message, message.passage)).collect();
         for happening in &moment.happenings {
             let lost = match happening {
-                Happening::Step { index, messages } if matches!(steps[*index].action, Action::Lose(_)) => {
+                ScriptEvent::Step { index, messages } if matches!(steps[*index].action, Action::Lose(_)) => {
                     messages.as_slice()
                 }
-                Happening::Sent { message, .. }
+                ScriptEvent::Sent { message, .. }
                     if matches!(message.passage, Passage::Lost | Passage::Cut)
                         && !moment.under_way.contains(message) =>
                 {
                     std::slice::from_ref(message)
                 }
-                Happening::Undelivered(message) => std::slice::from_ref(message),
+                ScriptEvent::Undelivered(message) => std::slice::from_ref(message),
                 _ => &[],
             };
             all.extend(lost.iter().map(|message| (message, Passage::Lost)));
@@ -293,8 +307,8 @@ impl Writer<'_> {
             .map(|value| subject.chip(value))
             .collect();
         Some(Message {
-            from: self.stage.place(*from)?,
-            to: self.stage.place(*to)?,
+            from: self.participants.index_of(*from)?,
+            to: self.participants.index_of(*to)?,
             key: subject.runner.cast().label(cargo.key).map(ToString::to_string).unwrap_or_default(),
             label: match cargo.ballot.and_then(|ballot| subject.ballot(ballot)) {
                 Some(ballot) => format!("{} #{ballot}", label(subject, cargo)),
@@ -313,24 +327,24 @@ impl Writer<'_> {
     }
 }
 
-fn actor(happening: &Happening) -> Option<NodeId> {
+fn actor(happening: &ScriptEvent) -> Option<NodeId> {
     match *happening {
-        Happening::Sent { ref message, .. } => Some(message.from),
-        Happening::Holds { node, .. }
-        | Happening::Forgot { node, .. }
-        | Happening::Became { node, .. }
-        | Happening::Promoted { node }
-        | Happening::Raft { node, .. }
-        | Happening::Degraded { node }
-        | Happening::Balanced { balancer: node, .. }
-        | Happening::Answered { client: node, .. }
-        | Happening::WaitsForLock { client: node, .. }
-        | Happening::InDoubt { node }
-        | Happening::Decided { node }
-        | Happening::Blocked { client: node } => Some(node),
-        Happening::Step { .. }
-        | Happening::Undelivered(_)
-        | Happening::Waited { .. }
-        | Happening::WritesLost { .. } => None,
+        ScriptEvent::Sent { ref message, .. } => Some(message.from),
+        ScriptEvent::Holds { node, .. }
+        | ScriptEvent::Forgot { node, .. }
+        | ScriptEvent::Became { node, .. }
+        | ScriptEvent::Promoted { node }
+        | ScriptEvent::Raft { node, .. }
+        | ScriptEvent::Degraded { node }
+        | ScriptEvent::Balanced { balancer: node, .. }
+        | ScriptEvent::Answered { client: node, .. }
+        | ScriptEvent::WaitsForLock { client: node, .. }
+        | ScriptEvent::InDoubt { node }
+        | ScriptEvent::Decided { node }
+        | ScriptEvent::Blocked { client: node } => Some(node),
+        ScriptEvent::Step { .. }
+        | ScriptEvent::Undelivered(_)
+        | ScriptEvent::Waited { .. }
+        | ScriptEvent::WritesLost { .. } => None,
     }
 }

@@ -1,8 +1,8 @@
-//! A script as text: each step with its answer, and what every copy holds when the step is over.
+//! Formats a script as text: each step with its answer, and the value in every replica after the step.
 
 use crate::values::Subject;
 use faultline_cluster::run::ClusterRun;
-use faultline_cluster::script::{Happening, Moment, Passage, Standing};
+use faultline_cluster::script::{Moment, Passage, ProcessState, ScriptEvent};
 use faultline_engine::NodeId;
 use faultline_report::script::ScriptReport;
 use faultline_report::transactions::TransactionsReport;
@@ -11,7 +11,8 @@ use faultline_texts::text;
 use std::fmt::Write;
 use std::rc::Rc;
 
-/// With `has_moments`, every moment gets a line, with the number that a step `next` counts up to. Empty without a script.
+/// Formats a cluster's script and its results for the command line. With `has_moments`, also lists every
+/// snapshot with its number, for use in `next` steps. Empty without a script.
 pub fn text(run: &ClusterRun, has_moments: bool) -> String {
     let (Some(subject), Some(report)) = (Subject::of(run, None), ScriptReport::of(run)) else {
         return String::new();
@@ -49,13 +50,13 @@ pub fn text(run: &ClusterRun, has_moments: bool) -> String {
             .iter()
             .position(|moment| moment.is_turn && sent == runner.order().len())
             .map_or(turn.len(), |over| over + 1);
-        tell(&mut out, &subject, &turn[..over], has_moments);
+        write_moments(&mut out, &subject, &turn[..over], has_moments);
         for said in begun.iter().map(|index| &steps[*index].say).filter(|said| !said.is_empty()) {
             let _ = writeln!(out, "       “{said}”");
         }
         if over < turn.len() {
             out.push_str("\n     afterwards\n");
-            tell(&mut out, &subject, &turn[over..], has_moments);
+            write_moments(&mut out, &subject, &turn[over..], has_moments);
         }
     }
     if runner.is_cut_short() {
@@ -99,15 +100,16 @@ fn answer(subject: &Subject, step: usize) -> String {
     format!("  →  {answer}{}", blocked.unwrap_or_default())
 }
 
-/// Some moments of one step, and the copies at the last of them.
-fn tell(out: &mut String, subject: &Subject, moments: &[Rc<Moment>], has_moments: bool) {
-    let is_notable = |happening: &Happening| match happening {
-        Happening::Promoted { .. }
-        | Happening::Degraded { .. }
-        | Happening::InDoubt { .. }
-        | Happening::Decided { .. }
-        | Happening::WritesLost { .. } => true,
-        Happening::Step { index, messages } => subject.why_idle(*index, messages).is_some(),
+/// Writes the notable snapshots of one step, followed by the values that each node holds in the last
+/// snapshot.
+fn write_moments(out: &mut String, subject: &Subject, moments: &[Rc<Moment>], has_moments: bool) {
+    let is_notable = |happening: &ScriptEvent| match happening {
+        ScriptEvent::Promoted { .. }
+        | ScriptEvent::Degraded { .. }
+        | ScriptEvent::InDoubt { .. }
+        | ScriptEvent::Decided { .. }
+        | ScriptEvent::WritesLost { .. } => true,
+        ScriptEvent::Step { index, messages } => subject.why_idle(*index, messages).is_some(),
         _ => false,
     };
     let is_told = |moment: &&Rc<Moment>| moment.happenings.iter().any(|one| has_moments || is_notable(one));
@@ -128,7 +130,8 @@ fn tell(out: &mut String, subject: &Subject, moments: &[Rc<Moment>], has_moments
     }
 }
 
-/// None if the node runs and is no place for any of the rows.
+/// Describes the values and locks that a node holds. `None` if the node is running and stores none of the
+/// script's rows.
 fn held(subject: &Subject, moment: &Moment, node: NodeId) -> Option<String> {
     let state = &moment.nodes[node.index()];
     let rows = subject.rows(&state.holdings.iter().collect::<Vec<_>>()).into_iter().map(|row| {
@@ -138,7 +141,7 @@ fn held(subject: &Subject, moment: &Moment, node: NodeId) -> Option<String> {
             note => format!("{} = {} ({note})", row.key, row.chip.text),
         }
     });
-    let down = (state.standing != Standing::Up).then(|| "does not run".to_string());
+    let down = (state.standing != ProcessState::Up).then(|| "does not run".to_string());
     let entries: Vec<String> =
         down.into_iter().chain(rows).chain(state.locks.iter().map(|lock| subject.lock(lock))).collect();
     (!entries.is_empty()).then(|| entries.join(", "))

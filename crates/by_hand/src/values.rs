@@ -1,35 +1,35 @@
-//! Nodes, keys, values and answers in a few words: the labels of the picture, and the pieces that sentences are made of.
+//! Formats nodes, keys, values and answers in a few words, for the labels of the picture and for sentences.
 
 use crate::playback::{Chip, Row, Tone};
 use faultline_cluster::run::ClusterRun;
-use faultline_cluster::script::cargo::{Cargo, Purpose};
-use faultline_cluster::script::holdings::{Holding, Keeping, Value, Version};
-use faultline_cluster::script::{Answer, Happening, Lock, Runner};
+use faultline_cluster::script::cargo::{Purpose, RowPayload};
+use faultline_cluster::script::holdings::{Holding, StorageState, Value, Version};
+use faultline_cluster::script::{Answer, Lock, Runner, ScriptEvent};
 use faultline_engine::NodeId;
 use faultline_measure::cause::describe;
 use faultline_measure::written::decimals;
 use faultline_report::script::rows_of;
 use faultline_scenario::fault::FaultSpec;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::script::{Action, Label, Verb};
 use faultline_session::titles::Titles;
 use faultline_texts::text;
 use faultline_workload::operation::{Cause, KeyId, Number, OperationId, OperationKind, Outcome};
 
-/// One watched cluster, with what its nodes are called.
+/// The cluster whose script is being displayed, together with the display names of its nodes.
 pub(crate) struct Subject<'a> {
     pub run: &'a ClusterRun,
     pub runner: &'a Runner,
     /// The clients that have a colour, in the order of their colours.
     pub clients: Vec<NodeId>,
-    /// By node.
+    /// The display name of each node, indexed by node.
     names: Vec<String>,
     titles: Titles,
     /// The Paxos ballots of the script, in ascending order.
     ballots: Vec<u64>,
 }
 
-/// `ada` is Ada, and `1` is Client 1.
+/// Returns a client's display name: `ada` becomes `Ada`, and `1` becomes `Client 1`.
 pub fn client_title(label: &Label) -> String {
     let Label::Name(name) = label else { return text!("hand.client", number = label) };
     let first = name.ceil_char_boundary(1);
@@ -37,7 +37,8 @@ pub fn client_title(label: &Label) -> String {
 }
 
 impl<'a> Subject<'a> {
-    /// None if nothing is watched. Without titles, nodes are called as files call them.
+    /// Wraps a cluster for display, or returns `None` if it records snapshots of no rows. Without `titles`,
+    /// nodes keep their names from scenario files.
     pub fn of(run: &'a ClusterRun, titles: Option<Titles>) -> Option<Subject<'a>> {
         let (runner, directory) = (run.runner()?, &run.blueprint().directory);
         let has_titles = titles.is_some();
@@ -48,7 +49,9 @@ impl<'a> Subject<'a> {
             let users = &run.blueprint().design.parts[run.part_of(*node)];
             names[node.index()] = match label.to_string() {
                 name if !has_titles => name,
-                name if name == users.key => users.content.kind().name_of(&users.key, users.name()),
+                name if name == users.key => {
+                    faultline_texts::name(&users.content.kind().name_of(&users.key, users.name())).to_string()
+                }
                 _ => client_title(label),
             };
             clients.push(*node);
@@ -56,7 +59,7 @@ impl<'a> Subject<'a> {
         let sent = runner.moments().iter().flat_map(|moment| &moment.happenings);
         let mut ballots: Vec<u64> = sent
             .filter_map(|happening| match happening {
-                Happening::Sent { message, .. } => message.cargo.ballot,
+                ScriptEvent::Sent { message, .. } => message.cargo.ballot,
                 _ => None,
             })
             .collect();
@@ -84,7 +87,8 @@ impl<'a> Subject<'a> {
         }
     }
 
-    /// A ballot is a time stamp. People see its rank among the script's ballots, from 1.
+    /// Returns the rank of a Paxos ballot among the script's ballots, from 1. Users see the rank, because the
+    /// ballot itself is a timestamp.
     pub fn ballot(&self, ballot: u64) -> Option<usize> {
         self.ballots.binary_search(&ballot).ok().map(|rank| rank + 1)
     }
@@ -95,15 +99,15 @@ impl<'a> Subject<'a> {
 
     fn client_of(&self, id: OperationId) -> Option<NodeId> {
         let mut seats = self.run.blueprint().directory.seats.iter();
-        seats.position(|seat| seat.post == Post::Client(id.client() + 1)).map(|node| NodeId(node as u16))
+        seats.position(|seat| seat.post == NodeRole::Client(id.client() + 1)).map(|node| NodeId(node as u16))
     }
 
-    /// The client that an operation is of.
+    /// Returns the display name of the client that issued an operation.
     pub fn owner(&self, id: OperationId) -> &str {
         self.client_of(id).filter(|_| id.0 != 0).map_or(text!("hand.somebody"), |client| self.name(client))
     }
 
-    /// `Ada locks price`
+    /// Describes a lock, such as `Ada locks price`.
     pub fn lock(&self, lock: &Lock) -> String {
         let (client, key) = (self.owner(lock.owner), self.key(lock.key));
         match lock {
@@ -129,7 +133,8 @@ impl<'a> Subject<'a> {
         })
     }
 
-    /// The colour of an operation's client. Rows of the start, and writes that are not watched, have none.
+    /// Returns the colour index of the client that issued an operation. `None` for initial values, and for
+    /// writes that the playback does not track.
     pub fn hue(&self, id: OperationId) -> Option<u8> {
         let is_watched = self.runner.focus().operations.as_ref().is_none_or(|watched| watched.contains(&id));
         let client = self.client_of(id).filter(|_| id.0 != 0 && is_watched)?;
@@ -140,7 +145,8 @@ impl<'a> Subject<'a> {
         Chip { text: value_text(value), hue: self.hue(value.write), is_outline: value.number.is_none() }
     }
 
-    /// Each sibling shows the write that made it. The version vector of all of them gets a row without a value below them.
+    /// Converts a node's values into display rows. Each sibling (concurrent version) shows the write that
+    /// created it, and an extra row below shows the siblings' joint version vector.
     pub fn rows(&self, holdings: &[&Holding]) -> Vec<Row> {
         let are_siblings = |one: &&Holding, next: &&Holding| {
             matches!(one.version, Version::Sibling { .. })
@@ -160,17 +166,17 @@ impl<'a> Subject<'a> {
     fn row(&self, holding: &Holding) -> Row {
         let is_unread = matches!(
             holding.keeping,
-            Keeping::Uncommitted
-                | Keeping::Unapplied
-                | Keeping::Prepared
-                | Keeping::SnapshotOf(_)
-                | Keeping::Batched
-                | Keeping::HintFor(_)
-                | Keeping::Proposed
-                | Keeping::Logged { .. }
+            StorageState::Uncommitted
+                | StorageState::Unapplied
+                | StorageState::Prepared
+                | StorageState::SnapshotOf(_)
+                | StorageState::Batched
+                | StorageState::HintFor(_)
+                | StorageState::Proposed
+                | StorageState::Logged { .. }
         );
         let chip = match holding.keeping {
-            Keeping::Absent => Chip { text: "–".to_string(), hue: None, is_outline: true },
+            StorageState::Absent => Chip { text: "–".to_string(), hue: None, is_outline: true },
             _ => {
                 Chip { is_outline: is_unread || holding.value.number.is_none(), ..self.chip(&holding.value) }
             }
@@ -178,22 +184,27 @@ impl<'a> Subject<'a> {
         Row { key: self.key(holding.key), chip, note: self.note(holding), lock: None }
     }
 
-    /// How a value is kept; its version if it is kept in the ordinary way.
+    /// Returns a note on how a value is stored, such as cached or uncommitted. For an ordinarily stored
+    /// value, returns its version.
     fn note(&self, holding: &Holding) -> String {
         let note = match holding.keeping {
-            Keeping::InMemory if holding.version == Version::Unstated => text!("hand.kept.in-memory"),
-            Keeping::Durable | Keeping::InMemory => return self.version(&holding.version),
-            Keeping::Uncommitted | Keeping::Logged { is_committed: false } => text!("hand.kept.uncommitted"),
-            Keeping::Unapplied => text!("hand.kept.unapplied"),
-            Keeping::Prepared => text!("hand.kept.prepared"),
-            Keeping::SnapshotOf(reader) => return text!("hand.kept.snapshot", client = self.owner(reader)),
-            Keeping::Batched => text!("hand.kept.batched"),
-            Keeping::Cached => text!("hand.kept.cached"),
-            Keeping::Unwritten => text!("hand.kept.unwritten"),
-            Keeping::HintFor(owner) => return text!("hand.kept.hint", node = self.short_name(owner)),
-            Keeping::Proposed => text!("hand.kept.proposed"),
-            Keeping::Logged { is_committed: true } => text!("hand.kept.logged"),
-            Keeping::Absent => "",
+            StorageState::InMemory if holding.version == Version::Unstated => text!("hand.kept.in-memory"),
+            StorageState::Durable | StorageState::InMemory => return self.version(&holding.version),
+            StorageState::Uncommitted | StorageState::Logged { is_committed: false } => {
+                text!("hand.kept.uncommitted")
+            }
+            StorageState::Unapplied => text!("hand.kept.unapplied"),
+            StorageState::Prepared => text!("hand.kept.prepared"),
+            StorageState::SnapshotOf(reader) => {
+                return text!("hand.kept.snapshot", client = self.owner(reader));
+            }
+            StorageState::Batched => text!("hand.kept.batched"),
+            StorageState::Cached => text!("hand.kept.cached"),
+            StorageState::Unwritten => text!("hand.kept.unwritten"),
+            StorageState::HintFor(owner) => return text!("hand.kept.hint", node = self.short_name(owner)),
+            StorageState::Proposed => text!("hand.kept.proposed"),
+            StorageState::Logged { is_committed: true } => text!("hand.kept.logged"),
+            StorageState::Absent => "",
         };
         note.to_string()
     }
@@ -222,16 +233,18 @@ impl<'a> Subject<'a> {
         }
     }
 
-    /// A node of a ring, where there is room for a few letters only.
+    /// Returns a node's name for narrow spaces. A ring node with a long name is abbreviated to its number.
     fn short_name(&self, node: NodeId) -> String {
         const LETTERS_MAX: usize = 3;
         match self.run.blueprint().directory.seats[node.index()].post {
-            Post::RingNode(number) if self.name(node).chars().count() > LETTERS_MAX => format!("#{number}"),
+            NodeRole::RingNode(number) if self.name(node).chars().count() > LETTERS_MAX => {
+                format!("#{number}")
+            }
             _ => self.name(node).to_string(),
         }
     }
 
-    /// An answer in a word or two.
+    /// Summarizes an operation's result in a word or two, with the tone in which it is shown.
     pub fn answer(&self, answer: &Answer) -> (String, Tone) {
         let value = match answer.done.outcome {
             Outcome::Ok if answer.done.kind == OperationKind::Commit => {
@@ -267,7 +280,7 @@ impl<'a> Subject<'a> {
         if answer.is_stale { (text!("hand.answer.old", value), Tone::Bad) } else { (value, Tone::Plain) }
     }
 
-    /// The value of a read, its siblings, or the rows of a range.
+    /// Formats the data that a read returned: a value, several siblings, or the rows of a range.
     pub fn returned(&self, answer: &Answer) -> String {
         if answer.done.kind == OperationKind::Range {
             let rows = rows_of(self.runner, answer);
@@ -295,7 +308,7 @@ pub(crate) fn value_text(value: &Value) -> String {
     }
 }
 
-/// `A`, `A and B`, `A, B and C`.
+/// Joins entries into a phrase: `A`, `A and B`, or `A, B and C`.
 pub(crate) fn list(entries: impl IntoIterator<Item = String>) -> String {
     let mut entries: Vec<String> = entries.into_iter().collect();
     match entries.pop() {
@@ -304,8 +317,8 @@ pub(crate) fn list(entries: impl IntoIterator<Item = String>) -> String {
     }
 }
 
-/// What stands on a message beside its values.
-pub(crate) fn label(subject: &Subject, cargo: &Cargo) -> &'static str {
+/// Returns the label that is drawn on a message beside its values.
+pub(crate) fn label(subject: &Subject, cargo: &RowPayload) -> &'static str {
     let is_statement = cargo.operation.is_some_and(|id| subject.is_statement(id));
     match cargo.purpose {
         Purpose::Request(OperationKind::Delete) | Purpose::CacheRemove => text!("hand.label.delete"),

@@ -1,11 +1,12 @@
-//! The sentence of a moment. It says only what the moment has: who sent what, who holds what, who was told what.
+//! Describes each snapshot of a script in sentences. They state only what the snapshot contains: messages
+//! sent, values held and answers received.
 
 use crate::values::{Subject, label, list, value_text};
 use faultline_cluster::script::NodeState;
-use faultline_cluster::script::cargo::{Cargo, Purpose};
-use faultline_cluster::script::consensus::Office;
-use faultline_cluster::script::holdings::{Holding, Keeping, Value, Version};
-use faultline_cluster::script::{Answer, Happening, Moment, Passage, Standing, UnderWay};
+use faultline_cluster::script::cargo::{Purpose, RowPayload};
+use faultline_cluster::script::consensus::ServerRole;
+use faultline_cluster::script::holdings::{Holding, StorageState, Value, Version};
+use faultline_cluster::script::{Answer, Moment, Passage, ProcessState, ScriptEvent, UnderWay};
 use faultline_engine::NodeId;
 use faultline_measure::cause::describe;
 use faultline_quantity::Unit;
@@ -14,11 +15,11 @@ use faultline_texts::text;
 use faultline_workload::operation::{Cause, OperationKind, Outcome};
 use std::rc::Rc;
 
-/// Sentences that one moment gets at most. A crash of a whole zone would have dozens.
+/// Maximum number of sentences for one snapshot. The crash of a whole zone would otherwise produce dozens.
 const SENTENCES_MAX: usize = 5;
 
 impl Subject<'_> {
-    /// Names stand between `**`.
+    /// Describes the events of one snapshot in sentences. Names are enclosed in `**`.
     pub fn sentence(&self, moment: &Moment) -> String {
         if moment.happenings.is_empty() {
             return self.beginning(moment);
@@ -29,23 +30,23 @@ impl Subject<'_> {
                 .happenings
                 .iter()
                 .filter_map(|happening| {
-                    if let Happening::Sent { message, .. } = happening { Some(message) } else { None }
+                    if let ScriptEvent::Sent { message, .. } = happening { Some(message) } else { None }
                 })
                 .collect();
         // The victim's rollback is what lets the other transaction go on.
-        let ends_deadlock = |happening: &&Happening| {
-            matches!(happening, Happening::Sent { message, .. }
+        let ends_deadlock = |happening: &&ScriptEvent| {
+            matches!(happening, ScriptEvent::Sent { message, .. }
                 if matches!(message.cargo.purpose, Purpose::Response(_, Outcome::Failed(Cause::Deadlock))))
         };
         let (first, rest): (Vec<_>, Vec<_>) = moment.happenings.iter().partition(ends_deadlock);
         for happening in first.into_iter().chain(rest) {
             let sentence = match happening {
-                Happening::Sent { message, heard } => self.sent(message, heard, &sent, moment),
-                Happening::Step { index, messages } => self.step(*index, messages, &sent),
-                Happening::Answered { client, answer } => self.answered(*client, answer, moment),
+                ScriptEvent::Sent { message, heard } => self.sent(message, heard, &sent, moment),
+                ScriptEvent::Step { index, messages } => self.step(*index, messages, &sent),
+                ScriptEvent::Answered { client, answer } => self.answered(*client, answer, moment),
                 // The step has said it.
-                Happening::Became {
-                    standing: Standing::Killed | Standing::Crashed | Standing::Paused,
+                ScriptEvent::Became {
+                    standing: ProcessState::Killed | ProcessState::Crashed | ProcessState::Paused,
                     ..
                 } if moment.since_step == 0 => continue,
                 other => self.other(other, moment),
@@ -64,7 +65,8 @@ impl Subject<'_> {
 
     fn beginning(&self, moment: &Moment) -> String {
         let holdings = moment.nodes.iter().flat_map(|node| &node.holdings);
-        let held: Vec<&Holding> = holdings.filter(|holding| holding.keeping != Keeping::Absent).collect();
+        let held: Vec<&Holding> =
+            holdings.filter(|holding| holding.keeping != StorageState::Absent).collect();
         match held.first() {
             None => text!("hand.said.empty").to_string(),
             Some(first)
@@ -87,7 +89,8 @@ impl Subject<'_> {
         self.runner.cast().client(label).or_else(|| self.run.blueprint().directory.find(&label.to_string()))
     }
 
-    /// Why a step that has found these messages does nothing; None if it does something.
+    /// Explains why a script step has no effect, given the messages that it matched. `None` if the step has
+    /// an effect.
     pub fn why_idle(&self, index: usize, messages: &[UnderWay]) -> Option<&'static str> {
         let directory = &self.run.blueprint().directory;
         match &self.runner.script().steps[index].action {
@@ -148,11 +151,11 @@ impl Subject<'_> {
         }
     }
 
-    /// The first message tells a request, unless it is something else or there is none.
+    /// Returns the sentence for a request step. Empty if the request's first message already describes it.
     fn request(&self, (index, request): (usize, &Request), first: Option<&UnderWay>, client: &str) -> String {
         let is_read = request.verb.is_read();
         match first.map(|message| message.cargo.purpose) {
-            // Its answer tells what the client has done by itself.
+            // The answer describes what the client has done locally.
             None if self.runner.results()[index].answer.is_some()
                 && (request.key.is_none() || self.runner.results()[index].is_statement) =>
             {
@@ -166,7 +169,7 @@ impl Subject<'_> {
         }
     }
 
-    /// `the 12 from A to C`
+    /// Returns a phrase that identifies a message, such as `the 12 from A to C`.
     pub fn message(&self, message: &UnderWay) -> String {
         let (from, to) = (self.named(message.from), self.named(message.to));
         match message.cargo.values.as_slice() {
@@ -176,7 +179,8 @@ impl Subject<'_> {
         }
     }
 
-    /// One sentence for all receivers of the same, and then what stops any of these messages.
+    /// Describes a sent message: one sentence for all receivers of the same payload, and further sentences
+    /// for copies that are held back, blocked by a network fault or lost.
     fn sent(&self, message: &UnderWay, heard: &[UnderWay], all: &[&UnderWay], moment: &Moment) -> String {
         let is_alike = |other: &&&UnderWay| (other.from, &other.cargo) == (message.from, &message.cargo);
         let alike: Vec<&&UnderWay> = all.iter().filter(is_alike).collect();
@@ -220,9 +224,10 @@ impl Subject<'_> {
         said.join(" ")
     }
 
-    /// Whether this is the first reply after a majority of the row's replicas has accepted a ballot. The proposer sends none to itself.
+    /// Whether a message is the first reply after a majority of the row's replicas has accepted a Paxos
+    /// ballot. The proposer sends no reply to itself.
     fn completes_majority(&self, message: &UnderWay, moment: &Moment) -> bool {
-        let Cargo { purpose: Purpose::Accept { is_granted: true }, ballot: Some(ballot), key, .. } =
+        let RowPayload { purpose: Purpose::Accept { is_granted: true }, ballot: Some(ballot), key, .. } =
             message.cargo
         else {
             return false;
@@ -235,13 +240,14 @@ impl Subject<'_> {
             };
             2 * replicas.clone().filter(has_accepted).count() > replicas.count()
         };
-        let is_reply = |happening: &Happening| matches!(happening, Happening::Sent { message: other, .. } if other.cargo == message.cargo);
+        let is_reply = |happening: &ScriptEvent| matches!(happening, ScriptEvent::Sent { message: other, .. } if other.cargo == message.cargo);
         let mut earlier = self.runner.moments().iter().take_while(|other| other.at < moment.at);
         has_majority(moment)
             && !earlier.any(|other| other.happenings.iter().any(is_reply) && has_majority(other))
     }
 
-    /// The ballot in which the sender of a promise has accepted the value that it reports.
+    /// For a Paxos promise that reports an accepted value, returns the display number (1, 2, …) of the ballot
+    /// in which that value was accepted.
     fn reported_ballot(&self, UnderWay { from, cargo, .. }: &UnderWay, moment: &Moment) -> Option<usize> {
         let reports = cargo.purpose == Purpose::Promise { is_granted: true } && !cargo.values.is_empty();
         let (_, (_, accepted)) =
@@ -249,7 +255,8 @@ impl Subject<'_> {
         self.ballot(*accepted)
     }
 
-    /// What a replica keeps that acknowledges a write with an earlier time stamp.
+    /// Returns a sentence for a replica that acknowledges a write but keeps a value with a later timestamp.
+    /// `None` in all other cases.
     fn kept_instead(&self, message: &UnderWay, moment: &Moment) -> Option<String> {
         let write = message.cargo.operation.filter(|_| message.cargo.purpose == Purpose::Acknowledge)?;
         let mut holdings = moment.nodes[message.from.index()]
@@ -269,7 +276,7 @@ impl Subject<'_> {
         })
     }
 
-    fn cargo(&self, cargo: &Cargo, from: &str, to: &str) -> String {
+    fn cargo(&self, cargo: &RowPayload, from: &str, to: &str) -> String {
         let (key, value) = (self.key(cargo.key), values_text(&cargo.values));
         let first = cargo.values.first().copied().unwrap_or_default();
         let ballot = cargo.ballot.and_then(|ballot| self.ballot(ballot)).unwrap_or_default();
@@ -408,7 +415,7 @@ impl Subject<'_> {
         }
     }
 
-    /// The stores that still hold what they held before a write was sent.
+    /// Returns the replicas that still hold the value that they held before a write was sent.
     fn behind(&self, answer: &Answer, moment: &Moment) -> Vec<NodeId> {
         let (key, blueprint) = (answer.done.key, self.run.blueprint());
         let before = self.runner.moments().iter().rfind(|earlier| earlier.at <= answer.done.invoked);
@@ -425,35 +432,35 @@ impl Subject<'_> {
         self.run.world().node_ids().filter(is_behind).collect()
     }
 
-    fn other(&self, happening: &Happening, moment: &Moment) -> String {
+    fn other(&self, happening: &ScriptEvent, moment: &Moment) -> String {
         match *happening {
-            Happening::Undelivered(ref message) => {
+            ScriptEvent::Undelivered(ref message) => {
                 text!("hand.said.undelivered", message = self.message(message))
             }
-            Happening::Holds { node, ref holding } if let Some(said) = self.logs(node, holding, moment) => {
+            ScriptEvent::Holds { node, ref holding } if let Some(said) = self.logs(node, holding, moment) => {
                 said
             }
-            Happening::Holds { node, ref holding } => {
+            ScriptEvent::Holds { node, ref holding } => {
                 self.holds(&self.named(node), holding, &moment.nodes[node.index()].holdings)
             }
-            Happening::Forgot { node, ref holding } => {
+            ScriptEvent::Forgot { node, ref holding } => {
                 let follows = moment.nodes[node.index()]
                     .raft
                     .as_ref()
-                    .is_some_and(|own| matches!(own.office, Office::Follower { .. }));
+                    .is_some_and(|own| matches!(own.office, ServerRole::Follower { .. }));
                 let state = &moment.nodes[node.index()];
                 let is_lost_in_crash =
-                    state.standing != Standing::Up && !self.is_statement(holding.value.write);
+                    state.standing != ProcessState::Up && !self.is_statement(holding.value.write);
                 let (node, value) = (self.named(node), value_text(&holding.value));
                 match holding.keeping {
-                    Keeping::Uncommitted if follows && !self.is_statement(holding.value.write) => {
+                    StorageState::Uncommitted if follows && !self.is_statement(holding.value.write) => {
                         text!("hand.said.truncated", node, value)
                     }
-                    Keeping::Uncommitted if is_lost_in_crash => {
+                    StorageState::Uncommitted if is_lost_in_crash => {
                         text!("hand.said.unsaved", node, key = self.key(holding.key))
                     }
-                    Keeping::HintFor(_) => text!("hand.said.forgot-hint", node),
-                    Keeping::Uncommitted | Keeping::Prepared => {
+                    StorageState::HintFor(_) => text!("hand.said.forgot-hint", node),
+                    StorageState::Uncommitted | StorageState::Prepared => {
                         text!("hand.said.undone", node, key = self.key(holding.key))
                     }
                     _ if holding.value.number.is_none() => {
@@ -462,38 +469,38 @@ impl Subject<'_> {
                     _ => text!("hand.said.forgot", node, value),
                 }
             }
-            Happening::Blocked { client } => text!("hand.said.blocked", client = self.named(client)),
-            Happening::WaitsForLock { client, holder } => {
+            ScriptEvent::Blocked { client } => text!("hand.said.blocked", client = self.named(client)),
+            ScriptEvent::WaitsForLock { client, holder } => {
                 text!(
                     "hand.said.waits-for-lock",
                     client = self.named(client),
                     holder = format!("**{}**", self.owner(holder))
                 )
             }
-            Happening::InDoubt { node } => text!("hand.said.in-doubt", node = self.named(node)),
-            Happening::Decided { node } => text!("hand.said.decided", node = self.named(node)),
-            Happening::Waited { ms } => text!("hand.said.waited", time = Unit::Ms.written(ms)),
-            Happening::Became { node, standing } => {
+            ScriptEvent::InDoubt { node } => text!("hand.said.in-doubt", node = self.named(node)),
+            ScriptEvent::Decided { node } => text!("hand.said.decided", node = self.named(node)),
+            ScriptEvent::Waited { ms } => text!("hand.said.waited", time = Unit::Ms.written(ms)),
+            ScriptEvent::Became { node, standing } => {
                 let node = self.named(node);
                 match standing {
-                    Standing::Up => text!("hand.said.up", node),
-                    Standing::Paused => text!("hand.said.paused", node),
-                    Standing::Starting => text!("hand.said.starting", node),
-                    Standing::Killed | Standing::Crashed => text!("hand.said.down", node),
+                    ProcessState::Up => text!("hand.said.up", node),
+                    ProcessState::Paused => text!("hand.said.paused", node),
+                    ProcessState::Starting => text!("hand.said.starting", node),
+                    ProcessState::Killed | ProcessState::Crashed => text!("hand.said.down", node),
                 }
             }
-            Happening::Raft { node, turn } => {
+            ScriptEvent::Raft { node, turn } => {
                 crate::raft::turn(turn, &self.named(node), |other| self.named(other))
             }
-            Happening::Promoted { node } if moment.nodes[node.index()].raft.is_some() => {
+            ScriptEvent::Promoted { node } if moment.nodes[node.index()].raft.is_some() => {
                 text!("hand.said.takes-office", node = self.named(node))
             }
-            Happening::Promoted { node } if self.was_last_primary(node, moment) => {
+            ScriptEvent::Promoted { node } if self.was_last_primary(node, moment) => {
                 text!("hand.said.resumes", node = self.named(node))
             }
-            Happening::Promoted { node } => text!("hand.said.promoted", node = self.named(node)),
-            Happening::Degraded { node } => text!("hand.said.degraded", node = self.named(node)),
-            Happening::Balanced { balancer, backend, is_in } => {
+            ScriptEvent::Promoted { node } => text!("hand.said.promoted", node = self.named(node)),
+            ScriptEvent::Degraded { node } => text!("hand.said.degraded", node = self.named(node)),
+            ScriptEvent::Balanced { balancer, backend, is_in } => {
                 text!(
                     "hand.said.balanced",
                     balancer = self.named(balancer),
@@ -501,8 +508,10 @@ impl Subject<'_> {
                     is_in
                 )
             }
-            Happening::WritesLost { writes } => text!("hand.said.writes-lost", writes),
-            Happening::Step { .. } | Happening::Sent { .. } | Happening::Answered { .. } => String::new(),
+            ScriptEvent::WritesLost { writes } => text!("hand.said.writes-lost", writes),
+            ScriptEvent::Step { .. } | ScriptEvent::Sent { .. } | ScriptEvent::Answered { .. } => {
+                String::new()
+            }
         }
     }
 
@@ -513,17 +522,18 @@ impl Subject<'_> {
             moments.iter().take_while(|other| other.at < moment.at).flat_map(|other| &other.happenings);
         moments.first().is_some_and(|first| first.nodes[node.index()].is_primary == Some(true))
             && !earlier
-                .any(|happening| matches!(happening, Happening::Promoted { node: other } if *other != node))
+                .any(|happening| matches!(happening, ScriptEvent::Promoted { node: other } if *other != node))
     }
 
-    /// What it means if a server of a Raft shard holds a value that reads do not see.
+    /// Returns the sentence for a Raft server that holds an uncommitted or unapplied value. `None` in all
+    /// other cases.
     fn logs(&self, node: NodeId, holding: &Holding, moment: &Moment) -> Option<String> {
         let server = moment.nodes[node.index()].raft.as_ref()?;
-        let is_open = server.office == Office::Leader && self.is_statement(holding.value.write);
+        let is_open = server.office == ServerRole::Leader && self.is_statement(holding.value.write);
         let (node, value) = (self.named(node), values_text(&[holding.value]));
         match holding.keeping {
-            Keeping::Uncommitted if !is_open => Some(text!("hand.holds.appended", node, value)),
-            Keeping::Unapplied => Some(text!("hand.holds.learnt", node, value)),
+            StorageState::Uncommitted if !is_open => Some(text!("hand.holds.appended", node, value)),
+            StorageState::Unapplied => Some(text!("hand.holds.learnt", node, value)),
             _ => None,
         }
     }
@@ -539,36 +549,38 @@ impl Subject<'_> {
         };
         let key = self.key(holding.key);
         match holding.keeping {
-            Keeping::Durable | Keeping::InMemory if holding.value.number.is_none() => {
+            StorageState::Durable | StorageState::InMemory if holding.value.number.is_none() => {
                 text!("hand.holds.deleted", node, key)
             }
-            Keeping::Durable | Keeping::InMemory if self.runner.focus().keys.len() > 1 => {
+            StorageState::Durable | StorageState::InMemory if self.runner.focus().keys.len() > 1 => {
                 text!("hand.holds.stored-row", node, key, value)
             }
-            Keeping::Durable | Keeping::InMemory | Keeping::Absent => text!("hand.holds.stored", node, value),
-            Keeping::Uncommitted if self.is_statement(holding.value.write) => {
+            StorageState::Durable | StorageState::InMemory | StorageState::Absent => {
+                text!("hand.holds.stored", node, value)
+            }
+            StorageState::Uncommitted if self.is_statement(holding.value.write) => {
                 text!("hand.holds.open", node, value, key)
             }
-            Keeping::Uncommitted => text!("hand.holds.uncommitted", node, value),
-            Keeping::Prepared => text!("hand.holds.prepared", node, key, value),
-            Keeping::SnapshotOf(reader) => {
+            StorageState::Uncommitted => text!("hand.holds.uncommitted", node, value),
+            StorageState::Prepared => text!("hand.holds.prepared", node, key, value),
+            StorageState::SnapshotOf(reader) => {
                 text!("hand.holds.snapshot", node, value, client = format!("**{}**", self.owner(reader)))
             }
-            Keeping::Batched => text!("hand.holds.batched", node, value),
-            Keeping::Unapplied => text!("hand.holds.unapplied", node, value),
-            Keeping::Cached if holding.value.number.is_none() => {
+            StorageState::Batched => text!("hand.holds.batched", node, value),
+            StorageState::Unapplied => text!("hand.holds.unapplied", node, value),
+            StorageState::Cached if holding.value.number.is_none() => {
                 text!("hand.holds.cached-absence", node, key)
             }
-            Keeping::Cached => text!("hand.holds.cached", node, value),
-            Keeping::Unwritten => text!("hand.holds.unwritten", node, value),
-            Keeping::HintFor(owner) => text!("hand.holds.hint", node, value, owner = self.named(owner)),
-            Keeping::Proposed => text!("hand.holds.proposed", node, value),
-            Keeping::Logged { .. } => text!("hand.holds.logged", node, value),
+            StorageState::Cached => text!("hand.holds.cached", node, value),
+            StorageState::Unwritten => text!("hand.holds.unwritten", node, value),
+            StorageState::HintFor(owner) => text!("hand.holds.hint", node, value, owner = self.named(owner)),
+            StorageState::Proposed => text!("hand.holds.proposed", node, value),
+            StorageState::Logged { .. } => text!("hand.holds.logged", node, value),
         }
     }
 }
 
-/// A request about a transaction as a whole.
+/// Returns the sentence for a request about a whole transaction, such as prepare, commit or abort.
 fn ending_asked(kind: OperationKind, from: &str, to: &str) -> String {
     match kind {
         OperationKind::Prepare => text!("hand.sent.prepare-commit", from, to),

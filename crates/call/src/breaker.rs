@@ -1,29 +1,32 @@
-//! A circuit breaker (Nygard, "Release It!", 2007): after a number of failures in
-//! a row somebody is not called any more for a while; then one call is let
-//! through, and its fate decides.
+//! A circuit breaker (Nygard, "Release It!", 2007). After a number of consecutive failures it trips, and
+//! calls fail fast for a while. It then lets one probe call through, whose outcome closes the breaker or
+//! trips it again.
+//!
+//! In the names here, a tripped (open) breaker is *shut*: it blocks calls.
 
 use faultline_engine::{SimDuration, SimTime};
 
-/// When a circuit breaker opens, and for how long.
+/// Circuit breaker settings: when the breaker opens, and for how long.
 #[derive(Clone, Copy, Debug)]
 pub struct Breaker {
-    /// Consecutive failures that open it.
+    /// Number of consecutive failures that open the breaker.
     pub failures: u32,
     pub open_for: SimDuration,
 }
 
-/// What a call may do.
+/// A circuit breaker's decision on one call: `Open` lets the call through, and `Shut` blocks it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Passage {
     Open,
     Shut,
 }
 
-/// The breaker of one caller for one that it calls.
+/// The state of one caller's circuit breaker for one callee.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CircuitBreaker {
     failures: u32,
-    /// Shut until then; after it, one query at a time is let through.
+    /// While the breaker is tripped, the time until which all calls are blocked. After that, one probe at a
+    /// time is let through.
     shut_until: Option<SimTime>,
     probe_sent: Option<SimTime>,
 }
@@ -33,7 +36,8 @@ impl CircuitBreaker {
         self.shut_until.is_some()
     }
 
-    /// Asks for a passage. A probe that was let through and is not heard of is given up after `open_for`.
+    /// Decides whether a call may proceed. If a probe gets no response within `open_for`, another probe is
+    /// allowed.
     pub fn ask(&mut self, now: SimTime, open_for: SimDuration) -> Passage {
         match self.shut_until {
             None => Passage::Open,
@@ -46,14 +50,14 @@ impl CircuitBreaker {
         }
     }
 
-    /// A query succeeded; true if that closes the breaker.
+    /// Records a successful call. Returns true if that closes a tripped breaker.
     pub fn succeeded(&mut self) -> bool {
         self.failures = 0;
         self.probe_sent = None;
         self.shut_until.take().is_some()
     }
 
-    /// A query failed; true if that trips the breaker.
+    /// Records a failed call. Returns true if that trips the breaker.
     pub fn failed(&mut self, now: SimTime, failures_max: u32, open_for: SimDuration) -> bool {
         self.failures = self.failures.saturating_add(1);
         let was_shut = self.is_shut();

@@ -1,8 +1,8 @@
-//! What everybody needs who calls somebody else: connections, and what to do when no answer comes.
+//! Client-side building blocks for remote calls: connections and failure handling.
 //!
-//! Proxies of a SQL cluster, services and load balancers all build on it. [`pool`] bounds
-//! connections, [`retry`] judges failures and bounds second attempts, [`breaker`] stops calls that would fail,
-//! [`limiter`] bounds the rate of a caller, [`row_cache`] remembers rows.
+//! SQL proxies, services and load balancers all use this crate. [`pool`] bounds connections, [`retry`]
+//! classifies failures and bounds retries, [`breaker`] stops calls that would fail, [`limiter`] bounds a
+//! caller's rate, and [`row_cache`] caches rows.
 
 pub mod breaker;
 pub mod limiter;

@@ -5,11 +5,11 @@ use std::collections::VecDeque;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Algorithm {
-    /// The bucket holds the tokens of one window, and fills evenly.
+    /// A token bucket that holds one window's worth of tokens and refills at a constant rate.
     TokenBucket,
-    /// One counter, which starts again with each window of the clock.
+    /// A counter that resets at the start of each clock-aligned window.
     FixedWindow,
-    /// The times of the requests that were let through in the last window (a sliding log).
+    /// A sliding log of the times of the requests admitted in the last window.
     SlidingWindow,
 }
 
@@ -20,17 +20,17 @@ pub struct Limit {
     pub window: SimDuration,
 }
 
-/// What is remembered of one client.
+/// The rate limiter state for one client.
 #[derive(Clone, Default)]
 pub struct Limiter {
-    /// When the bucket is full again, or when the fixed window ends.
+    /// The time at which the token bucket is full again, or at which the fixed window ends.
     until: SimTime,
     counted: u32,
     passed: VecDeque<SimTime>,
 }
 
 impl Limiter {
-    /// Counts a request, unless it is over the limit.
+    /// Counts a request against the rate limit, and returns whether it is admitted.
     pub fn allows(&mut self, Limit { algorithm, requests, window }: Limit, now: SimTime) -> bool {
         match algorithm {
             Algorithm::TokenBucket => {
@@ -62,7 +62,8 @@ impl Limiter {
 mod tests {
     use super::*;
 
-    /// Which requests pass a limit of three in a second: `+` or `-` for each.
+    /// Sends requests at the given times against a limit of three per second. Returns `+` for each admitted
+    /// request and `-` for each rejected one.
     fn passing(algorithm: Algorithm, times_ms: &[u64]) -> String {
         let limit = Limit { algorithm, requests: 3, window: SimDuration(1_000_000_000) };
         let mut limiter = Limiter::default();

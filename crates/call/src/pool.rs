@@ -1,31 +1,31 @@
-//! Connections to one server: a bounded number, with a queue of calls that wait for one.
+//! A connection pool: a bounded number of connections to one server, with a queue of waiting calls.
 
 use faultline_engine::{SimDuration, SimTime};
 use std::collections::VecDeque;
 
-/// Connections of one caller to each server.
+/// The settings of a caller's connection pool for each server.
 #[derive(Clone, Copy, Debug)]
 pub struct Pool {
     pub connections: u32,
-    /// Queries that wait for one at most.
+    /// Maximum number of queries waiting for a connection.
     pub queue: u32,
     pub timeout: SimDuration,
-    /// If the first in the queue has waited this long, new ones are turned away.
+    /// Sheds new queries once the oldest queued one has waited this long; `None` disables shedding.
     pub shed_after: Option<SimDuration>,
 }
 
-/// What a query gets.
+/// The result of asking a connection pool for a connection.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Admission {
-    /// A connection.
+    /// The query got a connection.
     Connected,
-    /// A place in the queue.
+    /// The query was queued to wait for a connection.
     Queued,
-    /// The queue is full, or those in it wait too long already.
+    /// The query was rejected, because the queue is full or its oldest entry has waited too long.
     TurnedAway,
 }
 
-/// Connections to one node; `W` is what waits.
+/// The pool of connections to one node. `W` is the type of a waiting query.
 #[derive(Clone)]
 pub struct ConnectionPool<W> {
     in_use: u32,
@@ -47,7 +47,7 @@ impl<W: Clone> ConnectionPool<W> {
         self.waiting.len()
     }
 
-    /// The queries that wait for a connection, the oldest first.
+    /// Returns the queries waiting for a connection, oldest first.
     pub fn queued(&self) -> impl Iterator<Item = &W> {
         self.waiting.iter().map(|(_, query)| query)
     }
@@ -67,7 +67,7 @@ impl<W: Clone> ConnectionPool<W> {
         (Admission::Queued, None)
     }
 
-    /// A connection is free again; the query that gets it.
+    /// Releases a pooled connection, and returns the waiting query that takes it over, if any.
     pub fn give_back(&mut self) -> Option<W> {
         match self.waiting.pop_front() {
             Some((_, query)) => Some(query),
@@ -78,7 +78,7 @@ impl<W: Clone> ConnectionPool<W> {
         }
     }
 
-    /// Takes out the first in the queue if it has waited for the time-out.
+    /// Removes and returns the oldest waiting query if it has timed out.
     pub fn expired(&mut self, now: SimTime, settings: &Pool) -> Option<W> {
         let (since, _) = self.waiting.front()?;
         if now.since(*since) < settings.timeout {
@@ -87,7 +87,7 @@ impl<W: Clone> ConnectionPool<W> {
         self.waiting.pop_front().map(|(_, query)| query)
     }
 
-    /// When that is.
+    /// Returns the time at which the oldest waiting query times out.
     pub fn expires(&self, settings: &Pool) -> Option<SimTime> {
         self.waiting.front().map(|(since, _)| *since + settings.timeout)
     }

@@ -1,35 +1,35 @@
-//! Second attempts: which outcomes are worth one, how long to wait, and a budget.
+//! Retries: which outcomes are retryable, exponential backoff, and a retry budget.
 //!
-//! The budget is a token bucket, as in Finagle's `RetryBudget` and gRPC's retry
-//! throttling: every query puts a share of a token in, every retry takes one
-//! out. When most queries fail it runs dry, and retries can't multiply the load.
+//! The budget is a token bucket, as in Finagle's `RetryBudget` and gRPC's retry throttling: every query
+//! deposits a fraction of a token, and every retry withdraws one. When most queries fail the bucket empties,
+//! so retries cannot multiply the load.
 
 use faultline_engine::{SimDuration, Stream};
 use faultline_workload::operation::{Cause, Outcome};
 
-/// Second attempts of whoever calls.
+/// A caller's retry policy.
 #[derive(Clone, Debug)]
 pub struct Retries {
-    /// Attempts after the first.
+    /// Maximum number of retries after the first attempt.
     pub max: u32,
-    /// An attempt without an answer after this counts as failed.
+    /// The time after which an unanswered attempt counts as failed.
     pub attempt_timeout: SimDuration,
-    /// Wait before the first retry, doubled each time up to the other.
+    /// The backoff before the first retry. It doubles with each retry, up to `backoff_max`.
     pub backoff_first: SimDuration,
     pub backoff_max: SimDuration,
-    /// Whether each wait is drawn between zero and its length.
+    /// Whether each backoff is sampled uniformly between zero and its full length (full jitter).
     pub jitter: bool,
-    /// Retries per query, on average; none is unlimited.
+    /// The retry budget, as the average number of retries allowed per query; `None` means unlimited.
     pub budget: Option<f64>,
-    /// Whether a write is sent again that may have been done.
+    /// Whether a write with unknown outcome is retried, at the risk of applying it twice.
     pub unknown_writes: bool,
 }
 
-/// Tokens that are there at the start, and at most.
+/// The initial and the maximum number of tokens in a retry budget.
 const TOKENS_FIRST: f64 = 10.0;
 const TOKENS_MAX: f64 = 100.0;
 
-/// How many retries may still be made.
+/// A token bucket that limits how many retries a caller may make.
 #[derive(Clone, Copy, Debug)]
 pub struct RetryBudget {
     tokens: f64,
@@ -46,7 +46,7 @@ impl RetryBudget {
         self.tokens = (self.tokens + share).min(TOKENS_MAX);
     }
 
-    /// Takes a token, if there is one.
+    /// Withdraws one retry token. Returns false if the budget is exhausted.
     pub fn take(&mut self) -> bool {
         let there = self.tokens >= 1.0;
         if there {
@@ -60,31 +60,35 @@ impl RetryBudget {
     }
 }
 
-/// What to do about an answer that is not a success.
+/// A caller's decision on an attempt's outcome: redirect, retry or accept it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Verdict {
-    /// It was sent by an old map: send it on by a new one.
+pub enum RetryDecision {
+    /// The request was routed by a stale shard map, and should be resent using a newer one.
     Redirect,
-    /// Another attempt may succeed.
+    /// The request should be retried, because another attempt may succeed.
     Retry,
-    /// It stays as it is.
+    /// The outcome is final, and the request is not retried.
     Final,
 }
 
-/// Judges an outcome; `idempotent`: whether doing it twice is as good as once.
-pub fn judge(outcome: Outcome, idempotent: bool) -> Verdict {
+#[doc(hidden)]
+pub use self::RetryDecision as Verdict;
+
+/// Decides whether an outcome should be retried. An unknown outcome is retried only if the request is
+/// `idempotent`.
+pub fn judge(outcome: Outcome, idempotent: bool) -> RetryDecision {
     match outcome {
-        Outcome::Ok => Verdict::Final,
-        Outcome::Failed(Cause::StaleMap) => Verdict::Redirect,
-        Outcome::Failed(Cause::RowLocked | Cause::DeadlinePassed) => Verdict::Final,
-        Outcome::Failed(cause) if cause.is_rejection() => Verdict::Final,
-        Outcome::Failed(_) => Verdict::Retry,
-        Outcome::Unknown(_) if idempotent => Verdict::Retry,
-        Outcome::Unknown(_) => Verdict::Final,
+        Outcome::Ok => RetryDecision::Final,
+        Outcome::Failed(Cause::StaleMap) => RetryDecision::Redirect,
+        Outcome::Failed(Cause::RowLocked | Cause::DeadlinePassed) => RetryDecision::Final,
+        Outcome::Failed(cause) if cause.is_rejection() => RetryDecision::Final,
+        Outcome::Failed(_) => RetryDecision::Retry,
+        Outcome::Unknown(_) if idempotent => RetryDecision::Retry,
+        Outcome::Unknown(_) => RetryDecision::Final,
     }
 }
 
-/// How long to wait before attempt `attempt` (from 1), and with jitter, a draw between zero and that.
+/// Returns the exponential backoff before retry number `attempt` (from 1), with jitter if configured.
 pub fn backoff(retries: &Retries, attempt: u8, stream: &mut Stream) -> SimDuration {
     let doublings = u32::from(attempt.saturating_sub(1)).min(20);
     let full = SimDuration(retries.backoff_first.0.saturating_mul(1 << doublings)).min(retries.backoff_max);

@@ -1,27 +1,28 @@
-//! A cache of rows: the least recently used make room, and each has a time to live.
+//! A row cache with LRU eviction and a time to live.
 //!
-//! In a shard proxy, a write that passes through the proxy invalidates its key, when it is sent
-//! and again when it is acknowledged. A read that was under way meanwhile can
-//! still put an old row back: the classic race, and a source of stale reads
-//! until the time to live ends. A write that takes another path (another proxy
-//! of the shard) invalidates nothing here.
+//! In a shard proxy, a write invalidates its key twice: when it is sent and when it is acknowledged. A
+//! concurrent read can still put the old row back. This classic race causes stale reads until the time to
+//! live ends. A write through another proxy of the shard invalidates nothing here.
 
 use faultline_engine::lru::LruList;
 use faultline_engine::{SimDuration, SimTime, Sparse};
 use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId};
 
-/// What a cache has room for.
+/// A row cache's capacity limits and time to live.
 #[derive(Clone, Copy, Debug)]
-pub struct Room {
-    /// Zero switches the cache off.
+pub struct CacheLimits {
+    /// Maximum number of cached rows; zero disables the cache.
     pub entries: u32,
     pub bytes: Option<u64>,
-    /// How long a row is served after it was put there.
+    /// How long a cached row is served after insertion.
     pub ttl: SimDuration,
 }
 
+#[doc(hidden)]
+pub use self::CacheLimits as Room;
+
 #[derive(Clone, Copy, Default)]
-struct Kept {
+struct CachedRow {
     cell: Cell,
     expires: SimTime,
 }
@@ -29,17 +30,17 @@ struct Kept {
 /// A bounded cache of rows.
 #[derive(Clone)]
 pub struct RowCache {
-    kept: Sparse<Kept>,
+    kept: Sparse<CachedRow>,
     order: LruList,
-    room: Room,
+    room: CacheLimits,
     bytes: u64,
     pub hits: u64,
     pub misses: u64,
 }
 
 impl RowCache {
-    /// Without room for entries it is off.
-    pub fn new(room: Room) -> RowCache {
+    /// Creates an empty row cache, which is disabled if `room.entries` is zero.
+    pub fn new(room: CacheLimits) -> RowCache {
         RowCache { kept: Sparse::default(), order: LruList::default(), room, bytes: 0, hits: 0, misses: 0 }
     }
 
@@ -55,12 +56,12 @@ impl RowCache {
         self.order.is_empty()
     }
 
-    /// Bytes that its rows take, keys and headers included.
+    /// Returns the size of the cached rows in bytes, including keys and headers.
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// The row, if it is there and not too old.
+    /// Returns a cached row unless it is absent or expired, and updates the LRU order and the hit counters.
     pub fn get(&mut self, key: KeyId, now: SimTime) -> Option<Cell> {
         if !self.is_on() {
             return None;
@@ -80,18 +81,18 @@ impl RowCache {
         Some(kept.cell)
     }
 
-    /// Whether a row is there that is not too old. It does not count as used.
+    /// Returns whether an unexpired row is cached, without updating the LRU order.
     pub fn has(&self, key: KeyId, now: SimTime) -> bool {
         self.peek(key, now).is_some()
     }
 
-    /// That row.
+    /// Returns an unexpired cached row, without updating the LRU order or the hit counters.
     pub fn peek(&self, key: KeyId, now: SimTime) -> Option<Cell> {
         let kept = self.kept.get(key).filter(|_| self.is_on() && self.order.contains(key))?;
         (kept.expires > now).then_some(kept.cell)
     }
 
-    /// How long a row that is there is still served.
+    /// Returns the remaining time to live of a cached row.
     pub fn time_left(&self, key: KeyId, now: SimTime) -> SimDuration {
         self.kept
             .get(key)
@@ -105,7 +106,7 @@ impl RowCache {
         }
         self.invalidate(key);
         self.bytes += size(&cell);
-        *self.kept.entry(key) = Kept { cell, expires: now + self.room.ttl };
+        *self.kept.entry(key) = CachedRow { cell, expires: now + self.room.ttl };
         self.order.use_now(key);
         while self.order.len() > self.room.entries as usize
             || self.room.bytes.is_some_and(|most| self.bytes > most)

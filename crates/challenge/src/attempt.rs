@@ -1,8 +1,8 @@
-//! Puts a player's design into the world of a challenge, and runs it there.
+//! Runs a player's design in the world of a challenge.
 
 use super::file::{Challenge, Run};
 use super::rules::Rules;
-use super::verdict::{Judged, Verdict};
+use super::verdict::{AttemptResult, Judged};
 use faultline_report::run_report::RunReport;
 use faultline_scenario::design::Design;
 use faultline_scenario::document::parse_tree;
@@ -10,11 +10,12 @@ use faultline_scenario::draft::as_on_board;
 use faultline_scenario::limits::TEXT_BYTES_MAX;
 use faultline_scenario::names::node_names;
 use faultline_scenario::{Scenario, ScenarioError};
-use faultline_search::Alone;
+use faultline_search::SerialSearch;
 use faultline_session::Session;
 use serde_json::{Value, json};
 
-/// The design in a player's file: a scenario with one, an object with a `design`, or the design itself.
+/// Extracts the design from a player's file: a scenario with one design, an object with a `design`, or a bare
+/// design.
 pub fn design_in(text: &str) -> Result<Value, ScenarioError> {
     if text.len() > TEXT_BYTES_MAX {
         return Err(ScenarioError::TooLarge { bytes: text.len() });
@@ -22,7 +23,7 @@ pub fn design_in(text: &str) -> Result<Value, ScenarioError> {
     let tree = parse_tree(text.trim_start_matches('\u{feff}')).map_err(|error| {
         ScenarioError::Unreadable { problem: error.to_string(), line: error.line(), column: error.column() }
     })?;
-    // An unfinished drawing is the attempt, not the design that ran before it.
+    // If there is an unfinished draft, it is the attempt, not the last design that ran.
     let tree = as_on_board(&tree);
     let found = match &tree["clusters"] {
         Value::Array(clusters) if clusters.len() == 1 => &clusters[0]["design"],
@@ -42,8 +43,8 @@ pub fn design_in(text: &str) -> Result<Value, ScenarioError> {
 }
 
 impl Challenge {
-    /// Runs a design and judges it.
-    pub fn judge(&self, design: &Value) -> Result<Verdict, ScenarioError> {
+    /// Judges a player's design by executing all of the challenge's runs and fault searches.
+    pub fn judge(&self, design: &Value) -> Result<AttemptResult, ScenarioError> {
         let mut attempt = Attempt::new(self.clone(), design)?;
         loop {
             if let Some(verdict) = attempt.run_next()? {
@@ -52,14 +53,14 @@ impl Challenge {
         }
     }
 
-    /// The design to begin with, as a scenario to play with: that of the first run.
+    /// Returns the starting design in the first run's scenario, for the player to open.
     pub fn opening(&self) -> Result<Scenario, ScenarioError> {
         let mut scenario = self.scenarios(&self.start)?.swap_remove(0);
         scenario.question = self.about.clone();
         Ok(scenario)
     }
 
-    /// What is run to judge a design, in the order of `runs`.
+    /// Returns the scenarios in which a design is judged, in the order of `runs`.
     pub fn scenarios(&self, design: &Value) -> Result<Vec<Scenario>, ScenarioError> {
         let Challenge { name, title, world, facts, passes, .. } = self;
         let rules = Rules { name, title, world, facts, passes: passes.as_deref() };
@@ -76,15 +77,15 @@ impl Challenge {
     }
 }
 
-/// A design on the way to its verdict, one run after the other.
+/// An evaluation of a player's design in progress, which advances one run at a time.
 pub struct Attempt {
     challenge: Challenge,
-    /// The last comes first.
+    /// The remaining scenarios, in reverse order.
     to_run: Vec<Scenario>,
     reports: Vec<Value>,
-    /// The scenario of the first run: searches begin with it.
+    /// The first run's scenario, on which fault searches are based.
     first: Scenario,
-    search: Option<Alone>,
+    search: Option<SerialSearch>,
     searched: Vec<Judged>,
     runs: usize,
 }
@@ -105,13 +106,13 @@ impl Attempt {
         })
     }
 
-    /// Runs that are over.
+    /// Returns the number of finished runs.
     pub fn runs(&self) -> usize {
         self.runs
     }
 
-    /// Takes one more run, and judges all after the last one.
-    pub fn run_next(&mut self) -> Result<Option<Verdict>, ScenarioError> {
+    /// Executes one more run. Returns the verdict after the last run, and `None` before.
+    pub fn run_next(&mut self) -> Result<Option<AttemptResult>, ScenarioError> {
         self.runs += 1;
         match self.to_run.pop() {
             Some(scenario) => self.reports.push(report(scenario)?),
@@ -121,17 +122,18 @@ impl Attempt {
         if !self.to_run.is_empty() || self.searched.len() < searches {
             return Ok(None);
         }
-        let verdict = Verdict::of(&self.challenge, &self.reports, &self.searched);
+        let verdict = AttemptResult::of(&self.challenge, &self.reports, &self.searched);
         verdict.map(Some).map_err(|error| ScenarioError::wrong("goals", error.to_string()))
     }
 
-    /// Takes one run of the first search that is not over.
+    /// Executes one run of the first unfinished fault search.
     fn search_on(&mut self) {
         let mut attacks =
             self.challenge.goals.iter().filter_map(|goal| Some((goal, goal.survives.as_ref()?)));
         let Some((goal, attack)) = attacks.nth(self.searched.len()) else { return };
-        let mut search = self.search.take().map_or_else(|| Alone::new(attack.on(self.first.clone(), 0)), Ok);
-        if search.as_mut().is_ok_and(Alone::step) {
+        let mut search =
+            self.search.take().map_or_else(|| SerialSearch::new(attack.on(self.first.clone(), 0)), Ok);
+        if search.as_mut().is_ok_and(SerialSearch::step) {
             self.search = search.ok();
         } else {
             self.searched.push(Judged::searched(
@@ -143,7 +145,7 @@ impl Attempt {
     }
 }
 
-/// Runs a scenario to its end; its report as JSON.
+/// Runs a scenario to its end, and returns its report as JSON.
 fn report(scenario: Scenario) -> Result<Value, ScenarioError> {
     let mut session = Session::open(scenario, None, Vec::new(), None)?;
     session.without_checkpoints();
@@ -151,9 +153,9 @@ fn report(scenario: Scenario) -> Result<Value, ScenarioError> {
     Ok(json!(RunReport::of(&session, None, None)))
 }
 
-/// Puts one of the player's nodes in place of names that begin with `*-`. Where several fit, each run has another one: a
-/// design with two such parts must do without either. Where none fits, a name that nobody has says that the fault hits
-/// nothing.
+/// Replaces wildcard node names (`*-…`) in a fault with one of the player's nodes. If several match, each run
+/// picks a different one, so a design must survive the loss of each. If none matches, a non-existent name
+/// makes the fault a no-op.
 fn name_nodes(fault: &mut Value, names: &[String], run: usize) {
     match fault {
         Value::Array(entries) => {
@@ -173,7 +175,7 @@ fn name_nodes(fault: &mut Value, names: &[String], run: usize) {
     }
 }
 
-/// What the name of a node must end with, if any part may have it.
+/// Returns the suffix of a wildcard node name, or `None` if the entry has no wildcard.
 fn ending(entry: &Value) -> Option<&str> {
     entry.as_str()?.strip_prefix('*')
 }

@@ -3,7 +3,7 @@
 use super::file::Challenge;
 use faultline_scenario::ScenarioError;
 
-/// A challenge by its name, as text.
+/// The name and JSON text of a bundled challenge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bundled {
     pub name: &'static str,
@@ -18,7 +18,7 @@ macro_rules! bundled {
 
 pub const CHALLENGES: &[Bundled] = faultline_content::challenges!(bundled);
 
-/// The challenge with this name.
+/// Looks up a bundled challenge by name.
 pub fn find(name: &str) -> Option<Bundled> {
     CHALLENGES.iter().copied().find(|challenge| challenge.name == name)
 }

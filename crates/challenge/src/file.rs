@@ -1,4 +1,4 @@
-//! A challenge as a data file: `static/challenges/<name>.json`. `docs/challenges.md` says how to write one.
+//! A challenge as a data file: `static/challenges/<name>.json`. `docs/authoring/challenges.md` says how to write one.
 
 use super::rules::merged;
 use faultline_quantity::Unit;
@@ -13,83 +13,85 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The version of the format that this program reads.
+/// The challenge format version that this program reads.
 pub const CHALLENGE_VERSION: u32 = 1;
-/// Runs that an attempt is judged by.
+/// The number of simulation runs that judge a player's attempt at a challenge.
 pub const RUNS: usize = 3;
-/// Longest run, in simulated milliseconds: people wait for three of them.
+/// Maximum run duration, in simulated ms. Users wait for three runs.
 const DURATION_MS_MAX: f64 = 60_000.0;
 const GOALS_MAX: usize = 8;
-/// Designs that must win, and designs that must lose.
+/// Maximum number of sample designs in each of a challenge's two lists: those that must win, and those that
+/// must lose.
 const PROOFS_MAX: usize = 20;
-/// Paragraphs and hints.
+/// Maximum number of paragraphs in a challenge's introduction, and maximum number of hints.
 const TEXTS_MAX: usize = 8;
-/// Longest paragraph, in characters.
+/// Maximum length of a paragraph, in characters.
 const TEXT_CHARS_MAX: usize = 600;
 
-/// Parts of the world that a file can set; everything else of the scenario is the player's or follows from the runs.
+/// The scenario fields that a challenge's `world` may set. The rest comes from the player or from `runs`.
 const WORLD: [&str; 7] =
     ["duration_ms", "zones", "regions", "network", "workload", "prices", "price_overrides"];
 
-/// A task to solve by drawing.
+/// A design challenge: a fixed world, a starting design, and the goals that the player's design must meet.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Challenge {
-    /// Version of this format: 1.
+    /// The file's format version, which must be 1.
     pub version: u32,
-    /// Lower-case words joined by hyphens, as its file is called.
+    /// The challenge's identifier and file name: lower-case words joined by hyphens.
     pub name: String,
     pub title: String,
     /// The situation in one sentence, for lists.
     pub about: String,
-    /// What the player reads first, a paragraph each.
+    /// The paragraphs of the introduction that the player reads first.
     pub brief: Vec<String>,
-    /// Shown one after the other, when the player asks for them.
+    /// Hints, revealed one at a time on request.
     #[serde(default)]
     pub hints: Vec<String>,
-    /// What is said after winning.
+    /// The takeaway shown after the player wins.
     pub idea: String,
-    /// Fields of a scenario that belong to the challenge: traffic, network, zones, prices, length.
+    /// The scenario fields that the challenge fixes: traffic, network, zones, prices and duration.
     pub world: Map<String, Value>,
-    /// Settings by kind of part that hold for every part of this kind, whatever the player draws.
+    /// Component settings that the player cannot change, keyed by kind of component.
     #[serde(default)]
     pub facts: BTreeMap<String, Value>,
-    /// Kind of part that every request has to pass before it reaches a store.
+    /// The kind of component that every request must pass through before it reaches a store.
     #[serde(default)]
     pub passes: Option<String>,
-    /// An attempt wins if it keeps every goal in each of them.
+    /// The runs by which an attempt is judged. A design wins if it meets every goal in each run.
     pub runs: Vec<Run>,
-    /// The design to begin with; `{}` is an empty board.
+    /// The design that the player starts from. `{}` is an empty design.
     pub start: Value,
     pub goals: Vec<Goal>,
-    /// Designs that must win, each by its difference from `start`.
+    /// Sample designs that must win, each as a merge patch on `start`.
     pub wins: Vec<Win>,
-    /// Designs that must lose, each by its difference from `start`.
+    /// Sample designs that must lose, each as a merge patch on `start`.
     pub loses: Vec<Loss>,
 }
 
-/// One of the runs that judge an attempt.
+/// One of the simulation runs that judge a player's attempt at a challenge.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Run {
     pub seed: u64,
-    /// Faults as scenarios write them. The name of a node may begin with `*-`, which stands for every part: `*-mysql-1-1`.
+    /// The run's faults, in scenario syntax. A node name may begin with `*-`, which matches any part:
+    /// `*-mysql-1-1`.
     #[serde(default)]
     pub faults: Vec<Value>,
 }
 
-/// A number that every run has to keep, or a promise that a search must not break.
+/// A challenge's goal: a bound that every run must meet, or a guarantee that a fault search must not break.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Goal {
-    /// Unique in its file: proofs name it.
+    /// The goal's identifier, unique in its file. Losing sample designs refer to it.
     pub name: String,
-    /// What is measured, as people read it.
+    /// The display name of the measured quantity.
     pub label: String,
-    /// An expression; `it` is the report of the player's design.
+    /// The expression that computes the measured value. `it` is the report of the player's design.
     #[serde(default)]
     pub figure: String,
-    /// In place of a figure: the search that the design must hold against.
+    /// A fault search that the design must survive, used instead of `figure`.
     #[serde(default)]
     pub survives: Option<Attack>,
     #[serde(default)]
@@ -98,11 +100,11 @@ pub struct Goal {
     pub at_most: Option<f64>,
     #[serde(default)]
     pub at_least: Option<f64>,
-    /// Said when the goal is missed: what that means for the people who use the system.
+    /// The message for a missed goal, which explains the effect on the system's users.
     pub missed: String,
 }
 
-/// A design that must win.
+/// A sample design that must win the challenge.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Win {
@@ -110,18 +112,18 @@ pub struct Win {
     pub design: Value,
 }
 
-/// A design that must lose.
+/// A sample design that must lose the challenge.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Loss {
     pub name: String,
     pub design: Value,
-    /// Goals that it misses, at least.
+    /// Names of the goals that the design must miss. It may miss others too.
     pub misses: Vec<String>,
 }
 
 impl Challenge {
-    /// Reads a file and checks all that can be seen without a run.
+    /// Parses a challenge file, and performs all checks that need no run.
     pub fn parse(text: &str) -> Result<Challenge, ScenarioError> {
         let checker = Checker::new(text);
         checker.version(CHALLENGE_VERSION)?;
@@ -134,7 +136,7 @@ impl Challenge {
         Ok(challenge)
     }
 
-    /// The design of a proof.
+    /// Applies a sample design's merge patch to the starting design.
     pub fn design(&self, difference: &Value) -> Value {
         merged(&self.start, difference)
     }
@@ -224,12 +226,12 @@ impl Challenge {
 }
 
 impl Goal {
-    /// Whether a measured number keeps it. What there was none of does not.
+    /// Returns whether a measured value meets the goal. A missing value does not.
     pub fn is_kept(&self, measured: Option<f64>) -> bool {
         measured.is_some_and(|measured| self.bounds().all(|bound| bound.is_met_by(measured)))
     }
 
-    /// In a checked file: one bound for a `figure`, and none for `survives`.
+    /// Returns the goal's bounds. A validated goal has one bound for a `figure`, and none for `survives`.
     pub(super) fn bounds(&self) -> impl Iterator<Item = Bound> {
         self.at_most.map(Bound::AtMost).into_iter().chain(self.at_least.map(Bound::AtLeast))
     }

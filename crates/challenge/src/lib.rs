@@ -1,9 +1,9 @@
-//! Challenges: a small design that fails, and a promise to keep with a budget.
+//! Challenges: the player fixes a small failing design, so that it keeps a promise within a budget.
 //!
-//! A [`file`](mod@file) holds one of them: the world (traffic, faults, network, prices), the design to begin with, and the goals. An
-//! [`attempt`] puts a player's design into that world, and refuses whatever would change the world instead of the design. A
-//! [`verdict`] holds the goals against the reports of the runs. A file also names designs that must win and designs that must
-//! lose: its [`proof`]s.
+//! A [`file`](mod@file) holds one challenge: the world (traffic, faults, network, prices), the starting
+//! design and the goals. An [`attempt`] runs a player's design in that world, and rejects anything that would
+//! change the world. A [`verdict`] compares the goals with the runs' reports. A file also lists sample
+//! designs that must win or lose, which [`proof`] verifies.
 
 pub mod attempt;
 #[cfg(not(target_arch = "wasm32"))]

@@ -1,14 +1,15 @@
-//! Holds a challenge against its own proofs: designs that must win, and designs that must lose by the goals that they name.
+//! Verifies a challenge with its sample designs: some must win, and others must lose by missing the goals
+//! that they name.
 
 use super::file::Challenge;
-use super::verdict::Verdict;
+use super::verdict::AttemptResult;
 use serde_json::Value;
 use std::fmt;
 
-/// A proof that its runs do not bear out.
+/// A sample design that did not win or lose as its challenge claims.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Disproved {
-    /// The design, by its name in the file.
+    /// The sample design's name in the challenge file.
     pub design: String,
     pub problem: String,
 }
@@ -20,7 +21,8 @@ impl fmt::Display for Disproved {
 }
 
 impl Challenge {
-    /// Runs every proof. The design to begin with must lose, too.
+    /// Runs every sample design, and returns those with an unexpected result. The starting design must lose
+    /// too.
     pub fn disproved(&self) -> Vec<Disproved> {
         let mut found = Vec::new();
         let mut note = |design: &str, problem: Option<String>| {
@@ -61,8 +63,8 @@ impl Challenge {
     }
 }
 
-/// Goals with what every run measured of them.
-fn figures(verdict: &Verdict, is_told: fn(bool) -> bool) -> String {
+/// Formats the selected goals with each run's measured value, for error messages.
+fn figures(verdict: &AttemptResult, is_told: fn(bool) -> bool) -> String {
     let told = verdict.goals.iter().filter(|goal| is_told(goal.is_met)).map(|goal| {
         let runs: Vec<&str> = goal.runs.iter().map(|run| run.said.as_str()).collect();
         format!("{} ({}; asked: {})", goal.name, runs.join(", "), goal.asked)

@@ -1,13 +1,13 @@
-//! What a player may decide, in a challenge or an interview.
+//! The rules for what a player may change, in a challenge or an interview.
 //!
-//! The player decides what is built: parts, wires, settings, machines, and where machines stand. The world is the same for
-//! everybody: traffic, faults, network, prices, and where people live. So are the facts of each part, which are no
-//! decisions: how long a core works on a request, how long a disk takes, how many cores a machine of some type has. A design
-//! that says otherwise is refused, with the place.
+//! The player decides what is built: parts, wires, settings, machines and their placement. The world is the
+//! same for everybody: traffic, faults, network, prices and the users' locations. So are each part's *facts*,
+//! the settings that describe physics rather than decisions: CPU time per request, disk latency, and the
+//! cores of a machine type. A design that changes any of these is rejected, with the field's path.
 //!
-//! **To add a fact that players of challenges cannot change.** A core time is one if its name ends in `service`; for
-//! anything else, its name in `FACTS` of this file. Test: `a_design_that_changes_the_world_is_refused_with_the_place` in
-//! `tests/program/challenges.rs`.
+//! **To add a fact that players cannot change.** A setting whose name ends in `service` (a CPU time) is a
+//! fact already. Add any other name to `FACTS` in this file. Test:
+//! `a_design_that_changes_the_world_is_refused_with_the_place` in `tests/program/challenges.rs`.
 
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::document::read;
@@ -18,10 +18,10 @@ use faultline_scenario::{Scenario, ScenarioError};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
-/// Where the player's design stands in the scenarios that are made of it.
+/// The path of the player's design within the generated scenarios.
 const DESIGN: &str = "clusters[0].design";
 
-/// Facts beside those whose names end in `service`, which are core times.
+/// Names of the settings that players cannot change, besides CPU times, whose names end in `service`.
 const FACTS: [&str; 18] = [
     "latency",
     "errors",
@@ -43,8 +43,8 @@ const FACTS: [&str; 18] = [
     "binlog_send_ms",
 ];
 
-/// A design with a difference applied to it: fields of objects one by one, everything else as a whole; null takes a field out
-/// (JSON Merge Patch, RFC 7396).
+/// Applies a JSON Merge Patch (RFC 7396): objects merge field by field, other values are replaced, and null
+/// removes a field.
 pub fn merged(design: &Value, difference: &Value) -> Value {
     let Value::Object(changes) = difference else { return difference.clone() };
     let mut fields = design.as_object().cloned().unwrap_or_default();
@@ -59,7 +59,7 @@ pub fn merged(design: &Value, difference: &Value) -> Value {
     fields.into()
 }
 
-/// The fields of the same names of a [`Challenge`](super::file::Challenge).
+/// The constraints on a player's design. The fields mirror those of a [`Challenge`](super::file::Challenge).
 pub struct Rules<'a> {
     pub name: &'a str,
     pub title: &'a str,
@@ -69,7 +69,7 @@ pub struct Rules<'a> {
 }
 
 impl Rules<'_> {
-    /// The run of a design without faults, if the design keeps the rules.
+    /// Checks a design against the rules, and returns its scenario without faults.
     pub fn admit(&self, design: &Value) -> Result<Scenario, ScenarioError> {
         let calm = self.scenario(design, 1, &[])?;
         let ClusterSection::Design(drawn) = &calm.clusters[0] else { unreachable!("it was put there") };
@@ -80,7 +80,8 @@ impl Rules<'_> {
         Ok(calm)
     }
 
-    /// A design in this world, whether or not it keeps the rules.
+    /// Builds the scenario that runs a design in the challenge's fixed environment, without checking the
+    /// rules.
     pub fn scenario(&self, design: &Value, seed: u64, faults: &[Value]) -> Result<Scenario, ScenarioError> {
         let mut tree = self.world.clone();
         let own = json!({
@@ -91,7 +92,7 @@ impl Rules<'_> {
         from_tree(&tree.into(), None).map_err(of_player)
     }
 
-    /// The design with the facts of this challenge written into every part, where it says nothing of them.
+    /// Returns the design with the challenge's fixed settings filled in wherever a part omits them.
     fn with_facts(&self, design: &Value) -> Value {
         let mut design = design.clone();
         if let Some(fields) = design.as_object_mut() {
@@ -109,13 +110,13 @@ impl Rules<'_> {
         design
     }
 
-    /// Whether every part has the facts of its kind, and machines the cores that are paid for.
+    /// Checks that no part changes a fixed setting, and that every machine has the cores of its billed type.
     fn same_facts(&self, design: &DesignSection) -> Result<(), ScenarioError> {
         for (name, part) in &design.parts {
             let kind = part.kind().name();
             let path = format!("{DESIGN}.parts.{name}.{kind}");
             let own = tree(part);
-            // The same part as if its player had said nothing of facts.
+            // The same part with all fixed settings at their defaults.
             let mut usual = own.clone();
             leave_out_facts(&mut usual);
             if let Some(facts) = self.facts.get(kind) {
@@ -129,7 +130,7 @@ impl Rules<'_> {
         Ok(())
     }
 
-    /// Whether people live where they would without the player.
+    /// Checks that the player's design leaves the users at the location that the challenge fixes.
     fn same_people(&self, scenario: &Scenario, design: &Design) -> Result<(), ScenarioError> {
         let mut unmoved = design.clone();
         unmoved.placement.clear();
@@ -142,7 +143,8 @@ impl Rules<'_> {
         Err(ScenarioError::wrong(format!("{DESIGN}.placement"), problem))
     }
 
-    /// Whether every request passes a part of the kind that the challenge is about.
+    /// Checks that every request passes through the kind of component that the challenge requires, before it
+    /// reaches a store.
     fn all_pass(&self, design: &Design) -> Result<(), ScenarioError> {
         let Some(kind) = self.passes else { return Ok(()) };
         let kind_of = |part: usize| design.parts[part].content.kind().name();
@@ -166,7 +168,7 @@ fn tree(value: &impl serde::Serialize) -> Value {
     serde_json::to_value(value).expect("it has text keys and plain values only")
 }
 
-/// An error with its place as the player's file has it.
+/// Makes an error's field path relative to the player's design.
 fn of_player(error: ScenarioError) -> ScenarioError {
     error.moved(|field| {
         let own = field.strip_prefix(DESIGN).map(|own| own.trim_start_matches('.'));
@@ -174,12 +176,13 @@ fn of_player(error: ScenarioError) -> ScenarioError {
     })
 }
 
-/// Whether a setting says how the world is, and not how somebody decided.
+/// Returns whether a setting describes the environment, such as disk latency, rather than a design decision.
 pub fn is_fact(name: &str) -> bool {
     name.ends_with("service") || FACTS.contains(&name)
 }
 
-/// Writes facts into a part where it says nothing of them. What it says stays, and is refused later if it differs.
+/// Fills in the fixed settings that a part omits. Explicit values stay, and are rejected later if they
+/// differ.
 fn fill_in(part: &mut Value, facts: &Value) {
     let (Value::Object(fields), Value::Object(facts)) = (part, facts) else { return };
     for (name, fact) in facts {
@@ -203,7 +206,7 @@ fn leave_out_facts(part: &mut Value) {
     }
 }
 
-/// Whether two parts are the same; names the first difference.
+/// Compares two parts, and returns an error for the first field that differs.
 fn same(path: &str, found: &Value, right: &Value) -> Result<(), ScenarioError> {
     if let (Value::Object(fields), Value::Object(others)) = (found, right) {
         let differs = |name: &&String| found[name.as_str()] != right[name.as_str()];
@@ -220,7 +223,7 @@ fn same(path: &str, found: &Value, right: &Value) -> Result<(), ScenarioError> {
     Err(ScenarioError::wrong(path, problem))
 }
 
-/// Whether every machine of a part has the cores of its type.
+/// Checks that every machine of a part has the core count of its machine type.
 fn cores(path: &str, part: &Value) -> Result<(), ScenarioError> {
     let Value::Object(fields) = part else { return Ok(()) };
     let machine_type = part["machine_type"].as_str().unwrap_or_default();
@@ -231,7 +234,8 @@ fn cores(path: &str, part: &Value) -> Result<(), ScenarioError> {
     fields.iter().try_for_each(|(name, value)| cores(&format!("{path}.{name}"), value))
 }
 
-/// Cores of a machine type by its size: `large` has 2, `xlarge` 4, `2xlarge` 8. None for machines that are not sold by size.
+/// Returns a machine type's core count from its size: `large` has 2, `xlarge` 4, `2xlarge` 8. Returns `None`
+/// for other sizes.
 fn cores_of(machine_type: &str) -> Option<u64> {
     match machine_type.rsplit_once('.')?.1 {
         "large" => Some(2),

@@ -1,59 +1,59 @@
-//! Holds the goals of a challenge against what its runs measured, in words for the player.
+//! Compares a challenge's goals with the measurements of its runs, and words the result for the player.
 
 use super::file::{Challenge, Goal};
 use faultline_report::bound::Bound;
 use faultline_report::coverage::why_undecided;
 use faultline_report::expression::{Expression, ExpressionError};
-use faultline_search::{Finding, QuestError};
+use faultline_search::{Finding, SearchError};
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-/// What became of an attempt.
+/// The result of a player's attempt at a challenge.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Verdict {
+pub struct AttemptResult {
     pub challenge: String,
     pub is_won: bool,
     pub goals: Vec<Judged>,
-    /// What the challenge was about; only after winning.
+    /// The challenge's takeaway. `None` unless the player won.
     pub idea: Option<String>,
 }
 
-/// A goal with what every run measured of it.
+/// The result for one goal, with each run's measurement.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Judged {
     pub name: String,
     pub label: String,
-    /// Such as `at least 99 %`.
+    /// The goal's target in words, such as `at least 99 %`.
     pub asked: String,
     pub is_met: bool,
     pub runs: Vec<Measured>,
-    /// What a missed goal means for the people who use the system.
+    /// The effect of missing the goal on the system's users. `None` if the goal is met.
     pub missed: Option<String>,
-    /// The address of the run in which a search broke the goal.
+    /// The URL of the run in which a fault search broke the goal.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
 }
 
-/// What one run has of a goal.
+/// One run's measurement for one goal.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Measured {
     pub seed: u64,
     pub is_met: bool,
-    /// None where there was none of it, such as the latency of no reads.
+    /// The measured value, or `None` if there is none, such as read latency in a run without reads.
     pub number: Option<f64>,
-    /// The same in words.
+    /// The measured value, formatted for display.
     pub said: String,
 }
 
-impl Verdict {
-    /// Of the reports of all runs, in their order: each a [`RunReport`](faultline_report::run_report::RunReport) as JSON.
-    /// `searched` are the goals that a search has judged.
+impl AttemptResult {
+    /// Judges an attempt from each run's [`RunReport`](faultline_report::run_report::RunReport) as JSON, in
+    /// run order. `searched` holds the goals that fault searches decided.
     pub fn of(
         challenge: &Challenge,
         reports: &[Value],
         searched: &[Judged],
-    ) -> Result<Verdict, ExpressionError> {
+    ) -> Result<AttemptResult, ExpressionError> {
         let facts: Vec<Value> = reports.iter().map(|report| json!({"it": report["clusters"][0]})).collect();
         let judged = |goal: &Goal| match searched.iter().find(|judged| judged.name == goal.name) {
             Some(judged) => Ok(judged.clone()),
@@ -62,7 +62,7 @@ impl Verdict {
         let goals = challenge.goals.iter().map(judged).collect::<Result<Vec<Judged>, _>>()?;
         let is_won = goals.iter().all(|goal| goal.is_met);
         let idea = is_won.then(|| challenge.idea.clone());
-        Ok(Verdict { challenge: challenge.name.clone(), is_won, goals, idea })
+        Ok(AttemptResult { challenge: challenge.name.clone(), is_won, goals, idea })
     }
 
     /// Names of the goals that were missed.
@@ -92,8 +92,9 @@ impl Judged {
         Ok(Judged::by(goal, runs, None))
     }
 
-    /// By what a search found. A design that cannot make the promise misses the goal.
-    pub(super) fn searched(goal: &Goal, seed: u64, found: Result<Finding, QuestError>) -> Judged {
+    /// Judges a goal by the result of its fault search. The goal is missed if its guarantee does not apply to
+    /// the design.
+    pub(super) fn searched(goal: &Goal, seed: u64, found: Result<Finding, SearchError>) -> Judged {
         let said = found.as_ref().map_or_else(ToString::to_string, Finding::sentence);
         let is_met = found.as_ref().is_ok_and(Finding::has_held);
         let broken = found.ok().and_then(|finding| finding.broken);
@@ -117,7 +118,7 @@ impl Judged {
     }
 }
 
-/// What a goal asks for, such as `at least 99 %`.
+/// Describes a goal's target, such as `at least 99 %`.
 pub fn asked(goal: &Goal) -> String {
     if let Some(attack) = &goal.survives {
         let count = attack.schedules;
@@ -130,7 +131,8 @@ pub fn asked(goal: &Goal) -> String {
     goal.bounds().next().unwrap_or(Bound::AtLeast(0.0)).written(goal.unit)
 }
 
-/// A measured number. One that misses its goal by less than its digits show must not read like the goal.
+/// Formats a measured value. A miss that rounds to the target is worded as "a little more" or "a little
+/// less", so that it does not look like a pass.
 fn said(goal: &Goal, number: Option<f64>, is_met: bool) -> String {
     let Some(number) = number else { return text!("challenge.nothing-measured").to_string() };
     let written = goal.unit.written(number);
@@ -141,3 +143,6 @@ fn said(goal: &Goal, number: Option<f64>, is_met: bool) -> String {
         _ => written,
     }
 }
+
+#[doc(hidden)]
+pub use self::AttemptResult as Verdict;

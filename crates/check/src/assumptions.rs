@@ -1,23 +1,26 @@
-//! What a history does not say, and a check has to take for granted.
+//! Assumptions that a check must make because a history does not record them.
 //!
-//! A history does not say what its object held at first. Nor does Jepsen's `:fail` say why a compare-and-set did not happen:
-//! Knossos takes such a call out, and Porcupine's test of etcd takes it for a comparison that found another value.
+//! A history does not record the object's initial value. Nor does Jepsen's `:fail` say why a compare-and-set
+//! did not happen: Knossos drops such a call, while Porcupine's etcd test treats it as a comparison that
+//! found another value.
 
 use super::calls::{Call, Function, Outcome, Value};
 use super::linearizability::Object;
 use std::collections::BTreeSet;
 
-/// By default those of Knossos.
+/// Facts that a linearizability check assumes about a history. The defaults match Knossos.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Assumptions {
     /// The value of every key before the first call.
     pub initial: Value,
-    /// Whether a compare-and-set that failed without an error found another value than it expected.
+    /// Whether to assume that a compare-and-set which failed without an error saw a value other than the
+    /// expected one.
     pub failed_cas_compared: bool,
 }
 
 impl Assumptions {
-    /// The history with what is assumed written out. The start value is written before all else, by calls of line 0.
+    /// Returns the history with the assumptions applied. Synthetic calls with line number 0 write the initial
+    /// value first.
     pub fn applied(&self, calls: &[Call], object: Object) -> Vec<Call> {
         let (function, values) = match (&self.initial, object) {
             (Value::Nil, _) => (Function::Write, &[][..]),

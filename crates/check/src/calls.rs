@@ -1,21 +1,21 @@
-//! Histories of any store: what clients called, and what came of it.
+//! A store-independent history format: the calls that clients made, and their outcomes.
 //!
-//! A run of ours has its own, narrower history ([`history`](super::history)); as calls it can be checked by
-//! the same checkers as the histories of others ([`import`](super::import)).
+//! A simulated run has its own, narrower [`history`](super::history). Converting it to calls lets the same
+//! checkers handle both simulated and [imported](super::import) histories.
 
 use faultline_workload::operation::OperationKind;
 use std::fmt;
 use std::rc::Rc;
 
-/// What is read or written.
+/// A value that a call reads or writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Value {
-    /// Nothing: never written, or deleted.
+    /// No value: the key was never written, or was deleted.
     #[default]
     Nil,
     Number(i64),
     Text(Rc<str>),
-    /// Anything else, as it was written down.
+    /// Any other value, such as a keyword or a float, in its source spelling.
     Word(Rc<str>),
     Many(Rc<[Value]>),
 }
@@ -29,8 +29,8 @@ impl fmt::Display for Value {
             Value::Word(word) => f.write_str(word),
             Value::Many(values) => {
                 f.write_str("[")?;
-                for (place, value) in values.iter().enumerate() {
-                    write!(f, "{}{value}", if place > 0 { " " } else { "" })?;
+                for (index, value) in values.iter().enumerate() {
+                    write!(f, "{}{value}", if index > 0 { " " } else { "" })?;
                 }
                 f.write_str("]")
             }
@@ -38,27 +38,27 @@ impl fmt::Display for Value {
     }
 }
 
-/// What a client called.
+/// The type of operation that a client invoked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Function {
-    /// The value is what it saw.
+    /// A read. The call's value is the result.
     Read,
     Write,
-    /// The value is what it expects and what it writes.
+    /// A compare-and-set. The call's value is the pair `[expected, new]`.
     CompareAndSet,
-    /// The value is put behind the text that is there.
+    /// Appends the call's value to the stored string.
     Append,
-    /// A number to a counter, or an element to a set.
+    /// Adds a number to a counter, or an element to a set.
     Add,
-    /// An element from a set.
+    /// Removes an element from a set.
     Remove,
-    /// One is added to a counter or, where the store cannot count, the value is written that names the call.
+    /// Adds one to a counter. On a store without counters, writes a value that identifies the call.
     Increment,
     Decrement,
 }
 
 impl Function {
-    /// Its name in histories.
+    /// Returns the function's name as history files spell it.
     pub fn name(self) -> &'static str {
         match self {
             Function::Read => "read",
@@ -77,33 +77,33 @@ impl Function {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     Ok,
-    /// A compare-and-set found another value than it expected.
+    /// A compare-and-set found a value other than the expected one.
     Refused,
-    /// It surely was not done, whatever the reason.
+    /// The call definitely did not take effect.
     Failed,
-    /// It may have been done, or may still be.
+    /// The call may have taken effect, or may still do so.
     Unknown,
 }
 
-/// One call.
+/// One client operation in a history, from invocation to response.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Call {
     pub client: i64,
-    /// None where there is only one object.
+    /// The key accessed, or `None` if the history has a single object.
     pub key: Option<Rc<str>>,
     pub function: Function,
     pub value: Value,
     pub outcome: Outcome,
-    /// On a clock that all calls of a history share: nanoseconds, or the order of lines.
+    /// Invocation time on a clock shared by the whole history: nanoseconds, or the event's sequence number.
     pub invoked: u64,
-    /// None if no answer came.
+    /// Response time, or `None` if no response arrived.
     pub returned: Option<u64>,
-    /// Where it stands in its file, from 1.
+    /// The call's line number in the history file, starting at 1.
     pub line: usize,
 }
 
 impl Call {
-    /// The value that a read or a compare-and-set found, if it succeeded.
+    /// Returns the value that a successful read or compare-and-set observed.
     pub fn seen(&self) -> Option<&Value> {
         match (self.outcome, self.function, &self.value) {
             (Outcome::Ok, Function::Read, value) => Some(value),
@@ -112,7 +112,7 @@ impl Call {
         }
     }
 
-    /// The value that the call was to write or add.
+    /// Returns the value that the call tried to write or add.
     pub fn written(&self) -> Option<&Value> {
         match (self.function, &self.value) {
             (Function::Read | Function::Remove, _) => None,
@@ -146,7 +146,7 @@ impl fmt::Display for Call {
 }
 
 impl Function {
-    /// What an operation of a run is; none if it is of many rows.
+    /// Converts a simulated operation's kind to a history function. Returns `None` for multi-row operations.
     pub fn of_run(kind: OperationKind) -> Option<Function> {
         Some(match kind {
             OperationKind::Read => Function::Read,

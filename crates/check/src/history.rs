@@ -4,32 +4,32 @@ use super::calls::{self, Call, Function, Value};
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, ServedBy, Versioned};
 
-/// Operations that a history keeps at most; beyond, it says how many it left out.
+/// Maximum number of operations that a history stores. Further operations are only counted.
 pub const HISTORY_MAX: usize = 4_000_000;
 
-/// One operation.
+/// One client operation in the history of a simulated run.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Operation {
     pub id: OperationId,
     pub kind: OperationKind,
     pub key: KeyId,
     pub invoked: SimTime,
-    /// None if it was still under way when the run ended.
+    /// Completion time, or `None` if the operation was still in flight when the run ended.
     pub completed: Option<SimTime>,
     pub outcome: Outcome,
     pub result: Versioned,
-    /// The proxy or coordinator that was asked.
+    /// The proxy or coordinator that received the request.
     pub endpoint: NodeId,
-    /// Who answered.
+    /// The type of node that served the operation, such as a primary or a replica.
     pub served_by: ServedBy,
-    /// The shard that executed it; zero in a cluster without shards.
+    /// The shard that executed the operation; zero in an unsharded cluster.
     pub shard: u16,
 }
 
 impl Operation {
-    /// As a call, for checkers of any store; `place` is where it stands in the history. None if it is of many
-    /// rows.
-    pub fn call(&self, place: usize) -> Option<Call> {
+    /// Converts the operation to a store-independent [`Call`], given its index in the history. Returns `None`
+    /// for multi-row operations.
+    pub fn call(&self, index: usize) -> Option<Call> {
         let value = match self.kind {
             OperationKind::Delete => 0,
             kind if kind.is_write() => self.id.0,
@@ -51,7 +51,7 @@ impl Operation {
             outcome,
             invoked: self.invoked.0,
             returned: returned.map(|returned| returned.0),
-            line: place + 1,
+            line: index + 1,
         })
     }
 }

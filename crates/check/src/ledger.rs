@@ -1,20 +1,23 @@
-//! What became of every acknowledged write, and by which rule.
+//! Counts of acknowledged writes by final outcome, for reports.
+//!
+//! This module only holds the counts: the crate `faultline_ledger` decides which writes are lost. The command
+//! `faultline ledger` lists the writes of one healed partition, and classifies them with [`crate::split`].
 //!
 //! ```text
-//! kept         it is what the store has of its row
-//! overwritten  a later write took its place, as it should
-//! conflicted   it stands beside others that did not know of it (siblings)
-//! lost         nobody replaced it, and yet it is gone:
+//! kept         it is the current value of its row
+//! overwritten  a later write replaced it, as it should
+//! conflicted   it is kept beside concurrent writes (siblings)
+//! lost         it is gone although no write replaced it:
 //!                failover         a primary was promoted that did not have it
-//!                last write wins  a write that was there before has a later time stamp
-//!                tombstone        so has a delete that was there before
-//!                replicas         no node that had it has it still
+//!                last write wins  an earlier write has a higher timestamp
+//!                tombstone        an earlier delete has a higher timestamp
+//!                replicas         every replica that held it has lost it
 //! ```
 //!
-//! Each write is one of these. A cache loses nothing, it hides: reads that missed a write because of one are
-//! counted as stale reads from the cache.
+//! Each write is in exactly one class. A cache hides writes and does not lose them: a read that misses a
+//! write because of a cache counts as a stale read.
 
-/// Acknowledged writes by what became of them.
+/// Counts of acknowledged writes by final outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Ledger {
     pub acknowledged: u64,
@@ -24,7 +27,7 @@ pub struct Ledger {
     pub lost: Lost,
 }
 
-/// Lost writes by the rule that lost them.
+/// Counts of lost writes by cause.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lost {
     pub failover: u64,
@@ -40,7 +43,8 @@ impl Lost {
 }
 
 impl Ledger {
-    /// What is neither kept, in conflict nor lost has been replaced.
+    /// Creates the counts of acknowledged writes by outcome. Every write that is not kept, conflicted or lost
+    /// counts as overwritten.
     pub fn new(acknowledged: u64, kept: u64, conflicted: u64, lost: Lost) -> Ledger {
         let replaced = acknowledged.saturating_sub(kept + conflicted + lost.all());
         Ledger { acknowledged, kept, overwritten: replaced, conflicted, lost }

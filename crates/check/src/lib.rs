@@ -1,16 +1,21 @@
-//! Checkers: they read the history and say what was violated.
+//! Consistency checkers, which read a history of operations and report violations.
 //!
-//! [`history`] is what they read; [`staleness`] finds stale reads and writes that lost to a skewed clock,
-//! [`sessions`] what a client could not rely on
-//! from one of its operations to the next, [`views`] what a counting service has too few or too many.
-//! [`unseen`] finds writes that were overwritten by whoever had not seen them. [`writes_behind`] puts those writes in order
-//! that a cache took before its store did.
-//! [`violation`] is what they found, with the operations that show it.
-//! [`ledger`] says what became of every acknowledged write, [`split`] of those that both sides of a cut had taken.
+//! These checkers work on the [`history`] of a simulated run:
 //!
-//! [`linearizability`] judges histories of any store: [`calls`], which [`import`] reads from files.
-//! [`sequential`] checks small histories of registers for sequential consistency.
-//! [`dependencies`] finds the isolation anomalies of transactions; [`elle`] does so for histories of Elle's workloads.
+//! - [`staleness`] finds stale reads, and writes lost to clock skew.
+//! - [`sessions`] checks session guarantees and causal consistency.
+//! - [`views`] finds views that a counting service missed or counted twice.
+//! - [`writes_behind`] orders writes that a cache or log accepted before the store did.
+//! - [`ledger`] classifies acknowledged writes by outcome, and [`split`] does so for writes accepted during a
+//!   network partition.
+//! - [`violation`] holds a violation and the operations that prove it.
+//!
+//! These work on histories of any store, which [`import`] reads from files:
+//!
+//! - [`linearizability`] checks a list of [`calls`].
+//! - [`sequential`] checks small register histories for sequential consistency.
+//! - [`dependencies`] finds isolation anomalies between transactions, and [`elle`] does so for Elle's
+//!   workloads.
 
 pub mod assumptions;
 pub mod calls;

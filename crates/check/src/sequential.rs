@@ -20,7 +20,8 @@ pub fn find_order(calls: &[Call]) -> Option<Vec<usize>> {
     extend(calls, &mut order).then_some(order)
 }
 
-/// Completes a valid prefix. On failure, `order` is left as it was.
+/// Tries to extend `order`, a valid prefix, to a sequentially consistent order of all calls. On failure,
+/// `order` is left as it was.
 fn extend(calls: &[Call], order: &mut Vec<usize>) -> bool {
     for (index, call) in calls.iter().enumerate() {
         let is_earlier = |other: &Call| other.client == call.client && other.invoked < call.invoked;

@@ -1,22 +1,22 @@
-//! The ledger of a cut: every write that one of its sides had accepted, and what became of it when the cut was healed.
+//! Classifies the writes accepted during a network partition by their outcome after it heals.
 //!
-//! While a network is cut, both sides can go on taking writes. Afterwards there is one store again, in one order: the
-//! cluster's own (`version`). Of the writes that were accepted meanwhile each one is
+//! Both sides of a partition may keep accepting writes. Afterwards there is one store again, with one version
+//! order. Each write accepted meanwhile is:
 //!
 //! ```text
-//! kept         it was the latest of its row when the sides met, or counts in a counter
-//! overwritten  a later write of its own side took its place, which could have seen it
-//! displaced    a write of the other side stands after it, which cannot have seen it
-//! conflicted   it stands beside one of the other side, until somebody merges them
-//! lost         it is no part of the store's history any more: another primary had been promoted
+//! kept         the latest write of its row when the partition healed, or part of a counter
+//! overwritten  replaced by a later write on its own side, which could have seen it
+//! displaced    replaced by a write on the other side, which cannot have seen it
+//! conflicted   kept as a sibling of a write on the other side, until they are merged
+//! lost         dropped from the store's history, because another primary was promoted
 //! ```
 
 use crate::history::Operation;
 use faultline_workload::operation::KeyId;
 
-/// What became of a write.
+/// The final outcome of a write accepted during a network partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Fate {
+pub enum WriteOutcome {
     Kept,
     Overwritten,
     Displaced,
@@ -24,33 +24,42 @@ pub enum Fate {
     Lost,
 }
 
-impl Fate {
-    pub const ALL: [Fate; 5] = [Fate::Kept, Fate::Overwritten, Fate::Displaced, Fate::Conflicted, Fate::Lost];
+#[doc(hidden)]
+pub use self::WriteOutcome as Fate;
+
+impl WriteOutcome {
+    pub const ALL: [WriteOutcome; 5] = [
+        WriteOutcome::Kept,
+        WriteOutcome::Overwritten,
+        WriteOutcome::Displaced,
+        WriteOutcome::Conflicted,
+        WriteOutcome::Lost,
+    ];
 }
 
-/// An accepted write.
+/// A write accepted during a network partition, with its final outcome.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Accepted {
     pub operation: Operation,
-    /// Of the cut, by its number; none if the node that took it stood on neither.
+    /// The side of the partition that accepted the write, or `None` if the node was on neither side.
     pub side: Option<u8>,
-    pub fate: Fate,
+    pub fate: WriteOutcome,
 }
 
-/// What the store can say of a write after the cut.
+/// Queries about the store's state after a partition has healed.
 pub struct Store<'a> {
-    /// Whether it is no part of its shard's history any more.
+    /// Returns whether a write is no longer part of its shard's history.
     pub is_lost: &'a dyn Fn(&Operation) -> bool,
-    /// All versions that stand side by side of a row, if the store keeps them so.
+    /// Returns a row's sibling versions, or `None` if the store keeps no siblings.
     pub siblings: &'a dyn Fn(KeyId) -> Option<Vec<u64>>,
-    /// Whether rows are counters, in which every change counts.
+    /// Whether the rows are counters, which keep every change.
     pub counts: bool,
 }
 
-/// Judges writes that were accepted during a cut, each with its side.
+/// Classifies the writes accepted during a partition. Each write is paired with the side that accepted it.
 pub fn judge(writes: Vec<(Operation, Option<u8>)>, store: &Store) -> Vec<Accepted> {
     let is_lost: Vec<bool> = writes.iter().map(|(operation, _)| (store.is_lost)(operation)).collect();
-    // Those that are part of the store, in its own order.
+    // The surviving writes, in the store's version order.
     let place = |at: &usize| {
         let operation = &writes[*at].0;
         (operation.key, operation.result.version, operation.result.value)
@@ -65,16 +74,16 @@ pub fn judge(writes: Vec<(Operation, Option<u8>)>, store: &Store) -> Vec<Accepte
         let (operation, side) = &writes[at];
         let siblings = (store.siblings)(operation.key);
         match (siblings, next[at]) {
-            _ if is_lost[at] => Fate::Lost,
-            _ if store.counts => Fate::Kept,
-            (Some(siblings), _) if !siblings.contains(&operation.id.0) => Fate::Overwritten,
-            (Some(siblings), _) if siblings.len() > 1 => Fate::Conflicted,
-            (Some(_), _) | (None, None) => Fate::Kept,
-            (None, Some(next)) if writes[next].1 == *side => Fate::Overwritten,
-            (None, Some(_)) => Fate::Displaced,
+            _ if is_lost[at] => WriteOutcome::Lost,
+            _ if store.counts => WriteOutcome::Kept,
+            (Some(siblings), _) if !siblings.contains(&operation.id.0) => WriteOutcome::Overwritten,
+            (Some(siblings), _) if siblings.len() > 1 => WriteOutcome::Conflicted,
+            (Some(_), _) | (None, None) => WriteOutcome::Kept,
+            (None, Some(next)) if writes[next].1 == *side => WriteOutcome::Overwritten,
+            (None, Some(_)) => WriteOutcome::Displaced,
         }
     };
-    let fates: Vec<Fate> = (0..writes.len()).map(fate).collect();
+    let fates: Vec<WriteOutcome> = (0..writes.len()).map(fate).collect();
     let accepted = writes.into_iter().zip(fates);
     accepted.map(|((operation, side), fate)| Accepted { operation, side, fate }).collect()
 }

@@ -1,11 +1,9 @@
-//! Stale reads, found from the history as it grows.
+//! Detects stale reads incrementally, as the history grows.
 //!
-//! A read is stale if it returned an older version than one that had been
-//! acknowledged before the read began. Of two writes to a key, one is older if
-//! it was acknowledged before the other was sent; where their times overlap, if
-//! the cluster itself ordered it first (its version). Under last-write-wins with
-//! skewed clocks the two orders disagree, and real time decides: that is what a
-//! user would see.
+//! A read is stale if it returns an older version than one acknowledged before the read began. One write is
+//! older than another if it was acknowledged before the other was sent; for overlapping writes, the cluster's
+//! version order decides. Under last-write-wins with skewed clocks the two orders disagree, and real time
+//! wins, because that is what a user sees.
 //!
 //! ```text
 //! write 1 ├────┤ack
@@ -14,12 +12,11 @@
 //!                        └─────┘ old for this long when the read began
 //! ```
 //!
-//! Of a read that saw siblings, all of them count as returned. A counter shows how many
-//! changes it has, not whose: a read is stale for sure if those are fewer than had been
-//! acknowledged before it began.
+//! If a read returns siblings, all of them count as seen. A counter shows only how many changes it includes,
+//! so a counter read is stale if that is fewer than were acknowledged before it began.
 //!
-//! Per key the last [`WRITES_REMEMBERED`] acknowledged writes are remembered; a
-//! read that is behind by more is counted as behind by that many.
+//! The checker tracks the last [`WRITES_REMEMBERED`] acknowledged writes per key, which also caps how far
+//! behind a read is reported to be.
 
 mod compat;
 
@@ -46,8 +43,8 @@ impl Acknowledged {
         Witness { operation, invoked: self.invoked, completed: self.completed }
     }
 
-    /// Whether it comes after some content, whose own write is `other` if that is remembered. Real time decides, and
-    /// where it cannot, the version does.
+    /// Returns whether this write is newer than the row value `content`. `other` is the write that produced
+    /// `content`, if still tracked. Real time decides; for overlapping writes, the version does.
     fn is_after(&self, content: &Versioned, other: Option<&Acknowledged>) -> bool {
         match other {
             Some(other) if other.completed < self.invoked => true,
@@ -60,28 +57,29 @@ impl Acknowledged {
 /// How stale a read was.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stale {
-    /// Acknowledged versions that it missed.
+    /// Number of acknowledged versions that the read missed.
     pub versions: u32,
-    /// How long, when the read began, a newer version had been acknowledged.
+    /// How long a newer version had already been acknowledged when the read began.
     pub age: SimDuration,
-    /// The write that it should have seen at least.
+    /// The oldest acknowledged write that the read missed.
     pub missed: Witness,
-    /// The write that it saw instead, if that is still remembered.
+    /// The write that the stale read returned, if it is still tracked.
     pub returned: Option<Witness>,
-    /// It returned a row although the newest write that it missed was a delete: the row came back.
+    /// Whether the read returned a deleted row: the newest write that it missed was a delete.
     pub came_back: bool,
-    /// Its client itself had written one of the versions that it missed.
+    /// Whether the reading client had itself written one of the missed versions.
     pub missed_own: bool,
 }
 
-/// A write that was lost at birth.
+/// Describes a write that is lost on arrival, because an earlier write has a higher version under
+/// last-write-wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shadowed {
-    /// What is preferred to it is a delete.
+    /// Whether the write in `by` is a delete.
     pub by_delete: bool,
-    /// What is preferred to it is its own client's.
+    /// Whether any of the earlier writes with a higher version, not only `by`, came from the lost write's client.
     pub by_own: bool,
-    /// The latest that is preferred to it.
+    /// Of the earlier writes with a higher version, the one that was acknowledged last.
     pub by: Witness,
 }
 
@@ -89,20 +87,19 @@ pub struct Shadowed {
 #[derive(Clone)]
 pub struct AcknowledgedWrites {
     keys: PagedVec<Option<Rc<Vec<Acknowledged>>>>,
-    /// In a ring of counters: how many there were of each key.
+    /// For counters, the total number of acknowledged changes to each key.
     changes: Option<PagedVec<u64>>,
 }
 
 impl AcknowledgedWrites {
-    /// Of so many keys, which may be counters.
+    /// Creates an empty record for `keys` keys. `counters` says whether the rows are counters.
     pub fn new(keys: usize, counters: bool) -> AcknowledgedWrites {
         let changes = counters.then(|| PagedVec::filled(0, keys));
         AcknowledgedWrites { keys: PagedVec::filled(None, keys), changes }
     }
 
-    /// Takes in an acknowledged write. Says so if it was lost at birth: an
-    /// earlier write, acknowledged before this one was sent, has a higher
-    /// version and will be preferred to it (last-write-wins under clock skew).
+    /// Records an acknowledged write. Returns `Some` if the write is lost on arrival: a write acknowledged
+    /// before it was sent has a higher version (last-write-wins under clock skew).
     pub fn write(&mut self, write: &Completed, now: SimTime) -> Option<Shadowed> {
         if let Some(changes) = self.changes.as_mut().and_then(|changes| changes.get_mut(write.key as usize)) {
             *changes += 1;
@@ -125,7 +122,8 @@ impl AcknowledgedWrites {
         shadowed.filter(|_| self.changes.is_none())
     }
 
-    /// Judges a read, which may have seen further siblings.
+    /// Checks a read for staleness, and returns `None` if it is fresh. `siblings` lists any further values
+    /// that it returned.
     #[inline]
     pub fn read(&self, read: &Completed, siblings: &[u64]) -> Option<Stale> {
         let writes = self.keys.get(read.key as usize)?.as_ref()?;
@@ -139,19 +137,19 @@ impl AcknowledgedWrites {
         judge(writes, read, siblings)
     }
 
-    /// The newest version, in the cluster's order, that was acknowledged for a key.
+    /// Returns the newest acknowledged version of a key, in the cluster's version order.
     pub fn newest(&self, key: KeyId) -> Option<Versioned> {
         let writes = self.keys.get(key as usize)?.as_ref()?;
         writes.iter().map(|write| write.content).max_by_key(|content| (content.version, content.value))
     }
 
-    /// The keys that have an acknowledged write, in ascending order.
+    /// Returns the keys that have an acknowledged write, in ascending order.
     pub fn written_keys(&self) -> impl Iterator<Item = KeyId> + '_ {
         (0..).zip(self.keys.iter()).filter(|(_, writes)| writes.is_some()).map(|(key, _)| key)
     }
 }
 
-/// Whether a write is the same client's as an operation.
+/// Returns whether a write and an operation come from the same client.
 fn is_of(write: &Acknowledged, operation: &Completed) -> bool {
     OperationId(write.content.value).client() == operation.id.client()
 }
@@ -160,10 +158,11 @@ fn newest_of<'a>(writes: impl Iterator<Item = &'a Acknowledged>) -> Option<&'a A
     writes.max_by_key(|write| (write.content.version, write.content.value))
 }
 
-/// A counter with so many acknowledged changes, of which the latest are known.
+/// Checks a counter read for staleness, given the total number of acknowledged changes and the most recent
+/// ones.
 fn judge_count(writes: &[Acknowledged], changes: u64, read: &Completed) -> Option<Stale> {
     let later = writes.iter().filter(|write| write.completed >= read.invoked).count();
-    // There may have been more of them than are remembered: how many changes the read had to show, nobody knows.
+    // Older, untracked changes may also overlap the read, so the minimum count is unknown.
     if later == writes.len() {
         return None;
     }
@@ -176,7 +175,7 @@ fn judge_count(writes: &[Acknowledged], changes: u64, read: &Completed) -> Optio
 }
 
 fn judge(writes: &[Acknowledged], read: &Completed, siblings: &[u64]) -> Option<Stale> {
-    // Nothing is what any delete leaves, once its tombstone is gone.
+    // Once the tombstone is purged, an empty result matches any delete.
     let saw_nothing = read.result.version == 0;
     let last_delete = writes.iter().rev().find(|write| saw_nothing && write.is_delete);
     let result = last_delete.map_or(read.result, |delete| delete.content);
@@ -192,7 +191,7 @@ fn judge(writes: &[Acknowledged], read: &Completed, siblings: &[u64]) -> Option<
     for write in writes.iter().filter(newer) {
         versions += 1;
         missed_own |= is_of(write, read);
-        // They stand in the order in which they were acknowledged.
+        // The writes are in acknowledgement order.
         oldest = oldest.or(Some(write));
     }
     let came_back = newest_of(writes.iter().filter(newer)).is_some_and(|newest| newest.is_delete);

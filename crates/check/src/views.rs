@@ -1,10 +1,9 @@
-//! Views at their source, against what is counted of them.
+//! Compares the video views that viewers reported with the counts that a counting service stored.
 //!
-//! By video and window: how many views were taken (their viewers were told so), and how many may have been
-//! (nobody knows of those that timed out). What is counted must lie between the two. Whatever it lacks is
-//! missing: still on its way, or lost; overdue if its window ended so long ago that it should have arrived.
-//! Whatever it has too much was counted twice. Views that were put aside as dead letters are not missing;
-//! malformed ones are none.
+//! For each video and time window, the ledger knows how many views were acknowledged ("taken") and how many
+//! may have been accepted, including those that timed out. The stored count must lie between the two. A
+//! shortfall is *missing*: in flight or lost, and *overdue* if its window ended long enough ago. A surplus
+//! was counted twice. Dead letters are not missing, and malformed views are ignored.
 //!
 //! ```text
 //! taken  ≤  counted + dead letters      counted  ≤  taken + unknown + under way
@@ -14,50 +13,50 @@ use faultline_engine::{PagedVec, SimDuration, SimTime};
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::{KeyId, Outcome};
 
-/// Views of one video in one window.
+/// The counts of one video's views in one time window.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Cell {
-    /// Asked for, and not refused.
+    /// Number of video views that were submitted and did not definitely fail.
     possible: u32,
     taken: u32,
-    /// Sound views that came too late to be counted.
+    /// Number of well-formed video views that arrived too late to be counted.
     dead: u32,
 }
 
-/// What was taken, by video and window.
+/// Ground truth for a service that counts video views: the acknowledged views of each video and time window.
 #[derive(Clone)]
 pub struct ViewLedger {
     window: SimDuration,
     windows: u32,
     videos: u32,
-    /// Window by window, so that the cells which change lie together.
+    /// Video view counts, ordered by time window so that the entries being updated are adjacent.
     cells: PagedVec<Cell>,
     taken: u64,
 }
 
-/// What is counted, against what was taken.
+/// The result of comparing stored video view counts with the acknowledged views.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Compared {
-    /// Views whose viewers were told that they are taken.
+    /// Number of video views acknowledged to their viewers.
     pub taken: u64,
     pub counted: u64,
-    /// Taken and not counted: still on their way, or lost.
+    /// Number of acknowledged video views that are not counted: in flight, or lost.
     pub missing: u64,
-    /// Of these: the ones that should have been counted long ago.
+    /// Number of acknowledged video views that are still uncounted after their deadline.
     pub overdue: u64,
-    /// Counted and never asked for: counted twice.
+    /// Number of video views counted beyond those submitted, that is, counted twice.
     pub excess: u64,
-    /// Dead letters among what was taken.
+    /// Number of acknowledged video views that became dead letters.
     pub dead: u64,
 }
 
-/// What the identities of the views tell about one video in one window.
+/// Counts for one video and time window, obtained by tracking individual view ids.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct Followed {
-    /// Views that were taken, and that no worker has counted.
+    /// Number of acknowledged video views that no worker has counted.
     pub uncounted: u32,
-    /// Different views that workers have counted and sent to the store.
+    /// Number of distinct video views that workers have counted and sent to the store.
     pub distinct: u32,
 }
 
@@ -80,18 +79,18 @@ impl ViewLedger {
         self.cells.get_mut((window * self.videos + video) as usize).expect("a video and a window of the run")
     }
 
-    /// A viewer reports a view.
+    /// Records that a viewer submitted a video view.
     pub fn asked(&mut self, video: KeyId, at: SimTime) {
         self.cell(video, at).possible += 1;
     }
 
-    /// And is told what became of it.
+    /// Records the response that a viewer got for a video view.
     pub fn ended(&mut self, done: &Completed) {
         let outcome = if done.is_malformed { Outcome::REFUSED } else { done.outcome };
         self.concluded(done.key, done.invoked, outcome);
     }
 
-    /// The same for whoever has published it.
+    /// Records the outcome of a video view that was submitted at time `at`.
     pub fn concluded(&mut self, video: KeyId, at: SimTime, outcome: Outcome) {
         let (is_taken, cannot_count) = (outcome.is_ok(), matches!(outcome, Outcome::Failed(_)));
         let cell = self.cell(video, at);
@@ -100,7 +99,7 @@ impl ViewLedger {
         self.taken += u64::from(is_taken);
     }
 
-    /// A sound view was put aside.
+    /// Records that a well-formed video view became a dead letter.
     pub fn put_aside(&mut self, video: KeyId, at: SimTime) {
         self.cell(video, at).dead += 1;
     }
@@ -109,13 +108,14 @@ impl ViewLedger {
         self.taken
     }
 
-    /// Compares with what is counted of each video in each window, of those that began until `now`. What is missing
-    /// is overdue if its window ended before `due`.
+    /// Compares acknowledged video views with the stored counts, for all time windows begun by `now`. Missing
+    /// views are overdue if their window ended by `due`.
     pub fn compare(&self, now: SimTime, due: SimTime, counted: impl Fn(KeyId, u32) -> u64) -> Compared {
         self.compare_followed(now, due, |video, window| (counted(video, window), Followed::UNKNOWN))
     }
 
-    /// The same for a caller that has also followed the views one by one, so that a surplus cannot hide what is missing, nor the reverse.
+    /// Like [`Self::compare`], but also tracks individual video views, so that duplicates and losses cannot
+    /// cancel out.
     #[doc(hidden)]
     pub fn compare_followed(
         &self,
@@ -143,7 +143,8 @@ impl ViewLedger {
         compared
     }
 
-    /// The views that were taken, whose window ended before `due`, and that are not counted. It does not excuse dead letters.
+    /// Returns the number of acknowledged but uncounted video views whose time window ended by `due`,
+    /// including dead letters.
     #[doc(hidden)]
     pub fn overdue_or_dead(&self, due: SimTime, counted: impl Fn(KeyId, u32) -> (u64, Followed)) -> u64 {
         let mut overdue = 0;

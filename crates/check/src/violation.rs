@@ -1,13 +1,14 @@
-//! A promise that was broken, with the operations that contradict each other.
+//! Consistency violations, each with the operations that prove it.
 //!
-//! The smallest evidence of a stale read is the read, the write that it should have seen, and the one that it saw
-//! instead; of a lost write, the write and what took its place. Times are on the run's own clock, which no node knows.
+//! The minimal evidence for a stale read is the read, the write that it missed and the write that it
+//! returned. For a lost write, it is the write and the one that replaced it. Times are on the simulation's
+//! global clock, which no node can see.
 //!
-//! **To let a checker show its evidence.** Its kind in `Broken` (this file) with the operations that contradict each other,
-//! pushed as `Notable::Violated` by `crates/cluster/src/measuring/watcher.rs`; its sentence in
-//! `crates/report/src/space_time/of_run.rs`. `faultline explain` and the page's timeline then show it, and `faultline
-//! shrink` looks for smaller runs of it. What a message is about is said in its protocol's `describe` module. Test:
-//! `crates/report/tests/suite/space_time.rs`.
+//! **To let a checker show its evidence.** Add a variant to `Broken` in this file, and emit it with its
+//! conflicting operations as `Notable::Violated` in `crates/cluster/src/measuring/watcher.rs`. Add its
+//! sentence in `crates/report/src/space_time/of_run.rs`. `faultline explain` and the page's timeline then
+//! show it, and `faultline shrink` minimizes it. Message labels come from each protocol's `describe` module.
+//! Test it in `crates/report/tests/suite/space_time.rs`.
 
 use faultline_engine::SimTime;
 use faultline_workload::operation::{KeyId, OperationId, ServedBy};
@@ -21,26 +22,27 @@ pub struct Witness {
     pub completed: SimTime,
 }
 
-/// Which promise was broken, and how.
+/// The type of a consistency violation, with its details.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Broken {
     /// A read returned an older version than one that had been acknowledged before it began.
     StaleRead { served_by: ServedBy, versions: u32, came_back: bool },
-    /// A write was acknowledged by a primary in whose place another one was.
+    /// A primary acknowledged a write after it had been replaced.
     SplitBrain,
-    /// A write was acknowledged with an earlier time stamp than one that was there before it.
+    /// A write was acknowledged with a lower timestamp than an earlier write, and so lost to it.
     Overtaken,
-    /// A primary was promoted that lacked an acknowledged write; so many of them in all.
+    /// A promoted primary lacked acknowledged writes; `writes` is their number.
     Failover { writes: u64 },
-    /// Two updates built upon the same value, and one of them is in nothing that is left; so many in all.
+    /// Two updates were based on the same value, and one of them did not survive; `updates` is the total
+    /// number lost.
     LostUpdate { updates: u64 },
-    /// No cache, log or store has an acknowledged write any more; so many of them in all.
+    /// No cache, log or store holds an acknowledged write any more; `writes` is the total number lost.
     Gone { writes: u64 },
 }
 
 impl Broken {
-    /// What it is called, in a few words.
+    /// Returns a short name for the violation.
     pub fn name(&self) -> &'static str {
         match self {
             Broken::StaleRead { .. } => "stale read",
@@ -53,17 +55,18 @@ impl Broken {
     }
 }
 
-/// One violation.
+/// A consistency violation on one key, with the operations that prove it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     pub broken: Broken,
     pub key: KeyId,
-    /// What shows it first, then what that contradicts.
+    /// The operation that exposes the violation, followed by the operations that it contradicts.
     pub witnesses: Vec<Witness>,
 }
 
 impl Violation {
-    /// From when the first of its operations was asked for until the last was answered.
+    /// Returns the time range from the first invocation to the last response among the violation's
+    /// operations.
     pub fn span(&self) -> (SimTime, SimTime) {
         let from = self.witnesses.iter().map(|witness| witness.invoked).min();
         let to = self.witnesses.iter().map(|witness| witness.completed).max();

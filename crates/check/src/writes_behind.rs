@@ -1,16 +1,18 @@
-//! The order of writes that somebody took before their store did: a cache that writes behind, or an event log.
+//! Orders the writes that a write-behind cache or an event log accepts before the store sees them.
 //!
-//! A store gives each write a version, which says where the write stands among those to its row. A cache that writes behind
-//! answers before its store has seen the write, so it gives a version of its own; that of an event log is the place there. A read that finds nothing in the cache
-//! comes back with the store's version of the same write. The two cannot be compared. But every value is written once:
-//! what an operation returns is looked up here by its value, and judged by the version that the cache gave it.
+//! A store assigns each write a version that orders it within its row. A write-behind cache acknowledges a
+//! write before the store has it, so it assigns its own version; an event log uses the offset. A read that
+//! misses the cache returns the store's version of the same write, and the two cannot be compared. But every
+//! value is written only once, so this module maps a returned value back to the version under which it was
+//! accepted.
 //!
 //! ```text
 //! write x=7  ├┤ the cache took it as version 3 …       … and the store as version 12
 //! read  x                                                 ├──┤ returns 7, version 12: that is version 3
 //! ```
 //!
-//! Of each row the last [`WRITES_REMEMBERED`] are remembered. What is forgotten is older than all of them.
+//! The last [`WRITES_REMEMBERED`] writes per row are tracked. An untracked write counts as older than all of
+//! them.
 
 mod compat;
 
@@ -20,35 +22,36 @@ use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::operation::{KeyId, Versioned};
 use std::rc::Rc;
 
-/// The version of what is forgotten.
+/// The version assigned to writes that are too old to be tracked.
 const FORGOTTEN: u64 = 1;
 
 type Sent = (u64, SimTime);
 
-/// The latest writes to every row, as they were taken.
+/// The recent writes to each row, in the order in which a write-behind cache or an event log accepted them.
 #[derive(Clone)]
 pub struct WritesBehind {
     keys: PagedVec<Option<Rc<Vec<Versioned>>>>,
-    /// The latest writes of which nobody knows whether they were taken: their values, and when they were sent.
+    /// For each row, the recent writes with an unknown outcome: their values and send times.
     unsure: PagedVec<Option<Rc<Vec<Sent>>>>,
-    /// Which rows this is so of.
+    /// Maps each key to its kind of data. `kinds` selects those that a cache or log acknowledges before the
+    /// store has them.
     data: Kinds,
     kinds: Carried,
 }
 
 impl WritesBehind {
-    /// Of so many keys, as far as they are of these kinds of data.
+    /// Creates a tracker for `keys` keys, which covers only the given kinds of data.
     pub fn new(keys: usize, data: Kinds, kinds: Carried) -> WritesBehind {
         WritesBehind { keys: PagedVec::filled(None, keys), unsure: PagedVec::filled(None, keys), data, kinds }
     }
 
-    /// Whether writes to a row are taken before its store has them.
+    /// Returns whether writes to a row are acknowledged before its store has them.
     pub fn has(&self, key: KeyId) -> bool {
         self.kinds.has(self.data.of(key))
     }
 
-    /// An event log has a write, as somebody says who wrote it there or read it: in any order, and more than once. One that is
-    /// there twice stands where it came first.
+    /// Records that an event log holds a write. Producers and consumers may report it in any order and
+    /// repeatedly; a duplicate keeps its first position.
     pub fn logged(&mut self, key: KeyId, content: Versioned) {
         let Some(place) = self.keys.get_mut(key as usize) else { return };
         let taken = Rc::make_mut(place.get_or_insert_with(Default::default));
@@ -62,25 +65,26 @@ impl WritesBehind {
         }
     }
 
-    /// A cache took a write.
+    /// Records that a write-behind cache accepted a write.
     pub fn taken(&mut self, key: KeyId, content: Versioned) {
         remember(&mut self.keys, key, content);
     }
 
-    /// What somebody has of a row, with the version by which it was taken.
+    /// Returns a row's content, with its version replaced by the one under which the write-behind cache or
+    /// event log accepted the write.
     pub fn in_order(&self, key: KeyId, content: Versioned) -> Versioned {
         if !self.has(key) {
             return content;
         }
         let taken = self.keys.get(key as usize).and_then(|taken| taken.as_deref());
         let Some(taken) = taken.filter(|_| content.version > 0) else { return content };
-        // A write that came twice stands where it came last.
+        // A write that arrived twice keeps its last position.
         let found = taken.iter().rev().find(|taken| taken.value == content.value).copied();
         found.unwrap_or(Versioned { version: FORGOTTEN, ..content })
     }
 }
 
-/// Adds to the latest of a row, and forgets the oldest.
+/// Appends an entry to a row's bounded list, evicting the oldest if the list is full.
 fn remember<T: Clone>(rows: &mut PagedVec<Option<Rc<Vec<T>>>>, key: KeyId, new: T) {
     let Some(place) = rows.get_mut(key as usize) else { return };
     let latest = Rc::make_mut(place.get_or_insert_with(Default::default));

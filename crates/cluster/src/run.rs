@@ -37,24 +37,25 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 use views::ViewAudit;
 
-/// One point of the time series.
+/// One point of a cluster's time series of metrics.
 #[derive(Clone, Copy, Debug)]
 pub struct Bucket {
     pub counts: Counts,
     pub latency: BucketLatency,
     pub lag_ms: Option<f64>,
-    /// For a counting service: the uncounted views in the log, and the accepted views that are not in the database.
+    /// For a counting service: the number of uncounted video views in the log, and the number of acknowledged
+    /// views that are not in the database.
     pub views: Option<(u64, u64)>,
     pub usd_per_hour: f64,
 }
 
-/// One cluster of a run.
+/// One design's simulated cluster, together with its observers, its script and its time series.
 #[derive(Clone)]
 pub struct ClusterRun {
     /// The display name, which can change during the run.
     name: Rc<str>,
     simulation: Simulation,
-    /// Plays the script, or watches rows.
+    /// Plays the scenario's script, or records snapshots of selected rows. `None` if the run does neither.
     runner: Option<Box<Runner>>,
     bucket: SimDuration,
     buckets: PagedVec<Bucket>,
@@ -65,13 +66,14 @@ pub struct ClusterRun {
     utilization: Utilization,
     flows: Flows,
     meter: Meter,
-    /// Set when the first fault begins.
+    /// The cost and load before any fault. Set when the first fault begins.
     baseline: OnceCell<Option<Rc<Baseline>>>,
     membership: Membership,
     view_audit: ViewAudit,
     audit: Audit,
     diagnostics: Diagnostics,
-    /// The latest known trace hash, if another worker simulates this cluster. This copy then does not advance.
+    /// Set if another web worker simulates this cluster: the latest trace hash that it reported. The local
+    /// cluster then does not advance.
     pub elsewhere: Option<u64>,
 }
 
@@ -135,7 +137,8 @@ impl ClusterRun {
         self.simulation.watcher.recorder.keep_history();
     }
 
-    /// Stops the checkers whose findings are only narrated or reported. Every promise is judged as before.
+    /// Turns off the checkers that only feed the narration and the report. Guarantees such as linearizability
+    /// are still checked.
     pub fn check_only_promises(&mut self) {
         self.simulation.watcher.recorder.sessions = Sessions::new(Versions::Nothing);
         self.audit.is_only_on_request = true;
@@ -152,7 +155,7 @@ impl ClusterRun {
         Some(self.simulation.tap.take()?.close(self.world()))
     }
 
-    /// Starts to watch some rows, unless the cluster has a script.
+    /// Starts to record snapshots of the given rows, unless the cluster has a script.
     pub fn watch(&mut self, focus: Focus) {
         if self.runner.is_none() {
             self.runner = Some(Box::new(Runner::watching(focus, &mut self.simulation)));
@@ -188,7 +191,8 @@ impl ClusterRun {
         }
     }
 
-    /// Says when the run ends, if that is not when its scenario does. Losses that are in doubt then are decided at once.
+    /// Overrides the scenario's end time. When the run reaches it, writes that are suspected lost are
+    /// confirmed or cleared immediately.
     pub fn end_at(&mut self, end: SimTime) {
         self.end = end;
     }
@@ -229,7 +233,7 @@ impl ClusterRun {
         watcher.answers.close_bucket(recent_buckets);
         self.meter.observe(view);
         self.membership.observe(view, watcher, bucket);
-        watcher.tell_rest(now);
+        watcher.report_totals(now);
         self.utilization.observe(view, bucket);
         self.flows.observe(view);
         self.diagnostics.observe(view, watcher, &self.utilization.loads, &counts, bucket);
@@ -255,7 +259,8 @@ impl ClusterRun {
         self.audit.update(&mut self.simulation.watcher, now, total_change);
     }
 
-    /// By how much the total of the conserved rows differs from its initial value, once everything has settled.
+    /// Returns how much the sum of the rows that must keep their total has changed. Measures a clone of the
+    /// run that was simulated until no row can change.
     pub fn total_change(&self) -> i64 {
         if !self.audit.has_total() {
             return 0;
@@ -268,7 +273,7 @@ impl ClusterRun {
         self.audit.change(copy.row_values())
     }
 
-    /// Begins a fault now.
+    /// Begins a fault at the current simulated time.
     pub fn begin_fault(&mut self, fault: &FaultSpec) -> FaultId {
         self.baseline.get_or_init(|| Baseline::measure(&self.capacity(), self.world().now()).map(Rc::new));
         let id = self.simulation.begin_fault(fault);
@@ -276,7 +281,7 @@ impl ClusterRun {
         id
     }
 
-    /// Ends a fault, and returns what it touched. `None` if it had ended already.
+    /// Ends a fault, and returns counts of what the fault affected. `None` if it had already ended.
     pub fn lift_fault(&mut self, id: FaultId) -> Option<Touched> {
         let touched = self.simulation.lift_fault(id);
         self.notice_fault();

@@ -7,9 +7,11 @@ use crate::parts::Part;
 use faultline_board::Kind;
 use faultline_texts::text;
 
-/// Wires the databases that a connector names to its log. If it names no log or no database, it gets the first of the file.
+/// Wires the databases that a change-data-capture connector references to the connector's log. If it
+/// references no log or no database, the first in the Compose file is used.
 ///
-/// A connector that names a search index, a ring or an object store is also a sink: workers that read the log and write there.
+/// A connector that references a search index, a Dynamo-style store or an object store is also a sink, and
+/// becomes workers that read the log and write there.
 pub fn connect(connector: &str, named: &[usize], parts: &mut Vec<Part>, notes: &mut Notes) {
     let named_of = |is_wanted: fn(Kind) -> bool| {
         let places = (0..parts.len()).filter(|place| named.contains(place) && is_wanted(parts[*place].kind));

@@ -1,4 +1,4 @@
-//! What a Compose file says of each service: what it runs, how often, and which others it names.
+//! Extracts from each Compose service its image, command, replica count and references to other services.
 
 use crate::Notes;
 use crate::node::Node;
@@ -7,27 +7,27 @@ use crate::references::{Hosts, Reference, unset_addresses};
 use faultline_scenario::limits::NAME_CHARS_MAX;
 use faultline_texts::text;
 
-/// One service of the file.
+/// One service of a Compose file.
 pub struct Container {
     pub name: String,
-    /// In lower case, without tag or digest. Empty if the file does not give it.
+    /// The image name in lower case, without tag or digest. Empty if the file gives none.
     pub image: String,
-    /// The folder that it is built from. With a folder, `image` only names the result.
+    /// The build context folder, if the image is built. In that case `image` only names the result.
     pub build: Option<String>,
-    /// Entry point and command, in lower case.
+    /// The container's entry point and command, in lower case.
     pub command: String,
-    /// A map of variables.
+    /// The container's environment variables, as a map.
     pub environment: Node,
     pub replicas: u64,
     pub has_ports: bool,
-    /// Whether labels or variables ask a reverse proxy to send it requests.
+    /// Whether the container's labels or variables ask a reverse proxy to route requests to it.
     pub is_routed: bool,
     pub has_env_file: bool,
-    /// The names of its address variables that have no host.
+    /// The names of the container's address variables whose values have no host.
     pub unset_addresses: Vec<String>,
-    /// Whether others wait until it has ended.
+    /// Whether other services wait for this container to complete, as for a one-off job.
     pub runs_once: bool,
-    /// The profiles that start it. Empty if it always starts.
+    /// The Compose profiles that start the container. Empty if it always starts.
     pub profiles: Vec<String>,
     pub references: Vec<Reference>,
 }
@@ -98,7 +98,8 @@ fn is_routed(service: &Node) -> bool {
         && !entries().any(|(name, value)| &**name == "traefik.enable" && value.text() == Some("false"))
 }
 
-/// The empty profile, which an unset variable gives, is always active.
+/// Returns a service's profiles, or none if it always starts. The empty profile, which an unset variable
+/// yields, is always active.
 fn profiles(service: &Node) -> Vec<String> {
     let profiles = || service.get("profiles").items().iter().filter_map(Node::text);
     if profiles().any(str::is_empty) { Vec::new() } else { profiles().map(str::to_string).collect() }
@@ -111,7 +112,7 @@ fn image_name(image: &str) -> String {
     format!("{path}/{name}").trim_start_matches('/').to_ascii_lowercase()
 }
 
-/// A name as a design can hold it.
+/// Sanitizes a service name for use in a design: trimmed, truncated and without control characters.
 pub fn shown(name: &str) -> String {
     name.trim().chars().filter(|letter| !letter.is_control()).take(NAME_CHARS_MAX - 16).collect()
 }

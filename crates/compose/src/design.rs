@@ -1,4 +1,4 @@
-//! Writes parts and wires as a scenario, without what keeps it from running.
+//! Builds a scenario from the imported parts and wires, and removes whatever would make it invalid.
 
 use crate::container::shown;
 use crate::parts::Part;
@@ -49,7 +49,7 @@ pub fn scenario(
     Ok(scenario)
 }
 
-/// Lists the wires by what they do, which a Compose file never says.
+/// Adds import notes that say how each connection is assumed to be used, which a Compose file never states.
 fn explain_wires(design: &Design, drawing: &Drawing, notes: &mut Notes) {
     let mut groups: Vec<(Meaning, Vec<String>)> = Vec::new();
     for wire in design.wires.iter().filter(|wire| design.kind_of(wire.from) != Kind::Users) {
@@ -64,7 +64,8 @@ fn explain_wires(design: &Design, drawing: &Drawing, notes: &mut Notes) {
     }
 }
 
-/// The parts that users reach: the nearest first, and each group of workers only after all parts on the way of a request.
+/// Returns the indices of the components that users reach, nearest first. Background workers come after all
+/// components on the request path.
 fn reached(parts: &[Part], wires: &[Wire], users: usize) -> Vec<usize> {
     let (mut reached, mut next) = (vec![users], 0);
     while let Some(&part) = reached.get(next) {
@@ -85,7 +86,8 @@ fn reached(parts: &[Part], wires: &[Wire], users: usize) -> Vec<usize> {
     reached
 }
 
-/// The parts that users reach, as far as a design has room.
+/// Builds the `design` JSON from the components that users reach, up to the maximum numbers of components and
+/// wires.
 fn drawn(parts: &[Part], wires: &[Wire], users: usize, notes: &mut Notes) -> Value {
     let reached = reached(parts, wires, users);
     let mut design = json!({"parts": {}, "wires": []});
@@ -101,7 +103,7 @@ fn drawn(parts: &[Part], wires: &[Wire], users: usize, notes: &mut Notes) -> Val
             false => text!("import.unreached", service = part.name),
         });
     }
-    // Of a circle, the wire that leads back towards the users goes.
+    // In a cycle, the wire that leads back toward the users is dropped.
     for wire in reached.iter().flat_map(|from| wires.iter().filter(move |wire| wire.from == *from)) {
         let (Some(from), Some(to)) = (&keys[wire.from], &keys[wire.to]) else { continue };
         let drawing = Drawing::new(design.clone());
@@ -124,7 +126,8 @@ fn drawn(parts: &[Part], wires: &[Wire], users: usize, notes: &mut Notes) -> Val
     design
 }
 
-/// The part's name if that can be a key, and else the key of its kind, with a number where that is taken.
+/// Returns an unused key for a component: its name if that is a valid key, or else its type's default key,
+/// numbered if necessary.
 fn free_key(part: &Part, taken: &Value) -> String {
     let keys = (1..).map(|number| {
         if number == 1 { part.kind.key().to_string() } else { format!("{}-{number}", part.kind.key()) }
@@ -174,7 +177,8 @@ fn section(part: &Part, key: &str, notes: &mut Notes) -> Value {
     section
 }
 
-/// Edits the design until it runs and users reach all of it. Where a part is blamed, a wire of it goes if that helps, and else the part.
+/// Prunes the imported design until it is valid and users reach every component. A component with a
+/// validation error loses one wire if that helps, and is otherwise removed.
 fn leave_out_refused(scenario: &mut Value, notes: &mut Notes) -> Result<Design, ImportError> {
     let (mut spare_store, mut given) = (None, Vec::new());
     let design = loop {
@@ -189,7 +193,7 @@ fn leave_out_refused(scenario: &mut Value, notes: &mut Notes) -> Result<Design, 
                 notes
                     .left_out
                     .push(text!("import.unreached", service = drawing.name(&design.parts[part].key)));
-                take_away(scenario, &design.parts[part].key, None);
+                remove_wire_or_part(scenario, &design.parts[part].key, None);
                 continue;
             }
             Err(error) => error,
@@ -197,7 +201,7 @@ fn leave_out_refused(scenario: &mut Value, notes: &mut Notes) -> Result<Design, 
         let why = sentence(&error, &drawing);
         if let Some((from, to)) = blamed_wire(scenario, &drawing, &error) {
             notes.left_out.push(text!("import.wire", from = drawing.name(from), to = drawing.name(to), why));
-            take_away(scenario, from, Some(to));
+            remove_wire_or_part(scenario, from, Some(to));
             continue;
         }
         let Some(part) =
@@ -209,14 +213,15 @@ fn leave_out_refused(scenario: &mut Value, notes: &mut Notes) -> Result<Design, 
             given.push(drawing.name(part));
         } else {
             notes.left_out.push(why);
-            take_away(scenario, part, None);
+            remove_wire_or_part(scenario, part, None);
         }
     };
     notes.guessed.extend((!given.is_empty()).then(|| text!("import.no-store", services = given.join(", "))));
     Ok(design)
 }
 
-/// A simulated service answers from a store. If no service has one, those that need one share a database.
+/// Wires a service to a shared placeholder database if no service has a real store, because a simulated
+/// service needs one. Returns `None` if nothing was changed.
 fn give_store(scenario: &mut Value, service: &str, spare: &mut Option<String>) -> Option<()> {
     let mut drawing = Drawing::new(scenario.pointer(DESIGN)?.clone());
     let keeps = |(from, to): (&str, &str)| {
@@ -239,7 +244,8 @@ fn give_store(scenario: &mut Value, service: &str, spare: &mut Option<String>) -
     Some(())
 }
 
-/// The wire that an error names, or the last one of its part without which the error is gone.
+/// Returns the wire that a validation error names, or else the faulty component's last wire whose removal
+/// clears the error.
 fn blamed_wire<'d>(
     scenario: &Value,
     drawing: &'d Drawing,
@@ -251,7 +257,7 @@ fn blamed_wire<'d>(
     let blamed = blamed(error)?;
     let helps = |(from, to): &(&str, &str)| {
         let mut without = scenario.clone();
-        take_away(&mut without, from, Some(to));
+        remove_wire_or_part(&mut without, from, Some(to));
         from_tree(&without, None).err().is_none_or(|other| other != *error)
     };
     drawing
@@ -270,13 +276,16 @@ fn sentence(error: &ScenarioError, drawing: &Drawing) -> String {
     let said = error.to_string();
     let problem = said.split_once(": ").map_or(&*said, |(_, problem)| problem);
     // The advice is for somebody who draws.
-    let problem = in_words(problem.split([';', ':']).next().unwrap_or(problem), drawing, |_| None);
-    // Refusals are English in every language.
-    format!("{} {problem}.", blamed(error).map_or_else(|| "It".to_string(), |key| drawing.name(key)))
+    let problem =
+        in_words(problem.split([';', ':', '；', '：']).next().unwrap_or(problem), drawing, |_| None);
+    format!(
+        "{} {problem}.",
+        blamed(error).map_or_else(|| text!("refusal.it").to_string(), |key| drawing.name(key))
+    )
 }
 
-/// A wire, or a part with its wires.
-fn take_away(scenario: &mut Value, part: &str, to: Option<&str>) {
+/// Removes the wire from `part` to `to`, or, if `to` is `None`, the part with all its wires.
+fn remove_wire_or_part(scenario: &mut Value, part: &str, to: Option<&str>) {
     let Some(design) = scenario.pointer_mut(DESIGN) else { return };
     let mut drawing = Drawing::new(design.clone());
     let wires: Vec<[String; 2]> =

@@ -1,29 +1,32 @@
-//! The products that the importer knows, by the words in their names.
+//! The products that the importer recognizes by keywords in their names.
 
 use faultline_board::Kind;
 use faultline_texts::text;
 
-/// What a container is for.
+/// The function of a container in the imported system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
     Part(Kind),
-    /// A database that is no SQL server with a primary. It is simulated as one.
+    /// A database, such as MongoDB, that has no model of its own and is simulated as a SQL server with a
+    /// primary.
     OtherDatabase,
-    /// A database whose nodes agree by Raft.
+    /// A database whose nodes replicate by Raft.
     RaftDatabase,
     /// A node of a PostgreSQL cluster with one primary, such as Patroni manages.
     ClusterDatabase,
-    /// Kafka Connect, Debezium and the like: it copies a database's writes to a log.
+    /// A change-data-capture connector, such as Debezium or Kafka Connect, which copies a database's writes
+    /// to a log.
     Connector,
-    /// A pool or a router: its callers reach the stores behind it.
+    /// A connection pooler or query router, whose callers are wired to the stores behind it.
     Proxy,
     Omitted(Omitted),
-    /// A program of the project's own.
+    /// The project's own application code.
     Application,
 }
 
 impl Role {
-    /// The kind of part that simulates it.
+    /// Returns the type of simulated component for a container with this role; `None` if it gets no
+    /// component.
     pub fn kind(self) -> Option<Kind> {
         match self {
             Role::Part(kind) => Some(kind),
@@ -33,7 +36,7 @@ impl Role {
         }
     }
 
-    /// Whether it holds rows, files or messages.
+    /// Returns whether a container with this role holds rows, files or messages.
     pub fn holds_data(self) -> bool {
         self.kind().is_some_and(|kind| {
             !matches!(kind, Kind::Service | Kind::LoadBalancer | Kind::Cdn | Kind::ThirdParty)
@@ -60,7 +63,8 @@ impl Omitted {
     }
 }
 
-/// Words of the names of images. The first row that has one decides, so `postgres-exporter` and `kafka-ui` are no stores.
+/// The keywords in image names that identify each role. The first matching row wins, so `postgres-exporter`
+/// and `kafka-ui` are not stores.
 const IMAGES: [(Role, &str); 19] = [
     (
         Role::Omitted(Omitted::Monitoring),
@@ -112,7 +116,8 @@ const IMAGES: [(Role, &str); 19] = [
     ),
 ];
 
-/// Whether a text has one of some words, with no letter beside it.
+/// Returns whether `text` contains any of the space-separated `words`, with no letter directly before or
+/// after.
 pub fn has_word(text: &str, words: &str) -> bool {
     words.split_whitespace().any(|word| {
         text.match_indices(word).any(|(at, _)| {
@@ -122,12 +127,12 @@ pub fn has_word(text: &str, words: &str) -> bool {
     })
 }
 
-/// The product that a name mentions.
+/// Returns the role of the first known product that a name mentions.
 pub fn product(name: &str) -> Option<Role> {
     IMAGES.iter().find(|(_, words)| has_word(name, words)).map(|(role, _)| *role)
 }
 
-/// The product that has exactly this name.
+/// Returns the role of the known product with exactly this name.
 pub fn product_called(name: &str) -> Option<Role> {
     IMAGES.iter().find(|(_, words)| words.split_whitespace().any(|word| word == name)).map(|(role, _)| *role)
 }

@@ -11,7 +11,7 @@
 
 use crate::node::Node;
 
-/// Interpolates every value below a node, and no key. Sets `has_variables` if there is a variable.
+/// Interpolates every value in a YAML tree, but no keys. Sets `has_variables` if a variable occurs.
 pub fn interpolate(node: &Node, has_variables: &mut bool) -> Node {
     match node {
         Node::Text(text) if text.contains('$') => Node::Text(substitute(text, has_variables).into()),
@@ -24,17 +24,19 @@ pub fn interpolate(node: &Node, has_variables: &mut bool) -> Node {
     }
 }
 
-/// An open brace inside of a variable.
+/// An unclosed brace within a variable expression.
 enum Brace {
-    /// `${X:-`: the text up to the closing brace is the result.
+    /// A brace opened by `${X:-`. The text up to the closing brace is the variable's default value, and is
+    /// kept.
     Default,
-    /// Any other `${X`: the result is cut back to this length at the closing brace.
+    /// A brace opened by a `${X` without a default. At the closing brace, the output is truncated to this
+    /// length, which discards the enclosed text.
     Discard(usize),
-    /// A `{` in a default, as in JSON.
+    /// A literal `{` within a default value, as in JSON.
     Literal,
 }
 
-/// Uses a stack instead of recursion, so nesting needs no limit.
+/// Substitutes the variables in a string. Uses a stack instead of recursion, so nesting needs no limit.
 fn substitute(mut rest: &str, has_variables: &mut bool) -> String {
     let (mut result, mut open) = (String::new(), Vec::new());
     while let Some(letter) = rest.chars().next() {
@@ -67,7 +69,7 @@ fn substitute(mut rest: &str, has_variables: &mut bool) -> String {
     result
 }
 
-/// The text after a variable's name, if it begins with one.
+/// Strips a leading variable name from `text`; `None` if the text does not start with one.
 fn after_name(text: &str) -> Option<&str> {
     text.starts_with(|first: char| first.is_ascii_alphabetic() || first == '_')
         .then(|| text.trim_start_matches(|letter: char| letter.is_ascii_alphanumeric() || letter == '_'))

@@ -1,16 +1,17 @@
-//! Makes a scenario of a Docker Compose file.
+//! Imports a Docker Compose file as a scenario.
 //!
 //! ```text
 //! text ─ yaml ─▶ documents ─ project ─▶ services ─ container ─▶ containers ─ roles, parts ─▶ parts ─ wires, design ─▶ scenario
 //! ```
 //!
-//! A Compose file says what runs and who knows whom, but not what they say to each other. So much is a guess, and each guess is reported.
-//! Only the names of services and their numbers reach the scenario or a message. No value of the environment, command or image does.
+//! A Compose file says which services run and which reference each other, but not what traffic they exchange.
+//! So much is guessed, and every guess is reported. Only the names and counts of services reach the scenario
+//! or a message; no environment value, command or image does.
 //!
-//! Left out: other files (`.env`, `env_file`, `include`, a proxy's configuration), which networks keep services apart, volumes, health
-//! checks and resource limits.
+//! Left out: other files (`.env`, `env_file`, `include`, a proxy's configuration), isolation by networks,
+//! volumes, health checks and resource limits.
 //!
-//! **To recognise another image.** A word in `images.rs`. Test: `tests/suite/roles.rs`.
+//! **To recognise another image.** Add a keyword in `images.rs`. Test: `tests/suite/roles.rs`.
 
 mod capture;
 mod container;
@@ -34,22 +35,22 @@ use faultline_scenario::ScenarioError;
 use serde_json::Value;
 use thiserror::Error;
 
-/// The largest file that is read.
+/// Maximum size of a Compose file, in bytes.
 pub const BYTES_MAX: usize = 1 << 20;
-/// The most services in a file.
+/// Maximum number of services in a Compose file.
 pub const SERVICES_MAX: usize = 200;
 
-/// A scenario, and how it differs from its Compose file.
+/// An imported scenario, with notes on how it differs from its Compose file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Imported {
-    /// As a scenario file. It is valid.
+    /// The imported scenario as JSON. It is always valid.
     pub scenario: Value,
-    /// A sentence for each.
+    /// One sentence for each guess that the importer made.
     pub guessed: Vec<String>,
     pub left_out: Vec<String>,
 }
 
-/// Why there is no scenario.
+/// Why a Compose file could not be imported.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum ImportError {
     #[error("it is larger than {} MiB, which is the limit for a Compose file", BYTES_MAX >> 20)]
@@ -96,14 +97,14 @@ pub enum ImportError {
     Refused(ScenarioError),
 }
 
-/// What is said beside the scenario.
+/// The importer's notes for the user: what it guessed, and what it left out.
 #[derive(Default)]
 struct Notes {
     guessed: Vec<String>,
     left_out: Vec<String>,
 }
 
-/// Reads a Compose file of any version.
+/// Imports a Compose file of any format version as a scenario.
 pub fn import(text: &str) -> Result<Imported, ImportError> {
     if text.len() > BYTES_MAX {
         return Err(ImportError::TooLarge);

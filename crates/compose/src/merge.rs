@@ -6,14 +6,17 @@
 use crate::node::Node;
 use std::collections::BTreeMap;
 
-/// Merges `later` onto `earlier`. The result has no tags, and `earlier` must have none.
+/// Merges the service definition `later` onto `earlier`. The result has no YAML tags, and `earlier` must have
+/// none.
 ///
-/// Short forms become maps, so `environment`, `labels`, `depends_on`, `networks` and `build` are maps in the result.
+/// Short forms are expanded, so `environment`, `labels`, `depends_on`, `networks` and `build` are maps in the
+/// result.
 pub fn service(earlier: &Node, later: &Node) -> Node {
     merge(earlier, later, "")
 }
 
-/// `field` is the key of the service, or of its `deploy`, that holds the values. It is empty for the service itself.
+/// Merges two values of a service definition. `field` is their key in the service or in its `deploy`, and is
+/// empty for the service itself.
 fn merge(earlier: &Node, later: &Node, field: &str) -> Node {
     match (earlier, long_form(later, field)) {
         (_, Node::Reset) => Node::Null,

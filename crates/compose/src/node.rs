@@ -1,18 +1,19 @@
-//! A YAML value.
+//! The YAML tree that the importer works on.
 
 use std::rc::Rc;
 
-/// The size that a value counts besides its text.
+/// The bytes that each YAML value counts toward the size limit, in addition to its text.
 pub const NODE_BYTES: usize = 16;
 
-/// Numbers and booleans are text. Clones share their entries, as an alias shares those of its anchor.
+/// A YAML value. Numbers and booleans are kept as text. Clones share their entries, as an alias shares those
+/// of its anchor.
 #[derive(Clone, Debug, Default)]
 pub enum Node {
     #[default]
     Null,
     Text(Rc<str>),
     List(Rc<[Node]>),
-    /// In file order, with unique keys.
+    /// A mapping with unique keys, in file order.
     Map(Rc<[(Rc<str>, Node)]>),
     /// A value tagged `!reset`. Merging removes it.
     Reset,
@@ -21,7 +22,7 @@ pub enum Node {
 }
 
 impl Node {
-    /// Null if there is no such key.
+    /// Returns the value of a key in a YAML map; `Node::Null` if the key is missing.
     pub fn get(&self, key: &str) -> &Node {
         self.entries().iter().find(|(other, _)| **other == *key).map_or(&Node::Null, |(_, value)| value)
     }
@@ -34,7 +35,7 @@ impl Node {
         if let Node::Map(entries) = self.untagged() { entries } else { &[] }
     }
 
-    /// The items of a list. A single value is a list of one.
+    /// Returns the items of a YAML list. A single value counts as a list of one.
     pub fn items(&self) -> &[Node] {
         match self.untagged() {
             Node::Null => &[],
@@ -51,7 +52,7 @@ impl Node {
         if let Node::Override(value) = self { value } else { self }
     }
 
-    /// The size with every alias written out.
+    /// Returns the value's size in bytes with every alias expanded.
     pub fn bytes(&self) -> usize {
         NODE_BYTES
             + match self {

@@ -1,9 +1,10 @@
-//! From containers to parts: copies of one thing become one part, and what serves no request is left out.
+//! Turns containers into parts. Replicas of one service become one part, and containers that serve no
+//! requests are left out.
 
 use crate::container::Container;
 use crate::images::{Omitted, Role, has_word, product};
 use crate::references::Reference;
-use crate::roles::{Evidence, is_called_replica, is_called_worker, role};
+use crate::roles::{Evidence, is_named_replica, is_named_worker, role};
 use crate::{Notes, capture, profiles, store_proxies};
 use faultline_board::Kind;
 use faultline_texts::text;
@@ -12,23 +13,24 @@ use faultline_texts::text;
 pub struct Part {
     pub name: String,
     pub kind: Kind,
-    /// Its containers.
+    /// The number of containers that this component represents.
     pub count: u64,
     pub has_raft: bool,
     pub has_ports: bool,
     pub is_routed: bool,
-    /// Whether it names a reverse proxy that it is taken to stand behind.
+    /// Whether this component is assumed to be behind a reverse proxy that it lists as a dependency.
     pub waits_for_proxy: bool,
-    /// Whether its addresses may stand where they cannot be read.
+    /// Whether some of the part's addresses may be set where the importer cannot see them, such as in an
+    /// `env_file`.
     pub has_hidden_addresses: bool,
-    pub is_called_worker: bool,
-    /// Whether some of what it knows is a guess.
+    pub is_named_worker: bool,
+    /// Whether some of the part's dependencies were guessed.
     pub has_guessed_wires: bool,
-    /// The parts that it names, by their places.
+    /// The indices of the parts that this part references.
     pub dependencies: Vec<usize>,
-    /// Those of them that it names only as brokers of jobs.
+    /// The dependencies that this component uses only as job queue brokers.
     pub brokers: Vec<usize>,
-    /// The logs and queues that a connector copies its writes to.
+    /// The indices of the logs and queues to which a connector copies this part's writes.
     pub captured_to: Vec<usize>,
 }
 
@@ -44,7 +46,7 @@ impl Part {
             is_routed: false,
             waits_for_proxy: false,
             has_hidden_addresses: false,
-            is_called_worker: false,
+            is_named_worker: false,
             has_guessed_wires: false,
             dependencies,
             brokers,
@@ -78,7 +80,8 @@ pub fn of(mut containers: Vec<Container>, notes: &mut Notes) -> Vec<Part> {
     parts
 }
 
-/// An unset `REDIS_HOST` or `DB_URL` means the first store of that name or product, unless the application names such a store already.
+/// Guesses the target of an address variable without a host, such as `REDIS_HOST` or `DB_URL`: the first
+/// store of that name or product, unless the application already references such a store.
 fn guess_unset_addresses(containers: &mut [Container], roles: &[Role], notes: &mut Notes) {
     for place in (0..containers.len()).filter(|place| roles[*place] == Role::Application) {
         for variable in containers[place].unset_addresses.clone() {
@@ -108,12 +111,13 @@ fn guess_unset_addresses(containers: &mut [Container], roles: &[Role], notes: &m
     }
 }
 
-/// Returns the parts, and the place of each container's part.
+/// Groups containers into simulated components. Returns the components, and the index of each container's
+/// component.
 fn group(containers: &[Container], roles: &[Role], notes: &mut Notes) -> (Vec<Part>, Vec<Option<usize>>) {
     let (mut parts, mut places) = (Vec::<Part>::new(), vec![None::<usize>; containers.len()]);
     let mut order: Vec<usize> = (0..containers.len()).collect();
     // A part is named after its primary.
-    order.sort_by_key(|place| is_called_replica(&containers[*place]));
+    order.sort_by_key(|place| is_named_replica(&containers[*place]));
     for place in order {
         let (container, role) = (&containers[place], roles[place]);
         let Some(kind) = kind_of(container, role, notes) else { continue };
@@ -145,12 +149,12 @@ fn group(containers: &[Container], roles: &[Role], notes: &mut Notes) -> (Vec<Pa
         parts[at].has_ports |= container.has_ports;
         parts[at].is_routed |= container.is_routed;
         parts[at].has_hidden_addresses |= container.has_env_file || !container.unset_addresses.is_empty();
-        parts[at].is_called_worker |= is_called_worker(container);
+        parts[at].is_named_worker |= is_named_worker(container);
     }
     (parts, places)
 }
 
-/// Says what decided the role of each container that starts.
+/// Adds notes that say which evidence decided the role of each container that starts.
 fn explain_roles(containers: &[Container], roles: &[Role], evidence: &[Evidence], notes: &mut Notes) {
     let (mut by_image, mut unknown, mut omitted) = (Vec::new(), Vec::new(), Vec::new());
     for ((container, role), evidence) in containers.iter().zip(roles).zip(evidence) {
@@ -176,7 +180,8 @@ fn explain_roles(containers: &[Container], roles: &[Role], evidence: &[Evidence]
     }
 }
 
-/// Adds the parts that a container names, directly or through proxies and jobs.
+/// Adds to a part's dependencies the parts that its container references, directly or through proxies and
+/// jobs.
 fn add_dependencies(
     part: &mut Part,
     container: &Container,
@@ -221,7 +226,8 @@ fn add_dependencies(
     }
 }
 
-/// Returns `None`, with a note, for a container that is no part. Connectors get their note from [`capture`].
+/// Returns the type of simulated component that a container becomes, or `None`, with an import note, if it is
+/// left out. Connectors get their note from [`capture`].
 fn kind_of(container: &Container, role: Role, notes: &mut Notes) -> Option<Kind> {
     let service = &container.name;
     notes.left_out.push(match role {
@@ -234,7 +240,8 @@ fn kind_of(container: &Container, role: Role, notes: &mut Notes) -> Option<Kind>
     None
 }
 
-/// Whether two containers with the same role are nodes of one part.
+/// Returns whether two containers with the same role are nodes of one component, such as replicas of one
+/// database.
 fn are_copies(containers: &[Container], places: [usize; 2], role: Role, kind: Kind) -> bool {
     let [one, other] = places.map(|place| &containers[place]);
     let stem = |container: &Container| {
@@ -260,10 +267,10 @@ fn are_copies(containers: &[Container], places: [usize; 2], role: Role, kind: Ki
         }
         Kind::Database | Kind::Cache | Kind::Queue => {
             // A replica that names another container follows that one.
-            are_linked && (is_alike || is_called_replica(other))
+            are_linked && (is_alike || is_named_replica(other))
                 || is_alike
                     && (is_numbered && have_same_callers
-                        || is_called_replica(other) && other.references.is_empty())
+                        || is_named_replica(other) && other.references.is_empty())
         }
         _ => is_alike && is_numbered,
     }

@@ -8,10 +8,11 @@ use crate::images::Role;
 use faultline_board::Kind;
 use faultline_texts::text;
 
-/// Clears the profiles of the containers that are taken to start.
+/// Activates Compose profiles, by clearing the profiles of the containers that are assumed to start.
 ///
-/// If every container has a profile, all start. Otherwise the first profile with an application starts if no application does, or else
-/// the first with a load balancer that has ports, if users can reach nothing.
+/// If every container has a profile, all start. Otherwise, if no application starts, the first profile with
+/// an application is activated. Failing that, if users can reach nothing, the first profile with a load
+/// balancer that publishes ports is activated.
 pub fn activate(containers: &mut [Container], roles: &[Role], notes: &mut Notes) {
     let all = || containers.iter().zip(roles.iter().copied());
     let started = || all().filter(|(container, _)| container.profiles.is_empty());

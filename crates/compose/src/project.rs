@@ -9,17 +9,18 @@ use crate::{ImportError, Notes, SERVICES_MAX, merge};
 use faultline_texts::text;
 use std::rc::Rc;
 
-/// The longest chain of `extends`.
+/// Maximum length of a chain of `extends`.
 pub const EXTENDS_MAX: usize = 16;
 
 #[derive(Default)]
 pub struct Project {
     pub name: Option<String>,
-    /// In file order, as [`merge::service`] returns them.
+    /// The project's services in file order, normalized by [`merge::service`].
     pub services: Vec<(Rc<str>, Node)>,
-    /// The size of all merge results so far, which bounds the work.
+    /// The total size of all merge results so far. A limit on it bounds the importer's work.
     merged_bytes: usize,
-    /// The services that use variables, and those that extend a service of another file.
+    /// The names of the services that use variables. `incomplete` lists those that extend a service in
+    /// another file.
     with_variables: Vec<String>,
     incomplete: Vec<String>,
 }
@@ -89,7 +90,8 @@ impl Project {
         check_count(self.services.len())
     }
 
-    /// What a service inherits through `extends`, from its own document or else from an earlier one.
+    /// Returns the definition that a service inherits through `extends`, from its own YAML document or else
+    /// from an earlier one.
     fn base(&mut self, name: &str, service: &Node, own: &[(Rc<str>, Node)]) -> Result<Node, ImportError> {
         let mut chain = Vec::new();
         let mut extends = service.get("extends").clone();
@@ -119,7 +121,7 @@ impl Project {
     }
 }
 
-/// In the first version of the format, services are at the top level.
+/// Returns a document's map of services. In version 1 of the Compose format, services are at the top level.
 fn services_in(document: &Node) -> &Node {
     let is_service = |node: &Node| ["image", "build", "extends"].iter().any(|key| !node.get(key).is_null());
     let services = document.get("services");

@@ -4,7 +4,7 @@ use crate::node::Node;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Words of a variable's name which say that its value is an address.
+/// Words in a variable's name that indicate that its value is an address.
 const ADDRESS_WORDS: [&str; 16] = [
     "host",
     "url",
@@ -24,19 +24,21 @@ const ADDRESS_WORDS: [&str; 16] = [
     "master",
 ];
 
-/// Words of a variable's name which say that it lists callers, and not who is called.
+/// Words in a variable's name that indicate that it lists callers rather than call targets.
 const CALLER_WORDS: [&str; 5] = ["allowed", "cors", "origin", "no_proxy", "trusted"];
 
-/// Maximum number of unset addresses kept for a service, and of characters in their names.
+/// Maximum number of address variables without a host that are kept for a service. Also the maximum length of
+/// their names.
 const UNSET_MAX: usize = 64;
 
-/// Another service that a service names.
+/// A reference from one Compose service to another.
 pub struct Reference {
-    /// Its place in the file.
+    /// The index of the referenced service in the file.
     pub to: usize,
-    /// Whether only variables for brokers of jobs name it, such as `CELERY_BROKER_URL`. `None` if no variable does.
+    /// Whether only job-broker variables, such as `CELERY_BROKER_URL`, reference the service. `None` if no
+    /// variable references it.
     pub is_broker: Option<bool>,
-    /// Whether a variable for a database's address names it.
+    /// Whether a database address variable references the service.
     pub is_database: bool,
 }
 
@@ -46,7 +48,7 @@ impl Reference {
     }
 }
 
-/// The place of a service by every name that reaches it, in lower case.
+/// Maps every host name that reaches a service, in lower case, to the service's index.
 pub struct Hosts(BTreeMap<String, usize>);
 
 impl Hosts {
@@ -71,12 +73,12 @@ impl Hosts {
         self.0.get(&host.trim().to_ascii_lowercase()).copied()
     }
 
-    /// Whether `depends_on` or `links` name a service that the file does not have.
+    /// Returns whether a service's `depends_on` or `links` name a service that the file does not define.
     pub fn lack_dependency_of(&self, service: &Node) -> bool {
         declared(service).any(|name| self.find(name).is_none())
     }
 
-    /// One reference for each service that is named, in the order of first mention.
+    /// Returns one reference for each service that the given service mentions, in order of first mention.
     pub fn named_by(&self, service: &Node, command: &str) -> Vec<Reference> {
         let mut found: Vec<Reference> = Vec::new();
         let mut add = |host: &str, variable: Option<(bool, bool)>| {
@@ -106,7 +108,8 @@ impl Hosts {
     }
 }
 
-/// The names, in lower case, of the address variables that have no host, because it comes from the shell or from `.env`.
+/// Returns the lower-case names of a service's address variables that have no host, because the host comes
+/// from the shell or from `.env`.
 pub fn unset_addresses(service: &Node) -> Vec<String> {
     let lacks_host =
         |value: &str| value.is_empty() || ["@:", "@/", "//:/"].iter().any(|gap| value.contains(gap));
@@ -129,7 +132,8 @@ fn declared(service: &Node) -> impl Iterator<Item = &str> {
     awaited.chain(links.map(|link| link.split(':').next().unwrap_or(link)))
 }
 
-/// The words of a value that stand where a host does: `//db`, `@db`, `db:5432` or `host=db`. In an address, also a word that stands alone.
+/// Returns the words of a value that are in a host's position: `//db`, `@db`, `db:5432` or `host=db`. If
+/// `is_address`, a bare word counts too.
 fn addresses(value: &str, is_address: bool) -> impl Iterator<Item = &str> {
     let is_of_host = |letter: char| letter.is_ascii_alphanumeric() || "._-".contains(letter);
     let mut at = 0;

@@ -11,39 +11,40 @@ use crate::container::Container;
 use crate::images::{Omitted, Role, has_word, product, product_called};
 use faultline_board::Kind;
 
-/// Words in the name or the command of a worker.
+/// Words in a container's name or command that indicate a worker.
 const WORKERS: &str = "worker workers consumer consumers sidekiq celery celeryworker resque horizon queue:work processor subscriber";
 const JOBS: &str = "migrate migration migrations migrator seed seeder loader init setup bootstrap cron cronjob beat celerybeat scheduler \
                     backup cleanup nightly installer createbuckets";
 const TESTS: &str = "test tests e2e";
-/// Executables that are the product in their name, whichever image holds them.
+/// Server executables that identify their product, whichever image contains them.
 const SERVER_PROGRAMS: &str = "etcd consul haproxy nginx envoy caddy traefik redis-server valkey-server memcached postgres mysqld mongod mongos \
                                patroni pgbouncer minio cockroach tikv-server tidb-server pd-server nats-server";
-/// Programs in a store's image that call the store.
+/// Client programs that ship in a store's image and call that store.
 const CLIENT_PROGRAMS: &str =
     "psql pg_dump mysql mysqldump mongosh mongoimport cqlsh redis-cli kafka-topics kafka-topics.sh rpk mc";
-/// A name with one of these is a program that uses the product in its name, as `kafka-consumer` does.
+/// Words that mark a container as a client of the product in its name, as in `kafka-consumer`.
 const CLIENTS: &str = "api app service client consumer producer worker demo example web backend frontend etl to sync sink bridge meta \
                        importer indexer reader writer listener publisher";
-/// Beside a store's name, these make a tool: `kafka-manager`.
+/// Words that mark a container as an admin tool when they appear with a store's name, as in `kafka-manager`.
 const TOOLS: &str = "ui gui manager admin cli tools insight browser viewer head";
-/// Beside a web server's name, these make an application: `php-nginx`.
+/// Words that mark a container as an application when they appear with a web server's name, as in
+/// `php-nginx`.
 const RUNTIMES: &str =
     "php fpm uwsgi gunicorn flask django python laravel symfony wordpress ruby rails passenger nodejs";
-/// Words that leave a product's name its meaning: `redis-primary`.
+/// Words that qualify a product's name without changing its role, as in `redis-primary`.
 const QUALIFIERS: &str = "primary master leader main replica slave standby secondary follower read node server cluster broker db cache \
                           store proxy lb local custom my dev test";
 
-/// What decided a role.
+/// The evidence that decided a container's role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Evidence {
-    /// The file says so.
+    /// The Compose file states the role explicitly.
     Stated,
     Image,
-    /// The command or the variables.
+    /// The container's command or environment variables decided its role.
     Command,
     Name,
-    /// Nothing is known about it.
+    /// There was no evidence, so the container is assumed to be an application.
     None,
 }
 
@@ -82,7 +83,7 @@ pub fn role(containers: &[Container], place: usize) -> (Role, Evidence) {
     (role, evidence)
 }
 
-/// The file name of the program that a container starts, also through `sh -c`.
+/// Returns the file name of the program that a container starts, looking through `sh -c`.
 pub fn program(container: &Container) -> &str {
     let words = container.command.split_whitespace();
     let mut names = words.map(|word| word.trim_matches(['"', '\'']).rsplit('/').next().unwrap_or_default());
@@ -117,7 +118,8 @@ fn by_image(path: &str) -> Option<Role> {
     mentioned(image).or_else(|| product(owner).filter(|_| is_generic))
 }
 
-/// The product in a name, unless the other words say that it is something else.
+/// Returns the role of the product that a name mentions, unless other words in the name indicate a client, a
+/// tool or an application.
 fn mentioned(name: &str) -> Option<Role> {
     match product(name)? {
         Role::Part(Kind::LoadBalancer) if has_word(name, RUNTIMES) => Some(Role::Application),
@@ -127,7 +129,8 @@ fn mentioned(name: &str) -> Option<Role> {
     }
 }
 
-/// The product in a name that has no other words than numbers and qualifiers.
+/// Returns the role of the product that a name such as `redis-primary` mentions, provided that its other
+/// words are only numbers and qualifiers.
 fn named_exactly(name: &str) -> Option<Role> {
     let is_plain =
         |word: &str| word.len() < 2 || has_word(word, QUALIFIERS) || product_called(word).is_some();
@@ -171,7 +174,7 @@ fn by_name(containers: &[Container], place: usize) -> Option<Role> {
     named_exactly(&name).or_else(of_build).or_else(loosely).or_else(generic)
 }
 
-pub fn is_called_worker(container: &Container) -> bool {
+pub fn is_named_worker(container: &Container) -> bool {
     // Servers have workers too: `gunicorn --workers 4`.
     let is_telling =
         |word: &&str| word.starts_with("--consumer") || !word.starts_with('-') && !word.contains("uvicorn");
@@ -180,11 +183,11 @@ pub fn is_called_worker(container: &Container) -> bool {
         || words.into_iter().any(|word| has_word(word, WORKERS))
 }
 
-pub fn is_called_replica(container: &Container) -> bool {
+pub fn is_named_replica(container: &Container) -> bool {
     has_word(&container.name.to_ascii_lowercase(), "replica replicas slave standby secondary follower read")
 }
 
-/// `orders` of `orders-db`.
+/// Returns the service that a store is named after: `orders` for `orders-db`.
 pub fn owner_of_store(name: &str) -> Option<&str> {
     ["-db", "_db", "-database", "_database"].iter().find_map(|ending| name.strip_suffix(ending))
 }

@@ -12,7 +12,8 @@ pub type Position = (usize, usize);
 /// Maximum number of Unicode spaces that are examined in a line.
 const PER_LINE_MAX: usize = 8;
 
-/// Fails at the first such space, up to `last_line`. Comments, values and the sorted ranges `literals` may contain any character.
+/// Returns an error for the first non-ASCII space that is used as YAML syntax, up to `last_line`. Comments,
+/// values and the sorted source ranges `literals` may contain any character.
 pub fn check(text: &str, last_line: usize, literals: &[Range<Position>]) -> Result<(), ImportError> {
     for (line, content) in (1..=last_line).zip(text.lines()) {
         let spaces = (1..).zip(content.char_indices()).filter(|(_, (_, letter))| is_unicode_space(*letter));
@@ -28,7 +29,7 @@ pub fn check(text: &str, last_line: usize, literals: &[Range<Position>]) -> Resu
     Ok(())
 }
 
-/// What a message calls the character.
+/// Returns the name that an error message uses for a space or invisible character.
 pub fn name(character: char) -> &'static str {
     match character {
         '\u{a0}' | '\u{2007}' | '\u{202f}' => "a no-break space",
@@ -41,7 +42,8 @@ fn is_unicode_space(letter: char) -> bool {
     !letter.is_ascii() && letter.is_whitespace() || matches!(letter, '\u{200b}' | '\u{2060}' | '\u{feff}')
 }
 
-/// Whether the place between two halves of a line is in the indentation, after a list's dash, or beside a key's colon.
+/// Returns whether the position between two halves of a line is YAML syntax: in the indentation, after a
+/// list's dash, or beside a key's colon.
 fn is_syntax(before: &str, after: &str) -> bool {
     if before.starts_with('#') || before.contains(" #") {
         return false;

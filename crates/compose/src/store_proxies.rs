@@ -10,7 +10,8 @@ use crate::roles::program;
 use faultline_board::Kind;
 use faultline_texts::text;
 
-/// Gives such containers [`Role::Proxy`]. A proxy that names no store gets references to the databases that no application names.
+/// Assigns [`Role::Proxy`] to containers that only forward queries to a database. A proxy that references no
+/// store is linked to the databases that no application references.
 pub fn resolve(containers: &mut [Container], roles: &mut [Role], notes: &mut Notes) {
     let places = 0..containers.len();
     let is_database =
@@ -64,7 +65,7 @@ fn runs(container: &Container, product: &str) -> bool {
         .any(|text| has_word(text, product))
 }
 
-/// Whether a container is a load balancer that applications use as their database.
+/// Returns whether a container is a load balancer that applications use as their database.
 fn balances_databases(containers: &[Container], roles: &[Role], place: usize, unnamed: &[usize]) -> bool {
     let named = || containers[place].references.iter().map(|reference| roles[reference.to]);
     if roles[place] != Role::Part(Kind::LoadBalancer) || named().any(|role| role == Role::Application) {

@@ -1,4 +1,5 @@
-//! Who calls whom. A file only says who knows whom, so the direction of each wire and the way in for users are worked out here.
+//! Infers which part calls which. A Compose file only has references, so this module works out the direction
+//! of each wire and the entry points for users.
 
 use crate::Notes;
 use crate::parts::Part;
@@ -10,17 +11,18 @@ use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The most services that a store is given to by a guess.
+/// Maximum number of services that are guessed to call a store which no service references.
 const GUESSED_CALLERS_MAX: usize = 3;
 
 pub struct Wire {
     pub from: usize,
     pub to: usize,
-    /// None for the usual one.
+    /// How the caller uses the wire's target; `None` for the default.
     pub meaning: Option<Meaning>,
 }
 
-/// Adds users, and the parts that others cannot run without.
+/// Infers the connections between the imported components. Also adds users, and any components that others
+/// need in order to run.
 pub fn of(parts: &mut Vec<Part>, notes: &mut Notes) -> Vec<Wire> {
     put_services_behind_proxies(parts, notes);
     put_cdns_first(parts, notes);
@@ -67,7 +69,8 @@ fn names(parts: &[Part], places: &[usize]) -> String {
     places.iter().map(|place| parts[*place].name.as_str()).collect::<Vec<&str>>().join(", ")
 }
 
-/// A service that waits for a reverse proxy stands behind it, unless that proxy leads to other services only.
+/// Puts a service that depends on a reverse proxy behind that proxy, unless the proxy leads only to other
+/// services.
 fn put_services_behind_proxies(parts: &mut [Part], notes: &mut Notes) {
     for proxy in of_kind(parts, |kind| matches!(kind, Kind::LoadBalancer | Kind::Cdn)) {
         for service in of_kind(parts, |kind| kind == Kind::Service) {
@@ -87,7 +90,8 @@ fn put_services_behind_proxies(parts: &mut [Part], notes: &mut Notes) {
     }
 }
 
-/// A simulated CDN stands before a load balancer, also where nginx ends TLS before Varnish.
+/// Moves each CDN in front of its load balancer, as the simulator requires, even where nginx terminates TLS
+/// in front of Varnish.
 fn put_cdns_first(parts: &mut [Part], notes: &mut Notes) {
     for cdn in of_kind(parts, |kind| kind == Kind::Cdn) {
         if let Some(balancer) =
@@ -107,7 +111,7 @@ fn put_cdns_first(parts: &mut [Part], notes: &mut Notes) {
     }
 }
 
-/// Stores and proxies wait for containers that they send no requests to.
+/// Drops dependencies that only order start-up: stores and proxies wait for containers that they never call.
 fn drop_startup_dependencies(parts: &mut [Part], notes: &mut Notes) {
     keep_dependencies(parts, notes, |from, to| {
         may_call(from, to)
@@ -115,14 +119,16 @@ fn drop_startup_dependencies(parts: &mut [Part], notes: &mut Notes) {
     });
 }
 
-/// Workers wait for the service whose image or tables they share, and nothing sends them requests.
+/// Drops dependencies on workers, and of workers on services. These are not calls: workers receive no
+/// requests, and only wait at start-up for the service whose image or tables they share.
 fn drop_calls_of_workers(parts: &mut [Part], notes: &mut Notes) {
     keep_dependencies(parts, notes, |from, to| {
         to != Kind::Workers && (from, to) != (Kind::Workers, Kind::Service)
     });
 }
 
-/// Drops every other dependency. Parts that drop the same ones share a note.
+/// Keeps the dependencies that `is_call` accepts, and drops the rest with a note. Parts that drop the same
+/// dependencies share a note.
 fn keep_dependencies(parts: &mut [Part], notes: &mut Notes, is_call: fn(Kind, Kind) -> bool) {
     let mut dropping: BTreeMap<Vec<usize>, Vec<usize>> = BTreeMap::new();
     for from in 0..parts.len() {
@@ -142,13 +148,14 @@ fn keep_dependencies(parts: &mut [Part], notes: &mut Notes, is_call: fn(Kind, Ki
     }
 }
 
-/// Whether a connector copies a database's writes to this part.
+/// Returns whether a connector copies a database's writes to the given part.
 pub fn is_captured_to(parts: &[Part], place: usize) -> bool {
     parts.iter().any(|part| part.captured_to.contains(&place))
 }
 
-/// Addresses often stand in the program or in another file. A store that nobody names goes to the service that it is called
-/// after, or else to those that name nothing.
+/// Guesses the callers of stores that no service references, because addresses are often in code or in
+/// another file. A store goes to the service that it is named after, or else to the services without known
+/// references.
 fn connect_unnamed(parts: &mut [Part], notes: &mut Notes) {
     let services = of_kind(parts, |kind| kind == Kind::Service);
     let mut silent = services.clone();
@@ -177,8 +184,8 @@ fn connect_unnamed(parts: &mut [Part], notes: &mut Notes) {
     }
 }
 
-/// A proxy gets the backends that it names and those whose labels ask for it. If there are none, they are in its own configuration,
-/// and it gets every service that nothing else calls.
+/// Gives each proxy the backends that it references or whose labels ask for it. If there are none, the
+/// backends must be in the proxy's own configuration, so it gets every service that nothing else calls.
 fn find_backends(parts: &mut [Part], notes: &mut Notes) {
     for proxy in of_kind(parts, |kind| matches!(kind, Kind::LoadBalancer | Kind::Cdn)) {
         let mut backends = of_kind(parts, |kind| kind == Kind::Service);
@@ -199,7 +206,7 @@ fn find_backends(parts: &mut [Part], notes: &mut Notes) {
     }
 }
 
-/// A part, and all that it calls directly or indirectly.
+/// Returns a part and all parts that it calls, directly or indirectly.
 fn behind(parts: &[Part], place: usize) -> BTreeSet<usize> {
     let (mut found, mut open) = (BTreeSet::from([place]), vec![place]);
     while let Some(part) = open.pop() {
@@ -208,7 +215,8 @@ fn behind(parts: &[Part], place: usize) -> BTreeSet<usize> {
     found
 }
 
-/// Users call the services with ports and the proxies, except those behind another of them.
+/// Adds a *Users* component that calls the proxies and the services with published ports, except those behind
+/// another such entry point.
 fn add_users(parts: &mut Vec<Part>) {
     let mut entries = of_kind(parts, takes_requests);
     let mut serving = of_kind(parts, |kind| kind == Kind::Service);

@@ -6,7 +6,8 @@ use crate::wires::{Wire, is_called, is_captured_to, of_kind, takes_requests};
 use faultline_board::Kind;
 use faultline_texts::text;
 
-/// A service that is called a worker and names no broker takes the first one that another service names, and so with a store.
+/// Gives a service that is named like a worker, but references no broker, the first broker that another
+/// service uses. A missing store is filled in likewise.
 pub fn connect_workers(parts: &mut [Part], notes: &mut Notes) {
     let used = |parts: &[Part], is_wanted: fn(Kind) -> bool| {
         of_kind(parts, is_wanted).into_iter().find(|place| {
@@ -17,7 +18,7 @@ pub fn connect_workers(parts: &mut [Part], notes: &mut Notes) {
         let knows = |is_wanted: fn(Kind) -> bool| {
             parts[worker].dependencies.iter().any(|other| is_wanted(parts[*other].kind))
         };
-        if !parts[worker].is_called_worker || knows(|kind| kind.is_channel() || kind == Kind::Cache) {
+        if !parts[worker].is_named_worker || knows(|kind| kind.is_channel() || kind == Kind::Cache) {
             continue;
         }
         let Some(broker) = used(parts, Kind::is_channel).or(used(parts, |kind| kind == Kind::Cache)) else {
@@ -34,7 +35,7 @@ pub fn connect_workers(parts: &mut [Part], notes: &mut Notes) {
     }
 }
 
-/// A service that nobody can reach and that knows a broker takes its work from there.
+/// Reclassifies as workers the services that receive no requests but reference a broker.
 pub fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
     let mut queues: Vec<(usize, usize)> = Vec::new();
     for place in of_kind(parts, |kind| kind == Kind::Service) {
@@ -45,7 +46,7 @@ pub fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
         let is_cache = |other: usize| parts[other].kind == Kind::Cache;
         let cache = known(&|other| is_cache(other) && part.brokers.contains(&other)).or(known(&is_cache));
         let Some(source) = known(&|other| parts[other].kind.is_channel())
-            .or(cache.filter(|cache| part.is_called_worker || part.brokers.contains(cache)))
+            .or(cache.filter(|cache| part.is_named_worker || part.brokers.contains(cache)))
         else {
             continue;
         };
@@ -57,7 +58,7 @@ pub fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
         let publishes = |other: usize| {
             other != place
                 && parts[other].dependencies.contains(&source)
-                && (part.is_called_worker || other < place || is_reached(other))
+                && (part.is_named_worker || other < place || is_reached(other))
         };
         // A service that names both the captured database and its log is the writer, unless it is called a worker.
         let is_captured = |other: &Part| {
@@ -66,8 +67,8 @@ pub fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
         };
         let has_publisher = of_kind(parts, |kind| kind == Kind::Service).into_iter().any(publishes)
             || parts.iter().any(is_captured)
-            || part.is_called_worker && is_captured_to(parts, source);
-        if (is_reached(place) || part.has_guessed_wires) && !part.is_called_worker || !has_publisher {
+            || part.is_named_worker && is_captured_to(parts, source);
+        if (is_reached(place) || part.has_guessed_wires) && !part.is_named_worker || !has_publisher {
             continue;
         }
         parts[place].kind = Kind::Workers;
@@ -85,7 +86,8 @@ pub fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
     }
 }
 
-/// A simulated log needs a reader. Files that only demonstrate a connector have none.
+/// Adds workers to each change-data-capture log that has no consumer, because a simulated log needs one.
+/// Files that only demonstrate a connector have none.
 pub fn read_captured_logs(parts: &mut Vec<Part>, notes: &mut Notes) {
     for log in of_kind(parts, Kind::is_channel) {
         if is_captured_to(parts, log) && !is_called(parts, log, |kind| kind == Kind::Workers) {
@@ -96,7 +98,8 @@ pub fn read_captured_logs(parts: &mut Vec<Part>, notes: &mut Notes) {
     }
 }
 
-/// Simulated workers write their result somewhere. Those that name no place take the store of their publisher, or an outside service.
+/// Gives workers without an output their publisher's store, or else an external service, because simulated
+/// workers must write their results somewhere.
 pub fn give_workers_a_store(parts: &mut Vec<Part>, wires: &mut Vec<Wire>, notes: &mut Notes) {
     for workers in of_kind(parts, |kind| kind == Kind::Workers) {
         let called = |from: usize| wires.iter().filter(move |wire| wire.from == from).map(|wire| wire.to);
@@ -113,7 +116,8 @@ pub fn give_workers_a_store(parts: &mut Vec<Part>, wires: &mut Vec<Wire>, notes:
     }
 }
 
-/// A Redis that holds jobs is a queue. For services that have a store, it stays a cache as well.
+/// Turns a Redis that holds jobs into a queue. If services with a store also use it, it stays a cache and a
+/// separate queue is added.
 fn split_queue_off(parts: &mut Vec<Part>, cache: usize, readers: &[usize], notes: &mut Notes) {
     let caches = |part: &Part| {
         let has_store = part.dependencies.iter().any(|other| parts[*other].kind.is_store());

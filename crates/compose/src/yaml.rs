@@ -12,7 +12,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 pub const DEPTH_MAX: usize = 64;
-/// The size of the tree if every alias were written out.
+/// Maximum size of the YAML tree with every alias expanded, in bytes.
 pub const EXPANDED_BYTES_MAX: usize = 8 << 20;
 
 struct Reader<'t> {
@@ -20,15 +20,15 @@ struct Reader<'t> {
     /// Each anchor's value, expanded size and depth.
     anchors: BTreeMap<usize, (Node, usize, usize)>,
     bytes: usize,
-    /// The deepest level below the value that is being read.
+    /// The deepest nesting level reached within the value being read.
     deepest: usize,
-    /// Where quoted and block scalars are, in file order.
+    /// The source ranges of quoted and block scalars, in file order.
     literals: Vec<Range<Position>>,
-    /// The line of the first key that its map already has.
+    /// The line of the first duplicate key in any map.
     repeated_key: Option<usize>,
 }
 
-/// Returns the documents that are not empty.
+/// Parses YAML text, and returns its non-empty documents.
 pub fn parse(text: &str, notes: &mut Notes) -> Result<Vec<Node>, ImportError> {
     let text = text.trim_start_matches('\u{feff}');
     let mut reader = Reader {
@@ -75,7 +75,7 @@ impl<'t> Reader<'t> {
         })
     }
 
-    /// Returns the next value and its line, or `None` at the end of a list or a map.
+    /// Returns the next YAML value and its line, or `None` at the end of a list or a map.
     fn node(&mut self, depth: usize) -> Result<Option<(Node, usize)>, ImportError> {
         let Some((event, span)) = self.next()? else { return Ok(None) };
         let line = span.start.line();
@@ -102,7 +102,7 @@ impl<'t> Reader<'t> {
         Ok(node.map(|node| (node, line)))
     }
 
-    /// Reads the value that an event begins, without its tag.
+    /// Reads the YAML value that starts with a parser event, ignoring its tag.
     fn value(&mut self, event: &Event, span: Span, depth: usize) -> Result<Option<Node>, ImportError> {
         Ok(Some(match event {
             Event::Scalar { value, style, .. } => {
@@ -132,7 +132,8 @@ impl<'t> Reader<'t> {
         std::iter::from_fn(|| self.node(depth).transpose()).collect()
     }
 
-    /// A map's own keys hide those that `<<` merges, and earlier merged keys hide later ones.
+    /// Reads a YAML map. The map's own keys override those merged by `<<`, and earlier merged keys override
+    /// later ones.
     fn map(&mut self, depth: usize) -> Result<Node, ImportError> {
         let (mut own, mut merged, mut seen) = (Vec::new(), Vec::new(), BTreeSet::new());
         for pair in self.nodes(depth)?.chunks_exact(2) {

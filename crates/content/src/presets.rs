@@ -1,9 +1,9 @@
-//! The scenarios that come with the program, the default first.
+//! The bundled scenarios, with the default first.
 
 use faultline_scenario::error::ScenarioError;
 use faultline_scenario::schema::Scenario;
 
-/// A scenario by its name, as text.
+/// A bundled scenario: its name and its JSON text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Preset {
     pub name: &'static str,
@@ -16,21 +16,21 @@ macro_rules! preset {
     };
 }
 
-/// All of them; [`default`] is the first.
+/// All bundled scenarios; the first is the [`default`].
 pub const PRESETS: &[Preset] = scenarios!(preset);
 
-/// The preset with this name.
+/// Returns the bundled scenario with this name, if there is one.
 pub fn find(name: &str) -> Option<Preset> {
     PRESETS.iter().copied().find(|preset| preset.name == name)
 }
 
-/// What the page opens with.
+/// Returns the scenario that the page opens with.
 pub fn default() -> Preset {
     PRESETS[0]
 }
 
 impl Preset {
-    /// Reads and checks it like any other file.
+    /// Parses and validates the bundled scenario, like any other scenario file.
     pub fn scenario(&self) -> Result<Scenario, ScenarioError> {
         faultline_scenario::parse(self.json)
     }

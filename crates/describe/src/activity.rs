@@ -1,4 +1,4 @@
-//! The one line of state that the picture shows beside a node.
+//! The one-line status that the picture shows beside a node.
 
 use crate::status::RaftStatus;
 
@@ -8,19 +8,19 @@ pub enum Activity {
     Recovering,
     Raft(RaftStatus),
     LeaseExpired,
-    /// A failover or a move holds its writes.
+    /// The server is holding back writes during a failover or a data move.
     Held,
     StandingBy,
-    /// It no longer waits for replicas to acknowledge.
+    /// The primary has stopped waiting for replica acknowledgements.
     Degraded,
     Primary {
         epoch: u32,
     },
-    /// It has errant transactions.
+    /// The server has errant transactions, which its primary lacks.
     Diverged,
     Restoring,
     WaitingForSource,
-    /// It replicates. Only an observer knows its lag.
+    /// The server is replicating from its primary. Only an observer can compute the lag.
     Replicating,
 
     // Configuration services and proxies
@@ -40,7 +40,7 @@ pub enum Activity {
     },
 
     // Rings
-    /// `done` is the share of its data that it has received.
+    /// A ring node is taking part in a data move; `done` is the fraction of its data received so far.
     Moving {
         state: Membership,
         done: Option<f64>,
@@ -54,7 +54,7 @@ pub enum Activity {
     ReleasingPartitions,
     WithoutPartition,
     Idle,
-    /// A malformed event blocks one of its partitions.
+    /// A malformed event is blocking one of the worker's partitions.
     Stuck,
     Backpressure {
         rows: usize,
@@ -103,20 +103,20 @@ pub enum Activity {
     },
 }
 
-/// The shards for which a circuit breaker is open.
+/// The shards for which a caller's circuit breaker is blocking calls.
 #[derive(Clone, Debug)]
 pub enum BrokenShards {
-    /// A single shard, by the label of its range of keys.
+    /// A single shard, named by the label of its key range.
     One(String),
     Count(usize),
 }
 
-/// The state of a ring node that is not simply a member.
+/// The membership state of a ring node, other than that of a normal member.
 #[derive(Clone, Copy, Debug)]
 pub enum Membership {
     Joining,
     Leaving,
     Spare,
-    /// It receives the ranges of a node that leaves.
+    /// The node is receiving token ranges from a leaving node.
     Receiving,
 }

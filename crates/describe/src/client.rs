@@ -1,4 +1,4 @@
-//! How a client describes itself. It is here because `workload` is below this crate.
+//! Implements `Describe` for the client. It lives here because `workload` cannot depend on this crate.
 
 use crate::Describe;
 use crate::fact::{Count, Fact};

@@ -1,4 +1,5 @@
-//! What a script sees of Raft: the term, the vote, the timer and the log of each server, and the messages that change them.
+//! The view of Raft that scripted runs display: each server's term, vote, timer and log, and the messages
+//! that change them.
 
 use crate::focus::Watch;
 use faultline_engine::{NodeId, SimDuration, SimTime};
@@ -6,26 +7,27 @@ use faultline_raft::{Durable, Election, Entry, Log, Message, Objection, Raft, St
 use faultline_workload::holding::Value;
 use faultline_workload::operation::KeyId;
 
-/// The last entries of a log that are shown.
+/// Number of most recent Raft log entries that are displayed.
 pub const ENTRIES_SHOWN: u64 = 7;
 
-/// One server of a Raft group that has a watched row. For a server that is down, this is the state on its disk.
+/// The displayed state of one server in the Raft group that stores a row shown to the user. For a server that
+/// is down, this is its disk state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Server {
-    /// All servers of the group.
+    /// All servers of the Raft group.
     pub group: Vec<NodeId>,
     pub term: u32,
-    pub office: Office,
+    pub office: ServerRole,
     pub voted_for: Option<NodeId>,
     pub is_voter: bool,
     pub commit_index: u64,
     pub last_index: u64,
-    /// The last entries, up to `last_index`.
+    /// The term and content of the most recent log entries, ending at `last_index`.
     pub entries: Vec<(u32, Content)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Office {
+pub enum ServerRole {
     Follower { leader: Option<NodeId> },
     PreCandidate,
     Candidate,
@@ -33,31 +35,34 @@ pub enum Office {
     Down,
 }
 
-/// What an entry holds.
+#[doc(hidden)]
+pub use self::ServerRole as Office;
+
+/// A summary of a Raft log entry for display.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Content {
     /// The no-op with which a leader begins its term.
     Empty,
-    /// The first watched row that it writes.
+    /// A Raft log entry with writes, summarised by the first written row that the user is watching.
     Write(KeyId, Value),
     Prepare,
     Voters(usize),
-    /// Nothing that is watched.
+    /// A Raft log entry that concerns none of the rows that the user is watching.
     Other,
 }
 
-/// An election timer that runs.
+/// A running Raft election timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Timer {
     pub node: NodeId,
     pub left: SimDuration,
-    /// The longest time-out that it can draw.
+    /// The upper bound of the randomised election timeout.
     pub longest: SimDuration,
 }
 
-/// What a message of Raft says beside the values that it carries.
+/// A summary of a Raft message for display, excluding the row values that it carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Says {
+pub enum RaftSummary {
     RequestVote {
         term: u32,
         election: Election,
@@ -68,7 +73,7 @@ pub enum Says {
         term: u32,
         is_pre_vote: bool,
     },
-    /// The empty first entry of a term, or a change of the voters.
+    /// A Raft message that replicates a term's initial no-op entry or a membership change.
     Entry {
         index: u64,
     },
@@ -79,24 +84,28 @@ pub enum Says {
         index: u64,
     },
     Snapshot,
-    /// A leader asks whether it still leads, before it answers a read.
+    /// A leader's heartbeat that confirms its leadership before it answers a read.
     Confirm,
     Confirmed,
     TimeoutNow,
 }
 
-/// A state machine whose entries people can be shown.
+#[doc(hidden)]
+pub use self::RaftSummary as Says;
+
+/// A Raft state machine whose log entries can be summarised for display.
 pub trait Shown: StateMachine {
     fn content(entry: &Self::Entry, watch: Watch) -> Content;
 }
 
-/// The election state of a Raft server, whatever its state machine is.
+/// Access to a Raft server's election state, independent of its state machine type.
 pub trait Voter {
-    /// `clock` is the time on the node's own clock.
+    /// Returns the server's running election timer, if any. `clock` is the time on the node's own clock.
     fn timer(&self, node: NodeId, clock: SimTime) -> Option<Timer>;
 
-    /// Why it would not vote for the candidate with this index in the group. Raft sends no answer then.
-    fn refusal(&self, candidate: usize, request: Says, clock: SimTime) -> Option<(u32, Objection)>;
+    /// Returns the request's term and why this server would deny `candidate` (an index in the group) its
+    /// vote. Raft sends no explicit denial.
+    fn refusal(&self, candidate: usize, request: RaftSummary, clock: SimTime) -> Option<(u32, Objection)>;
 }
 
 impl<S: StateMachine> Voter for Raft<S> {
@@ -105,13 +114,13 @@ impl<S: StateMachine> Voter for Raft<S> {
         Some(Timer { node, left: self.election_deadline()?.since(clock), longest })
     }
 
-    fn refusal(&self, candidate: usize, request: Says, clock: SimTime) -> Option<(u32, Objection)> {
-        let Says::RequestVote { term, election, last } = request else { return None };
+    fn refusal(&self, candidate: usize, request: RaftSummary, clock: SimTime) -> Option<(u32, Objection)> {
+        let RaftSummary::RequestVote { term, election, last } = request else { return None };
         Some((term, self.objection(candidate, term, election, last, clock)?))
     }
 }
 
-/// Reads a [`Server`] from memory or from disk.
+/// Builds the displayed [`Server`] state from a Raft server's memory or disk.
 pub struct Reader<'a> {
     pub group: &'a [NodeId],
     pub watch: Watch<'a>,
@@ -121,11 +130,11 @@ impl Reader<'_> {
     pub fn running<S: Shown>(&self, raft: &Raft<S>) -> Server {
         let office = match raft.role() {
             faultline_raft::Role::Follower => {
-                Office::Follower { leader: raft.leader().map(|place| self.group[place]) }
+                ServerRole::Follower { leader: raft.leader().map(|place| self.group[place]) }
             }
-            faultline_raft::Role::Candidate { election: Election::PreVote, .. } => Office::PreCandidate,
-            faultline_raft::Role::Candidate { .. } => Office::Candidate,
-            faultline_raft::Role::Leader => Office::Leader,
+            faultline_raft::Role::Candidate { election: Election::PreVote, .. } => ServerRole::PreCandidate,
+            faultline_raft::Role::Candidate { .. } => ServerRole::Candidate,
+            faultline_raft::Role::Leader => ServerRole::Leader,
         };
         let is_voter = raft.voters().contains(raft.id());
         Server {
@@ -152,7 +161,7 @@ impl Reader<'_> {
         Server {
             group: self.group.to_vec(),
             term,
-            office: Office::Down,
+            office: ServerRole::Down,
             voted_for: vote.map(|place| self.group[place]),
             is_voter: true,
             commit_index,
@@ -162,33 +171,34 @@ impl Reader<'_> {
     }
 }
 
-/// What a Raft message says. `None` for heartbeats and their answers.
+/// Summarises a Raft message for display. Returns `None` for routine heartbeats and their responses.
 ///
-/// `receiver` is the server that it goes to, and `place` is the index of its sender in the group. `waits_since` is when the leader
-/// received the oldest watched read that it has not answered.
+/// `receiver` is the destination server, and `place` is the sender's index in the group. `waits_since` is the
+/// time at which the leader received its oldest unanswered watched read.
 pub fn says<S: Shown>(
     message: &Message<S>,
     (receiver, place): (Option<&Raft<S>>, usize),
     waits_since: Option<SimTime>,
     watch: Watch,
-) -> Option<Says> {
+) -> Option<RaftSummary> {
     let content = |entry: &S::Entry| S::content(entry, watch);
     let is_for_read = |sent: SimTime| waits_since.is_some_and(|since| since <= sent);
     Some(match *message {
         Message::RequestVote { term, election, last_log_index, last_log_term } => {
-            Says::RequestVote { term, election, last: (last_log_term, last_log_index) }
+            RaftSummary::RequestVote { term, election, last: (last_log_term, last_log_index) }
         }
-        Message::Vote { term, is_pre_vote } => Says::Vote { term, is_pre_vote },
-        Message::TimeoutNow { .. } => Says::TimeoutNow,
-        // It answers each heartbeat that a cut has held up. The moment that matters is when the first answer arrives.
+        Message::Vote { term, is_pre_vote } => RaftSummary::Vote { term, is_pre_vote },
+        Message::TimeoutNow { .. } => RaftSummary::TimeoutNow,
+        // One such reply is sent for every heartbeat that a cut held up. Only the arrival of the first
+        // matters.
         Message::NewerTerm { .. } => return None,
-        Message::Rejected { prev_log_index, .. } => Says::Rejected { index: prev_log_index },
+        Message::Rejected { prev_log_index, .. } => RaftSummary::Rejected { index: prev_log_index },
         Message::AppendEntries(ref append) => {
             let is_own = |entry: &S::Entry| matches!(content(entry), Content::Empty | Content::Voters(_));
             match append.entries.iter().rposition(is_own) {
-                _ if append.snapshot.is_some() && !S::IS_SMALL => Says::Snapshot,
-                Some(at) => Says::Entry { index: append.prev_log_index + 1 + at as u64 },
-                None if is_for_read(append.sent) => Says::Confirm,
+                _ if append.snapshot.is_some() && !S::IS_SMALL => RaftSummary::Snapshot,
+                Some(at) => RaftSummary::Entry { index: append.prev_log_index + 1 + at as u64 },
+                None if is_for_read(append.sent) => RaftSummary::Confirm,
                 None => return None,
             }
         }
@@ -196,8 +206,8 @@ pub fn says<S: Shown>(
             let leader = receiver.filter(|leader| leader.is_leader() && leader.term() == term)?;
             let mut news = leader.entries().between(leader.match_index(place), match_index);
             match news.any(|entry| content(entry) != Content::Other) {
-                true => Says::Appended { index: match_index },
-                false if is_for_read(sent) => Says::Confirmed,
+                true => RaftSummary::Appended { index: match_index },
+                false if is_for_read(sent) => RaftSummary::Confirmed,
                 false => return None,
             }
         }

@@ -1,4 +1,4 @@
-//! The lines that the inspector shows of a node. Sizes are in bytes.
+//! The facts about a node that the inspector shows, one per line. Sizes are in bytes.
 
 use crate::activity::{BrokenShards, Membership};
 use crate::status::RaftStatus;
@@ -11,12 +11,12 @@ pub enum Fact {
     // Clients, load balancers, services and caches
     LoadFactor(f64),
     LeftOut(Vec<NodeId>),
-    /// The reads of a service that its cache answered.
+    /// The number of a service's cache lookups, and how many were hits.
     FromCache {
         hits: u64,
         lookups: u64,
     },
-    /// The reads that a cache answered itself.
+    /// The number of reads that a cache received, and how many it served itself.
     Answered {
         hits: u64,
         lookups: u64,
@@ -46,7 +46,7 @@ pub enum Fact {
         node: NodeId,
         epoch: u32,
     },
-    /// The label of its range of keys, if it has one.
+    /// The label of the node's key range, if it has one.
     Keys(Option<String>),
     ConfigRole {
         leads: bool,
@@ -80,7 +80,7 @@ pub enum Fact {
         source: Option<NodeId>,
         epoch: u32,
     },
-    /// The time that is left of its lease.
+    /// The time remaining on the server's lease.
     Lease(SimDuration),
     Executed {
         transaction: u64,
@@ -89,7 +89,7 @@ pub enum Fact {
     Committing(usize),
     Degraded,
     RelayLog(usize),
-    /// Stands for its replication lag, which only an observer knows.
+    /// A placeholder for the server's replication lag, which only an observer can compute.
     Lag,
     SchemaChange {
         rows: u32,
@@ -115,9 +115,10 @@ pub enum Fact {
         rows: u32,
     },
     KnowsEverybody,
-    /// Its neighbours in the overlay, each with the node that stands in for it.
+    /// The node's neighbours in the gossip overlay, each with its substitute, if any.
     Neighbours(Vec<(NodeId, Option<NodeId>)>),
-    /// Stands for the number of components of the overlay, which only an observer knows.
+    /// A placeholder for the number of connected components of the gossip overlay, which only an observer can
+    /// compute.
     Overlay,
     BelievedDead(Vec<NodeId>),
     Coordinating(usize),
@@ -157,7 +158,7 @@ pub enum Fact {
     },
 
     // Logs and the counting service
-    /// A broker's replica. The partition is `None` for dead letters.
+    /// The state of a broker's replica of a partition. `partition` is `None` for the dead-letter partition.
     Partition {
         partition: Option<u16>,
         leads: bool,
@@ -184,7 +185,7 @@ pub enum Fact {
     },
 }
 
-/// Facts that are a single number.
+/// The kinds of simple counters that the UI's inspector shows for a node.
 #[derive(Clone, Copy, Debug)]
 pub enum Count {
     InFlight,
@@ -216,26 +217,26 @@ impl Count {
     }
 }
 
-/// The share of lookups that were hits. Zero before the first lookup.
+/// Returns the cache hit ratio, 0 to 1; zero before the first lookup.
 pub fn hit_share(hits: u64, misses: u64) -> f64 {
     hits as f64 / (hits + misses).max(1) as f64
 }
 
-/// What a ring node believes about a peer.
+/// A ring node's view of one peer's health.
 #[derive(Clone, Copy, Debug)]
 pub struct PeerBelief {
     pub node: NodeId,
     pub is_alive: bool,
     pub is_suspected: bool,
-    /// The value of its accrual failure detector. `None` under SWIM.
+    /// The peer's phi value in the accrual failure detector; `None` under SWIM.
     pub phi: Option<f64>,
-    /// `None` if it has not heard of the peer.
+    /// The latest gossip about the peer; `None` if the node has not heard of it.
     pub rumour: Option<Rumour>,
 }
 
 #[derive(Clone, Copy, Debug)]
 pub struct Rumour {
-    /// The peer's heartbeat, or under SWIM its incarnation.
+    /// The peer's heartbeat counter, or its incarnation number under SWIM.
     pub version: u64,
     pub from: NodeId,
     pub hops: u64,

@@ -2,17 +2,18 @@
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// It answers a share of its requests with errors.
+    /// The node answers a fraction of its requests with errors.
     Errors,
-    /// Its election timer expires.
+    /// The node's Raft election timer expires at once.
     ElectionTimeout,
-    /// The same, but only in a database that replicates by Raft.
+    /// The node's election timer expires at once; applies only in a database that replicates by Raft.
     ShardElectionTimeout,
-    /// Its generated traffic changes: a spike, a hot key or malformed events.
+    /// The client's generated traffic changes: a load spike, a hot key or malformed events.
     Traffic,
 }
 
-/// The list is a constant, because the fault search resolves faults before it builds a world.
+/// Lists the faults that are specific to one type of node. The list is a constant, because the fault search
+/// needs it before any simulation exists.
 pub trait Faults {
     const FAULTS: &[Fault] = &[];
 }

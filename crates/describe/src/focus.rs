@@ -2,13 +2,14 @@
 
 use faultline_workload::operation::{KeyId, OperationId};
 
-/// What is watched.
+/// The rows and operations that a scripted run displays.
 #[derive(Clone, Debug, Default)]
 pub struct Focus {
     pub keys: Vec<KeyId>,
-    /// Only these operations on them, and the values that they wrote; all if there is no list.
+    /// Restricts the display to these operations and the values that they wrote; `None` shows all operations
+    /// on the keys.
     pub operations: Option<Vec<OperationId>>,
-    /// Whether the Raft of an event log is watched too.
+    /// Whether an event log's Raft activity is displayed too.
     pub shows_raft: bool,
 }
 
@@ -24,12 +25,13 @@ impl Focus {
     }
 }
 
-/// A focus, with what a node needs to know about its design to apply it.
+/// The rows and operations that the user is watching, with the facts about the design that a node needs to
+/// report on them.
 #[derive(Clone, Copy)]
 pub struct Watch<'a> {
     pub focus: &'a Focus,
-    /// Whether stored rows are sums of events.
+    /// Whether the stored rows hold aggregated event counts instead of ordinary values.
     pub is_tally: bool,
-    /// Whether the node's part is a store of a row.
+    /// Returns whether the component that this node belongs to stores the given row.
     pub is_stored: &'a dyn Fn(KeyId) -> bool,
 }

@@ -1,34 +1,36 @@
-//! What a message says.
+//! The interface by which observers inspect protocol messages.
 
-use crate::payload::{Cargo, Reading, Series};
+use crate::payload::{Reading, RowPayload, Series};
 use crate::trace::Tracer;
 use faultline_engine::{NodeId, Ticket};
 use faultline_raft::{Message as RaftMessage, StateMachine};
 use faultline_workload::operation::OperationId;
 
-/// Implemented by the message enum of each protocol.
+/// Describes a protocol message to observers. Each protocol's message enum implements it.
 pub trait DescribeMessage {
-    /// The role whose state some of its messages refer to, for example by a ticket or a position in a log.
+    /// The type of node whose state is needed to interpret some messages, for example to resolve a request
+    /// handle or a log position.
     type Node;
 
-    /// The kind of a control message. `None` for a message that is only about users' operations.
+    /// Returns the label of a control message, or `None` for a message that only concerns users' operations.
     fn label(&self) -> Option<Label> {
         None
     }
 
-    /// The operations that it requests or answers, and those whose writes it carries.
+    /// Returns the operations that the message requests or answers, and those whose writes it carries.
     fn operations(&self, ends: Ends<Self::Node>, tracer: &mut Tracer) -> Vec<OperationId>;
 
-    /// What it says about a row. [`Reading::read`] drops the result if that row is not watched.
-    fn payload(&self, ends: Ends<Self::Node>, reading: Reading) -> Option<Cargo>;
+    /// Returns what the message says about one row. [`Reading::read`] drops the result if the user is not
+    /// watching that row.
+    fn payload(&self, ends: Ends<Self::Node>, reading: Reading) -> Option<RowPayload>;
 
-    /// The ticket by which its answer will refer to it.
+    /// Returns the ticket (request handle) that the reply to this message will carry.
     fn ticket(&self) -> Option<(Series, Ticket)> {
         None
     }
 }
 
-/// The sender and the receiver of a message. A role is `None` if it is not an `N`.
+/// The sender and the receiver of a message. The state of each is `None` unless that node is of type `N`.
 pub struct Ends<'w, N> {
     pub from: NodeId,
     pub to: NodeId,
@@ -37,7 +39,7 @@ pub struct Ends<'w, N> {
 }
 
 impl<'w, N> Ends<'w, N> {
-    /// The same ends for a protocol that knows only one role.
+    /// Narrows the sender and receiver to one role type, for a protocol that knows only that role.
     pub fn narrow<M>(self, role: impl Fn(&'w N) -> Option<&'w M>) -> Ends<'w, M> {
         Ends {
             from: self.from,
@@ -85,7 +87,8 @@ pub enum Label {
 }
 
 impl Label {
-    /// `with_entries` is the label of an `AppendEntries` that is no heartbeat.
+    /// Returns the label of a Raft message. `with_entries` is the label for an `AppendEntries` that is not a
+    /// heartbeat.
     pub fn of_raft<S: StateMachine>(message: &RaftMessage<S>, with_entries: Label) -> Label {
         match message {
             RaftMessage::RequestVote { .. } => Label::RequestVote,

@@ -1,4 +1,4 @@
-//! The questions that observers ask of a node.
+//! The queries that observers can make of a node.
 
 use crate::activity::Activity;
 use crate::consensus::{Server, Voter};
@@ -13,9 +13,9 @@ use faultline_workload::client_event::Completed;
 use faultline_workload::operation::{KeyId, OperationId};
 use std::any::Any;
 
-/// Implemented by every role. A role overrides the methods that concern it.
+/// Describes a node's state to observers. Every role implements it, and overrides the methods that apply.
 ///
-/// The answers describe the memory of the process. The caller checks whether the process is up.
+/// The results reflect the process's memory, so the caller must check whether the process is up.
 pub trait Describe {
     // Identity
 
@@ -23,44 +23,45 @@ pub trait Describe {
         Profile::default()
     }
 
-    /// Its state in a few words, for the picture. `None` if there is nothing to say.
+    /// Returns the one-line status drawn at the node, or `None` if there is nothing notable.
     fn activity(&self, _time: Time) -> Option<Activity> {
         None
     }
 
-    /// Its state in detail, for the inspector, in reading order.
+    /// Returns the node's detailed state for the inspector, in display order.
     fn facts(&self, _time: Time) -> Vec<Fact> {
         Vec::new()
     }
 
-    /// The other nodes of its part that it keeps out of service, if it is an autoscaler.
+    /// Returns the nodes that this autoscaler keeps stopped. Empty for other types of node.
     fn stopped_nodes(&self, _now: SimTime) -> Vec<NodeId> {
         Vec::new()
     }
 
     // Waiting
 
-    /// For each user's request that waits at this node, the node that it waits for. Workers keep no user waiting.
+    /// Returns, for each user request pending at this node, the node that it is waiting for. Empty for
+    /// workers, which no user waits for.
     fn awaited(&self, _own: NodeId) -> Vec<NodeId> {
         Vec::new()
     }
 
-    /// Why it answers at once that it cannot serve a request.
+    /// Returns why the node currently rejects requests outright, if it does.
     fn refusal(&self, _now: SimTime) -> Option<Obstacle> {
         None
     }
 
-    /// Why requests queue inside it.
+    /// Returns why requests are queueing inside the node, if they are.
     fn bottleneck(&self) -> Option<Obstacle> {
         None
     }
 
-    /// Whether it is up but does not answer yet, because it replays its commit log.
+    /// Returns whether the node is up but not yet serving, because it is replaying its commit log.
     fn is_replaying(&self) -> bool {
         false
     }
 
-    /// Whether it has work that can still change a row in a source of truth.
+    /// Returns whether the node has pending work that could still change a row in a source of truth.
     fn has_unfinished_work(&self) -> bool {
         false
     }
@@ -83,7 +84,7 @@ pub trait Describe {
         Usage::Nothing
     }
 
-    /// The bytes that it stores and that are billed by volume.
+    /// Returns the number of stored bytes that are billed by volume.
     fn billed_bytes(&self) -> u64 {
         0
     }
@@ -92,7 +93,7 @@ pub trait Describe {
         None
     }
 
-    /// An estimate of the memory that a clone does not share with the original.
+    /// Estimates the bytes of memory that a clone of the node does not share with the original.
     fn unshared_bytes(&self) -> usize {
         0
     }
@@ -103,7 +104,7 @@ pub trait Describe {
         None
     }
 
-    /// The operations that it has invoked and that have not completed.
+    /// Returns the operations that a client has invoked and that have not completed.
     fn open_operations(&self) -> Vec<Completed> {
         Vec::new()
     }
@@ -118,7 +119,8 @@ pub trait Describe {
         None
     }
 
-    /// Whether it acts as a leader now: it believes that it is one, and any lease that it needs is valid on its own clock.
+    /// Returns whether the node is acting as a leader: it believes that it is one, and any lease that it
+    /// needs is valid on its own clock.
     fn leads(&self, _clock: SimTime) -> bool {
         false
     }
@@ -127,81 +129,85 @@ pub trait Describe {
         None
     }
 
-    /// The peers in its gossip overlay. `None` until it has begun to gossip.
+    /// Returns the node's peers in the gossip overlay, or `None` before it has started gossiping.
     fn overlay_peers(&self) -> Option<Vec<NodeId>> {
         None
     }
 
-    /// Its index among the members of its ring, and the neighbours that watch it.
+    /// Returns a ring node's member index, and the neighbours that monitor it.
     fn watchers(&self) -> Option<(u16, Vec<NodeId>)> {
         None
     }
 
-    /// How strongly it suspects the member with an index. It convicts at 1.
+    /// Returns how strongly the node suspects the ring member with this index of having failed. At 1, it
+    /// declares the member dead.
     fn suspicion(&self, _member: u16, _now: SimTime) -> Option<f64> {
         None
     }
 
-    /// Its state in the Raft group that has a watched row. `disk` is the content of its disk.
+    /// Returns the node's state in the Raft group that stores a row shown to the user. `disk` is the node's
+    /// disk content.
     fn raft_server(&self, _is_up: bool, _disk: &dyn Any, _watch: Watch) -> Option<Server> {
         None
     }
 
-    /// The servers of that group, and its own election state.
+    /// Returns the servers of the Raft group that stores a row shown to the user, and this node's election
+    /// state in it.
     fn voter(&self, _focus: &Focus) -> Option<(&[NodeId], &dyn Voter)> {
         None
     }
 
     // Transactions
 
-    /// As a Paxos acceptor of this key: the highest ballot that it has promised, and the one that it has accepted (0 if none).
+    /// Returns a Paxos acceptor's highest promised ballot and its accepted ballot (0 if none) for a key.
     fn ballots(&self, _key: KeyId) -> Option<(u64, u64)> {
         None
     }
 
-    /// The locks on some rows, each followed by the statements that wait for it.
+    /// Returns the locks held on the given rows, each followed by the statements waiting for it.
     fn locks(&self, _keys: &[KeyId]) -> Vec<Lock> {
         Vec::new()
     }
 
-    /// Of the locks with a lease that its requests have taken, the one whose lease ends first.
+    /// Returns the lease that expires first among the distributed locks held by this node's requests.
     fn lease(&self, _now: SimTime) -> Option<Lease> {
         None
     }
 
-    /// Its wait-for graph. A holder is idle if it has sent nothing since `idle_since`.
+    /// Returns the edges of the server's wait-for graph. A lock holder counts as idle if it has sent nothing
+    /// since `idle_since`.
     fn lock_waits(&self, _idle_since: SimTime) -> Vec<LockWait> {
         Vec::new()
     }
 
-    /// The statements that wait for a lock, each with an operation of the lock's holder.
+    /// Returns the statements that are waiting for a lock, each with an operation of the lock's holder.
     fn blocked_statements(&self) -> Vec<(OperationId, Option<OperationId>)> {
         Vec::new()
     }
 
-    /// When its oldest undecided transaction was prepared.
+    /// Returns the time at which the server's oldest in-doubt transaction was prepared.
     fn in_doubt_since(&self) -> Option<SimTime> {
         None
     }
 
     // Logs
 
-    /// As a broker: its replica of a partition.
+    /// Returns the status of a broker's replica of a partition.
     fn partition(&self, _partition: u16) -> Option<PartitionStatus> {
         None
     }
 
-    /// As a broker: the committed offset of the consumer group of `member` in a partition.
+    /// Returns the committed offset that a broker has for the consumer group of `member` in a partition.
     fn group_offset(&self, _member: NodeId, _partition: u16) -> Option<u64> {
         None
     }
 
-    /// As a worker: its partitions, each with the next offset that it will process.
+    /// Returns a worker's partitions, each with the next offset that the worker will process.
     fn offsets(&self) -> Vec<(u16, u64)> {
         Vec::new()
     }
 
-    /// As a worker: the share of the interval between checkpoints that has passed.
+    /// Returns the elapsed fraction of a worker's checkpoint interval.
     fn checkpoint_share(&self, _now: SimTime) -> Option<f64> {
         None
     }

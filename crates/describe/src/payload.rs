@@ -1,6 +1,6 @@
-//! What a message says about a watched row.
+//! Extracts the part of a message's payload that concerns a watched row.
 
-use crate::consensus::Says;
+use crate::consensus::RaftSummary;
 use crate::focus::Watch;
 use crate::message::{DescribeMessage, Ends};
 use faultline_engine::{NodeId, Ticket};
@@ -11,27 +11,31 @@ use faultline_workload::operation::{
 use faultline_workload::steps::Steps;
 use std::collections::BTreeMap;
 
-/// Maximum number of requests of each kind that are remembered. Beyond it, answers to some are not recognized.
+/// Maximum number of requests remembered per lookup table. Beyond this limit, some responses cannot be
+/// matched to their requests.
 const REMEMBERED_MAX: usize = 4_096;
 
-/// The payload of a message, as far as it concerns one row.
+/// The part of a message's payload that concerns one row.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Cargo {
+pub struct RowPayload {
     pub purpose: Purpose,
     pub key: KeyId,
     pub operation: Option<OperationId>,
     pub values: Vec<Value>,
-    /// The ballot of a Paxos message. In a refusal, it is the higher ballot that the sender has promised.
+    /// The ballot of a Paxos message. In a rejection, the higher ballot that the sender has promised.
     pub ballot: Option<u64>,
 }
+
+#[doc(hidden)]
+pub use self::RowPayload as Cargo;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Purpose {
     Request(OperationKind),
     Response(OperationKind, Outcome),
-    /// A primary sends its binlog, a coordinator a write, the leader of a log its entries.
+    /// Replication traffic: a primary's binlog, a coordinator's write, or a log leader's entries.
     Replicate,
-    /// A write that the receiver keeps for this replica.
+    /// A write that the receiver stores on behalf of the given replica (hinted handoff).
     ReplicateFor(NodeId),
     Acknowledge,
     ReadReplica,
@@ -40,7 +44,7 @@ pub enum Purpose {
     },
     ReadRepair,
     Hint,
-    /// Rows that anti-entropy found to differ, or that move to another node.
+    /// Rows that anti-entropy found to differ, or that are moving to another node.
     Sync,
     Prepare,
     Promise {
@@ -50,7 +54,7 @@ pub enum Purpose {
     Accept {
         is_granted: bool,
     },
-    /// A prepared shard asks what was decided, and is told.
+    /// A prepared shard asks for the two-phase commit decision.
     Inquire,
     Verdict {
         commits: bool,
@@ -67,13 +71,14 @@ pub enum Purpose {
         is_taken: bool,
     },
     Fetched,
-    /// A worker tells the log that it is done with an event.
+    /// A worker commits its offset, telling the log that it has processed an event.
     CommitOffset,
     ConnectionRefused,
-    Raft(Says),
+    Raft(RaftSummary),
 }
 
-/// The numbering that a ticket belongs to.
+/// Identifies the table of pending requests that issued a ticket (request handle). Tickets are unique only
+/// within one table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Series {
     Quorum,
@@ -81,38 +86,44 @@ pub enum Series {
     Log,
 }
 
-impl Cargo {
-    /// The same without its values, for a message that only refers to writes.
+impl RowPayload {
+    /// Returns the payload without its values, for a message that only refers to writes.
     #[doc(hidden)]
-    pub fn without_values(self) -> Cargo {
-        Cargo { values: Vec::new(), ..self }
+    pub fn without_values(self) -> RowPayload {
+        RowPayload { values: Vec::new(), ..self }
     }
 
-    /// Names the user's operation in place of the call that is made for it.
-    fn of_trunk(self) -> Cargo {
-        Cargo { operation: self.operation.map(OperationId::trunk), ..self }
+    /// Replaces the id of a sub-call by that of the user's operation.
+    fn of_trunk(self) -> RowPayload {
+        RowPayload { operation: self.operation.map(OperationId::trunk), ..self }
     }
 }
 
-/// The requests that were sent about watched rows. An answer names no row, so it is read with their help.
+/// A record of the requests sent about rows that the user is watching. Responses name no row, so they are
+/// matched against it.
 #[derive(Clone, Default)]
-pub struct Questions {
+pub struct SentRequests {
     /// The key and the kind of each operation's latest request.
     requests: BTreeMap<OperationId, (KeyId, OperationKind)>,
-    /// The same for requests about a whole transaction, by receiver: one operation sends a different request to each shard.
+    /// The key and kind of each transaction control request, by receiver, because one operation sends a
+    /// different request to each shard.
     endings: BTreeMap<(NodeId, OperationId), (KeyId, OperationKind)>,
-    /// The key and the operation behind each ticket of a sender.
+    /// The key and the operation of each sent request, by sender and ticket (request handle).
     tickets: BTreeMap<(NodeId, Series, Ticket), (KeyId, Option<OperationId>)>,
 }
 
-impl Questions {
-    /// Remembers a message that has just been sent, given the result of [`Reading::read_call`]. Returns that of [`Reading::read`].
+#[doc(hidden)]
+pub use self::SentRequests as Questions;
+
+impl SentRequests {
+    /// Records a message that has just been sent. Takes the result of [`Reading::read_call`], and returns
+    /// that of [`Reading::read`].
     pub fn remember(
         &mut self,
         (from, to): (NodeId, NodeId),
         message: &impl DescribeMessage,
-        cargo: Cargo,
-    ) -> Cargo {
+        cargo: RowPayload,
+    ) -> RowPayload {
         if let (Purpose::Request(kind), Some(id)) = (cargo.purpose, cargo.operation) {
             match kind.is_of_rows() {
                 true => remember(&mut self.requests, id, (cargo.key, kind)),
@@ -133,7 +144,8 @@ impl Questions {
         self.endings.get(&(receiver, id)).copied()
     }
 
-    /// The key and the operation behind a ticket.
+    /// Returns the key and the operation of the request that a sender issued this ticket (request handle)
+    /// for.
     pub fn ticket(
         &self,
         sender: NodeId,
@@ -144,11 +156,11 @@ impl Questions {
     }
 }
 
-/// The context in which one message is read, with the parts of the reading that protocols share.
+/// The context for extracting a message's payload, with the helpers that all protocols share.
 #[derive(Clone, Copy)]
 pub struct Reading<'a> {
     pub watch: Watch<'a>,
-    pub questions: &'a Questions,
+    pub questions: &'a SentRequests,
     /// Maps a key in the message to the key that clients use. The store of a counting service has several rows for each video.
     pub client_key: &'a dyn Fn(KeyId) -> Option<KeyId>,
     /// Whether a row is a replicated counter, which has no single writer.
@@ -156,17 +168,19 @@ pub struct Reading<'a> {
 }
 
 impl Reading<'_> {
-    /// `None` if the message is about nothing that is watched.
-    pub fn read<M: DescribeMessage>(self, message: &M, ends: Ends<M::Node>) -> Option<Cargo> {
-        self.read_call(message, ends).map(Cargo::of_trunk)
+    /// Returns a message's payload for display, or `None` if it concerns no row or operation that the user is
+    /// watching.
+    pub fn read<M: DescribeMessage>(self, message: &M, ends: Ends<M::Node>) -> Option<RowPayload> {
+        self.read_call(message, ends).map(RowPayload::of_trunk)
     }
 
-    /// The same, but it names the call and not the user's operation.
-    pub fn read_call<M: DescribeMessage>(self, message: &M, ends: Ends<M::Node>) -> Option<Cargo> {
+    /// Returns a message's payload like [`read`](Self::read), but with the sub-call's id instead of the
+    /// user's operation id.
+    pub fn read_call<M: DescribeMessage>(self, message: &M, ends: Ends<M::Node>) -> Option<RowPayload> {
         message.payload(ends, self).filter(|cargo| self.is_watched(cargo))
     }
 
-    pub fn is_watched(self, cargo: &Cargo) -> bool {
+    pub fn is_watched(self, cargo: &RowPayload) -> bool {
         // The answer to another client's read can carry a watched write, but is not part of that write's path.
         let is_copy = !matches!(
             cargo.purpose,
@@ -182,10 +196,10 @@ impl Reading<'_> {
                 || operations.any(|id| self.watch.focus.has_operation(id.trunk())))
     }
 
-    pub fn request(self, request: &Request) -> Option<Cargo> {
+    pub fn request(self, request: &Request) -> Option<RowPayload> {
         let key = (self.client_key)(request.key).filter(|key| self.watch.focus.has_key(*key))?;
         let values = Value::of_request(request, self.watch.is_tally).into_iter().collect();
-        Some(Cargo {
+        Some(RowPayload {
             purpose: Purpose::Request(request.kind),
             key,
             operation: Some(request.id),
@@ -194,16 +208,16 @@ impl Reading<'_> {
         })
     }
 
-    /// A logged batch, by the first of its rows that is watched.
-    pub fn batch(self, batch: &Steps, purpose: Purpose) -> Option<Cargo> {
+    /// Returns the payload to display for a batch of writes: that of its first row that the user is watching.
+    pub fn batch(self, batch: &Steps, purpose: Purpose) -> Option<RowPayload> {
         let first = batch.writes().find_map(|write| self.request(write))?;
-        Some(Cargo { purpose, operation: Some(batch.id()), values: Vec::new(), ..first })
+        Some(RowPayload { purpose, operation: Some(batch.id()), values: Vec::new(), ..first })
     }
 
-    /// A response that `from` sends.
-    pub fn response(self, from: NodeId, response: &Response) -> Option<Cargo> {
+    /// Returns the payload of a response sent by `from`.
+    pub fn response(self, from: NodeId, response: &Response) -> Option<RowPayload> {
         let (key, kind) = self.questions.ending(from, response.id).or(self.questions.request(response.id))?;
-        // A caller sends a read of sums on as a query of their rows, and answers with their total.
+        // A caller forwards a read of sums as a query of their rows, and responds with their total.
         let is_total = self.watch.is_tally && !kind.is_write() && response.result.number.is_some();
         let kind = if is_total { OperationKind::Read } else { kind };
         let is_read = matches!(kind, OperationKind::Read | OperationKind::ReadForUpdate);
@@ -212,7 +226,7 @@ impl Reading<'_> {
         let value = read
             .and_then(|content| Value::of(content, false))
             .map(|value| if is_count { Value { write: OperationId::default(), ..value } } else { value });
-        Some(Cargo {
+        Some(RowPayload {
             purpose: Purpose::Response(kind, response.outcome),
             key,
             operation: Some(response.id),
@@ -221,31 +235,36 @@ impl Reading<'_> {
         })
     }
 
-    /// A response with the rows of a query, each as the identity of its write and its number.
+    /// Returns the payload of a query response. Each row is given as its write's id and its value.
     pub fn rows(
         self,
         from: NodeId,
         response: &Response,
         rows: impl Iterator<Item = (u64, Option<Number>)>,
-    ) -> Option<Cargo> {
+    ) -> Option<RowPayload> {
         let value =
             |(value, number)| Value::of(&Versioned { value, version: 1, number }, self.watch.is_tally);
-        Some(Cargo { values: rows.filter_map(value).collect(), ..self.response(from, response)? })
+        Some(RowPayload { values: rows.filter_map(value).collect(), ..self.response(from, response)? })
     }
 
-    /// An answer that refers to a ticket of its receiver `to`.
+    /// Returns the payload to display for a reply, identified by the request handle that its receiver `to`
+    /// issued.
     pub fn answer(
         self,
         purpose: Purpose,
         (to, series, ticket): (NodeId, Series, Ticket),
         values: Vec<Value>,
-    ) -> Option<Cargo> {
+    ) -> Option<RowPayload> {
         let (key, operation) = self.questions.ticket(to, series, ticket)?;
-        Some(Cargo { purpose, key, operation, values, ballot: None })
+        Some(RowPayload { purpose, key, operation, values, ballot: None })
     }
 
-    /// The values of the first watched row among some.
-    pub fn carried(self, purpose: Purpose, values: impl Iterator<Item = (KeyId, Value)>) -> Option<Cargo> {
+    /// Builds a payload to display from all values of the first row among `values` that the user is watching.
+    pub fn carried(
+        self,
+        purpose: Purpose,
+        values: impl Iterator<Item = (KeyId, Value)>,
+    ) -> Option<RowPayload> {
         let mut watched = values.filter(|(key, value)| {
             self.watch.focus.has_key(*key) && self.watch.focus.has_operation(value.write)
         });
@@ -254,7 +273,7 @@ impl Reading<'_> {
             .into_iter()
             .chain(watched.filter(|(other, _)| *other == key).map(|(_, value)| value))
             .collect();
-        Some(Cargo { purpose, key, operation: Some(first.write), values, ballot: None })
+        Some(RowPayload { purpose, key, operation: Some(first.write), values, ballot: None })
     }
 }
 

@@ -1,11 +1,11 @@
-//! The plain data in which [`Describe`](crate::Describe) answers.
+//! The plain data types that [`Describe`](crate::Describe) returns.
 
 use faultline_engine::{Heaviest, NodeId, SimDuration, SimTime};
 use faultline_raft::{Election, Members, Raft, Role, StateMachine};
 use faultline_workload::operation::{KeyId, OperationId};
 use faultline_workload::transaction::TransactionId;
 
-/// The moment at which a node is asked.
+/// The time at which an observer queries a node.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Time {
     /// Simulated time.
@@ -14,21 +14,21 @@ pub struct Time {
     pub clock: SimTime,
 }
 
-/// The place of a node in a system. Only `need` can change during a run.
+/// A node's function in the system. Only `need` can change during a run.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Profile {
     pub need: Need,
-    /// It stands for users, and is outside of the system.
+    /// Whether the node represents users, and so lies outside the system.
     pub is_client: bool,
-    /// It keeps rows in memory. When it is down, or has lost them, the stores behind it get its reads.
+    /// Whether the node is a cache. When a cache is down or cold, its reads go to the stores behind it.
     pub is_cache: bool,
-    /// It is a replica of a database.
+    /// Whether the node is a database replica.
     pub is_database: bool,
-    /// It is a member of a configuration service.
+    /// Whether the node is a member of a configuration service.
     pub is_controller: bool,
-    /// It exchanges messages with the other nodes of its part.
+    /// Whether the node exchanges messages with other nodes of the same component, as replicas do.
     pub has_peers: bool,
-    /// The model gives it no cores and no queue.
+    /// Whether the node is modelled without CPU or queue limits.
     pub is_unlimited: bool,
 }
 
@@ -38,9 +38,9 @@ pub enum Need {
     #[default]
     Always,
     Never,
-    /// While the shard map names it as primary.
+    /// Users' requests depend on the node only while the shard map names it as primary.
     AsPrimary,
-    /// If a service calls it, and not only workers.
+    /// Users' requests depend on the node only if a service calls it, and not just workers.
     IfServiceCalls,
 }
 
@@ -48,56 +48,59 @@ pub enum Need {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Obstacle {
     Errors,
-    /// It sheds load, throttles its callers, or has a full queue.
+    /// The node is shedding load, throttling its callers, or has a full queue.
     Shedding,
-    /// It restores its shard from a backup.
+    /// The node is restoring its shard from a backup.
     Restoring,
     /// Queries queue behind a schema change.
     TableLock,
     /// Writes queue for the lock of a row.
     HotRow,
-    /// It has as many connections as it accepts.
+    /// The node has reached its connection limit.
     ConnectionLimit,
-    /// Nearly all of its threads or slots are in use.
+    /// Nearly all of the node's threads or slots are in use.
     PoolExhausted,
 }
 
-/// Numbers that are cheap to read. A field is `None` for a role that has no such thing. Counters restart with the process.
+/// A node's cheap-to-read metrics. A field is `None` if it does not apply to the role. Counters reset when
+/// the process restarts.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Gauges {
-    /// Requests that it has not answered yet, or for a client, operations without an answer.
+    /// Number of requests that the node has not answered yet; for a client, the operations awaiting a
+    /// response.
     pub in_flight: Option<usize>,
     pub hints: Option<usize>,
-    /// The retries of a service.
+    /// Number of calls that a service has retried.
     pub call_retries: Option<u64>,
-    /// The retries of a query proxy.
+    /// Number of queries that a query proxy has retried.
     pub query_retries: Option<u64>,
     pub cached_rows: Option<usize>,
-    /// Rows that a write-behind cache has not written to its store.
+    /// Number of rows that a write-behind cache has not yet written to its store.
     pub unwritten_rows: Option<usize>,
-    /// The hits and the misses of a cache.
+    /// A cache's hit and miss counts.
     pub lookups: Option<(u64, u64)>,
-    /// The partitions that are assigned to a worker.
+    /// Number of partitions assigned to a worker.
     pub assigned_partitions: Option<usize>,
-    /// Events that a consumer has processed, and its lag as far as it knows.
+    /// Number of events that a consumer has processed, and its own estimate of its lag.
     pub events_done: Option<u64>,
     pub consumer_lag: Option<u64>,
-    /// The length and the limit of a queue that says more about the node than its machine's queue does.
+    /// The length and limit of a role's internal queue, if that reflects its load better than the machine's
+    /// queue.
     pub own_queue: Option<(usize, usize)>,
-    /// The messages and the dead letters of a queue.
+    /// Number of messages and of dead letters in a message queue.
     pub messages: Option<usize>,
     pub dead_letters: Option<u64>,
-    /// The partitions of a broker's log, without internal ones.
+    /// Number of partitions in a broker's log, excluding internal ones.
     pub log_partitions: Option<u16>,
-    /// The processes that an autoscaler runs.
+    /// Number of processes that an autoscaler is running.
     pub processes: Option<usize>,
-    /// When an autoscaler last stopped a process for lack of load.
+    /// The time at which an autoscaler last stopped a process for lack of load.
     pub scaled_in_at: Option<SimTime>,
-    /// When a service last answered with an error because of the fault `errors`.
+    /// The time at which a service last returned an error injected by the `errors` fault.
     pub erred_at: Option<SimTime>,
 }
 
-/// What a disk says about the work of a node that is down.
+/// Metrics read from the disk of a node that is down.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct DiskGauges {
     pub messages: usize,
@@ -105,21 +108,21 @@ pub struct DiskGauges {
     pub unfinished_sagas: usize,
 }
 
-/// The use of a node's threads or connections at one moment.
+/// A snapshot of the utilisation of a node's threads or connections.
 #[derive(Clone, Debug)]
 pub enum Pool {
-    /// The share that is in use, from 0 to 1.
+    /// The fraction of the pool that is in use, from 0 to 1.
     Share(f32),
-    /// The partitions that it is working on, with one thread for each.
+    /// The partitions that a worker is processing, with one thread each.
     Partitions(Vec<u16>),
-    /// It has no threads until it is assigned partitions.
+    /// A worker without threads, because it has no partitions assigned.
     Unassigned,
 }
 
-/// Where a node has spent its time since it started.
+/// A breakdown of a node's work since it started.
 #[derive(Clone, Copy, Default)]
 pub struct Work<'a> {
-    /// Its most frequent keys.
+    /// A heavy-hitter sketch of the node's most frequent keys.
     pub keys: Option<&'a Heaviest>,
     pub kind: WorkKind<'a>,
 }
@@ -128,13 +131,14 @@ pub struct Work<'a> {
 pub enum WorkKind<'a> {
     #[default]
     Requests,
-    /// It executes transactions, and applies those of a primary with `appliers` threads.
+    /// The node executes transactions, and applies a primary's transactions with `appliers` threads.
     Transactions { longest_lock: SimDuration, applying: SimDuration, appliers: f64, refused_connections: u64 },
-    /// It consumes a log. The value has the nanoseconds spent on each partition, if the node counts them.
+    /// The node consumes a log. The sketch has the nanoseconds spent on each partition, if the node tracks
+    /// them.
     Partitions(Option<&'a Heaviest>),
 }
 
-/// Usage that is billed, since the process started.
+/// A node's billable usage since its process started.
 #[derive(Clone, Copy, Debug, Default)]
 pub enum Usage {
     #[default]
@@ -144,20 +148,21 @@ pub enum Usage {
         puts: u64,
         gets: u64,
     },
-    /// Calls to a provider that took effect.
+    /// Number of calls to a third-party provider that took effect.
     Calls(u64),
-    /// The running time of the machines that an autoscaler has added.
+    /// The total running time of the machines that an autoscaler has added.
     Machines(SimDuration),
 }
 
-/// What an edge has done since it started.
+/// A CDN edge's counters since it started.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct EdgeCounts {
-    /// Reads that it answered from its copy, that waited for another one, and that it passed on.
+    /// Reads served from the edge's cache (`hits`), coalesced with a pending fetch (`joined`), and forwarded
+    /// to the origin (`misses`).
     pub hits: u64,
     pub joined: u64,
     pub misses: u64,
-    /// All requests, and the payload of all answers.
+    /// The total number of requests, and the total payload bytes of all responses.
     pub requests: u64,
     pub bytes: u64,
 }
@@ -180,17 +185,17 @@ pub struct StorageCounts {
     pub flushes: u64,
     pub flushed_bytes: u64,
     pub compactions: u64,
-    /// That compactions wrote.
+    /// Bytes written by compactions.
     pub compacted_bytes: u64,
-    /// Reads, and the tables that they looked into.
+    /// The number of reads, and the number of SSTables that they searched.
     pub reads: u64,
     pub tables_read: u64,
-    /// Of these, tables that had nothing of what was asked for.
+    /// Number of SSTables searched that did not contain the requested key.
     pub false_positives: u64,
     pub cache_hits: u64,
     pub cache_misses: u64,
     pub tombstones_dropped: u64,
-    /// Writes that had to wait for a flush, and those of them that waited too long.
+    /// The number of writes that stalled for a memtable flush, and of those dropped after stalling too long.
     pub writes_stalled: u64,
     pub writes_dropped: u64,
 }
@@ -206,32 +211,32 @@ pub struct StorageStatus {
 #[derive(Clone, Copy, Debug)]
 pub struct ClientStatus<'a> {
     pub endpoints: &'a [NodeId],
-    /// The id that its next operation will get.
+    /// The id that the client's next operation will get.
     pub next_id: OperationId,
     pub is_in_transaction: bool,
 }
 
-/// A server of a shard that has a primary.
+/// The status of one server in a primary-replica shard.
 #[derive(Clone, Copy, Debug)]
 pub struct ServerStatus<'a> {
     pub shard: usize,
     /// All servers of the shard.
     pub servers: &'a [NodeId],
-    /// Whether it believes that it is the primary.
+    /// Whether the server believes that it is the primary.
     pub is_primary: bool,
-    /// The sequence number of the last transaction that it has executed.
+    /// The sequence number of the last transaction that the server has executed.
     pub executed: u64,
-    /// Whether it replays its logs after a restart.
+    /// Whether the server is replaying its logs after a restart.
     pub is_recovering: bool,
-    /// Whether it is copying the data of another server or of a backup.
+    /// Whether the server is copying data from another server or a backup.
     pub is_restoring: bool,
-    /// Whether it has stopped waiting for replicas to acknowledge.
+    /// Whether the server has stopped waiting for replica acknowledgements.
     pub is_degraded: bool,
-    /// Transactions that it has begun to commit.
+    /// Number of transactions that the server is in the process of committing.
     pub committing: usize,
-    /// Transactions that it has prepared for two-phase commit.
+    /// Number of transactions that the server has prepared for two-phase commit.
     pub prepared: usize,
-    /// Errant transactions that it has discarded.
+    /// Number of errant transactions that the server has discarded.
     pub errant: u64,
     pub raft: Option<RaftStatus>,
 }
@@ -240,7 +245,7 @@ pub struct ServerStatus<'a> {
 pub struct RaftStatus {
     pub role: Role,
     pub term: u32,
-    /// By index in [`ServerStatus::servers`].
+    /// The Raft group's voting members, as indices into [`ServerStatus::servers`].
     pub voters: Members,
     pub is_voter: bool,
 }
@@ -251,29 +256,29 @@ impl RaftStatus {
         RaftStatus { role: raft.role(), term: raft.term(), voters, is_voter: voters.contains(raft.id()) }
     }
 
-    /// Whether it stands for election. Asking for pre-votes does not count.
+    /// Returns whether the server is a candidate in an election. The pre-vote phase does not count.
     pub fn is_candidate(self) -> bool {
         matches!(self.role, Role::Candidate { election, .. } if election != Election::PreVote)
     }
 }
 
-/// A lock on a watched row.
+/// A database lock on a row that the user is watching.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lock {
     pub key: KeyId,
-    /// An operation of the client that has it, or waits for it.
+    /// An operation of the client that holds the lock or waits for it.
     pub owner: OperationId,
     pub is_exclusive: bool,
-    /// There is no such row, and the lock keeps others from inserting it.
+    /// Whether this is a gap lock, which prevents others from inserting a missing row.
     pub is_gap: bool,
     pub is_waiting: bool,
 }
 
-/// A lock with a lease, which a service believes that it has.
+/// A leased distributed lock that a service believes it holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lease {
     pub token: u64,
-    /// Whether the lease has ended. The service does not know that.
+    /// Whether the lease has expired without the service knowing.
     pub is_over: bool,
 }
 
@@ -285,39 +290,40 @@ pub struct LockWait {
     pub is_holder_idle: bool,
 }
 
-/// A broker's replica of a partition.
+/// The status of a broker's replica of a partition.
 #[derive(Clone, Copy, Debug)]
 pub struct PartitionStatus {
     pub is_leader: bool,
     pub high_watermark: u64,
 }
 
-/// What a node believes about the health or the rank of other nodes.
+/// A node's belief about the health or role of other nodes.
 #[derive(Clone, Debug)]
 pub enum Belief {
-    /// Its failure detector has convicted these peers.
+    /// The peers that the node's failure detector has declared dead.
     Dead(Vec<NodeId>),
-    /// As the leader of a configuration service: each server, with its missed health checks as a share of the threshold.
+    /// The configuration service leader's view: each server, with its missed health checks as a fraction of
+    /// the failover threshold.
     MissedChecks(Vec<(NodeId, f32)>),
-    /// As a load balancer.
+    /// A load balancer's view of which backends are out of rotation.
     Backends {
         left_out: Vec<NodeId>,
         are_all_left_out: bool,
         /// Backends that get requests although nothing checks their health.
         unchecked: Vec<NodeId>,
     },
-    /// It sends writes to this server.
+    /// The server that the node believes to be the primary, and sends writes to.
     Primary(NodeId),
 }
 
-/// The object store of a counting service.
+/// Read access to the archived video view counts and checkpoints in a view-counting service's object store.
 pub trait ViewArchive {
-    /// The views of a row that were moved to cold storage.
+    /// Returns how many of the video views counted in a row were moved to cold storage.
     fn cold_views(&self, key: KeyId) -> u64;
 
-    /// The raw views that it keeps, by kind of device.
+    /// Returns the number of stored raw video view events for each kind of device.
     fn views_by_device(&self) -> Option<Vec<u64>>;
 
-    /// The offset of a partition's latest checkpoint.
+    /// Returns the offset of a partition's latest checkpoint.
     fn checkpoint(&self, partition: u16) -> u64;
 }

@@ -8,10 +8,12 @@ use std::collections::BTreeMap;
 /// Maximum number of carried writes that are listed for one message.
 pub const WRITES_MAX: usize = 64;
 
-/// Remembers what earlier messages said, because answers and commits do not repeat it.
+/// Maps messages to operations. It remembers earlier messages, because responses and commits do not repeat
+/// their context.
 #[derive(Clone, Debug, Default)]
 pub struct Tracer {
-    /// The operation behind each ticket of a coordinator. A late answer arrives after the coordinator has forgotten it.
+    /// The operation of each coordinator's request, by ticket (request handle). Kept for late responses to
+    /// requests that the coordinator has forgotten.
     tickets: BTreeMap<(NodeId, Ticket), OperationId>,
     /// The writes of each transaction.
     writes: BTreeMap<TransactionId, Vec<OperationId>>,
@@ -20,7 +22,8 @@ pub struct Tracer {
 }
 
 impl Tracer {
-    /// The operations that a request is about. A commit or an abort is about all writes of its transaction.
+    /// Returns the operations that a request concerns. A commit or abort concerns all writes of its
+    /// transaction.
     pub fn request(&mut self, request: &Request) -> Vec<OperationId> {
         let Some(transaction) = request.transaction_id() else { return vec![request.id] };
         let writes = self.writes.entry(transaction).or_default();
@@ -32,18 +35,19 @@ impl Tracer {
         self.response(request.id)
     }
 
-    /// The operations that the answer to a request is about.
+    /// Returns the operations that the response to request `id` concerns.
     pub fn response(&self, id: OperationId) -> Vec<OperationId> {
         let writes = self.endings.get(&id).and_then(|transaction| self.writes.get(transaction));
         [id].into_iter().chain(writes.into_iter().flatten().copied().filter(|write| *write != id)).collect()
     }
 
-    /// Whether an operation is the commit or the abort of a transaction.
+    /// Returns whether an operation is the commit or abort of a transaction.
     pub fn is_ending(&self, id: OperationId) -> bool {
         self.endings.contains_key(&id)
     }
 
-    /// The operation behind a ticket. `known` is the coordinator's own answer, while it has one.
+    /// Returns the operation that a coordinator's ticket (request handle) refers to. `known` is the
+    /// coordinator's own mapping, if it still has one.
     pub fn ticket(
         &mut self,
         coordinator: NodeId,

@@ -4,9 +4,9 @@ use crate::time::{SimDuration, SimTime};
 
 #[derive(Clone, Copy)]
 pub(crate) struct Clock {
-    /// Its seconds for each true one.
+    /// Clock seconds per true second; 1.0 means no drift.
     rate: f64,
-    /// Since when it has had that rate, and what it showed then.
+    /// The true time of the last rate change, and the clock's reading at that time.
     since: SimTime,
     showed: SimTime,
 }
@@ -18,7 +18,7 @@ impl Clock {
         self.rate
     }
 
-    /// What it has gained since its rate last changed.
+    /// Returns the nanoseconds the clock has gained since its last rate change; negative if it runs slow.
     #[inline]
     pub fn gained_ns(&self, now: SimTime) -> i64 {
         if self.rate == 1.0 {
@@ -33,7 +33,7 @@ impl Clock {
         SimTime((self.showed + now.since(self.since)).0.saturating_add_signed(self.gained_ns(now)))
     }
 
-    /// The true time in which it shows at least so much more.
+    /// Returns the true time needed for the clock to advance by at least `shown`.
     pub fn takes(&self, shown: SimDuration) -> SimDuration {
         if self.rate == 1.0 {
             shown

@@ -1,14 +1,14 @@
-//! Reports of what nodes begin and cease to hold, for an observer that follows writes.
+//! Reports that a node has started or stopped holding a write, for an observer that tracks writes.
 //!
-//! The engine only carries these. Unlike [outputs](crate::Output), they do not enter the trace hash, so a role can report
-//! more without changing any run. A world collects them only after [`World::collect_reports`](crate::World::collect_reports),
-//! and keeps those of the latest event.
+//! The engine only forwards reports. Unlike [outputs](crate::Output), they do not enter the trace hash, so a
+//! role can report more without changing any run. A world collects reports only after
+//! [`World::collect_reports`](crate::World::collect_reports), and keeps only those of the latest event.
 
 /// A write to one row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Write {
     pub key: u32,
-    /// The identity of the write, which stays the same wherever it goes.
+    /// The write's unique id, preserved across every node that handles the write.
     pub id: u64,
     pub effect: Effect,
 }
@@ -17,36 +17,38 @@ pub struct Write {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
     Set,
-    /// Changes the value that is there, so only a value that includes it can stand for it.
+    /// Increments the current value, so the write is superseded only by a value that includes the increment.
     Add,
     Delete,
 }
 
-/// Why a node no longer holds something.
+/// The reason why a node stopped holding a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Release {
-    /// A consumer has moved past it: it committed a later offset, deleted the message, or dropped the event.
+    /// A consumer has moved past the write: it committed a later offset, deleted the message, or dropped the
+    /// event.
     Consumed,
-    /// It was too old, or there was too much.
+    /// The write exceeded a retention limit on age or size.
     Retention,
     DeadLetter,
     /// The prepared transaction was rolled back.
     RolledBack,
-    /// The row belongs to another shard now.
+    /// The row has moved to another shard.
     Moved,
     /// A hint was delivered, or has expired.
     Hint,
 }
 
-/// A change in what a node holds.
+/// A change in the set of writes that a node holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Report {
-    /// The process has ended, and its memory is gone. The engine reports this itself.
+    /// The process has stopped and lost its memory. The engine emits this report itself.
     Stopped {
         is_disk_lost: bool,
     },
-    /// The node is the primary of a shard, or the leader of a partition. Of two that are up, the higher epoch counts.
+    /// The node became the primary of a shard or the leader of a partition. If two such nodes are up, the
+    /// higher epoch wins.
     Leads {
         shard: u16,
         epoch: u64,
@@ -55,7 +57,7 @@ pub enum Report {
     Resigns {
         shard: u16,
     },
-    /// The node has learned of this version of the assignment of rows to nodes.
+    /// The node has learned this version of the row-to-node placement.
     Placement {
         version: u32,
     },
@@ -65,57 +67,61 @@ pub enum Report {
         write: Write,
         version: u64,
     },
-    /// A replicated counter has taken a write as the change number `count` of an actor.
+    /// A replicated counter has applied a write as update number `count` of `actor`.
     Counted {
         write: Write,
         actor: u64,
         count: u64,
     },
-    /// The node holds a write that it has to pass on. `merges` means that it takes the place of the write to the row that the node held.
+    /// The node has buffered a write that it must forward. If `merges` is set, the write replaces the node's
+    /// earlier buffered write to the same row.
     Buffered {
         shard: u16,
         write: Write,
         merges: bool,
     },
-    /// The node no longer holds such a write. It has held it until now.
+    /// The node has just released a write that it had buffered.
     Released {
         key: u32,
         id: u64,
-        /// Of a log: the consumer group that can no longer read it, and the partition.
+        /// For a log: the consumer group that can no longer read the write, and the partition.
         reading: Option<(u8, u16)>,
         why: Release,
     },
-    /// The node has dropped something of this row, or of any row.
+    /// The node has discarded data of the row `key`, or of unspecified rows if `key` is `None`.
     Discarded {
         key: Option<u32>,
         why: Release,
     },
-    /// The node has dropped the tombstone of this row, or of any row.
+    /// The node has purged the tombstone of the row `key`, or of unspecified rows if `key` is `None`.
     Purged {
         key: Option<u32>,
     },
-    /// A service is about to write a sum that includes the value of the write `basis`. That is zero if the row had none.
+    /// A service has read row `key` and added to its value, and is about to store the sum as write `id`. `basis`
+    /// identifies the write whose value it read, and is zero if the row had no value.
     Adds {
         key: u32,
         id: u64,
         basis: u64,
     },
-    /// A batch has dropped a later write to a row, because this earlier one wins the tie of their timestamps.
+    /// A batch has dropped a later write to a row, because this earlier write has the same timestamp and wins
+    /// the tie-break.
     WinsTie {
         id: u64,
         is_delete: bool,
     },
-    /// A service works on a write as a part of a request.
+    /// A service is handling a write as part of a request.
     Handles {
         request: u64,
         write: Write,
     },
-    /// The service is done with a request. `is_refused` means that it surely had no effect.
+    /// A service has finished a request. `is_refused` means that the request definitely had no effect.
     Answered {
         request: u64,
         is_refused: bool,
     },
-    /// A store adds to a sum that is no replicated counter. `is_applied` is false if the row shows it only after a commit.
+    /// A store adds to an aggregated count that is not a replicated counter. `is_applied` is false if the
+    /// addition becomes visible only at commit.
     Added {
         key: u32,
         count: u32,
@@ -124,18 +130,19 @@ pub enum Report {
     Summing(Summing),
 }
 
-/// A step of a worker that adds events up.
+/// A progress report of a worker that aggregates events into sums.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Summing {
-    /// It has added the event at an offset to a sum in its memory.
+    /// The worker has added the event at `offset` to an in-memory sum.
     Counted { id: u64, key: u32, window: u32, partition: u16, offset: u32 },
-    /// Its checkpoint was accepted.
+    /// The worker's checkpoint was accepted.
     Checkpointed { partition: u16, offset: u32 },
-    /// It goes on from the checkpoint at an offset.
+    /// The worker resumes from the checkpoint at `offset`.
     Resumed { partition: u16, generation: u64, offset: u32 },
-    /// It sends a row to its store.
+    /// The worker sends a row to its store.
     Sending { key: u32 },
-    /// The store has acknowledged an addition to a row, or its whole count.
+    /// The store has acknowledged the worker's write: an increment if `is_addition`, otherwise the row's
+    /// total count.
     Written { key: u32, count: u32, is_addition: bool },
 }

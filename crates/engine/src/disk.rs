@@ -1,37 +1,34 @@
-//! A disk: a queue of reads, transfers and fsyncs, and what survives a crash.
+//! A disk: a queue of reads, transfers and fsyncs, and the state that survives a crash.
 //!
-//! Records are appended to a file's buffer and become durable when an fsync of
-//! that file that began after them completes. Requests that come while an fsync
-//! of the file runs or waits share the next one (group commit). What was not
-//! synced is lost in a crash; with the disk lost, everything is. A killed process loses
-//! nothing that it has appended: the operating system has it.
+//! Records are appended to a file's buffer. They become durable when an fsync of that file that started after
+//! the append completes. Sync requests that arrive while an fsync of the file is running or queued share the
+//! next fsync (group commit). A crash loses unsynced records, and losing the disk loses everything. A killed
+//! process loses no appended record, because the operating system's page cache survives.
 //!
-//! Modelled: one device with a queue, drawn times for a read and an fsync, transfers
-//! that take as long as the process says (much is read or written in sequence), two
-//! files that are synced apart from each other, group commit. Requests begin in
-//! the order in which they came, as many at once as the device has channels; of
-//! fsyncs only one at a time, which occupies a channel, and what came after one
-//! that has to wait goes ahead of it. A volume that does so many requests a second begins
-//! them that far apart, whatever its channels would do: one that comes sooner waits in
-//! its channel (a provisioned volume's throttle; a transfer counts as one). Simplified: appending costs no time of its
-//! own (the fsync pays), a request takes as long beside others as alone, a
-//! crash loses a file's whole buffer, never a part of it, and what a killed process leaves is durable at once.
+//! Modelled: one device with a queue; sampled read and fsync latencies; sequential transfers whose duration
+//! the process supplies; two independently synced files; group commit. Requests start in arrival order, one
+//! per channel. Only one fsync runs at a time and occupies a channel; later requests overtake an fsync that
+//! has to wait. A volume with an IOPS limit spaces request starts evenly, whatever its channel count: an
+//! early request waits in its channel, and a transfer counts as one request.
+//!
+//! Simplified: an append is free (the fsync pays), concurrent requests do not slow each other, a crash loses
+//! a file's whole buffer and never a part, and a killed process's buffers become durable at once.
 
 use super::distribution::Distribution;
 use super::time::{SimDuration, SimTime};
 use std::collections::VecDeque;
 
-/// Most records of one file that may wait unsynced. A process that appends faster
-/// than its disk syncs has to turn work away before ([`Disk::backlog`]).
+/// Maximum number of unsynced records per file. A process that appends faster than its disk syncs must shed
+/// work before this limit (see [`Disk::backlog`]).
 pub const UNSYNCED_RECORDS_MAX: usize = 1 << 20;
-/// Most that may wait for the next fsync of one file. A process waits for no more
-/// fsyncs than it has records or requests, which it bounds.
+/// Maximum number of waiters for the next fsync of one file. A process has at most one waiter per record or
+/// request, and bounds both.
 pub const SYNC_WAITERS_MAX: usize = UNSYNCED_RECORDS_MAX;
-/// Most reads that may wait for a channel; the next is refused.
+/// Maximum number of reads queued for a disk channel; further reads are refused.
 pub const READS_WAITING_MAX: usize = 4_096;
 
-/// Most transfers that may wait for a channel. A process has a few under way at a
-/// time, each a part of something large.
+/// Maximum number of transfers queued for a disk channel. A process keeps only a few in flight, each a chunk
+/// of a large copy.
 pub const TRANSFERS_WAITING_MAX: usize = 64;
 
 /// The durable content of a disk: a fold over the records that were synced, in
@@ -41,20 +38,20 @@ pub trait DiskImage: Clone + Default {
     fn apply(&mut self, record: Self::Record);
 }
 
-/// A node without a disk.
+/// The empty disk image, for a node without a disk.
 impl DiskImage for () {
     type Record = ();
     fn apply(&mut self, (): ()) {}
 }
 
-/// How long a disk takes, and how much it does at once.
+/// The latency and parallelism of a disk.
 #[derive(Clone, Debug)]
 pub struct DiskSpeed {
     pub read: Distribution,
     pub sync: Distribution,
-    /// Requests served at once; one is a disk that does one thing at a time.
+    /// Number of requests that the disk serves concurrently; at least 1.
     pub channels: u16,
-    /// From the beginning of one request to that of the next at least; zero where only the channels bound them.
+    /// Minimum interval between the starts of two disk requests (an IOPS limit); zero for no limit.
     pub spacing: SimDuration,
 }
 
@@ -69,30 +66,31 @@ impl Default for DiskSpeed {
     }
 }
 
-/// A file: an fsync makes the records of one durable and leaves the other alone.
+/// One of a disk's two files. An fsync makes only the records of its own file durable.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum File {
     First,
     Second,
 }
 
-/// What a disk is doing or is asked to do.
+/// A queued or running disk request.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Request<K> {
     Read(K),
-    /// Reads or writes in sequence for so long.
+    /// A sequential read or write of the given duration.
     Transfer(K, SimDuration),
-    /// Syncs everything that was appended to the file before it begins.
+    /// An fsync of every record that was appended to the file before the fsync starts.
     Sync(File),
 }
 
-/// What was appended to a file, and who waits for it to be durable.
+/// A file's unsynced records, and the completion tokens of the callers that wait for an fsync.
 #[derive(Clone)]
 struct Buffer<R, K> {
     unsynced: VecDeque<R>,
-    /// Who waits for the fsync that is queued.
+    /// The completion tokens of the callers that wait for the queued fsync.
     waiting: Vec<K>,
-    /// Who waits for the fsync that runs, and how many records it covers.
+    /// The completion tokens of the callers that wait for the running fsync, and the number of records that
+    /// it covers.
     covered: Vec<K>,
     covered_records: usize,
     sync_queued: bool,
@@ -119,13 +117,13 @@ pub struct Disk<D: DiskImage, K> {
     queue: VecDeque<Request<K>>,
     reads_waiting: usize,
     transfers_waiting: usize,
-    /// Channels at work, and whether an fsync occupies one of them.
+    /// The number of busy channels, and whether an fsync occupies one of them.
     busy: u16,
     syncing: bool,
     syncs: u64,
-    /// When the volume lets the next request begin.
+    /// The earliest time at which the IOPS limit lets the next request start.
     next_begin: SimTime,
-    /// Requests begun, and channel time of those that were no fsync, in nanoseconds.
+    /// The number of requests started, and the channel time of reads and transfers in nanoseconds.
     requests: u64,
     read_ns: u64,
 }
@@ -149,38 +147,38 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
         }
     }
 
-    /// What would be there after a crash now.
+    /// Returns the durable state: the disk contents that would survive a crash now.
     pub fn image(&self) -> &D {
         &self.image
     }
 
-    /// Records appended to either file and not yet durable.
+    /// Returns the number of unsynced records in both files.
     pub fn backlog(&self) -> usize {
         self.buffers.iter().map(|buffer| buffer.unsynced.len()).sum()
     }
 
-    /// The records of the backlog, file by file, oldest first.
+    /// Returns the unsynced records, file by file, oldest first.
     pub fn records(&self) -> impl Iterator<Item = &D::Record> {
         self.buffers.iter().flat_map(|buffer| &buffer.unsynced)
     }
 
-    /// Records appended to one file and not yet durable.
+    /// Returns the number of unsynced records in one file.
     pub fn unsynced(&self, file: File) -> usize {
         self.buffers[file as usize].unsynced.len()
     }
 
-    /// Fsyncs completed, of both files.
+    /// Returns the number of completed fsyncs of both files.
     pub fn sync_count(&self) -> u64 {
         self.syncs
     }
 
-    /// Requests begun: reads, transfers and fsyncs.
+    /// Returns the number of reads, transfers and fsyncs started.
     pub fn request_count(&self) -> u64 {
         self.requests
     }
 
-    /// Channel time of reads and transfers. That of fsyncs says little of how much more there could be: what
-    /// waits together shares one.
+    /// Returns the channel time spent on reads and transfers. Fsync time is excluded: with group commit, it
+    /// says little about spare capacity.
     pub fn read_time(&self) -> SimDuration {
         SimDuration(self.read_ns)
     }
@@ -189,7 +187,7 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
         &self.speed
     }
 
-    /// Counts a request that begins now and takes so long; how much later it ends because the volume is throttled.
+    /// Counts a request that starts now, and returns the extra delay imposed by the volume's IOPS limit.
     pub(super) fn begun(&mut self, now: SimTime, request: &Request<K>, duration: SimDuration) -> SimDuration {
         self.requests += 1;
         if !matches!(request, Request::Sync(_)) {
@@ -224,7 +222,7 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
         }
     }
 
-    /// Queues a read; false if too many wait.
+    /// Queues a disk read. Returns false if the read queue is full.
     pub(super) fn request_read(&mut self, token: K) -> bool {
         let has_room = self.reads_waiting < READS_WAITING_MAX;
         if has_room {
@@ -234,7 +232,7 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
         has_room
     }
 
-    /// Queues a transfer that takes so long.
+    /// Queues a sequential transfer of the given duration.
     pub(super) fn request_transfer(&mut self, duration: SimDuration, token: K) {
         assert!(
             self.transfers_waiting < TRANSFERS_WAITING_MAX,
@@ -244,12 +242,12 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
         self.queue.push_back(Request::Transfer(token, duration));
     }
 
-    /// Begins the next request, if a channel is free and there is one that can begin.
+    /// Starts and returns the next runnable request; `None` if there is none or all channels are busy.
     pub(super) fn begin_next(&mut self) -> Option<Request<K>> {
         if self.busy == self.speed.channels {
             return None;
         }
-        // There is an fsync of each file in the queue at most.
+        // The queue holds at most one fsync per file.
         let at =
             self.queue.iter().position(|request| !(self.syncing && matches!(request, Request::Sync(_))))?;
         let request = self.queue.remove(at)?;
@@ -268,8 +266,8 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
         Some(request)
     }
 
-    /// Ends a request that runs: what an fsync covered becomes durable. The tokens
-    /// of those who waited are put into `done`.
+    /// Completes a running request and appends its waiters' tokens to `done`. For an fsync, the covered
+    /// records become durable.
     pub(super) fn finish(&mut self, request: Request<K>, done: &mut Vec<K>) {
         self.busy -= 1;
         match request {
@@ -287,14 +285,14 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
         }
     }
 
-    /// Makes everything durable that was appended.
+    /// Makes all appended records durable, as the operating system's write-back does.
     pub(super) fn write_back(&mut self) {
         for record in self.buffers.iter_mut().flat_map(|buffer| buffer.unsynced.drain(..)) {
             self.image.apply(record);
         }
     }
 
-    /// Loses what was not durable, or everything.
+    /// Drops all unsynced records and pending requests. If `disk_lost`, also erases the durable state.
     pub(super) fn crash(&mut self, disk_lost: bool) {
         self.buffers = Default::default();
         self.queue.clear();

@@ -23,13 +23,13 @@ use super::time::SimDuration;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-/// How deep distributions may nest.
+/// Maximum nesting depth of distributions.
 pub const NESTING_MAX: usize = 8;
-/// Most values of an empirical distribution, and most parts of a mixture.
+/// Maximum number of values in an empirical distribution, or of components in a mixture.
 pub const PARTS_MAX: usize = 10_000;
-/// Largest weight of a part of a mixture.
+/// Maximum weight of a mixture component.
 pub const WEIGHT_MAX: f64 = 1e9;
-/// Longest time a parameter may name: one simulated day.
+/// Maximum value of a time parameter, in milliseconds: one simulated day.
 pub const TIME_MS_MAX: f64 = 86_400_000.0;
 
 /// A distribution of non-negative times.
@@ -95,7 +95,7 @@ pub struct Part {
     pub of: Distribution,
 }
 
-/// Why a distribution cannot be used. Nothing was changed.
+/// The reason why a distribution's parameters are invalid. No state was changed.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum DistributionError {
     #[error("{field} is {value}; it must be a number from 0 to {TIME_MS_MAX} (milliseconds)")]
@@ -117,12 +117,12 @@ pub enum DistributionError {
 }
 
 impl Distribution {
-    /// Always `ms` milliseconds.
+    /// Returns a distribution that always yields `ms` milliseconds.
     pub const fn constant_ms(ms: f64) -> Distribution {
         Distribution::ConstantMs(ms)
     }
 
-    /// Checks every parameter; a distribution that passes never panics when drawn from.
+    /// Validates every parameter. Sampling a valid distribution never panics.
     pub fn validate(&self) -> Result<(), DistributionError> {
         self.validate_at(0)
     }
@@ -172,7 +172,7 @@ impl Distribution {
         }
     }
 
-    /// Draws a time.
+    /// Samples a duration from the distribution.
     #[inline]
     pub fn sample(&self, stream: &mut Stream) -> SimDuration {
         match self {
@@ -195,7 +195,7 @@ impl Distribution {
         }
     }
 
-    /// The mean, where it is finite.
+    /// Returns the mean in milliseconds, or `None` if it is infinite.
     pub fn mean_ms(&self) -> Option<f64> {
         Some(match self {
             Distribution::ConstantMs(ms) => *ms,

@@ -1,25 +1,25 @@
-//! What encryption costs: core time, for what travels and for what goes to disk.
+//! The CPU cost of encryption, in transit and at rest.
 //!
-//! TLS costs a part per message (record, authentication) and a part per kilobyte
-//! (the cipher), at whoever receives it: for it and for the answer. Encryption at
-//! rest costs a part per page or record that goes to disk or comes from it.
-//! Simplified: connections are set up already, keys never change, and a message
-//! takes no more bytes.
+//! TLS has a cost per message (record framing, authentication) and a cost per kilobyte (the cipher). The
+//! receiver is charged for both the message and its response. Encryption at rest has a cost per page or
+//! record that is written to disk or read from it.
+//!
+//! Simplified: connections are already established, keys never rotate, and encryption adds no bytes.
 
 use super::time::SimDuration;
 
-/// What encryption costs; zero where it is off.
+/// The CPU costs of encryption; zero where encryption is off.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Encryption {
-    /// Core time per message that is received: for it and for the answer.
+    /// CPU time of TLS per received message, covering the message and its response.
     pub per_message: SimDuration,
     pub per_kilobyte: SimDuration,
-    /// Core time per page read and per write that goes to disk.
+    /// CPU time of encryption at rest, per page read and per disk write.
     pub per_io: SimDuration,
 }
 
 impl Encryption {
-    /// Core time for TLS of a message of so many bytes.
+    /// Returns the CPU time of TLS for a message of the given size in bytes.
     pub fn of_message(&self, bytes: impl FnOnce() -> u32) -> SimDuration {
         if self.per_message == SimDuration::ZERO && self.per_kilobyte == SimDuration::ZERO {
             return SimDuration::ZERO;

@@ -1,4 +1,4 @@
-//! What stands in the event queue of a world.
+//! The entries of a world's event queue.
 
 use super::disk::Request;
 use super::machine::Running;
@@ -7,7 +7,7 @@ use super::process::Process;
 use super::slab::Slot;
 use super::time::{SimDuration, SimTime};
 
-/// Something that will happen.
+/// A scheduled simulation event.
 #[derive(Clone)]
 pub enum Event<P: Process> {
     Start {
@@ -17,9 +17,9 @@ pub enum Event<P: Process> {
     Arrive {
         from: NodeId,
         to: NodeId,
-        /// When it has left its sender's machine.
+        /// The time at which the message left the sender's machine.
         sent: SimTime,
-        /// Among the kernel's messages.
+        /// The message's slot in the kernel's message slab.
         message: Slot,
         class: u8,
     },
@@ -38,11 +38,11 @@ pub enum Event<P: Process> {
         incarnation: u32,
         request: DiskRequest<P>,
     },
-    /// Connections on a link that have been stalled too long are given up.
+    /// Breaks the connections of a link that have been stalled past the stream timeout.
     StallCheck {
         link: u32,
     },
-    /// A node learns that its connections to `peer` were given up.
+    /// A node learns that its connections to `peer` have broken.
     Broken {
         node: NodeId,
         peer: NodeId,
@@ -52,7 +52,7 @@ pub enum Event<P: Process> {
         node: NodeId,
         peer: NodeId,
     },
-    /// A node is told something that reached it while it was paused.
+    /// Delivers a control command that reached the node while it was paused.
     Told {
         node: NodeId,
         incarnation: u32,
@@ -62,16 +62,16 @@ pub enum Event<P: Process> {
         node: NodeId,
         off_for: SimDuration,
     },
-    /// Void if the node has been switched off for longer since.
+    /// Powers a node back on. Ignored if a later power-off has extended the outage.
     PowerOn {
         node: NodeId,
     },
 }
 
-/// A job on a core.
+/// A job that is running on a CPU core.
 #[derive(Clone)]
 pub struct RunningJob<P: Process>(pub(super) Running<Slot, P::Token>);
 
-/// A request on a channel of a disk.
+/// A request that is running on a disk channel.
 #[derive(Clone)]
 pub struct DiskRequest<P: Process>(pub(super) Request<P::Token>);

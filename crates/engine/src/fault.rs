@@ -1,17 +1,18 @@
-//! Faults: what is done to a system from a moment on until it is lifted.
+//! Faults: disturbances that act on a system from when they begin until they are lifted.
 //!
-//! A dead machine, a killed process, a pause, a slow node and a partition are different things, and so are losing
-//! memory and losing the disk. A fault counts what it touched; zero is a result.
+//! A dead machine, a killed process, a pause, a slow node and a partition are different faults, and losing
+//! memory differs from losing the disk. Each fault counts the messages that it affected; a count of zero is a
+//! meaningful result.
 
 use super::distribution::Distribution;
 use super::node::NodeId;
 use std::rc::Rc;
 
-/// Names a fault for as long as it lasts.
+/// Identifies a fault while it is active.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, serde::Serialize, serde::Deserialize)]
 pub struct FaultId(pub u32);
 
-/// Most faults that can be active at once in one world.
+/// Maximum number of simultaneously active faults in one world.
 pub const ACTIVE_FAULTS_MAX: usize = 256;
 
 /// A set of nodes of one world.
@@ -41,60 +42,62 @@ impl NodeSet {
     }
 }
 
-/// The group of a node that a partition leaves alone: it reaches everybody.
+/// The partition group of an unaffected node, which can still reach every other node.
 pub const GROUP_NONE: u8 = u8::MAX;
 
-/// What a fault does. `C` is what the processes themselves can be told.
+/// The effect of a fault. `C` is the type of control command that processes accept.
 #[derive(Clone, Debug)]
 pub enum FaultKind<C> {
-    /// The machine is dead and silent until the fault is lifted. Its memory is gone, and so is what it had not synced or
-    /// sent. Then the process starts anew from its disk, or from nothing where the disk is lost too.
+    /// The machine is dead and silent until the fault is lifted, and loses its memory, unsynced writes and
+    /// unsent messages. The process then restarts from its disk, or from an empty disk if `disk_lost`.
     Crash { nodes: NodeSet, disk_lost: bool },
-    /// The process is gone until the fault is lifted, and its machine lives: open connections are reset, new ones are
-    /// refused, and what the operating system had is still written and sent.
+    /// The process is gone until the fault is lifted, but its machine stays up: open connections are reset,
+    /// new ones are refused, and data already handed to the operating system is still written and sent.
     Kill { nodes: NodeSet },
-    /// The process stands still: messages wait (and are turned away where the
-    /// queue is full), timers fire late, what a core was doing takes longer by
-    /// the pause. Simplified: an fsync that ends meanwhile counts from the resumption.
+    /// The process is suspended: messages queue up (and are shed once the queue is full), timers fire late,
+    /// and running jobs are extended by the pause. Simplified: an fsync that finishes during the pause takes
+    /// effect on resumption.
     Pause { nodes: NodeSet },
-    /// Jobs that begin meanwhile take `factor` times as long.
+    /// CPU jobs that start during the fault take `factor` times as long.
     SlowMachine { nodes: NodeSet, factor: f64 },
-    /// Disk operations that begin meanwhile take `factor` times as long.
+    /// Disk operations that start during the fault take `factor` times as long.
     SlowDisk { nodes: NodeSet, factor: f64 },
-    /// Nodes of different groups do not reach each other. One group per node; [`GROUP_NONE`] for nodes left alone.
+    /// A network partition: nodes in different groups cannot reach each other. `group_of` has each node's
+    /// group, or [`GROUP_NONE`] for an unaffected node.
     Partition { group_of: Rc<[u8]> },
-    /// Nothing passes from one set to the other; the way back is open.
+    /// Blocks all messages from the nodes in `from` to the nodes in `to`; the reverse direction stays open.
     OneWayCut { from: NodeSet, to: NodeSet },
-    /// Each message from one set to the other is lost with this probability;
-    /// streams and pooled connections retransmit, which is lost as often.
+    /// Drops each message from `from` to `to` with the given probability. Streams and pooled connections
+    /// retransmit, with the same loss rate.
     Loss { from: NodeSet, to: NodeSet, probability: f64 },
-    /// Each message from one set to the other takes longer.
+    /// Adds an extra delay to each message from the nodes in `from` to the nodes in `to`.
     Delay { from: NodeSet, to: NodeSet, extra: Distribution },
-    /// Each datagram from one set to the other arrives twice with this
-    /// probability. Streams discard the second copy; it is counted all the same.
+    /// Delivers each datagram from `from` to `to` twice with the given probability. Streams discard the
+    /// duplicate, but it is still counted.
     Duplication { from: NodeSet, to: NodeSet, probability: f64 },
-    /// Wall clocks are off by this much.
+    /// Shifts the nodes' wall clocks by `offset_ns`.
     ClockSkew { nodes: NodeSet, offset_ns: i64 },
-    /// Clocks count `rate` seconds for each true one. When that ends, wall clocks are set right again.
+    /// The nodes' clocks advance `rate` seconds per true second. Wall clocks are corrected when the fault is
+    /// lifted.
     ClockDrift { nodes: NodeSet, rate: f64 },
-    /// Processes are told something (a load spike), and its opposite when it is
-    /// lifted. One that starts meanwhile is told after its start; one that is
-    /// down when the fault is lifted need not be told.
+    /// Sends the nodes the control command `begin` (such as a load spike), and `lift` when the fault is
+    /// lifted. A process that starts during the fault receives `begin` after its start; a process that is
+    /// down at the end receives no `lift`.
     Control { nodes: NodeSet, begin: C, lift: C },
 }
 
-/// Whom a fault acts on.
+/// The targets of a fault: nodes, or the messages between nodes.
 pub enum Reach<'a> {
     /// The machines, processes or clocks of nodes.
     Nodes(&'a NodeSet),
     /// Messages between nodes of different groups.
     Groups(&'a [u8]),
-    /// Messages from one set to the other.
+    /// Messages from the nodes in `from` to the nodes in `to`.
     Way { from: &'a NodeSet, to: &'a NodeSet },
 }
 
 impl<C> FaultKind<C> {
-    /// Whom it acts on.
+    /// Returns the nodes or links that the fault acts on.
     pub fn reach(&self) -> Reach<'_> {
         match self {
             FaultKind::Crash { nodes, .. }
@@ -113,12 +116,12 @@ impl<C> FaultKind<C> {
         }
     }
 
-    /// Whether it acts on messages under way.
+    /// Returns whether the fault acts on messages in flight rather than on nodes.
     pub fn is_on_links(&self) -> bool {
         !matches!(self.reach(), Reach::Nodes(_))
     }
 
-    /// Whether it acts on messages from one node to the other.
+    /// Returns whether the fault acts on messages from `sender` to `receiver`.
     fn is_between(&self, sender: NodeId, receiver: NodeId) -> bool {
         match self.reach() {
             Reach::Nodes(_) => false,
@@ -131,35 +134,36 @@ impl<C> FaultKind<C> {
         }
     }
 
-    /// Whether nothing passes where it acts.
+    /// Returns whether the fault blocks traffic completely: a partition or a one-way cut.
     fn is_cut(&self) -> bool {
         matches!(self, FaultKind::Partition { .. } | FaultKind::OneWayCut { .. })
     }
 
-    /// Whether nothing passes from one node to the other.
+    /// Returns whether the fault blocks all messages from `from` to `to`.
     pub fn cuts(&self, from: NodeId, to: NodeId) -> bool {
         self.is_cut() && self.is_between(from, to)
     }
 
-    /// Whether messages from one node to the other are lost or late.
+    /// Returns whether the fault drops or delays messages from `from` to `to`.
     pub fn hinders(&self, from: NodeId, to: NodeId) -> bool {
         matches!(self, FaultKind::Loss { .. } | FaultKind::Delay { .. }) && self.is_between(from, to)
     }
 
-    /// Whether messages from one node to the other pass, and something happens to them.
+    /// Returns whether the fault drops, delays or duplicates messages from `from` to `to` without blocking
+    /// the link completely.
     pub(super) fn acts_between(&self, from: NodeId, to: NodeId) -> bool {
         !self.is_cut() && self.is_between(from, to)
     }
 }
 
-/// What a fault touched, in messages.
+/// Counts of the messages that a fault affected.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 pub struct Touched {
-    /// Stopped on the way, or lost or turned away with a process that stood
-    /// still or was gone. While a cut lasts, what waits for it to heal counts here.
+    /// Number of messages that the fault blocked in the network, or that were lost or shed at a paused or
+    /// dead process. Includes messages waiting for a network partition to heal.
     pub stopped: u64,
-    /// Held back and delivered later, or served later (for a slow machine or
-    /// disk, the jobs and operations that it made longer).
+    /// Messages that the fault caused to be delivered or served late. For a slow machine or disk, the jobs
+    /// and operations that it prolonged.
     pub delayed: u64,
     pub duplicated: u64,
 }
@@ -170,7 +174,7 @@ impl Touched {
     }
 }
 
-/// A fault that acts now.
+/// A fault that has begun and has not been lifted.
 #[derive(Clone)]
 pub struct ActiveFault<C> {
     pub id: FaultId,

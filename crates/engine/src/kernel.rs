@@ -1,14 +1,14 @@
-//! The kernel of a world: clock, queue, network, faults and trace.
+//! The kernel of a world: clock, event queue, network, faults and trace.
 //!
-//! What all nodes share and none of them sees. Messages pass through it, and
-//! the faults that act on links; machines and disks are driven by it.
+//! All nodes share this state, but no process can inspect it. The kernel routes messages, applies link
+//! faults, and drives machines and disks.
 
 use super::custody::Report;
 use super::disk::Request;
 use super::event::{DiskRequest, Event, RunningJob};
 use super::fault::{ActiveFault, FaultId, FaultKind, Touched};
 use super::machine::{Job, Running};
-use super::network::{Fate, Network, STALLED_MESSAGES_MAX, Stalled, Stop, Trip, next_retransmission};
+use super::network::{LossOutcome, Network, STALLED_MESSAGES_MAX, Stalled, Stop, Trip, next_retransmission};
 use super::node::{Body, NodeId};
 use super::process::{Message, Output, Process, Transport};
 use super::queue::EventQueue;
@@ -16,20 +16,23 @@ use super::slab::{Slab, Slot};
 use super::time::{SimDuration, SimTime};
 use super::trace::{Trace, TraceKind};
 
-/// What faults on its link make of a message.
-enum Passage {
+/// The outcome of applying link faults to a message.
+enum LinkOutcome {
     Arrives(Trip),
     Dies,
-    /// Its connection stalls, by a fault or by the network as it is.
+    /// The message's connection stalls, because of the given fault or, for `None`, the network's baseline
+    /// loss.
     Stalls(Option<FaultId>),
 }
 
-/// What all nodes of a world share and none of them sees.
+/// The simulation state that all nodes share but cannot inspect: clock, event queue, network, faults and
+/// trace.
 #[derive(Clone)]
 pub struct Kernel<P: Process> {
     pub(super) now: SimTime,
     pub(super) queue: EventQueue<Event<P>>,
-    /// What travels or occupies a core. Events name it by its slot, and whoever drops such an event removes it.
+    /// Messages that are in flight or being served. Events refer to them by slot, so code that drops such an
+    /// event must free the slot.
     pub(super) messages: Slab<P::Message>,
     pub(super) network: Network<P::Message>,
     pub(super) trace: Trace,
@@ -38,14 +41,15 @@ pub struct Kernel<P: Process> {
     pub(super) links_faulty: bool,
     pub(super) next_fault: u32,
     pub(super) outputs: Vec<(NodeId, P::Output)>,
-    /// The reports of the latest event, if they are collected.
+    /// The latest event's reports for tracking writes, such as that a node stored one or became leader; empty
+    /// unless collection is enabled.
     pub reports: Vec<(NodeId, Report)>,
     pub collects_reports: bool,
-    /// Whether the reports are to include those about every write in a log or a buffer.
+    /// Whether nodes should also report each individual write that they hold in a log or buffer.
     pub follows_writes: bool,
     pub(super) events: u64,
     pub(super) done: Vec<P::Token>,
-    /// Sender, receiver and a copy of each message that was sent, while somebody asks for that.
+    /// Sender, receiver and a copy of each sent message; `None` unless recording is enabled.
     pub(super) sends: Option<Vec<(NodeId, NodeId, P::Message)>>,
 }
 
@@ -71,10 +75,10 @@ impl<P: Process> Kernel<P> {
         let (class, transport) = (message.class(), message.transport());
         let mut trip = self.network.trip(self.now, link, class, message.bytes());
         if (self.links_faulty || self.network.spec.loss > 0.0) && from != to {
-            match self.passage(link, &message, trip) {
-                Passage::Arrives(later) => trip = later,
-                Passage::Dies => return,
-                Passage::Stalls(fault) => {
+            match self.apply_link_faults(link, &message, trip) {
+                LinkOutcome::Arrives(later) => trip = later,
+                LinkOutcome::Dies => return,
+                LinkOutcome::Stalls(fault) => {
                     self.stop(link, Stalled { sent: self.now, message, fault, caught: false });
                     return;
                 }
@@ -86,7 +90,7 @@ impl<P: Process> Kernel<P> {
         self.launch((from, to), trip, class, message);
     }
 
-    /// Puts a message on its way.
+    /// Schedules a message's arrival.
     #[inline(always)]
     pub(super) fn launch(
         &mut self,
@@ -99,7 +103,7 @@ impl<P: Process> Kernel<P> {
         self.queue.push(trip.arrives, Event::Arrive { from, to, sent: trip.leaves, message, class });
     }
 
-    /// Drops a job that a dead process had begun.
+    /// Frees the message of a job whose process has died.
     pub(super) fn abandon(&mut self, running: &RunningJob<P>) {
         if let Job::Message { message, .. } = running.0.job {
             self.messages.remove(message);
@@ -111,23 +115,23 @@ impl<P: Process> Kernel<P> {
         self.sends.get_or_insert_default().push((from, to, message.clone()));
     }
 
-    /// What loss, delay and duplication make of the trip of a message.
+    /// Applies message loss, delay and duplication to a message that is being sent.
     #[cold]
-    fn passage(&mut self, link: usize, message: &P::Message, mut trip: Trip) -> Passage {
+    fn apply_link_faults(&mut self, link: usize, message: &P::Message, mut trip: Trip) -> LinkOutcome {
         let (from, to) = (self.network.links[link].from, self.network.links[link].to);
         let (class, transport) = (message.class(), message.transport());
         if transport == Transport::Stream
             && let Some(ahead) = self.network.stream_stalled_by(link)
         {
-            return Passage::Stalls(ahead);
+            return LinkOutcome::Stalls(ahead);
         }
         if self.network.spec.loss > 0.0 {
-            match self.network.fate(link, transport, self.network.spec.loss) {
-                Fate::Arrives(more) => trip = trip.later(more),
-                Fate::Stalls => return Passage::Stalls(None),
-                Fate::Lost => {
+            match self.network.sample_loss(link, transport, self.network.spec.loss) {
+                LossOutcome::Arrives(more) => trip = trip.later(more),
+                LossOutcome::Stalls => return LinkOutcome::Stalls(None),
+                LossOutcome::Lost => {
                     self.lose(to, class);
-                    return Passage::Dies;
+                    return LinkOutcome::Dies;
                 }
             }
         }
@@ -137,21 +141,22 @@ impl<P: Process> Kernel<P> {
                 continue;
             }
             match &fault.kind {
-                FaultKind::Loss { probability, .. } => match self.network.fate(link, transport, *probability)
-                {
-                    Fate::Arrives(SimDuration::ZERO) => {}
-                    Fate::Arrives(more) => {
-                        fault.touched.delayed += 1;
-                        trip = trip.later(more);
+                FaultKind::Loss { probability, .. } => {
+                    match self.network.sample_loss(link, transport, *probability) {
+                        LossOutcome::Arrives(SimDuration::ZERO) => {}
+                        LossOutcome::Arrives(more) => {
+                            fault.touched.delayed += 1;
+                            trip = trip.later(more);
+                        }
+                        LossOutcome::Stalls => return LinkOutcome::Stalls(Some(fault.id)),
+                        LossOutcome::Lost => {
+                            fault.touched.stopped += 1;
+                            self.network.remember_stop(Stop { at: self.now, from, to, class });
+                            self.lose(to, class);
+                            return LinkOutcome::Dies;
+                        }
                     }
-                    Fate::Stalls => return Passage::Stalls(Some(fault.id)),
-                    Fate::Lost => {
-                        fault.touched.stopped += 1;
-                        self.network.remember_stop(Stop { at: self.now, from, to, class });
-                        self.lose(to, class);
-                        return Passage::Dies;
-                    }
-                },
+                }
                 FaultKind::Delay { extra, .. } => {
                     fault.touched.delayed += 1;
                     trip.arrives += self.network.extra_delay(link, extra);
@@ -179,10 +184,10 @@ impl<P: Process> Kernel<P> {
                 | FaultKind::Control { .. } => unreachable!("it does not act on what passes"),
             }
         }
-        Passage::Arrives(trip)
+        LinkOutcome::Arrives(trip)
     }
 
-    /// The fault that cuts the way, if one does.
+    /// Returns the fault that blocks messages from `from` to `to`, if any.
     pub(super) fn cut_between(&self, from: NodeId, to: NodeId) -> Option<FaultId> {
         if from == to {
             return None;
@@ -190,8 +195,8 @@ impl<P: Process> Kernel<P> {
         self.faults.iter().find(|fault| fault.kind.cuts(from, to)).map(|fault| fault.id)
     }
 
-    /// A message meets a cut, or a loss that outlasts its connection's patience:
-    /// a datagram dies, a connection stalls.
+    /// Handles a message that is blocked by a network partition, or by loss that outlasts the stream timeout:
+    /// drops a datagram, or stalls the connection.
     #[cold]
     pub(super) fn stop(&mut self, link: usize, held: Stalled<P::Message>) {
         let (from, to) = (self.network.links[link].from, self.network.links[link].to);
@@ -207,7 +212,7 @@ impl<P: Process> Kernel<P> {
         }
         let place = &mut self.network.links[link];
         if place.stalled.len() >= STALLED_MESSAGES_MAX {
-            // Send buffers are full: all connections of the link are given up.
+            // The send buffers are full, so all connections of the link break.
             let given_up = place.stalled.len() as u64 + 1;
             place.stalled.clear();
             self.give_up(from, to, given_up);
@@ -227,14 +232,14 @@ impl<P: Process> Kernel<P> {
         }
     }
 
-    /// Counts messages that are lost because their connections are given up.
+    /// Counts messages that are lost because their connections broke.
     pub(super) fn give_up(&mut self, from: NodeId, to: NodeId, messages: u64) {
         self.network.traffic.lost += messages;
         self.trace.fold(self.now, TraceKind::Broken, from.0.into(), u64::from(to.0) << 32 | messages);
     }
 
-    /// Sends on what no cut holds any more, at each connection's next
-    /// retransmission, and corrects what the `lifted` fault counted.
+    /// Resends the stalled messages that no network partition blocks any more, at each connection's next
+    /// retransmission, and corrects the counters of the `lifted` fault.
     pub(super) fn release_stalled(&mut self, lifted: &mut ActiveFault<P::Control>) {
         for link in 0..self.network.links.len() {
             let (from, to) = (self.network.links[link].from, self.network.links[link].to);
@@ -246,12 +251,12 @@ impl<P: Process> Kernel<P> {
             let mut stream_stays = false;
             for held in stalled {
                 let is_stream = held.message.transport() == Transport::Stream;
-                if self.still_lost(held.fault) || (is_stream && stream_stays) {
+                if self.is_still_lost(held.fault) || (is_stream && stream_stays) {
                     stream_stays |= is_stream;
                     self.network.links[link].stalled.push_back(held);
                     continue;
                 }
-                // It was not stopped after all: it is late.
+                // Count the message as delayed instead of stopped.
                 if let Some(id) = held.fault {
                     let holder = if id == lifted.id {
                         Some(&mut *lifted)
@@ -265,7 +270,7 @@ impl<P: Process> Kernel<P> {
                 }
                 let mut leaves = next_retransmission(held.sent, self.now);
                 if is_stream {
-                    // One connection: everything waits for its oldest message.
+                    // A stream is one connection, so all its messages wait for the oldest.
                     leaves = *stream_resumes.get_or_insert(leaves);
                 }
                 self.retransmit(link, held.message, leaves);
@@ -273,11 +278,11 @@ impl<P: Process> Kernel<P> {
         }
     }
 
-    /// Whether what a fault holds is held because each of its retransmissions
-    /// was lost, and still would be.
-    pub(super) fn still_lost(&self, holder: Option<FaultId>) -> bool {
+    /// Returns whether a message stalled by the fault `holder` stays stalled because packet loss is still
+    /// dropping its retransmissions.
+    pub(super) fn is_still_lost(&self, holder: Option<FaultId>) -> bool {
         match holder {
-            // Lost by the network as it is.
+            // The network's baseline loss never ends.
             None => true,
             Some(id) => {
                 self.faults.iter().any(|fault| fault.id == id && matches!(fault.kind, FaultKind::Loss { .. }))
@@ -285,7 +290,7 @@ impl<P: Process> Kernel<P> {
         }
     }
 
-    /// Sends what was stalled, past any loss or delay (simplified: it suffered enough).
+    /// Resends a stalled message. Simplified: the retransmission is exempt from loss and delay faults.
     pub(super) fn retransmit(&mut self, link: usize, message: P::Message, leaves: SimTime) {
         let (from, to) = (self.network.links[link].from, self.network.links[link].to);
         if !self.queue.has_room() {
@@ -311,7 +316,8 @@ impl<P: Process> Kernel<P> {
         self.trace.fold(self.now, TraceKind::Lost, to.0.into(), class.into());
     }
 
-    /// A message reaches a node where no process listens.
+    /// Drops a message that reached a node with no running process, and attributes the loss to the
+    /// responsible fault.
     pub(super) fn lose_at_down(&mut self, to: NodeId, class: u8) {
         self.lose(to, class);
         let ended_it = |fault: &&mut ActiveFault<P::Control>| matches!(&fault.kind, FaultKind::Crash { nodes, .. } | FaultKind::Kill { nodes } if nodes.contains(to));
@@ -320,7 +326,7 @@ impl<P: Process> Kernel<P> {
         }
     }
 
-    /// Counts a message that meets a paused process, for every pause of it.
+    /// Counts a message that reached a paused process, once for each pause fault on the node.
     pub(super) fn count_paused(&mut self, node: NodeId, count: impl Fn(&mut Touched)) {
         for fault in &mut self.faults {
             if matches!(&fault.kind, FaultKind::Pause { nodes } if nodes.contains(node)) {
@@ -329,7 +335,7 @@ impl<P: Process> Kernel<P> {
         }
     }
 
-    /// Counts a job that takes longer because its machine is slow.
+    /// Counts a job that a slow-machine fault prolongs.
     pub(super) fn count_slowed(&mut self, node: NodeId) {
         for fault in &mut self.faults {
             if matches!(&fault.kind, FaultKind::SlowMachine { nodes, .. } if nodes.contains(node)) {
@@ -373,7 +379,7 @@ impl<P: Process> Kernel<P> {
         }
     }
 
-    /// Lets the free channels of a disk begin what waits.
+    /// Starts queued disk requests on all free channels.
     pub(super) fn drive_disk(&mut self, node: NodeId, body: &mut Body<P>) {
         while let Some(request) = body.disk.begin_next() {
             let speed = &body.disk.speed;

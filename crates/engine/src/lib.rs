@@ -1,9 +1,9 @@
-//! The discrete-event engine. It knows no database.
+//! The discrete-event simulation engine. It has no knowledge of databases.
 //!
-//! Read in this order: [`time`], [`queue`], [`random`], [`distribution`];
-//! [`process`] (what a node is), [`machine`], [`disk`], [`network`], [`fault`];
-//! [`event`], [`kernel`], [`world`] (the loop), [`trace`] (its fingerprint).
-//! [`encryption`] says what it costs. [`paged`], [`paged_log`], [`lru`] and [`pending`] are containers that processes build on.
+//! Suggested reading order: [`time`], [`queue`], [`random`], [`distribution`]; [`process`] (a node's state
+//! machine), [`machine`], [`disk`], [`network`], [`fault`]; [`event`], [`kernel`], [`world`] (the event
+//! loop), [`trace`] (a run's fingerprint). [`encryption`] has the CPU cost of encryption. [`paged`],
+//! [`paged_log`], [`lru`] and [`pending`] are containers for use by processes.
 
 mod clock;
 pub mod custody;

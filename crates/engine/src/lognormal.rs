@@ -1,8 +1,9 @@
-//! Lognormal times, which nearly every delay and service time is.
+//! Fast sampling of lognormal durations, which model nearly every delay and service time.
 //!
-//! A draw is defined by [`Lognormal::exact_ms`], rounded to a nanosecond. Its logarithm, cosine and exponential give 53 bits, of which
-//! rounding keeps about 20. So short polynomials around table entries come first, and the exact way is taken only where their
-//! error could change the rounding (Ziv, ACM TOMS 17(3), 1991). Both ways give the same nanosecond.
+//! A sample is defined by [`Lognormal::exact_ms`], rounded to a nanosecond. Its logarithm, cosine and
+//! exponential yield 53 bits, of which rounding keeps about 20. The sampler therefore first tries short
+//! polynomials around table entries, and falls back to the exact formula only if their error could change the
+//! rounding (Ziv, ACM TOMS 17(3), 1991). Both paths give the same nanosecond.
 
 use super::distribution::Lognormal;
 use super::random::{Stream, box_muller};
@@ -14,20 +15,22 @@ const TABLE_BITS: u32 = 6;
 const ENTRIES: usize = 1 << TABLE_BITS;
 const STEP: f64 = 1.0 / ENTRIES as f64;
 const MANTISSA_BITS: u32 = 52;
-/// A bound on the relative error of an estimate, with `sigma` up to [`SIGMA_MAX`]. Each polynomial says what it leaves out.
+/// Upper bound on the relative error of a table-based lognormal sample, for `sigma` up to [`SIGMA_MAX`]. Each
+/// polynomial documents its truncation error.
 const ERROR_MAX: f64 = 1e-9;
 pub(super) const SIGMA_MAX: f64 = 10.0;
-/// Above this, the radius is so small that its square root magnifies the error of the logarithm.
+/// Largest uniform draw for the fast path. Above it, the Box–Muller radius is so small that the square root
+/// magnifies the logarithm's error.
 const UNIFORM_MAX: f64 = 0.9995;
-/// Added to a number of less than 2^51, it leaves the nearest integer in the mantissa.
+/// Adding this constant to a float below 2^51 leaves the nearest integer in the mantissa.
 const ROUNDER: f64 = (3_u64 << 51) as f64;
 
 struct Tables {
-    /// The reciprocal and the logarithm of the middle of each step from 1 to 2.
+    /// The reciprocal and the logarithm of the midpoint of each table interval in 1..2.
     logarithms: [[f64; 2]; ENTRIES],
-    /// Cosine and sine of each step of a turn.
+    /// Cosine and sine at evenly spaced angles around the circle.
     angles: [[f64; 2]; ENTRIES],
-    /// Two to the power of each step from 0 to 1.
+    /// `2^x` for evenly spaced `x` in 0..1.
     powers: [f64; ENTRIES],
 }
 
@@ -41,7 +44,7 @@ static TABLES: LazyLock<Tables> = LazyLock::new(|| {
 });
 
 impl Tables {
-    /// The natural logarithm of a positive number. It leaves out r^6 / 6 < 4e-14.
+    /// Approximates the natural logarithm of a positive number. Truncation error: r^6 / 6 < 4e-14.
     #[inline(always)]
     fn logarithm(&self, x: f64) -> f64 {
         let bits = x.to_bits();
@@ -53,7 +56,7 @@ impl Tables {
         (exponent * LN_2 + of_middle + r) + r2 * (r * (1.0 / 3.0) - 0.5) + r2 * r2 * (r * 0.2 - 0.25)
     }
 
-    /// The cosine of a share of a turn. It leaves out r^7 / 7! < 2e-13.
+    /// Approximates the cosine of an angle given in full turns. Truncation error: r^7 / 7! < 2e-13.
     #[inline(always)]
     fn cosine(&self, turns: f64) -> f64 {
         let (step, rest) = nearest(turns * ENTRIES as f64);
@@ -64,7 +67,7 @@ impl Tables {
             - sine * r * ((1.0 - r2 * (1.0 / 6.0)) + r2 * r2 * (1.0 / 120.0))
     }
 
-    /// `factor` times two to the power of so many steps. It leaves out r^4 / 4! < 4e-11.
+    /// Approximates `factor * 2^(steps / ENTRIES)`. Truncation error: r^4 / 4! < 4e-11.
     #[inline(always)]
     fn scaled(&self, factor: f64, steps: f64) -> f64 {
         let (step, rest) = nearest(steps);
@@ -75,7 +78,7 @@ impl Tables {
     }
 }
 
-/// The nearest integer, in two's complement in the lower 51 bits, and what is left.
+/// Returns the integer nearest to `x` (two's complement, in the lower 51 bits) and the remainder.
 #[inline(always)]
 fn nearest(x: f64) -> (u64, f64) {
     let rounded = x + ROUNDER;
@@ -88,7 +91,8 @@ impl Lognormal {
         self.estimate(uniforms).unwrap_or_else(|| SimDuration::from_ms_f64(self.exact_ms(uniforms)))
     }
 
-    /// None unless it is sure to be the exact time.
+    /// Computes a lognormal sample by table lookup. Returns `None` unless the result is certain to equal the
+    /// exact formula's.
     #[inline(always)]
     fn estimate(&self, (first, second): (f64, f64)) -> Option<SimDuration> {
         let tables = &*TABLES;

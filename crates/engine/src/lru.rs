@@ -1,4 +1,4 @@
-//! A list of numbers in the order in which they were last used.
+//! A least-recently-used list of integer ids.
 
 use super::Sparse;
 
@@ -11,7 +11,7 @@ struct Link {
     older: u32,
 }
 
-/// Numbers below the largest `u32`, each in the list at most once; every step is constant time.
+/// An LRU list of distinct ids below `u32::MAX`, with constant-time operations.
 #[derive(Clone)]
 pub struct LruList {
     links: Sparse<Link>,
@@ -43,14 +43,14 @@ impl LruList {
         (self.oldest != NONE).then_some(self.oldest)
     }
 
-    /// All numbers in the list, the oldest first.
+    /// Returns all ids, least recently used first.
     pub fn iter(&self) -> impl Iterator<Item = u32> + '_ {
         let newer =
             |number: &u32| self.links.get(*number).map(|link| link.newer).filter(|next| *next != NONE);
         std::iter::successors(self.oldest(), newer)
     }
 
-    /// Puts a number at the newest end, whether or not it was in the list.
+    /// Marks an id as most recently used, inserting it if absent.
     pub fn use_now(&mut self, number: u32) {
         if self.newest == number {
             return;
@@ -68,7 +68,7 @@ impl LruList {
         }
     }
 
-    /// Takes a number out; false if it was not in.
+    /// Removes an id from the list. Returns false if it was absent.
     pub fn remove(&mut self, number: u32) -> bool {
         if !self.contains(number) {
             return false;
@@ -79,7 +79,7 @@ impl LruList {
         true
     }
 
-    /// Joins the neighbours of a link that is gone.
+    /// Links the two neighbours of a removed entry to each other.
     fn bridge(&mut self, Link { newer, older, .. }: Link) {
         match newer {
             NONE => self.newest = older,

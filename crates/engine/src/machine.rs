@@ -1,43 +1,41 @@
-//! A machine: some cores, one bounded queue, service times.
+//! A machine: CPU cores, one bounded queue, and service times.
 //!
-//! A message that arrives waits for a free core, occupies it for its service
-//! time, and is handled when that is over (first come, first served). Latency
-//! under load, saturation and collapse come from here and from nowhere else.
-//! A process can submit work of its own (an applier's transactions), which
-//! waits in the same queue.
+//! An arriving message waits for a free core, occupies it for its service time, and is then handled (first
+//! come, first served). This is the only source of latency under load, saturation and collapse. A process can
+//! also submit work of its own, such as a replication applier's transactions, which waits in the same queue.
 //!
-//! Modelled: cores, queueing, a bound on the queue. Simplified: one queue for
-//! all kinds of work, no preemption, no memory limit.
+//! Modelled: cores, queueing, a bound on the queue. Simplified: one queue for all kinds of work, no
+//! preemption, no memory limit.
 
 use super::node::NodeId;
 use super::time::{SimDuration, SimTime};
 use std::collections::VecDeque;
 
-/// Cores of a machine on which nothing ever waits (load generators, whose jobs
-/// take no time; of jobs that take time, it serves this many at once).
+/// The core count of a machine that effectively never queues, such as a load generator. It still runs at most
+/// this many timed jobs at once.
 pub const CORES_UNLIMITED: u16 = u16::MAX;
 
-/// Most work of a process's own that may wait for a core of its machine. A process
-/// bounds what it submits: it submits the next when one is done, or counts.
+/// Maximum number of self-submitted jobs queued on one machine. A process must bound its submissions, by
+/// counting them or by submitting one at a time.
 pub const WORK_WAITING_MAX: u32 = 1 << 16;
 
-/// Something that occupies a core.
+/// A unit of CPU work: a message to serve, or work that the process submitted.
 #[derive(Clone)]
 pub enum Job<M, K> {
     Message { from: NodeId, message: M },
     Work { token: K, duration: SimDuration },
 }
 
-/// The capacity of one machine and what waits for it.
+/// A machine's CPU cores and the jobs queued for them.
 #[derive(Clone)]
 pub struct Machine<M, K> {
     pub cores: u16,
-    /// Most jobs that wait; the next one is shed.
+    /// Maximum number of queued jobs; further messages are shed.
     pub queue_limit: u32,
     pub(super) busy: u16,
-    /// What waits, and since when.
+    /// The queued jobs, each with the time at which it was enqueued.
     queue: VecDeque<(SimTime, Job<M, K>)>,
-    /// How much of it is work.
+    /// Number of queued jobs that the process submitted itself.
     work_waiting: u32,
     /// Core time that finished jobs used, in nanoseconds.
     pub(super) busy_ns: u64,
@@ -60,27 +58,28 @@ impl<M, K> Machine<M, K> {
         }
     }
 
-    /// How many jobs wait for a core.
+    /// Returns the number of jobs waiting for a core.
     pub fn queue_len(&self) -> usize {
         self.queue.len()
     }
 
-    /// How many cores are at work.
+    /// Returns the number of busy cores.
     pub fn busy_cores(&self) -> u16 {
         self.busy
     }
 
-    /// Jobs turned away because the queue was full.
+    /// Returns the number of jobs shed because the queue was full.
     pub fn shed_count(&self) -> u64 {
         self.shed
     }
 
-    /// Jobs finished.
+    /// Returns the number of completed jobs.
     pub fn served_count(&self) -> u64 {
         self.served
     }
 
-    /// Core time that finished jobs used, pauses aside; divided by cores and time it is the utilisation.
+    /// Returns the core time used by completed jobs, excluding pauses. Divide by cores and elapsed time to
+    /// get utilisation.
     pub fn busy_time(&self) -> SimDuration {
         SimDuration(self.busy_ns)
     }
@@ -100,7 +99,7 @@ impl<M, K> Machine<M, K> {
         self.queue.len() < self.queue_limit as usize
     }
 
-    /// Lets a job wait from `now` on.
+    /// Appends a job to the machine's queue at time `now`.
     pub(super) fn enqueue(&mut self, now: SimTime, job: Job<M, K>) {
         if let Job::Work { .. } = job {
             assert!(
@@ -112,7 +111,7 @@ impl<M, K> Machine<M, K> {
         self.queue.push_back((now, job));
     }
 
-    /// The job that has waited longest, and since when.
+    /// Removes the oldest queued job, and returns it with its enqueue time.
     pub(super) fn dequeue(&mut self) -> Option<(SimTime, Job<M, K>)> {
         let (since, job) = self.queue.pop_front()?;
         if let Job::Work { .. } = job {
@@ -121,12 +120,12 @@ impl<M, K> Machine<M, K> {
         Some((since, job))
     }
 
-    /// How many jobs run and wait.
+    /// Returns the number of running and queued jobs.
     pub(super) fn jobs(&self) -> u64 {
         self.queue.len() as u64 + u64::from(self.busy)
     }
 
-    /// Forgets all that runs and waits, as a crash does; returns how many jobs were lost.
+    /// Drops all running and queued jobs, as a crash does, and returns their number.
     pub(super) fn clear(&mut self) -> u64 {
         let lost = self.jobs();
         self.queue.clear();
@@ -136,24 +135,24 @@ impl<M, K> Machine<M, K> {
     }
 }
 
-/// A job on a core, as it stands in the event queue.
+/// A job running on a core, as stored in its completion event.
 #[derive(Clone)]
 pub(super) struct Running<M, K> {
     pub job: Job<M, K>,
-    /// How long it had waited for its core.
+    /// How long the job waited for a core.
     pub waited: SimDuration,
-    /// How long the process had been paused in total when the job began: if it
-    /// is more when the job ends, the job takes that much longer.
+    /// The process's total paused time when the job started. Any increase by the job's end extends the job by
+    /// that amount.
     pub paused_ns: u64,
-    /// When it began, later by the pauses that are allowed for: at its end, the
-    /// time since is the core time it took.
+    /// The job's start time, shifted forward by the pauses accounted for, so that the time since then is core
+    /// time.
     pub began: SimTime,
 }
 
 impl<M, K> Running<M, K> {
-    /// Allows for the pauses since the job began, of `paused_total_ns` in all;
-    /// returns how much later it ends for them.
-    pub fn stood_still(&mut self, paused_total_ns: u64) -> SimDuration {
+    /// Accounts for the pauses since the job started, given the process's total paused time. Returns how long
+    /// they delay the job.
+    pub fn account_for_pauses(&mut self, paused_total_ns: u64) -> SimDuration {
         let paused = SimDuration(paused_total_ns - self.paused_ns);
         self.paused_ns = paused_total_ns;
         self.began += paused;

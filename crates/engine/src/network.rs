@@ -1,14 +1,13 @@
-//! The network: what delays, loses, holds back or delivers a message.
+//! The network, which delays, loses, stalls and delivers messages.
 //!
-//! Delays are drawn per link (ordered pair of nodes), from the distribution of
-//! the pair of zones or, where a message class has its own, from that; a class
-//! can take longer between zones. Three transports ([`Transport`]): a *stream* keeps order and retransmits what is
-//! lost, a *pooled* connection is as reliable but one of many, a *datagram* is
-//! on its own.
+//! Delays are sampled per link (ordered pair of nodes), from the distribution for the pair of zones unless
+//! the message class overrides it. A class can also add a delay between zones. There are three transports
+//! ([`Transport`]): a *stream* is ordered and retransmits lost messages, a *pooled* connection is reliable
+//! but unordered, and a *datagram* is neither.
 //!
-//! Retransmission is that of TCP on Linux: the first after 200 ms, doubling
-//! (`TCP_RTO_MIN`; RFC 6298). A connection across a cut stalls; after the cut
-//! is healed it goes on at its next retransmission, or it has been given up.
+//! Retransmission follows TCP on Linux: first after 200 ms, then with exponential backoff (`TCP_RTO_MIN`; RFC
+//! 6298). A connection across a cut stalls. Once the cut heals, it resumes at its next retransmission, unless
+//! it has timed out.
 //!
 //! Left out: congestion control, round-trip estimation, handshakes, routing.
 
@@ -22,35 +21,36 @@ use std::collections::VecDeque;
 
 /// First retransmission time-out, doubled each time: Linux's `TCP_RTO_MIN`.
 pub const RETRANSMIT_FIRST: SimDuration = SimDuration::from_ms(200);
-/// Most messages that one link holds back in a cut; the next breaks all connections of the link.
+/// Maximum number of messages stalled on one link during a network partition; one more breaks all connections
+/// of the link.
 pub const STALLED_MESSAGES_MAX: usize = 1_024;
-/// How many stopped messages are remembered for the picture.
+/// Number of recently blocked messages that are kept for visualisation.
 pub const STOPS_REMEMBERED: usize = 128;
 
-/// How the network of one world behaves when nothing is wrong with it.
+/// The configuration of a world's network in the absence of faults.
 #[derive(Clone, Debug)]
 pub struct NetworkSpec {
     /// Number of zones.
     pub zones: usize,
     /// The region of each zone.
     pub regions: Vec<u8>,
-    /// Delay from zone a to zone b at `a * zones + b`.
+    /// Message delays between zones; the delay from zone `a` to zone `b` is at index `a * zones + b`.
     pub delays: Vec<Distribution>,
     /// Delay of a node's messages to itself.
     pub local_delay: Distribution,
-    /// By message class; overrides all the others where it is there.
+    /// Delay overrides, indexed by message class. An override replaces the zone and local delays.
     pub class_delays: Vec<Option<Distribution>>,
-    /// By message class; a further delay where the two nodes stand in different zones.
+    /// Extra delays for messages that cross zones, indexed by message class.
     pub class_zone_extras: Vec<Option<Distribution>>,
-    /// Each message is lost with this probability.
+    /// The baseline probability that a message is lost.
     pub loss: f64,
-    /// Per link; none is unlimited. Bytes per nanosecond (1 Gbit/s is 0.125).
+    /// Bandwidth per link in bytes per nanosecond (1 Gbit/s is 0.125); `None` means unlimited.
     pub bandwidth: Option<f64>,
-    /// A stalled connection is given up after this.
+    /// How long a connection may stall before it breaks.
     pub stream_timeout: SimDuration,
 }
 
-/// A message that a cut or a loss stopped, for the picture.
+/// A record of a message blocked by a network partition or packet loss, kept for visualisation.
 #[derive(Clone, Copy, Debug)]
 pub struct Stop {
     pub at: SimTime,
@@ -59,15 +59,15 @@ pub struct Stop {
     pub class: u8,
 }
 
-/// A message that waits for a cut to heal.
+/// A message that waits for a blocked network link to recover.
 #[derive(Clone)]
 pub(super) struct Stalled<M> {
     pub sent: SimTime,
     pub message: M,
-    /// The fault that stopped it; none if it was lost by the network as it is.
+    /// The fault that stalled the message; `None` for the network's baseline loss.
     pub fault: Option<FaultId>,
-    /// It was under way when a cut began. Such messages were sent before all
-    /// those that were stopped at their sender, and stand before them.
+    /// Whether the message was already in flight when its link was blocked. Such messages are older than
+    /// those blocked at the sender, and queue ahead of them.
     pub caught: bool,
 }
 
@@ -79,35 +79,36 @@ enum Span {
     CrossRegion,
 }
 
-/// An ordered pair of nodes that has been used.
+/// The state of one directed link between two nodes, created on first use.
 #[derive(Clone)]
 pub(super) struct Link<M> {
     pub from: NodeId,
     pub to: NodeId,
     span: Span,
-    /// The place of its pair of zones among the delays.
+    /// Index of the link's pair of zones in `NetworkSpec::delays`.
     zone_pair: u16,
     delay: Stream,
-    /// When the last message of its stream arrives.
+    /// Arrival time of the last message sent on the link's ordered stream.
     stream_clear: SimTime,
-    /// When the wire is free again, where bandwidth is limited.
+    /// The time at which the link finishes transmitting its backlog, if bandwidth is limited.
     wire_clear: SimTime,
-    /// The time that all its messages need on the wire.
+    /// Total transmission time of all messages sent on the link.
     wire_busy: SimDuration,
-    /// Streams that are only drawn from when something is wrong.
-    trouble: Option<Box<Trouble>>,
+    /// Random streams for loss, duplication and fault delays, created on first use.
+    fault_streams: Option<Box<FaultStreams>>,
     /// Messages of stalled connections, in the order in which they were sent.
     pub stalled: VecDeque<Stalled<M>>,
     pub stall_check_armed: bool,
     pub tally: Tally,
 }
 
-/// What was sent on a link, whether it arrived or not. The counters wrap round, so only their differences mean something.
+/// Counters of the messages sent on a link, whether or not they arrived. The counters wrap, so only
+/// differences are meaningful.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// Requests, and events of a log.
+    /// Number of requests and log events sent.
     pub requests: u32,
-    /// Answers that say that a request has failed.
+    /// Number of failure responses sent.
     pub failures: u32,
 }
 
@@ -130,34 +131,34 @@ impl Tally {
 }
 
 #[derive(Clone)]
-struct Trouble {
+struct FaultStreams {
     loss: Stream,
     duplication: Stream,
     delay: Stream,
 }
 
-/// Bytes and messages that travelled, by where.
+/// Network-wide counts of messages, and of bytes by distance travelled.
 #[derive(Clone, Copy, Default, Debug, PartialEq, Eq)]
 pub struct Traffic {
     pub messages: u64,
     pub bytes_same_zone: u64,
-    /// Between zones of one region.
+    /// Bytes sent between zones of the same region.
     pub bytes_cross_zone: u64,
     pub bytes_cross_region: u64,
     pub lost: u64,
     pub stopped: u64,
 }
 
-/// Bytes of one node that are paid for.
+/// The billable network bytes of one node.
 #[derive(Clone, Copy, Default, Debug, PartialEq, Eq)]
 pub struct NodeTraffic {
-    /// To and from other zones of its region.
+    /// Bytes sent to or received from other zones of the node's region.
     pub cross_zone: u64,
-    /// To other regions.
+    /// Bytes sent to other regions.
     pub cross_region_out: u64,
 }
 
-/// When a message has left its sender's machine, and when it arrives.
+/// The times at which a message leaves its sender's machine and arrives.
 #[derive(Clone, Copy)]
 pub(super) struct Trip {
     pub leaves: SimTime,
@@ -165,17 +166,17 @@ pub(super) struct Trip {
 }
 
 impl Trip {
-    /// The trip of a retransmission, so much later.
+    /// Returns a message's departure and arrival times postponed by `by`, as for a retransmission.
     pub fn later(self, by: SimDuration) -> Trip {
         Trip { leaves: self.leaves + by, arrives: self.arrives + by }
     }
 }
 
-/// What becomes of a message on a lossy link.
-pub(super) enum Fate {
-    /// It arrives, this much later.
+/// The outcome of sending a message over a lossy link.
+pub(super) enum LossOutcome {
+    /// The message arrives, with this extra delay from retransmissions.
     Arrives(SimDuration),
-    /// Each retransmission is lost too, until its connection is given up.
+    /// Every retransmission is lost until the connection times out.
     Stalls,
     Lost,
 }
@@ -187,7 +188,8 @@ pub struct Network<M> {
     seed: u64,
     names: Vec<u64>,
     zones: Vec<u8>,
-    /// Place of a link in `links` plus one, at `from * nodes + to`.
+    /// Link lookup table: entry `from * nodes + to` is the link's index in `links` plus one, or zero if
+    /// unused.
     index: Vec<u32>,
     pub(super) links: Vec<Link<M>>,
     pub(super) traffic: Traffic,
@@ -222,7 +224,8 @@ impl<M: Message> Network<M> {
         self.by_node[node.index()]
     }
 
-    /// By node, the time that the busiest of its links to others needs for its messages. Zero where bandwidth has no limit.
+    /// Returns, for each node, the total transmission time of its busiest link. Zero if bandwidth is
+    /// unlimited.
     pub fn wire_times(&self) -> Vec<SimDuration> {
         let mut times = vec![SimDuration::ZERO; self.names.len()];
         for link in &self.links {
@@ -233,12 +236,12 @@ impl<M: Message> Network<M> {
         times
     }
 
-    /// Sender, receiver and counters of every link that was used.
+    /// Returns the sender, receiver and counters of every link that was used.
     pub fn tallies(&self) -> impl Iterator<Item = (NodeId, NodeId, Tally)> + '_ {
         self.links.iter().map(|link| (link.from, link.to, link.tally))
     }
 
-    /// The latest messages that were stopped, oldest first.
+    /// Returns the most recently blocked messages, oldest first.
     pub fn stops(&self) -> impl Iterator<Item = &Stop> {
         self.stops.iter()
     }
@@ -268,7 +271,7 @@ impl<M: Message> Network<M> {
             stream_clear: SimTime::ZERO,
             wire_clear: SimTime::ZERO,
             wire_busy: SimDuration::ZERO,
-            trouble: None,
+            fault_streams: None,
             stalled: VecDeque::new(),
             stall_check_armed: false,
             tally: Tally::default(),
@@ -281,7 +284,8 @@ impl<M: Message> Network<M> {
         mix(self.names[from.index()]) ^ self.names[to.index()].rotate_left(32)
     }
 
-    /// The trip of a message that is sent now, faults and its stream's order aside. It counts its bytes.
+    /// Computes departure and arrival times for a message sent now, ignoring faults and stream order, and
+    /// counts its bytes.
     #[inline]
     pub(super) fn trip(&mut self, now: SimTime, link: usize, class: u8, bytes: u32) -> Trip {
         let place = &mut self.links[link];
@@ -319,13 +323,13 @@ impl<M: Message> Network<M> {
         Trip { leaves, arrives }
     }
 
-    /// When the wire between two nodes is free again.
+    /// Returns the time at which the link from `from` to `to` finishes transmitting its backlog.
     pub(super) fn wire_clear(&mut self, from: NodeId, to: NodeId) -> SimTime {
         let link = self.link(from, to);
         self.links[link].wire_clear
     }
 
-    /// Everybody that a node has exchanged messages with, in the order of their numbers.
+    /// Returns every node that `node` has exchanged messages with, in id order.
     pub(super) fn peers_of(&self, node: NodeId) -> impl Iterator<Item = NodeId> + '_ {
         let nodes = self.names.len();
         let is_used = move |from: usize, to: usize| self.index[from * nodes + to] != 0;
@@ -335,7 +339,7 @@ impl<M: Message> Network<M> {
         peers.map(|peer| NodeId(peer as u16))
     }
 
-    /// A machine has died: its connections hold nothing back any more, and its wires are free.
+    /// Drops the stalled messages and the transmission backlog on the outgoing links of a crashed machine.
     pub(super) fn clear_links_from(&mut self, node: NodeId, now: SimTime) {
         for link in self.links.iter_mut().filter(|link| link.from == node) {
             self.traffic.lost += link.stalled.len() as u64;
@@ -345,8 +349,8 @@ impl<M: Message> Network<M> {
         }
     }
 
-    /// When a message of the link's stream that would arrive at `arrives` is let
-    /// in: not before the one that was sent before it.
+    /// Returns a stream message's delivery time: `arrives`, or the previous message's delivery time if that
+    /// is later.
     #[inline]
     pub(super) fn in_order(&mut self, link: usize, arrives: SimTime) -> SimTime {
         let place = &mut self.links[link];
@@ -354,13 +358,14 @@ impl<M: Message> Network<M> {
         place.stream_clear
     }
 
-    /// What stalls the link's stream, if it is stalled (some fault, or the network as it is).
+    /// Returns `Some(cause)` if the link's stream is stalled. The cause is a fault, or `None` for baseline
+    /// loss.
     pub(super) fn stream_stalled_by(&self, link: usize) -> Option<Option<FaultId>> {
         let mut stalled = self.links[link].stalled.iter();
         stalled.find(|held| held.message.transport() == Transport::Stream).map(|held| held.fault)
     }
 
-    /// Forgets a link's stream; returns the classes of the messages that it held back.
+    /// Closes a link's stream, and returns the classes of the stalled messages that were dropped.
     pub(super) fn close_stream(&mut self, link: usize, now: SimTime) -> Vec<u8>
     where
         M: Message,
@@ -374,12 +379,16 @@ impl<M: Message> Network<M> {
         closed.iter().map(|stalled| stalled.message.class()).collect()
     }
 
-    /// What becomes of a message of the transport on a link that loses each one with `probability`.
-    pub(super) fn fate(&mut self, link: usize, transport: Transport, probability: f64) -> Fate {
+    /// Samples the outcome of a message on a link that loses each transmission with `probability`.
+    pub(super) fn sample_loss(&mut self, link: usize, transport: Transport, probability: f64) -> LossOutcome {
         let timeout = self.spec.stream_timeout;
-        let stream = &mut self.trouble(link).loss;
+        let stream = &mut self.fault_streams(link).loss;
         if transport == Transport::Datagram {
-            return if stream.chance(probability) { Fate::Lost } else { Fate::Arrives(SimDuration::ZERO) };
+            return if stream.chance(probability) {
+                LossOutcome::Lost
+            } else {
+                LossOutcome::Arrives(SimDuration::ZERO)
+            };
         }
         let mut late = SimDuration::ZERO;
         let mut wait = RETRANSMIT_FIRST;
@@ -387,31 +396,31 @@ impl<M: Message> Network<M> {
             late = late + wait;
             wait = wait + wait;
             if late >= timeout {
-                return Fate::Stalls;
+                return LossOutcome::Stalls;
             }
         }
-        Fate::Arrives(late)
+        LossOutcome::Arrives(late)
     }
 
     pub(super) fn duplicates(&mut self, link: usize, probability: f64) -> bool {
-        self.trouble(link).duplication.chance(probability)
+        self.fault_streams(link).duplication.chance(probability)
     }
 
     pub(super) fn duplicate_delay(&mut self, link: usize) -> SimDuration {
-        // A duplicate takes a way of its own: up to a millisecond later.
-        let stream = &mut self.trouble(link).duplication;
+        // A duplicate takes a different route, and arrives up to a millisecond later.
+        let stream = &mut self.fault_streams(link).duplication;
         SimDuration((stream.unit() * 1e6) as u64)
     }
 
     pub(super) fn extra_delay(&mut self, link: usize, extra: &Distribution) -> SimDuration {
-        extra.sample(&mut self.trouble(link).delay)
+        extra.sample(&mut self.fault_streams(link).delay)
     }
 
-    fn trouble(&mut self, link: usize) -> &mut Trouble {
+    fn fault_streams(&mut self, link: usize) -> &mut FaultStreams {
         let entity = self.link_entity(self.links[link].from, self.links[link].to);
         let seed = self.seed;
-        self.links[link].trouble.get_or_insert_with(|| {
-            Box::new(Trouble {
+        self.links[link].fault_streams.get_or_insert_with(|| {
+            Box::new(FaultStreams {
                 loss: Stream::new(seed, Purpose::Loss, entity),
                 duplication: Stream::new(seed, Purpose::Duplication, entity),
                 delay: Stream::new(seed, Purpose::FaultDelay, entity),
@@ -428,7 +437,7 @@ impl<M: Message> Network<M> {
     }
 }
 
-/// When a sender whose message was first lost at `since` retransmits next, at or after `now`.
+/// Returns the first retransmission time at or after `now` for a message first lost at `since`.
 pub(super) fn next_retransmission(since: SimTime, now: SimTime) -> SimTime {
     let mut wait = RETRANSMIT_FIRST;
     let mut at = since + wait;

@@ -1,4 +1,4 @@
-//! Nodes: their names, where they stand, and the state that is not the process's own.
+//! Nodes: ids, specifications, and the per-node state outside the process.
 
 use super::clock::Clock;
 use super::disk::{Disk, DiskSpeed};
@@ -10,11 +10,11 @@ use super::time::{SimDuration, SimTime};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// A node of one world, by its place in the order in which nodes were added.
+/// Identifies a node by its index in the world's list of nodes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Hash, serde::Serialize, serde::Deserialize)]
 pub struct NodeId(pub u16);
 
-/// Most nodes in a world.
+/// Maximum number of nodes in a world.
 pub const NODES_MAX: usize = 4_096;
 
 impl NodeId {
@@ -23,22 +23,23 @@ impl NodeId {
     }
 }
 
-/// What a node is made from.
+/// The configuration of a node: name, zone and hardware.
 #[derive(Clone)]
 pub struct NodeSpec {
-    /// Unique in its world; random streams are seeded by it.
+    /// The node's name, unique in its world. It seeds the node's random streams.
     pub name: String,
     pub zone: u8,
     pub cores: u16,
     pub queue_limit: u32,
     pub disk: DiskSpeed,
-    /// How wrong the node's clock is from the start, in nanoseconds.
+    /// The initial error of the node's wall clock, in nanoseconds.
     pub clock_offset_ns: i64,
-    /// From the start of its process until that listens. When a run begins, all processes are running already.
+    /// Time from a process restart until the process accepts messages. It does not apply at the start of a
+    /// run.
     pub start_time: SimDuration,
 }
 
-/// A node apart from its process: machine, disk, clock, streams, and the state of its faults.
+/// A node's state outside its process: machine, disk, clock, random streams and fault state.
 #[derive(Clone)]
 pub struct Body<P: Process> {
     pub(super) name: Rc<str>,
@@ -48,18 +49,18 @@ pub struct Body<P: Process> {
     pub(super) service_stream: Stream,
     pub(super) disk_stream: Stream,
     pub(super) protocol_stream: Stream,
-    /// Raised by every crash; what was scheduled before is void.
+    /// Restart counter, incremented by every crash or kill. Events of an earlier incarnation are ignored.
     pub(super) incarnation: u32,
-    /// Whether the process runs: not before its start, nor from a crash to the next start.
+    /// Whether the process is running; false before its first start and between a crash and the restart.
     pub(super) started: bool,
     pub(super) start_time: SimDuration,
-    /// Its process has been started again, and does not listen yet.
+    /// Whether the process is restarting and does not accept messages yet.
     pub(super) is_starting: bool,
-    /// When its process last began to listen.
+    /// The time at which the process last finished starting.
     pub(super) started_at: SimTime,
     pub(super) crashes: u16,
     pub(super) kills: u16,
-    /// When its power comes back, while it is switched off.
+    /// The time at which power returns; `None` unless the machine is switched off.
     pub(super) off_until: Option<SimTime>,
     pub(super) pauses: u16,
     pub(super) paused_since_ns: u64,
@@ -69,7 +70,7 @@ pub struct Body<P: Process> {
     pub(super) base_clock_offset_ns: i64,
     pub(super) clock_offset_ns: i64,
     pub(super) clock: Clock,
-    /// Events that fell due while the process was paused, and when they did.
+    /// Events that fell due while the process was paused, with their due times.
     pub(super) deferred: VecDeque<(SimTime, Event<P>)>,
 }
 
@@ -90,37 +91,39 @@ impl<P: Process> Body<P> {
         &self.disk
     }
 
-    /// Keeps an event that falls due now for when the process is resumed.
+    /// Defers an event until the paused process resumes.
     pub(super) fn defer(&mut self, now: SimTime, event: Event<P>) {
         self.deferred.push_back((now, event));
     }
 
-    /// Whether no process listens: its machine is dead, or the process was killed or is still starting.
+    /// Returns whether the node is down: its machine is dead, or its process was killed or is still starting.
     pub fn is_down(&self) -> bool {
         self.is_machine_dead() || self.kills > 0 || self.is_starting
     }
 
-    /// Whether its process has started and has not ended since. Otherwise the node has only what is on its disk.
+    /// Returns whether the node's process is running. If not, only the node's disk state exists.
     pub fn is_running(&self) -> bool {
         self.started
     }
 
-    /// Whether its machine has crashed or is switched off, and so answers nothing.
+    /// Returns whether the node's machine has crashed or is switched off, and therefore sends no replies at
+    /// all.
     pub fn is_machine_dead(&self) -> bool {
         self.crashes > 0 || self.off_until.is_some()
     }
 
-    /// Whether its process has been started again, and does not listen yet.
+    /// Returns whether the process is restarting and does not accept messages yet.
     pub fn is_starting(&self) -> bool {
         self.is_starting
     }
 
-    /// When its process began to listen again, if it was ever lost.
+    /// Returns the time at which the process last finished starting, or `None` if it has never crashed or
+    /// been killed.
     pub fn restarted_at(&self) -> Option<SimTime> {
         (self.incarnation > 0).then_some(self.started_at)
     }
 
-    /// Whether its power was taken away and has not come back.
+    /// Returns whether the machine is currently powered off.
     pub fn is_switched_off(&self) -> bool {
         self.off_until.is_some()
     }
@@ -129,7 +132,7 @@ impl<P: Process> Body<P> {
         self.pauses > 0
     }
 
-    /// By which factor faults slow its machine now; 1 is full speed.
+    /// Returns the factor by which faults currently slow the machine; 1 is full speed.
     pub fn slow_factor(&self) -> f64 {
         self.slow_factor
     }
@@ -138,22 +141,22 @@ impl<P: Process> Body<P> {
         self.disk_slow_factor
     }
 
-    /// How wrong its clock is, in nanoseconds.
+    /// Returns the offset of the node's wall clock from true time, in nanoseconds, excluding drift.
     pub fn clock_offset_ns(&self) -> i64 {
         self.clock_offset_ns
     }
 
-    /// What [`Context::clock`](crate::Context::clock) shows at a true time.
+    /// Returns the reading of [`Context::clock`](crate::Context::clock) at the true time `now`.
     pub fn clock(&self, now: SimTime) -> SimTime {
         self.clock.read(now)
     }
 
-    /// Its clock's seconds for each true one.
+    /// Returns the rate of the node's clock, in clock seconds per true second.
     pub fn clock_rate(&self) -> f64 {
         self.clock.rate()
     }
 
-    /// How wrong its wall clock is at a true time, by its offset and its drift together.
+    /// Returns the total wall clock error (offset plus drift) at the true time `now`, in nanoseconds.
     #[inline]
     pub fn wall_clock_error_ns(&self, now: SimTime) -> i64 {
         self.clock_offset_ns.saturating_add(self.clock.gained_ns(now))

@@ -6,10 +6,10 @@
 
 use std::rc::Rc;
 
-/// Entries in a page.
+/// Number of entries per page.
 pub const PAGE_ENTRIES: usize = 256;
 
-/// A growable array whose clones share their unwritten pages.
+/// A growable array of copy-on-write pages, which makes clones cheap.
 #[derive(Clone, Debug)]
 pub struct PagedVec<T> {
     pages: Vec<Rc<Vec<T>>>,
@@ -23,7 +23,7 @@ impl<T> Default for PagedVec<T> {
 }
 
 impl<T: Clone> PagedVec<T> {
-    /// `len` copies of `value`, all pages shared at first.
+    /// Creates a vector of `len` copies of `value`. All full pages initially share one allocation.
     pub fn filled(value: T, len: usize) -> PagedVec<T> {
         let mut pages = Vec::with_capacity(len.div_ceil(PAGE_ENTRIES));
         let full = Rc::new(vec![value.clone(); PAGE_ENTRIES]);
@@ -49,7 +49,7 @@ impl<T: Clone> PagedVec<T> {
         self.pages.get(index / PAGE_ENTRIES)?.get(index % PAGE_ENTRIES)
     }
 
-    /// Mutable access; copies the page first if a clone shares it.
+    /// Returns a mutable reference to an entry, first copying its page if a clone shares it.
     #[inline]
     pub fn get_mut(&mut self, index: usize) -> Option<&mut T> {
         Rc::make_mut(self.pages.get_mut(index / PAGE_ENTRIES)?).get_mut(index % PAGE_ENTRIES)

@@ -1,18 +1,17 @@
-//! A bounded table of things a process waits for, each with the same time-out.
+//! A bounded table of pending requests that share one timeout.
 //!
-//! A ticket names an entry and its generation, so that a late answer to an
-//! entry that is gone is recognised rather than mistaken for another's. As all
-//! entries of a table have the same time-out they expire in the order in which
-//! they came: a queue of deadlines and one timer serve them all, where a timer
-//! each would fill the event queue with time-outs that never matter.
+//! A ticket holds an entry's slot and generation, so a late response to a removed entry is not mistaken for
+//! the response to a newer one. Because all entries have the same timeout, they expire in insertion order.
+//! One deadline queue and one timer therefore serve the whole table; a timer per entry would fill the event
+//! queue with timeouts that never matter.
 
 use super::time::{SimDuration, SimTime};
 use std::collections::VecDeque;
 
-/// Deadlines of answered entries are swept out only if there are this many deadlines.
+/// Minimum length of the deadline queue before the deadlines of answered entries are swept out.
 pub const DEADLINES_UNSWEPT_MIN: usize = 64;
 
-/// Names an entry of a [`PendingTable`].
+/// A handle to an entry of a [`PendingTable`]; responses carry it to identify their request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Ticket {
     slot: u32,
@@ -20,15 +19,17 @@ pub struct Ticket {
 }
 
 impl Ticket {
-    /// For a question whose answer nobody waits for. No table has it.
+    /// The handle for a request whose response is ignored. It matches no pending request.
     pub const UNANSWERED: Ticket = Ticket { slot: u32::MAX - 1, generation: 0 };
 
-    /// Of something that is in no table, told from others by a number.
+    /// Creates a handle for a request that its sender tracks by `number`, outside any table of pending
+    /// requests.
     pub const fn outside(number: u32) -> Ticket {
         Ticket { slot: u32::MAX, generation: number }
     }
 
-    /// Whether it names nothing in a table.
+    /// Returns whether this request handle was made by [`outside`](Self::outside), and so belongs to no table
+    /// of pending requests.
     pub fn is_outside(self) -> bool {
         self.slot == u32::MAX
     }
@@ -46,7 +47,7 @@ impl<T> Slot<T> {
     }
 }
 
-/// Entries awaiting an answer or their time-out.
+/// A table of requests that are waiting for a response or a timeout.
 #[derive(Clone)]
 pub struct PendingTable<T> {
     slots: Vec<Slot<T>>,
@@ -59,7 +60,7 @@ pub struct PendingTable<T> {
 }
 
 impl<T> PendingTable<T> {
-    /// A table whose entries expire after `timeout`, of which there are at most `limit`.
+    /// Creates a table of at most `limit` entries, each of which expires after `timeout`.
     pub fn new(timeout: SimDuration, limit: usize) -> PendingTable<T> {
         PendingTable {
             slots: Vec::new(),
@@ -72,10 +73,10 @@ impl<T> PendingTable<T> {
         }
     }
 
-    /// As the table of a process that was started so many times before: answers that an earlier run of it had
-    /// asked for are still on their way, and mean nothing to this one.
+    /// Makes new request handles depend on the process's restart count, so that late responses to an earlier
+    /// incarnation match no entry.
     pub fn restarted(&mut self, incarnation: u32) {
-        // As far apart as any number of them can be (Knuth, volume 3, section 6.4, Fibonacci hashing).
+        // Spreads incarnations as far apart as possible (Knuth, volume 3, section 6.4, Fibonacci hashing).
         self.first_generation = incarnation.wrapping_mul(0x9E37_79B9);
     }
 
@@ -101,7 +102,7 @@ impl<T> PendingTable<T> {
             return Err(entry);
         }
         self.drop_answered();
-        // Behind an entry that is still waited for, deadlines of answered ones pile up.
+        // Deadlines of answered entries pile up behind an entry that is still pending.
         if self.deadlines.len() >= DEADLINES_UNSWEPT_MIN.max(2 * self.len()) {
             let slots = &self.slots;
             self.deadlines.retain(|(_, ticket)| slots[ticket.slot as usize].holds(*ticket));
@@ -131,7 +132,7 @@ impl<T> PendingTable<T> {
         if slot.generation != ticket.generation { None } else { slot.entry.as_mut() }
     }
 
-    /// Takes an entry out; none if it was answered or expired before.
+    /// Removes a pending entry. Returns `None` if it was already answered or has expired.
     pub fn remove(&mut self, ticket: Ticket) -> Option<T> {
         let slot = self.slots.get_mut(ticket.slot as usize)?;
         if slot.generation != ticket.generation {
@@ -142,7 +143,7 @@ impl<T> PendingTable<T> {
         Some(entry)
     }
 
-    /// Takes out the next entry whose time has run out; call until none is left.
+    /// Removes and returns the next expired entry. Call repeatedly until it returns `None`.
     pub fn pop_expired(&mut self, now: SimTime) -> Option<T> {
         while let Some(&(deadline, ticket)) = self.deadlines.front() {
             let alive = self.get_mut(ticket).is_some();
@@ -157,14 +158,14 @@ impl<T> PendingTable<T> {
         None
     }
 
-    /// Takes out any entry, in the order of their slots.
+    /// Removes and returns the pending entry with the lowest slot.
     pub fn pop_any(&mut self) -> Option<T> {
         let at = self.slots.iter().position(|slot| slot.entry.is_some())?;
         self.free.push(at as u32);
         self.slots[at].entry.take()
     }
 
-    /// Takes out the entries that `is_gone` names, in the order of their slots.
+    /// Removes and returns the entries that match `is_gone`, in slot order.
     pub fn remove_where(&mut self, is_gone: impl Fn(&T) -> bool) -> Vec<T> {
         let mut gone = Vec::new();
         for (at, slot) in self.slots.iter_mut().enumerate() {
@@ -176,9 +177,11 @@ impl<T> PendingTable<T> {
         gone
     }
 
-    /// When the one timer that serves this table must be set, if it must be set now.
-    /// Call after [`insert`](Self::insert), and from the timer after the expired
-    /// entries were taken, having called [`timer_fired`](Self::timer_fired).
+    /// Returns the deadline for which the caller must set the table's timer, or `None` if no new timer is
+    /// needed.
+    ///
+    /// Call after [`insert`](Self::insert), and in the timer handler after calling
+    /// [`timer_fired`](Self::timer_fired) and removing the expired entries.
     pub fn arm(&mut self) -> Option<SimTime> {
         if self.timer_armed {
             return None;
@@ -189,13 +192,13 @@ impl<T> PendingTable<T> {
         Some(deadline)
     }
 
-    /// How many deadlines are kept, of answered entries too: at most twice as
-    /// many as there ever were entries at once, and [`DEADLINES_UNSWEPT_MIN`].
+    /// Returns the length of the deadline queue, including answered entries. It is bounded by twice the peak
+    /// number of entries or [`DEADLINES_UNSWEPT_MIN`], whichever is larger.
     pub fn deadline_count(&self) -> usize {
         self.deadlines.len()
     }
 
-    /// Forgets the deadlines at the front whose entries are gone.
+    /// Drops the deadlines of removed entries from the front of the queue.
     fn drop_answered(&mut self) {
         while let Some(&(_, ticket)) = self.deadlines.front() {
             if self.get_mut(ticket).is_some() {
@@ -205,12 +208,12 @@ impl<T> PendingTable<T> {
         }
     }
 
-    /// The timer that [`arm`](Self::arm) asked for has fired.
+    /// Records that the timer requested by [`arm`](Self::arm) has fired.
     pub fn timer_fired(&mut self) {
         self.timer_armed = false;
     }
 
-    /// The live entries, in the order of their slots.
+    /// Returns the pending entries in slot order.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.slots.iter().filter_map(|slot| slot.entry.as_ref())
     }

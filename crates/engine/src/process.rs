@@ -1,9 +1,8 @@
-//! What a node runs: a state machine without I/O.
+//! Processes: the state machines that nodes run, without I/O.
 //!
-//! A process is a plain value. It is told that it starts (with what its disk
-//! still holds), that a message was served, that a timer fired, that a disk
-//! operation or work of its own is done; it answers through its [`Context`].
-//! It never sees the global clock, another process or the scenario.
+//! A process is a plain value. The engine calls its handlers when it starts (with its durable disk state),
+//! when a message has been served, when a timer fires, and when a disk operation or submitted work completes.
+//! The process acts through its [`Context`]. It never sees the global clock, another process or the scenario.
 
 use super::custody::Report;
 use super::disk::{DiskImage, File, UNSYNCED_RECORDS_MAX};
@@ -14,47 +13,50 @@ use super::node::{Body, NodeId};
 use super::random::Stream;
 use super::time::{SimDuration, SimTime};
 
-/// How a message travels.
+/// The delivery guarantees of a message: ordering and reliability.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Transport {
-    /// One connection per pair of nodes: messages arrive in order, are
-    /// retransmitted when lost, stall in a cut, and the connection breaks after a
-    /// time. (A machine with several cores may still finish the later one first.)
+    /// One TCP-like connection per pair of nodes. Messages arrive in order, are retransmitted if lost, and
+    /// stall during a network partition until the connection times out. A machine with several cores may
+    /// still finish a later message first.
     Stream,
-    /// A connection from a pool for each message: as reliable as a stream, with
-    /// no order among messages and no waiting behind another one.
+    /// A pooled connection per message: as reliable as a stream, but unordered and without head-of-line
+    /// blocking.
     Pooled,
-    /// Lost is lost, and it can arrive twice.
+    /// Unreliable delivery: a lost message is not retransmitted, and a message can arrive twice.
     Datagram,
 }
 
-/// What the network has to know of a message.
+/// The properties of a message that the simulated network needs.
 pub trait Message: Clone {
     fn transport(&self) -> Transport;
-    /// A small number for its kind: selects a delay override, and is traced.
+    /// Returns the message's class, a small number that selects delay overrides and enters the trace hash.
     fn class(&self) -> u8;
     fn bytes(&self) -> u32;
-    /// What it adds to the counters of its link. They are for observers, and change no run.
+    /// Returns the message's contribution to its link's counters. Only observers read them, so they do not
+    /// affect the run.
     fn tally(&self) -> Tally {
         Tally::default()
     }
-    /// What a machine answers when no process listens for this message; none if its sender waits for nothing.
+    /// Returns the "connection refused" reply that a machine sends when its process is down; `None` if the
+    /// sender expects no reply.
     fn refusal(self) -> Option<Self> {
         None
     }
-    /// What a machine answers by itself if this only opens a connection, also while its process stands still.
+    /// If the message only opens a connection, returns the reply that the operating system sends, even while
+    /// the process is paused.
     fn handshake(&self) -> Option<Self> {
         None
     }
-    /// What tells a peer that all its connections to the sender are gone.
+    /// Returns the message that tells a peer that all its connections to the sender were reset.
     fn reset() -> Option<Self> {
         None
     }
 }
 
-/// Something a process reports to whoever watches the run (never to other nodes).
+/// An event that a process emits to the run's observers, never to other nodes.
 pub trait Output: Clone {
-    /// A word that stands for it in the trace hash.
+    /// Returns a 64-bit digest of the output for the trace hash.
     fn word(&self) -> u64;
 }
 
@@ -62,41 +64,43 @@ pub trait Output: Clone {
 pub trait Process: Clone {
     type Message: Message;
     type Timer: Copy;
-    /// What completions of disk operations and work carry back.
+    /// The value passed back to the process when a disk operation or submitted work completes.
     type Token: Copy;
     type Disk: DiskImage;
     type Output: Output;
-    /// What a fault or a user can tell a process from outside (a load spike).
+    /// An external command from a fault or the user, such as a load spike.
     type Control: Clone;
 
-    /// At the start, and after each crash (on a fresh value, with what the disk kept).
+    /// Called at the start of the run, and on a fresh process value after each crash, with the durable disk
+    /// state.
     fn on_start(&mut self, disk: &Self::Disk, ctx: &mut Context<Self>);
-    /// Takes over from the value that a crash or a kill has ended. It is only for a managed service whose storage is not simulated.
+    /// Copies state from the process value that a crash or kill ended. Only for managed services whose
+    /// storage is not simulated.
     fn inherit(&mut self, _ended: Self) {}
-    /// A message was served.
+    /// Handles a message after its service time has elapsed.
     fn on_message(&mut self, from: NodeId, message: Self::Message, ctx: &mut Context<Self>);
     fn on_timer(&mut self, timer: Self::Timer, ctx: &mut Context<Self>);
-    /// A disk operation or submitted work is done.
+    /// Handles the completion of a disk operation or of submitted work.
     fn on_done(&mut self, token: Self::Token, ctx: &mut Context<Self>);
-    /// Whether a message answers a request of this process. Its connection is open and its sender done, so
-    /// that it finds room in a full queue.
+    /// Returns whether a message is the response to one of this process's requests. Such a message is
+    /// admitted even to a full queue, because its connection is open and its sender has done the work.
     fn awaits(&self, _message: &Self::Message) -> bool {
         false
     }
-    /// The machine's queue was full and the message was turned away. Answering
-    /// here costs no time (simplified: real rejections cost a little).
+    /// Handles a message that was shed because the machine's queue was full. Simplified: replying from here
+    /// costs no time, whereas real rejections cost a little.
     fn on_shed(&mut self, from: NodeId, message: Self::Message, ctx: &mut Context<Self>);
-    /// A stream or pooled connection to `peer` was given up.
+    /// Handles the loss of a stream or pooled connection to `peer`.
     fn on_broken(&mut self, peer: NodeId, ctx: &mut Context<Self>);
     fn on_control(&mut self, control: Self::Control, ctx: &mut Context<Self>);
-    /// The setting that a control changes for good, if it is one of configuration. The latest control of each setting is told
-    /// again to every process that starts later.
+    /// Returns the id of the setting that a control command changes permanently, if any. The latest command
+    /// for each setting is replayed to every process that starts later.
     fn setting_of(_control: &Self::Control) -> Option<u32> {
         None
     }
-    /// How long a core is occupied by a message, on a machine at full speed; a process may send to itself.
-    /// `waited` is how long the message stood in the queue before a core took it:
-    /// one that nobody waits for any more need not be served.
+    /// Returns how long a message occupies a core on a machine at full speed. `from` may be the process
+    /// itself. `waited` is the message's queueing time, which lets a process skip a request whose caller has
+    /// timed out.
     fn service_time(
         &self,
         from: NodeId,
@@ -106,7 +110,7 @@ pub trait Process: Clone {
     ) -> SimDuration;
 }
 
-/// What a process can do and know while it handles something.
+/// A handler's interface to the engine: clocks, timers, network, disk, randomness and outputs.
 pub struct Context<'a, P: Process> {
     pub(super) id: NodeId,
     pub(super) kernel: &'a mut Kernel<P>,
@@ -115,7 +119,7 @@ pub struct Context<'a, P: Process> {
 }
 
 impl<'a, P: Process> Context<'a, P> {
-    /// For handling what waited for no core.
+    /// Creates a context for an event that did not queue for a core.
     pub(super) fn new(id: NodeId, kernel: &'a mut Kernel<P>, body: &'a mut Body<P>) -> Context<'a, P> {
         Context { id, kernel, body, waited: SimDuration::ZERO }
     }
@@ -124,47 +128,47 @@ impl<'a, P: Process> Context<'a, P> {
         self.id
     }
 
-    /// Whether the node has never crashed: it starts as an operator set it up.
+    /// Returns whether the node has never crashed, and so starts from its initial configuration.
     pub fn is_first_start(&self) -> bool {
         self.body.incarnation == 0
     }
 
-    /// How long the message or the work that is handled waited for its core, from its
-    /// arrival to when the core began with it; zero for everything else.
+    /// Returns how long the current message or submitted work queued for a core; zero for all other events.
     #[inline]
     pub fn waited(&self) -> SimDuration {
         self.waited
     }
 
-    /// A monotonic clock for time-outs and intervals. Neither skew nor drift touches it (simplified: only a lease, and what
-    /// protects one, depends on the speed of a clock; those read [`Context::clock`]).
+    /// Returns a monotonic time for timeouts and intervals, unaffected by skew and drift. Simplified: only
+    /// leases and their guards depend on clock speed, and they read [`Context::clock`].
     #[inline]
     pub fn monotonic(&self) -> SimTime {
         self.kernel.now
     }
 
-    /// The machine's monotonic clock. It never jumps, and it can drift.
+    /// Returns the machine's monotonic clock, which never jumps but can drift.
     #[inline]
     pub fn clock(&self) -> SimTime {
         self.body.clock(self.kernel.now)
     }
 
-    /// Sets a timer that fires when [`Context::clock`] shows so much more, at the speed that it has now.
+    /// Sets a timer that fires once [`Context::clock`] has advanced by `after`, assuming the clock keeps its
+    /// current rate.
     pub fn set_clock_timer(&mut self, after: SimDuration, timer: impl Into<P::Timer>) {
         self.set_timer(self.body.clock.takes(after), timer);
     }
 
-    /// The core time that the machine has used since the run began.
+    /// Returns the core time that the machine has used since the run began.
     pub fn busy_time(&self) -> SimDuration {
         self.body.machine.busy_time()
     }
 
-    /// How often this node was started before.
+    /// Returns the number of times that this node's process has crashed or been killed.
     pub fn incarnation(&self) -> u32 {
         self.body.incarnation
     }
 
-    /// The node's wall clock in nanoseconds, which may be wrong (skewed or drifting, never before zero).
+    /// Returns the node's wall clock in nanoseconds, including skew and drift, clamped at zero.
     #[inline]
     pub fn local_time(&self) -> u64 {
         (self.kernel.now.0 as i64 + LOCAL_EPOCH_NS)
@@ -172,67 +176,68 @@ impl<'a, P: Process> Context<'a, P> {
             .max(0) as u64
     }
 
-    /// The process's own random stream.
+    /// Returns the process's own random stream.
     #[inline]
     pub fn random(&mut self) -> &mut Stream {
         &mut self.body.protocol_stream
     }
 
-    /// Sends a message; it is on its way when the handler returns.
+    /// Sends a message to another node without blocking.
     #[inline]
     pub fn send(&mut self, to: NodeId, message: impl Into<P::Message>) {
         self.kernel.send(self.id, to, message.into());
     }
 
-    /// Closes the stream to a peer and opens another: what the old one still held
-    /// back is lost, and nothing waits behind it any more.
+    /// Closes the stream to a peer and opens a new one. Messages stalled on the old stream are lost and no
+    /// longer block later ones.
     pub fn reconnect(&mut self, to: NodeId) {
         self.kernel.reconnect(self.id, to);
     }
 
-    /// When all that it has sent to a peer will have left its machine, as a socket's send queue tells. None if it has.
+    /// Returns the time at which the send queue to a peer will be empty, or `None` if it already is.
     pub fn sending_until(&mut self, to: NodeId) -> Option<SimTime> {
         Some(self.kernel.network.wire_clear(self.id, to)).filter(|clear| *clear > self.kernel.now)
     }
 
-    /// How long what it has sent to a peer still waits for the wire.
+    /// Returns how long the send queue to a peer needs to drain.
     pub fn send_backlog(&mut self, to: NodeId) -> SimDuration {
         self.sending_until(to).map_or(SimDuration::ZERO, |until| until.since(self.kernel.now))
     }
 
-    /// Whether a message from a peer is partly here: a socket is not silent while its bytes come in.
+    /// Returns whether bytes from a peer are still arriving, so that a large message is not mistaken for
+    /// silence.
     pub fn is_receiving(&mut self, from: NodeId) -> bool {
         self.kernel.network.wire_clear(from, self.id) > self.kernel.now
     }
 
-    /// Sets a timer, relative to now. It does not survive a crash.
+    /// Sets a timer that fires after the given delay. Timers do not survive a crash.
     #[inline]
     pub fn set_timer(&mut self, after: SimDuration, timer: impl Into<P::Timer>) {
         self.set_timer_at(self.kernel.now + after, timer);
     }
 
-    /// Sets a timer on the monotonic clock.
+    /// Sets a timer for an absolute time on the monotonic clock.
     #[inline]
     pub fn set_timer_at(&mut self, at: SimTime, timer: impl Into<P::Timer>) {
         let event = Event::Timer { node: self.id, incarnation: self.body.incarnation, timer: timer.into() };
         self.kernel.queue.push(at.max(self.kernel.now), event);
     }
 
-    /// Submits work that takes a core for `duration` (at full speed); `on_done` follows.
-    /// It is never shed: the process bounds how much of it there is.
+    /// Submits work that occupies a core for `duration` at full speed, and then calls `on_done(token)`.
+    /// Submitted work is never shed, so the process must bound it.
     ///
     /// # Panics
-    /// If more than [`WORK_WAITING_MAX`](super::machine::WORK_WAITING_MAX) would wait.
+    /// If more than [`WORK_WAITING_MAX`](super::machine::WORK_WAITING_MAX) jobs would be queued.
     pub fn submit_work(&mut self, duration: SimDuration, token: impl Into<P::Token>) {
         self.kernel.submit_work(self.id, self.body, token.into(), duration);
     }
 
-    /// Puts a record on the disk at no cost: the disk had it when the run began.
+    /// Writes a record straight to the durable disk state at no cost, for data that existed before the run.
     pub fn disk_preload(&mut self, record: impl Into<<P::Disk as DiskImage>::Record>) {
         self.body.disk.image.apply(record.into());
     }
 
-    /// Appends a record to the disk's first file; durable after the next fsync of it.
+    /// Appends a record to the disk's first file. The record becomes durable with that file's next fsync.
     #[inline]
     pub fn disk_append(&mut self, record: impl Into<<P::Disk as DiskImage>::Record>) {
         self.disk_append_to(File::First, record);
@@ -243,11 +248,11 @@ impl<'a, P: Process> Context<'a, P> {
         self.body.disk.append(file, record.into());
     }
 
-    /// Asks for an fsync of the first file; `on_done(token)` follows when all that
-    /// was appended to it before is durable.
+    /// Requests an fsync of the first file. `on_done(token)` is called once all records appended so far are
+    /// durable.
     ///
     /// # Panics
-    /// If more than [`SYNC_WAITERS_MAX`](super::disk::SYNC_WAITERS_MAX) would wait for it.
+    /// If the fsync would have more than [`SYNC_WAITERS_MAX`](super::disk::SYNC_WAITERS_MAX) waiters.
     pub fn disk_sync(&mut self, token: impl Into<P::Token>) {
         self.disk_sync_file(File::First, token);
     }
@@ -257,7 +262,7 @@ impl<'a, P: Process> Context<'a, P> {
         self.kernel.drive_disk(self.id, self.body);
     }
 
-    /// Asks for an fsync of the first file that nobody waits for.
+    /// Requests an fsync of the first file, without a completion callback.
     pub fn disk_sync_background(&mut self) {
         self.disk_sync_file_background(File::First);
     }
@@ -267,8 +272,8 @@ impl<'a, P: Process> Context<'a, P> {
         self.kernel.drive_disk(self.id, self.body);
     }
 
-    /// Reads from the disk; `on_done(token)` follows. False if the disk refuses,
-    /// as too many reads wait already: nothing follows then.
+    /// Requests a disk read, and calls `on_done(token)` on completion. Returns false, with no callback, if
+    /// the read queue is full.
     #[must_use]
     pub fn disk_read(&mut self, token: impl Into<P::Token>) -> bool {
         let taken = self.body.disk.request_read(token.into());
@@ -276,59 +281,63 @@ impl<'a, P: Process> Context<'a, P> {
         taken
     }
 
-    /// Reads or writes in sequence, which occupies the disk for so long (at full speed); `on_done(token)`
-    /// follows. What is written is durable only when a record of it is.
+    /// Requests a sequential transfer that occupies the disk for `duration` at full speed, and then calls
+    /// `on_done(token)`. A transfer only takes time: data becomes durable through appended records.
     ///
     /// # Panics
-    /// If more than [`TRANSFERS_WAITING_MAX`](super::disk::TRANSFERS_WAITING_MAX) would wait.
+    /// If more than [`TRANSFERS_WAITING_MAX`](super::disk::TRANSFERS_WAITING_MAX) transfers would be queued.
     pub fn disk_transfer(&mut self, duration: SimDuration, token: impl Into<P::Token>) {
         self.body.disk.request_transfer(duration, token.into());
         self.kernel.drive_disk(self.id, self.body);
     }
 
-    /// Records appended to either file and not yet durable.
+    /// Returns the number of unsynced records in both disk files.
     pub fn disk_backlog(&self) -> usize {
         self.body.disk.backlog()
     }
 
-    /// Whether so much waits to become durable that a process should turn work away: half of what a file may hold.
+    /// Returns whether the unsynced backlog exceeds half of a file's limit, at which point the process should
+    /// shed work.
     pub fn disk_falls_behind(&self) -> bool {
         self.disk_backlog() > UNSYNCED_RECORDS_MAX / 2
     }
 
-    /// Switches a machine off that this node is the power switch of, its own or another, when the handler is
-    /// over, and on again after `off_for`: a crash that keeps the disk, and a start of a fresh process. It
-    /// needs no help of the process there, which may be paused or have too much to do. The machine
-    /// stays down for as long as a crash or another power cycle lasts, and starts
-    /// when it is resumed if it is paused then. No fault counts what it costs.
+    /// Power-cycles this or another machine: switches it off after the handler returns, and on again after
+    /// `off_for`.
+    ///
+    /// The effect is a crash that keeps the disk, followed by a fresh start. The target process need not
+    /// cooperate, and may be paused or overloaded. The machine stays down while a crash or another power
+    /// cycle lasts, and if paused, starts on resumption. Lost messages are not attributed to any fault.
     pub fn power_cycle_node(&mut self, node: NodeId, off_for: SimDuration) {
         self.kernel.queue.push(self.kernel.now, Event::PowerOff { node, off_for });
     }
 
-    /// Jobs that wait for a core of this machine.
+    /// Returns the number of jobs waiting for a core of this machine.
     pub fn queue_len(&self) -> usize {
         self.body.machine.queue_len()
     }
 
-    /// Reports something to whoever watches the run.
+    /// Emits an output to the run's observers.
     #[inline]
     pub fn output(&mut self, output: impl Into<P::Output>) {
         let output = output.into();
         self.kernel.record_output(self.id, output);
     }
 
-    /// Reports a change in what the node holds. This is observation: it changes neither the run nor its trace hash.
+    /// Reports a change to the observers that track writes, such as that the node stored one or became
+    /// leader. Reports affect neither the run nor its trace hash.
     #[inline]
     pub fn report(&mut self, report: Report) {
         self.kernel.record_report(self.id, report);
     }
 
-    /// Whether anybody follows single writes. If not, a role can save the work of making reports about them.
+    /// Returns whether an observer tracks individual writes. If not, a role can skip building reports about
+    /// them.
     #[inline]
     pub fn is_reporting(&self) -> bool {
         self.kernel.follows_writes
     }
 }
 
-/// Wall clocks start here, so that a skew of days stays positive: 2^52 ns, 52 days.
+/// The wall clock reading at the start of a run: 2^52 ns (52 days), so that a skew of days stays positive.
 pub const LOCAL_EPOCH_NS: i64 = 1 << 52;

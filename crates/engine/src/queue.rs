@@ -1,16 +1,14 @@
-//! The event queue: what happens next, and in which order.
+//! The event queue, which orders all pending events by time.
 //!
-//! Most events are due within milliseconds, and their keys go into a timing wheel at constant cost. What has no room there
-//! goes into a heap. The events themselves stand still in a slab.
+//! Most events are due within milliseconds, and their keys go into a timing wheel in constant time. Keys that
+//! do not fit there go into a heap. The events themselves stay in a slab and are never moved.
 //!
-//! A key is the time and, for ties, the sequence number of the insertion,
-//! so that events of one nanosecond come out first in, first out. The slab's
-//! slot is packed below the sequence number, which keeps the key at two words:
-//! 128-bit integer keys were measured to cost three times more in WebAssembly.
+//! A key is the time plus an insertion sequence number, so events of the same nanosecond pop first in, first
+//! out. The slab slot is packed below the sequence number, which keeps the key at two words: 128-bit integer
+//! keys were measured to cost three times more in WebAssembly.
 //!
-//! Only the death of a machine deletes from the middle. Any other event that lost its meaning (a
-//! timer of a crashed process) carries the fact that made it valid and is
-//! recognised when it comes out.
+//! Only a machine crash or a script's interception removes events from the middle. Any other obsolete event,
+//! such as a timer of a crashed process, carries its incarnation and is discarded when popped.
 
 mod heap;
 mod wheel;
@@ -22,16 +20,17 @@ use wheel::Wheel;
 
 const SLOT_BITS: u32 = 22;
 
-/// Most events that can be pending at once, about four million.
+/// Maximum number of pending events, about four million.
 pub const PENDING_EVENTS_MAX: usize = 1 << SLOT_BITS;
-/// Most events that can be pending when the network adds a message; the rest is
-/// kept for timers and completions, which cannot be dropped.
+/// Number of pending events above which the network drops new messages. The remaining capacity is reserved
+/// for timers and completions, which cannot be dropped.
 pub const PENDING_BEFORE_MESSAGE_MAX: usize = PENDING_EVENTS_MAX / 4 * 3;
 
 #[derive(Clone, Copy)]
 struct Key {
     time: u64,
-    /// Sequence number in the upper 42 bits, slot in the lower 22.
+    /// The tie-breaker for simultaneous events: the insertion number in the upper 42 bits, and the event's
+    /// slab slot in the lower 22.
     order: u64,
 }
 
@@ -43,8 +42,8 @@ impl Key {
 
     #[inline(always)]
     fn before(self, other: Key) -> bool {
-        // Without branches: which of two events is earlier is a coin toss, which
-        // no branch predictor guesses.
+        // Branch-free: which of two events is earlier is unpredictable, so a branch would often be
+        // mispredicted.
         (self.time < other.time) | ((self.time == other.time) & (self.order < other.order))
     }
 }
@@ -73,23 +72,24 @@ impl<E> EventQueue<E> {
         self.len() == 0
     }
 
-    /// Whether a message can be taken; at this bound the network drops.
+    /// Returns whether the event queue has room for another message. If not, the network drops the message.
     #[inline(always)]
     pub fn has_room(&self) -> bool {
         self.len() < PENDING_BEFORE_MESSAGE_MAX
     }
 
-    /// The time of the next event.
+    /// Returns the time of the earliest pending event.
     pub fn next_time(&self) -> Option<SimTime> {
         self.first().map(|(key, _)| SimTime(key.time))
     }
 
-    /// The next event.
+    /// Returns the earliest pending event without removing it.
     pub fn next(&self) -> Option<&E> {
         self.first().map(|(key, _)| self.events.get(key.slot()))
     }
 
-    /// The earliest key, and whether the wheel has it.
+    /// Returns the sort key of the earliest event, and whether it is in the timing wheel rather than the
+    /// heap.
     #[inline(always)]
     fn first(&self) -> Option<(Key, bool)> {
         match (self.wheel.first(), self.heap.first()) {
@@ -98,11 +98,11 @@ impl<E> EventQueue<E> {
         }
     }
 
-    /// Adds an event.
+    /// Schedules an event at the given time.
     ///
     /// # Panics
-    /// If [`PENDING_EVENTS_MAX`] events are pending already: callers that a
-    /// user can drive there ask [`has_room`](Self::has_room) first.
+    /// If [`PENDING_EVENTS_MAX`] events are already pending. Callers that user input can drive to this limit
+    /// check [`has_room`](Self::has_room) first.
     #[inline(always)]
     pub fn push(&mut self, time: SimTime, event: E) {
         let slot = self.events.insert(event);
@@ -122,13 +122,13 @@ impl<E> EventQueue<E> {
         }
     }
 
-    /// Takes the earliest event.
+    /// Removes and returns the earliest event.
     #[inline(always)]
     pub fn pop(&mut self) -> Option<(SimTime, E)> {
         self.pop_until(SimTime::MAX)
     }
 
-    /// Takes the earliest event, unless it is later than `until`.
+    /// Removes and returns the earliest event, unless it is later than `until`.
     #[inline(always)]
     pub fn pop_until(&mut self, until: SimTime) -> Option<(SimTime, E)> {
         let (key, is_near) = self.first().filter(|(key, _)| key.time <= until.0)?;
@@ -141,12 +141,13 @@ impl<E> EventQueue<E> {
         Some((SimTime(key.time), self.events.remove(key.slot())))
     }
 
-    /// All pending events in no particular but deterministic order, with their times.
+    /// Returns all pending events with their times, in an arbitrary but deterministic order.
     pub fn iter(&self) -> impl Iterator<Item = (SimTime, &E)> {
         self.wheel.keys().chain(self.heap.keys()).map(|key| (SimTime(key.time), self.events.get(key.slot())))
     }
 
-    /// Takes out the events that `is_gone` names, with their times, in the order in which they were due. It rebuilds the whole heap.
+    /// Removes the events that match `is_gone`, and returns them with their times in due order. Rebuilds the
+    /// whole heap.
     pub fn remove_where(&mut self, is_gone: impl Fn(SimTime, &E) -> bool) -> Vec<(SimTime, E)> {
         let is_gone = |key: &Key| is_gone(SimTime(key.time), self.events.get(key.slot()));
         let mut gone = Heap::default();

@@ -1,73 +1,72 @@
 //! Random streams, one per purpose and entity.
 //!
-//! Every source of chance draws from its own stream, seeded by the run's seed,
-//! what the draw is for and whose it is (by name, not by index). Adding a node,
-//! a link or a fault therefore never shifts what another entity draws.
+//! Every source of randomness has its own stream, seeded by the run's seed, the purpose of the draws and the
+//! entity's name (not its index). Adding a node, a link or a fault therefore never changes another entity's
+//! draws.
 //!
-//! The generator is xoshiro256++ (Blackman and Vigna 2018), the same on every
-//! platform. `SmallRng` is not (32-bit targets get another generator), nor are
-//! draws of `usize`: neither is used here.
+//! The generator is xoshiro256++ (Blackman and Vigna 2018), which is the same on every platform. `SmallRng`
+//! (another generator on 32-bit targets) and draws of `usize` are not portable, and are not used.
 
 use rand::Rng;
 use rand::SeedableRng;
 use rand_xoshiro::Xoshiro256PlusPlus;
 
-/// What a stream is drawn for.
+/// The purpose of a random stream, which is mixed into its seed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u64)]
 pub enum Purpose {
-    /// Gaps between arrivals of one client.
+    /// Random draws for a client's inter-arrival times.
     Arrival = 1,
-    /// Which key an operation is about.
+    /// Random draws for the key of each operation.
     Key = 2,
-    /// Whether it reads or writes.
+    /// Random draws that make an operation a read or a write.
     Kind = 3,
-    /// How large its payload is.
+    /// Random draws for payload sizes.
     Size = 4,
-    /// Whether a heated key takes it.
+    /// Random draws that redirect an operation to a hot key.
     Heat = 5,
-    /// How long a machine takes to serve a message.
+    /// Random draws for a machine's service times.
     Service = 6,
-    /// How long a disk takes.
+    /// Random draws for disk latencies.
     Disk = 7,
-    /// How long a message travels on one link.
+    /// Random draws for message delays on one link.
     Delay = 8,
-    /// Whether a message on one link is lost.
+    /// Random draws for message loss on one link.
     Loss = 9,
-    /// Whether a message on one link is duplicated, and how late.
+    /// Random draws for message duplication on one link, and the duplicate's delay.
     Duplication = 10,
-    /// How much later a fault makes a message on one link.
+    /// Random draws for the extra delay that a fault adds on one link.
     FaultDelay = 11,
-    /// What a protocol itself draws (peer selection and the like).
+    /// Random draws made by a protocol, such as peer selection.
     Protocol = 12,
-    /// Which endpoint a client talks to.
+    /// Random draws for a client's choice of endpoint.
     Endpoint = 13,
-    /// How wrong a clock is from the start.
+    /// Random draws for initial clock offsets.
     Clock = 14,
-    /// Tokens of a ring node.
+    /// Random draws for the tokens of a ring node.
     Token = 15,
-    /// Options of a swarm run.
+    /// Random draws for the options of a randomised (swarm) test run.
     Swarm = 16,
-    /// Whom a node knows when it joins.
+    /// Random draws for the peers that a joining node knows.
     Overlay = 17,
-    /// How long after a write a client reads it.
+    /// Random draws for the delay between a write and the probe that reads it back.
     Probe = 18,
-    /// Faults that a search tries.
+    /// Random draws for the faults that the fault search tries.
     Search = 19,
 }
 
-/// A random stream.
+/// A deterministic stream of pseudo-random numbers.
 #[derive(Clone, Debug)]
 pub struct Stream(Xoshiro256PlusPlus);
 
 impl Stream {
-    /// The stream of `entity` for `purpose` in the run with `seed`.
+    /// Creates the random stream that `entity` uses for `purpose` in the run with `seed`.
     pub fn new(seed: u64, purpose: Purpose, entity: u64) -> Stream {
         let mixed = mix(mix(mix(seed) ^ purpose as u64) ^ entity);
         Stream(Xoshiro256PlusPlus::seed_from_u64(mixed))
     }
 
-    /// The stream of an entity known by name.
+    /// Creates the random stream of an entity identified by name.
     pub fn named(seed: u64, purpose: Purpose, entity: &str) -> Stream {
         Stream::new(seed, purpose, name_hash(entity))
     }
@@ -77,44 +76,45 @@ impl Stream {
         self.0.next_u64()
     }
 
-    /// Uniform in [0, 1), 53 bits.
+    /// Samples uniformly from [0, 1), with 53 bits.
     #[inline(always)]
     pub fn unit(&mut self) -> f64 {
         (self.next_u64() >> 11) as f64 * (1.0 / (1u64 << 53) as f64)
     }
 
-    /// Uniform in (0, 1]: safe to take the logarithm of.
+    /// Samples uniformly from (0, 1], so that the logarithm is finite.
     #[inline(always)]
     pub fn unit_positive(&mut self) -> f64 {
         1.0 - self.unit()
     }
 
-    /// Uniform in 0..bound (Lemire's multiply-shift on 32 bits; its bias is below bound / 2^32).
+    /// Samples uniformly from `0..bound` (Lemire's multiply-shift on 32 bits; the bias is below bound /
+    /// 2^32).
     #[inline(always)]
     pub fn below(&mut self, bound: u32) -> u32 {
         (((self.next_u64() >> 32) * u64::from(bound)) >> 32) as u32
     }
 
-    /// True with the given probability; draws only if it is not certain.
+    /// Returns true with the given probability. Consumes no random number if the probability is 0 or 1.
     #[inline(always)]
     pub fn chance(&mut self, probability: f64) -> bool {
         probability >= 1.0 || (probability > 0.0 && self.unit() < probability)
     }
 
-    /// Exponential with mean 1.
+    /// Samples an exponential distribution with mean 1.
     #[inline(always)]
     pub fn exponential(&mut self) -> f64 {
         -libm::log(self.unit_positive())
     }
 
-    /// Standard normal (Box–Muller, one of the pair).
+    /// Samples a standard normal distribution (Box–Muller, one value of the pair).
     #[inline(always)]
     pub fn normal(&mut self) -> f64 {
         box_muller((self.unit_positive(), self.unit()))
     }
 }
 
-/// A standard normal number from a uniform one in (0, 1] and one in [0, 1).
+/// Transforms a uniform sample in (0, 1] and one in [0, 1) into a standard normal sample.
 #[inline(always)]
 pub(crate) fn box_muller((first, second): (f64, f64)) -> f64 {
     // IEEE 754 fixes every bit of a square root. WebAssembly has an instruction for it, which libm does not use.
@@ -134,7 +134,7 @@ pub fn name_hash(name: &str) -> u64 {
     bytes_hash(name.as_bytes())
 }
 
-/// FNV-1a, 64 bits, of any bytes.
+/// Returns the 64-bit FNV-1a hash of a byte string.
 pub fn bytes_hash(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3)

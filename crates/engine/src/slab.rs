@@ -1,13 +1,13 @@
-//! Values that stand still while a small number stands for them, because moving them costs more.
+//! A slab: values stay in place and are referred to by slot number, which is cheaper than moving them.
 
-/// Names a value of a [`Slab`] until that is removed.
+/// A handle to a value in a [`Slab`], valid until the value is removed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Slot(pub(crate) u32);
 
 #[derive(Clone)]
 pub(crate) struct Slab<T> {
     values: Vec<Option<T>>,
-    /// The slot that was freed last is used first: it is still in the processor's cache.
+    /// Free slots, reused last in, first out, because the latest is still in the CPU cache.
     free: Vec<Slot>,
 }
 
@@ -26,7 +26,7 @@ impl<T> Slab<T> {
     #[inline(always)]
     pub fn insert(&mut self, value: T) -> Slot {
         let slot = self.free.pop().unwrap_or_else(|| self.grow());
-        // It replaces nothing, so nothing has to be dropped.
+        // The slot is empty, so skip the drop check.
         std::mem::forget(self.values[slot.0 as usize].replace(value));
         slot
     }

@@ -1,9 +1,8 @@
 //! Simulated time: an integer count of nanoseconds.
 //!
-//! Nothing in the core reads a wall clock. `SimTime` is a point on the one
-//! global clock of a run (which no node can see: nodes have local clocks, see
-//! [`Context::local_time`](crate::Context::local_time)), `SimDuration`
-//! a distance on it. Both saturate instead of wrapping.
+//! Nothing in the core reads a wall clock. `SimTime` is a point on the run's global clock, and `SimDuration`
+//! is an interval. Nodes have their own wall clocks: see [`Context::local_time`](crate::Context::local_time).
+//! Both types saturate instead of wrapping.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -31,7 +30,7 @@ impl SimTime {
         self.0 as f64 / NANOS_PER_MS
     }
 
-    /// The time since `earlier`; zero if `earlier` is later.
+    /// Returns the time since `earlier`; zero if `earlier` is later.
     pub const fn since(self, earlier: SimTime) -> SimDuration {
         SimDuration(self.0.saturating_sub(earlier.0))
     }
@@ -45,7 +44,8 @@ impl SimDuration {
         SimDuration(ms.saturating_mul(1_000_000))
     }
 
-    /// Rounds to the nearest nanosecond; negative and NaN become zero, too large saturates.
+    /// Converts milliseconds to a duration, rounded to the nearest nanosecond. Negative values and NaN become
+    /// zero, and overflow saturates.
     pub fn from_ms_f64(ms: f64) -> SimDuration {
         // `as` saturates and maps NaN to zero; adding a half and truncating is
         // the same on every platform, where `round` may be a libm call.
@@ -56,7 +56,7 @@ impl SimDuration {
         self.0 as f64 / NANOS_PER_MS
     }
 
-    /// Scales by a factor, as faults do; rounds to the nearest nanosecond.
+    /// Multiplies the duration by a factor, rounding to the nearest nanosecond.
     pub fn scaled(self, factor: f64) -> SimDuration {
         SimDuration((self.0 as f64 * factor + 0.5) as u64)
     }

@@ -1,14 +1,13 @@
-//! The trace hash: a running hash over everything that happened.
+//! The trace hash: a running hash over all events of a run.
 //!
-//! Every event that a node handles, every message that arrives, is lost, stopped
-//! or turned away, every fault and every output of a process is folded in, with
-//! its time; of a message its kind and its nodes, not what it says. Two runs with
-//! the same hash did the same things in the same order. It is a fingerprint for
+//! The hash covers, with their times, every event that a node handles, every message that arrives or is lost,
+//! blocked or shed, every fault and every output. A message contributes its class and its nodes, not its
+//! payload. Two runs with the same hash did the same things in the same order. The hash is a fingerprint for
 //! reproduction, not a defence against forgery.
 
 use super::time::SimTime;
 
-/// What kind of thing is folded into the hash.
+/// The type of an event recorded in the trace hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u64)]
 pub enum TraceKind {
@@ -31,7 +30,7 @@ pub enum TraceKind {
     PowerOn,
 }
 
-/// The running hash and the number of things in it.
+/// The running trace hash and the number of events folded into it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Trace {
     hash: u64,
@@ -45,7 +44,7 @@ impl Default for Trace {
 }
 
 impl Trace {
-    /// Folds one thing in: its time, kind, the node it happened to, and a word about it.
+    /// Folds an event into the trace hash: its time, kind, node and one word of detail.
     #[inline(always)]
     pub fn fold(&mut self, now: SimTime, kind: TraceKind, node: u32, word: u64) {
         self.entries += 1;
@@ -54,11 +53,11 @@ impl Trace {
         self.word(word);
     }
 
-    /// Folds one more word of the same thing.
+    /// Folds an additional word of the current event into the trace hash.
     #[inline(always)]
     pub fn word(&mut self, word: u64) {
-        // Multiply and xor-shift: odd multiplier of FxHash, 64-bit arithmetic
-        // only, which WebAssembly has too (128-bit products it has not).
+        // Multiply and xor-shift, with FxHash's odd multiplier. It uses only 64-bit arithmetic, because
+        // WebAssembly has no 128-bit products.
         let mixed = (self.hash ^ word).wrapping_mul(0x517c_c1b7_2722_0a95);
         self.hash = mixed ^ (mixed >> 29);
     }
@@ -67,7 +66,7 @@ impl Trace {
         self.hash
     }
 
-    /// How many things were folded in.
+    /// Returns the number of events folded into the trace hash.
     pub fn entries(&self) -> u64 {
         self.entries
     }

@@ -1,7 +1,7 @@
-//! A world: the nodes of one cluster, their network, and what happens next.
+//! A world: the nodes of one cluster, their network, and the event loop.
 //!
-//! A world is a plain value. Cloned, it continues to the same trace hash; the
-//! clone shares what neither of the two has written since ([`PagedVec`](super::PagedVec)).
+//! A world is a plain value. A clone continues to the same trace hash, and shares unmodified pages with the
+//! original (see [`PagedVec`](super::PagedVec)).
 
 mod connections;
 mod custody;
@@ -24,18 +24,19 @@ use super::trace::{Trace, TraceKind};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-/// A message under way, for the picture.
+/// The endpoints and timing of a message in flight, for visualisation.
 #[derive(Clone, Copy, Debug)]
 pub struct InFlight {
     pub from: NodeId,
     pub to: NodeId,
     pub class: u8,
-    /// When it left; later than now where it waits for the wire or for a retransmission.
+    /// The message's departure time; in the future if the message is waiting for bandwidth or a
+    /// retransmission.
     pub sent: SimTime,
     pub arrives: SimTime,
 }
 
-/// The way of a message whose arrival is an event.
+/// Returns the in-flight message of an arrival event, or `None` for any other event.
 fn way<'a, P: Process>(
     messages: &'a Slab<P::Message>,
     arrives: SimTime,
@@ -52,22 +53,22 @@ fn way<'a, P: Process>(
 #[derive(Clone)]
 struct Node<P: Process> {
     process: P,
-    /// The process as it was made: what a crash leaves of its memory.
+    /// A copy of the initial process, which replaces `process` after a crash.
     pristine: P,
     body: Body<P>,
 }
 
-/// The nodes of one cluster and everything that is to happen to them.
+/// One simulated cluster: its nodes, network and pending events.
 #[derive(Clone)]
 pub struct World<P: Process> {
     nodes: Vec<Node<P>>,
     kernel: Kernel<P>,
-    /// By [setting](Process::setting_of): the latest control, and the nodes that it is for.
+    /// The latest control command for each [setting](Process::setting_of), with its target nodes.
     configuration: BTreeMap<u32, (NodeSet, P::Control)>,
 }
 
 impl<P: Process> World<P> {
-    /// A world in which every node is about to start, at time zero.
+    /// Creates a world in which every node is about to start, at time zero.
     pub fn new(seed: u64, network: NetworkSpec, nodes: Vec<(NodeSpec, P)>) -> World<P> {
         assert!(nodes.len() <= NODES_MAX, "a world has at most {NODES_MAX} nodes");
         let names = nodes.iter().map(|(spec, _)| name_hash(&spec.name)).collect();
@@ -100,7 +101,7 @@ impl<P: Process> World<P> {
         self.kernel.now
     }
 
-    /// Events processed so far.
+    /// Returns the number of events processed so far.
     pub fn events(&self) -> u64 {
         self.kernel.events
     }
@@ -137,7 +138,7 @@ impl<P: Process> World<P> {
         self.kernel.queue.len()
     }
 
-    /// Messages that travel or occupy a core.
+    /// Returns the number of messages that are in flight or being served on a core.
     pub fn pending_messages(&self) -> usize {
         self.kernel.messages.len()
     }
@@ -150,29 +151,30 @@ impl<P: Process> World<P> {
         &self.kernel.faults
     }
 
-    /// Messages under way, in no particular order.
+    /// Returns the endpoints and timing of all messages in flight, in no particular order.
     pub fn in_flight(&self) -> impl Iterator<Item = InFlight> + '_ {
         self.messages_in_flight().map(|(way, _)| way)
     }
 
-    /// The same, with what they say.
+    /// Returns all messages in flight with their payloads, in no particular order.
     pub fn messages_in_flight(&self) -> impl Iterator<Item = (InFlight, &P::Message)> {
         self.kernel.queue.iter().filter_map(|(arrives, event)| way(&self.kernel.messages, arrives, event))
     }
 
-    /// The message that arrives next, if that is what happens next.
+    /// Returns the message that the next event delivers, or `None` if the next event is not an arrival.
     pub fn next_arrival(&self) -> Option<(InFlight, &P::Message)> {
         way(&self.kernel.messages, self.kernel.queue.next_time()?, self.kernel.queue.next()?)
     }
 
-    /// The messages that a cut or a loss holds back between two nodes, the latest last.
+    /// Returns the messages from `from` to `to` that a network partition or packet loss has stalled, oldest
+    /// first.
     pub fn held_back(&self, from: NodeId, to: NodeId) -> impl Iterator<Item = &P::Message> {
         let mut links = self.kernel.network.links.iter();
         let link = links.find(move |link| link.from == from && link.to == to);
         link.into_iter().flat_map(|link| link.stalled.iter().map(|held| &held.message))
     }
 
-    /// Processes everything up to and including `until`, and leaves the clock there.
+    /// Processes all events up to and including `until`, and advances the clock to `until`.
     pub fn run_until(&mut self, until: SimTime, observer: &mut impl FnMut(SimTime, NodeId, P::Output)) {
         while self.next_event(until) {
             self.drain_outputs(observer);
@@ -180,7 +182,7 @@ impl<P: Process> World<P> {
         self.kernel.now = self.kernel.now.max(until);
     }
 
-    /// Processes one event; false if there is none.
+    /// Processes the next event. Returns false if the event queue is empty.
     #[inline]
     pub fn step(&mut self, observer: &mut impl FnMut(SimTime, NodeId, P::Output)) -> bool {
         let has_stepped = self.next_event(SimTime::MAX);
@@ -188,7 +190,8 @@ impl<P: Process> World<P> {
         has_stepped
     }
 
-    /// Processes one event; false if there is none by `until`. It is compiled once, whoever observes.
+    /// Processes the next event, or returns false if none is due by `until`. Takes no observer, so that it is
+    /// compiled only once.
     #[inline(never)]
     fn next_event(&mut self, until: SimTime) -> bool {
         let Some((time, event)) = self.kernel.queue.pop_until(until) else {
@@ -224,7 +227,7 @@ impl<P: Process> World<P> {
             Event::Reset { node, peer } => self.reset(node, peer),
             Event::Told { node, incarnation, control } => {
                 if self.nodes[node.index()].body.incarnation == incarnation {
-                    self.tell(node, control);
+                    self.deliver_control(node, control);
                 }
             }
             Event::PowerOff { node, off_for } => self.power_off(node, off_for),
@@ -248,17 +251,17 @@ impl<P: Process> World<P> {
         place.body.started = true;
         let image = place.body.disk.image.clone();
         place.process.on_start(&image, &mut Context::new(node, kernel, &mut place.body));
-        // It missed what the others were told.
+        // Replay the control commands that the process missed while it was down.
         let own = self.configuration.values().filter(|(nodes, _)| nodes.contains(node));
         for control in Vec::from_iter(own.map(|(_, control)| control.clone())) {
-            self.tell(node, control);
+            self.deliver_control(node, control);
         }
         for index in 0..self.kernel.faults.len() {
             if let FaultKind::Control { nodes, begin, .. } = &self.kernel.faults[index].kind
                 && nodes.contains(node)
             {
                 let control = begin.clone();
-                self.tell(node, control);
+                self.deliver_control(node, control);
             }
         }
     }
@@ -285,7 +288,7 @@ impl<P: Process> World<P> {
         );
         if let Some(answer) = kernel.messages.get(slot).handshake() {
             kernel.messages.remove(slot);
-            // The listen queue of a process that stands still fills up.
+            // The listen queue of a paused process fills up.
             if body.is_paused() && !body.machine.has_room() {
                 kernel.lose(to, class);
             } else {
@@ -298,7 +301,7 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// A message finds no free core.
+    /// Queues a message that found no free core, or sheds it if the queue is full.
     fn queue_or_shed(&mut self, node: NodeId, from: NodeId, slot: Slot) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
         let (body, message) = (&mut place.body, kernel.messages.remove(slot));
@@ -318,7 +321,7 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Gives a message a free core; one that takes no time is handled at once.
+    /// Starts serving a message on a free core. A message with zero service time is handled immediately.
     #[inline]
     fn serve(&mut self, node: NodeId, from: NodeId, message: Slot, waited: SimDuration) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
@@ -357,7 +360,7 @@ impl<P: Process> World<P> {
         }
         if body.paused_total_ns > running.0.paused_ns {
             let mut running = running;
-            let due = kernel.now + running.0.stood_still(body.paused_total_ns);
+            let due = kernel.now + running.0.account_for_pauses(body.paused_total_ns);
             kernel.queue.push(due, Event::Served { node, incarnation, running });
             return;
         }
@@ -371,7 +374,7 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Gives free cores to jobs that wait.
+    /// Starts queued jobs on all free cores.
     fn begin_queued(&mut self, node: NodeId) {
         loop {
             let body = &mut self.nodes[node.index()].body;
@@ -452,7 +455,7 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Tells a process that its connections to `peer` were given up.
+    /// Notifies a process that its connections to `peer` have broken.
     #[cold]
     fn broken(&mut self, node: NodeId, peer: NodeId) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
@@ -463,9 +466,9 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Tells a process something from outside. One that has not started is told
-    /// when it does, if the fault still acts then.
-    fn tell(&mut self, node: NodeId, control: P::Control) {
+    /// Delivers a control command to a process. A stopped process instead receives the command at its next
+    /// start, if the fault is still active.
+    fn deliver_control(&mut self, node: NodeId, control: P::Control) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
         if !place.body.started {
             return;

@@ -1,4 +1,4 @@
-//! What a producer sends, and a log keeps.
+//! The record batch: the unit that a producer sends and a log stores.
 
 use super::events::Events;
 use super::metadata::Metadata;
@@ -8,19 +8,20 @@ use std::rc::Rc;
 /// Bytes of a batch without its events (Kafka's record batch, version 2).
 const HEAD_BYTES: u32 = 61;
 
-/// Events that a producer sends together: somebody wants something to be done with a row.
+/// A batch that a producer appends to a partition: events, an offset commit, or controller metadata.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Batch {
-    /// One run of one producer; zero of a producer that is not idempotent.
+    /// The producer id, which no other producer uses, nor this one after a restart. Zero if the producer is
+    /// not idempotent.
     pub producer: u64,
-    /// Of the producer's batches to this partition, from 1.
+    /// The batch's sequence number for its producer and partition, starting at 1.
     pub sequence: u32,
     pub events: Events,
-    /// In place of events: what consumers are done with, up to this offset.
+    /// The offset that a consumer group commits, if the batch is an offset commit instead of events.
     pub done: Option<u64>,
-    /// The group of those consumers.
+    /// The consumer group that commits the offset `done`.
     pub group: u8,
-    /// In place of events, in the controller's own log: what it has decided.
+    /// The controller's metadata, if the batch belongs to the metadata log.
     pub metadata: Option<Rc<Metadata>>,
     bytes: u32,
 }
@@ -32,12 +33,12 @@ impl Batch {
         Batch { producer, sequence, events, done: None, group: 0, metadata: None, bytes }
     }
 
-    /// Consumers are done with all before this offset.
+    /// Creates a batch that commits `offset` for the first consumer group.
     pub fn done(offset: u64) -> Batch {
         Batch { done: Some(offset), ..Batch::new(0, 0, []) }
     }
 
-    /// The same of one of several groups.
+    /// Creates a batch that commits `offset` for consumer group `group`.
     pub fn done_by(group: u8, offset: u64) -> Batch {
         Batch { group, ..Batch::done(offset) }
     }
@@ -46,7 +47,7 @@ impl Batch {
         Batch { bytes: HEAD_BYTES + metadata.bytes(), metadata: Some(metadata), ..Batch::new(0, 0, []) }
     }
 
-    /// Whether it changes nothing in a log.
+    /// Returns whether the batch is an empty probe, which a producer sends to find the leader.
     pub fn is_question(&self) -> bool {
         self.events.is_empty() && self.done.is_none()
     }

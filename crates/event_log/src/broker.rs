@@ -1,13 +1,15 @@
-//! A broker of the event log: its replicas of the partitions, and the consumer groups if it leads partition 0.
+//! A broker of the event log. It hosts partition replicas, and coordinates the consumer groups while it leads
+//! partition 0.
 //!
-//! Partition p is on the brokers p, p + 1, ... (counted round); one more partition, after the last, is that
-//! of dead letters. [`event_log`](super::event_log) says what is modelled.
+//! Partition p is on brokers p, p + 1, ... (wrapping around). One extra partition, after the last, holds dead
+//! letters. The [crate documentation](crate) says what is modelled.
 //!
-//! A broker that hears nothing from another one for an election time-out opens a new connection to it (as
-//! brokers do whose requests time out): after a cut nothing waits behind what the old one held back.
+//! A broker that hears nothing from a peer for an election time-out reconnects to it, as real brokers do when
+//! requests time out. After a network partition, new messages therefore do not queue behind the old
+//! connection's backlog.
 //!
-//! Core time: each batch that is produced or replicated and each fetch costs some, and so does each event in
-//! it. Answers, heartbeats, votes and the group's messages cost none.
+//! Each produced or replicated batch and each fetch costs CPU time, as does each event in it. Replies,
+//! heartbeats, votes and consumer group messages are free.
 
 use super::controller::Controller;
 use super::entries::{Entry, Offsets};
@@ -21,38 +23,39 @@ use super::settings::{Acks, Log, Sync};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
 use std::rc::Rc;
 
-/// Ticks in a heartbeat.
+/// Number of broker timer ticks in one heartbeat interval.
 const TICKS: u64 = 4;
 
-/// What a broker is to a partition.
+/// A broker's role for one partition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum BrokerRole {
     Leader,
     Follower,
-    /// It has no replica of it.
+    /// The broker has no replica of the partition.
     None,
 }
 
-/// One broker.
+/// A Kafka-style broker, which hosts replicas of log partitions.
 #[derive(Clone)]
 pub struct Broker {
     settings: Rc<Log>,
     index: usize,
-    /// By partition, dead letters last.
+    /// The broker's replicas by partition, followed by the dead-letter partition and any metadata partition.
     replicas: Vec<Option<Replica>>,
-    /// One for each consumer group, or none.
+    /// One coordinator for each consumer group. Empty unless this broker leads partition 0.
     coordinators: Vec<Coordinator>,
-    /// By broker: when it was heard, or a new connection to it opened.
+    /// For each broker, the time of the last message from it or the last reconnect to it.
     heard: Vec<SimTime>,
     synced_at: SimTime,
-    /// With in-sync replicas: the controller if this broker is it, the number of the metadata that it acts by, and its last heartbeat.
+    /// The controller, if this broker leads the metadata log (in-sync replication only). `knows` is the
+    /// metadata version in effect here, and `beat_at` the time of the last heartbeat sent.
     controller: Option<Controller>,
     knows: u64,
     beat_at: SimTime,
 }
 
 impl Broker {
-    /// The broker at this place of the settings' list.
+    /// Creates the broker at `index` in the settings' broker list.
     pub fn new(settings: Rc<Log>, index: usize) -> Broker {
         let own = settings.brokers[index];
         let replicas = (0..=settings.partitions + u16::from(settings.in_sync.is_some()))
@@ -72,18 +75,18 @@ impl Broker {
         }
     }
 
-    // What can be seen of it.
+    // Queries.
 
     pub fn settings(&self) -> &Log {
         &self.settings
     }
 
-    /// Its place among the brokers.
+    /// Returns this broker's index in the broker list.
     pub fn index(&self) -> usize {
         self.index
     }
 
-    /// Its replica of a partition.
+    /// Returns this broker's replica of a partition, if it hosts one.
     pub fn replica(&self, partition: u16) -> Option<&Replica> {
         self.replicas.get(usize::from(partition))?.as_ref()
     }
@@ -96,63 +99,66 @@ impl Broker {
         }
     }
 
-    /// Zero without a replica, and before the first election.
+    /// Returns a partition's current term, or zero without a local replica or before the first election.
     pub fn term(&self, partition: u16) -> u32 {
         self.replica(partition).map_or(0, Replica::term)
     }
 
-    /// Offset of the first event that it keeps; zero without a replica.
+    /// Returns a partition's log start offset (its oldest retained event), or zero without a local replica.
     pub fn first_offset(&self, partition: u16) -> u64 {
         self.replica(partition).map_or(0, |replica| replica.entries().first_offset())
     }
 
-    /// Offset of the next event that it would append; zero without a replica.
+    /// Returns a partition's log end offset (that of the next event to append), or zero without a local
+    /// replica.
     pub fn end_offset(&self, partition: u16) -> u64 {
         self.replica(partition).map_or(0, |replica| replica.entries().end_offset())
     }
 
-    /// Offset up to which it knows events to be committed; zero without a replica.
+    /// Returns a partition's high watermark, below which events are known to be committed, or zero without a
+    /// local replica.
     pub fn committed_offset(&self, partition: u16) -> u64 {
         self.replica(partition).map_or(0, Replica::committed_offset)
     }
 
-    /// Offset up to which all consumer groups have said that they are done, as it knows; zero without a replica.
+    /// Returns the lowest offset that any consumer group has committed for a partition, or zero without a
+    /// local replica.
     pub fn done_offset(&self, partition: u16) -> u64 {
         self.settings.groups().map(|group| self.done_by(group, partition)).min().unwrap_or(0)
     }
 
-    /// The same of one group.
+    /// Returns one consumer group's committed offset for a partition, or zero without a local replica.
     pub fn done_by(&self, group: u8, partition: u16) -> u64 {
         self.replica(partition).map_or(0, |replica| replica.done_offset(group))
     }
 
-    /// What it keeps of a partition and knows to be committed, in order. Some entries have no events.
+    /// Returns a partition's retained, committed entries in order. Some entries have no events.
     pub fn committed_entries(&self, partition: u16) -> impl Iterator<Item = &Entry> {
         self.replica(partition)
             .into_iter()
             .flat_map(|replica| replica.entries().range(replica.entries().first(), replica.committed()))
     }
 
-    /// Those of them from the entry on that has this offset.
+    /// Returns a partition's committed entries, starting with the entry that contains `offset`.
     pub fn committed_from(&self, partition: u16, offset: u64) -> impl Iterator<Item = &Entry> {
         self.replica(partition).into_iter().flat_map(move |replica| {
             replica.entries().range(replica.entries().number_of(offset), replica.committed())
         })
     }
 
-    /// What it has of a partition beyond what is committed.
+    /// Returns a partition's entries above the high watermark.
     pub fn uncommitted_entries(&self, partition: u16) -> impl Iterator<Item = &Entry> {
         self.replica(partition)
             .into_iter()
             .flat_map(|replica| replica.entries().range(replica.committed(), replica.entries().end()))
     }
 
-    /// Bytes of the entries that it keeps, of all partitions.
+    /// Returns the size in bytes of all entries that this broker retains.
     pub fn stored_bytes(&self) -> u64 {
         self.replicas.iter().flatten().map(|replica| replica.entries().bytes()).sum()
     }
 
-    /// What coordinates the first group, if this broker does.
+    /// Returns the first consumer group's coordinator, if it runs on this broker.
     pub fn coordinator(&self) -> Option<&Coordinator> {
         self.coordinators.first()
     }
@@ -161,7 +167,7 @@ impl Broker {
         self.coordinators.get_mut(usize::from(self.settings.group_of(member)))
     }
 
-    // What happens to it.
+    // Handlers.
 
     pub fn on_start<P: LogHost>(&mut self, disk: &LogDisk, ctx: &mut Context<P>) {
         self.heard.fill(ctx.monotonic());
@@ -176,7 +182,8 @@ impl Broker {
         self.arm(ctx);
     }
 
-    /// After a restart it acts only by metadata that knows of the restart.
+    /// Applies newer controller metadata. After a restart, the broker ignores metadata that predates the
+    /// restart.
     fn on_metadata<P: LogHost>(&mut self, metadata: &Metadata, ctx: &mut Context<P>) {
         if metadata.number <= self.knows || metadata.starts[self.index] != ctx.incarnation() {
             return;
@@ -187,7 +194,8 @@ impl Broker {
         }
     }
 
-    /// Sends its heartbeat, and is the controller while it leads the metadata's log.
+    /// Sends the broker's heartbeat to the metadata voters, and runs the controller while this broker leads
+    /// the metadata log.
     fn control<P: LogHost>(&mut self, ctx: &mut Context<P>) {
         let Some(rules) = self.settings.in_sync else { return };
         let now = ctx.monotonic();
@@ -234,7 +242,7 @@ impl Broker {
         self.arm(ctx);
     }
 
-    /// Opens a new connection to brokers that have not been heard of for long.
+    /// Reconnects to brokers that have been silent for an election time-out.
     fn reconnect<P: LogHost>(&mut self, ctx: &mut Context<P>) {
         let (now, timeout) = (ctx.monotonic(), self.settings.election_timeout);
         for (broker, heard) in self.heard.iter_mut().enumerate() {
@@ -245,7 +253,7 @@ impl Broker {
         }
     }
 
-    /// Takes the group over, or leaves it, with the lead of partition 0.
+    /// Starts or stops the group coordinators when this broker gains or loses the leadership of partition 0.
     fn coordinate<P: LogHost>(&mut self, ctx: &mut Context<P>) {
         let Some(Some(replica)) = self.replicas.first() else {
             return;
@@ -319,12 +327,13 @@ impl Broker {
         }
     }
 
-    /// An operator has the group's partitions assigned anew; nothing happens unless this broker coordinates it.
+    /// Reassigns every consumer group's partitions at an operator's request. Does nothing unless this broker
+    /// is the coordinator.
     pub fn rebalance(&mut self) {
         self.coordinators.iter_mut().for_each(Coordinator::assign_anew);
     }
 
-    /// Too much waited for the broker's cores: who asked is told.
+    /// Rejects a produce or fetch request that was shed because the broker's CPU queue is full.
     pub fn on_shed<P: LogHost>(&mut self, from: NodeId, message: LogMessage, ctx: &mut Context<P>) {
         match message {
             LogMessage::Produce { ticket, acks, .. } if acks != Acks::None => {
@@ -341,7 +350,7 @@ impl Broker {
         }
     }
 
-    /// Lets its election timers run out, in all partitions that it follows.
+    /// Expires the election timer of every partition that this broker follows.
     pub fn expire_election_timers<P: LogHost>(&mut self, ctx: &mut Context<P>) {
         self.replicas.iter_mut().flatten().for_each(|replica| replica.expire_election_timer(ctx));
     }
@@ -350,7 +359,7 @@ impl Broker {
         self.replicas.get_mut(usize::from(partition))?.as_mut()
     }
 
-    /// Core time of a message.
+    /// Returns the CPU time that a broker needs to handle a message.
     pub fn service_time(&self, message: &LogMessage, stream: &mut Stream) -> SimDuration {
         let events = match message {
             LogMessage::Produce { batch, .. } => batch.events.len() as u64,

@@ -1,13 +1,16 @@
-//! The controller of a log with in-sync replicas: it says who leads each partition, and who is in sync.
+//! The controller of a log with in-sync replicas. It decides each partition's leader and in-sync set.
 //!
-//! A set that may shrink to one replica cannot vote on itself. So Kafka keeps one small log by majority, that of its metadata
-//! (KRaft), and its leader is the controller. Brokers send it heartbeats. It takes a broker that is silent, or that has started
-//! anew, out of every set of which it is not the last, and gives its partitions to others of the set. Where none of the set is
-//! alive the partition waits, unless unclean elections are allowed: then any replica leads, and what it lacks is lost.
+//! A set that may shrink to one replica cannot vote on its own membership. Kafka therefore keeps its metadata
+//! in a small majority-replicated log (KRaft), whose leader is the controller. Brokers send it heartbeats.
+//! The controller removes a silent or restarted broker from every in-sync set of which it is not the last
+//! member, and moves its leaderships to other in-sync replicas. If no in-sync replica is alive, the partition
+//! is unavailable. With unclean elections, any replica may lead instead, and the events that it lacks are
+//! lost.
 //!
-//! Brokers hear of a decision only when a majority has it on disk.
+//! Brokers learn of a decision only after a majority has it on disk.
 //!
-//! Simplified: the first five brokers are the voters too (Kafka's combined mode), and each entry holds all the metadata.
+//! Simplified: the first five brokers are also the voters (Kafka's combined mode), and each entry holds all
+//! the metadata.
 
 use super::batch::Batch;
 use super::message::{LogEvent, LogHost, LogMessage};
@@ -17,10 +20,11 @@ use super::settings::{InSync, Log};
 use faultline_engine::{Context, SimDuration, SimTime};
 use std::rc::Rc;
 
-/// Partitions go back to their preferred replicas at this interval (`leader.imbalance.check.interval.seconds`).
+/// The interval at which leadership returns to the preferred replicas
+/// (`leader.imbalance.check.interval.seconds`).
 const HAND_BACK_EVERY: SimDuration = SimDuration::from_ms(300_000);
 
-/// The controller of one term of the metadata's log.
+/// The controller's state for one term of the metadata log.
 #[derive(Clone)]
 pub struct Controller {
     log: Rc<Log>,
@@ -28,16 +32,17 @@ pub struct Controller {
     pub term: u32,
     began: SimTime,
     handed_back: SimTime,
-    /// By broker, its last heartbeat in this term.
+    /// The time of each broker's last heartbeat in this term.
     heard: Vec<Option<SimTime>>,
-    /// The metadata with all decisions, as it was last appended, and as it was last committed.
+    /// The metadata with all decisions so far. `appended` is the last version in the log, and `published` the
+    /// last committed one.
     decided: Metadata,
     appended: Rc<Metadata>,
     published: Rc<Metadata>,
 }
 
 impl Controller {
-    /// Of the replica that leads the metadata's log and has committed all of it.
+    /// Creates the controller on a replica that leads the metadata log and has committed all of it.
     pub fn new(log: Rc<Log>, rules: InSync, replica: &Replica, now: SimTime) -> Controller {
         let published = replica.last_metadata().unwrap_or_else(|| Rc::new(Metadata::first(&log)));
         Controller {
@@ -73,7 +78,8 @@ impl Controller {
                 state.lead_by(state.leader);
             }
             if is_new {
-                // It may have forgotten what it had confirmed: a wish to take it in is void too.
+                // A restarted broker may have lost entries that it acknowledged, so a pending request to add
+                // it is void too.
                 state.take_out(own);
                 state.version += 1;
             } else if let Some(wish) = said.wish.filter(|_| said.version == state.version) {
@@ -83,14 +89,15 @@ impl Controller {
         }
     }
 
-    /// The replicas of a partition that stand on some brokers, a bit each.
+    /// Returns the bit mask of a partition's replicas whose broker index satisfies `is_meant`.
     fn places(&self, partition: usize, is_meant: impl Fn(usize) -> bool) -> u8 {
         let meant =
             (0..self.log.replication).filter(|place| is_meant((partition + place) % self.heard.len()));
         meant.fold(0, |bits, place| bits | 1 << place)
     }
 
-    /// Tells what is committed, decides what is due, and appends that. One entry is under way at a time.
+    /// Publishes committed metadata, holds any due elections, and appends the result. Only one metadata entry
+    /// is in flight at a time.
     pub fn on_tick<P: LogHost>(&mut self, replica: &mut Replica, ctx: &mut Context<P>) {
         if replica.committed() < replica.entries().last_index() {
             return;
@@ -102,7 +109,7 @@ impl Controller {
         if self.decided != *self.appended {
             self.decided.number += 1;
             self.appended = Rc::new(self.decided.clone());
-            replica.lead_on(Rc::new(Batch::of_metadata(Rc::clone(&self.appended))), ctx);
+            replica.append_as_leader(Rc::new(Batch::of_metadata(Rc::clone(&self.appended))), ctx);
         }
     }
 

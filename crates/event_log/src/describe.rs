@@ -1,4 +1,4 @@
-//! How a broker and the messages of an event log describe themselves.
+//! Describes brokers and event log messages to observers.
 
 use crate::batch::Batch;
 use crate::broker::{Broker, BrokerRole};
@@ -13,7 +13,7 @@ use faultline_describe::fact::Fact;
 use faultline_describe::faults::{Fault, Faults};
 use faultline_describe::focus::{Focus, Watch};
 use faultline_describe::message::{Ends, Label};
-use faultline_describe::payload::{Cargo, Purpose, Reading, Series};
+use faultline_describe::payload::{Purpose, Reading, RowPayload, Series};
 use faultline_describe::status::{Gauges, PartitionStatus, Profile, Time};
 use faultline_describe::trace::{Tracer, WRITES_MAX};
 use faultline_describe::{Describe, DescribeMessage};
@@ -86,7 +86,8 @@ impl Faults for Broker {
     const FAULTS: &[Fault] = &[Fault::ElectionTimeout];
 }
 
-/// A broker's replica of the partition that has the first watched row, if the script shows Raft.
+/// Returns a broker's replica of the partition that holds the first row which a scripted scenario watches, if
+/// the script displays Raft.
 fn watched_replica<'b>(broker: &'b Broker, focus: &Focus) -> Option<(u16, &'b Replica)> {
     let key = *focus.keys.first().filter(|_| focus.shows_raft)?;
     let partition = broker.settings().partition_of(key.into());
@@ -131,7 +132,7 @@ impl DescribeMessage for LogMessage {
         batches.iter().flat_map(|batch| batch.events.iter()).map(|event| event.id).take(WRITES_MAX).collect()
     }
 
-    fn payload(&self, ends: Ends<Broker>, reading: Reading) -> Option<Cargo> {
+    fn payload(&self, ends: Ends<Broker>, reading: Reading) -> Option<RowPayload> {
         let write = |event: Request| {
             Some(((reading.client_key)(event.key)?, Value::of_request(&event, reading.watch.is_tally)?))
         };
@@ -143,7 +144,7 @@ impl DescribeMessage for LogMessage {
                         waiting_events(ends.receiver?, *partition).filter(|(offset, _)| *offset < done);
                     reading
                         .carried(Purpose::CommitOffset, events.filter_map(|(_, event)| write(event)))
-                        .map(Cargo::without_values)
+                        .map(RowPayload::without_values)
                 }
             },
             LogMessage::Produced { ticket, outcome } => reading.answer(
@@ -175,12 +176,17 @@ impl DescribeMessage for LogMessage {
     }
 }
 
-/// A Raft message that carries no watched event.
-fn consensus(watch: Watch, ends: Ends<Broker>, partition: u16, message: &ReplicaMessage) -> Option<Cargo> {
+/// Describes, for display, a Raft message that carries no event for the rows being watched.
+fn consensus(
+    watch: Watch,
+    ends: Ends<Broker>,
+    partition: u16,
+    message: &ReplicaMessage,
+) -> Option<RowPayload> {
     let (_, receiver) = watched_replica(ends.receiver?, watch.focus).filter(|(own, _)| *own == partition)?;
     let place = receiver.nodes().iter().position(|node| *node == ends.from)?;
     let purpose = Purpose::Raft(says(message, (Some(receiver.raft()), place), None, watch)?);
-    Some(Cargo {
+    Some(RowPayload {
         purpose,
         key: *watch.focus.keys.first()?,
         operation: None,

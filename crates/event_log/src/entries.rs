@@ -7,21 +7,22 @@ use faultline_engine::SimTime;
 use faultline_raft::{Log, StateMachine};
 use std::rc::Rc;
 
-/// Each replica has an entry in memory and on disk. Sharing it saves a quarter of the memory of a run that counts views.
+/// A log entry, shared between the replicas' memory and disks. Sharing saves a quarter of the memory when
+/// simulating the view-counting service.
 pub type Entry = Rc<Appended>;
 
-/// One batch, or nothing.
+/// A log entry: one batch, possibly empty, with its term and append time.
 #[derive(Clone, Debug)]
 pub struct Appended {
-    /// Of the leader that appended it.
+    /// The term of the leader that appended the entry.
     pub term: u32,
-    /// When, by that leader's clock.
+    /// When the entry was appended, on the leader's clock.
     pub at: SimTime,
     pub stored: Stored,
 }
 
 impl Appended {
-    /// Offset after its last event.
+    /// Returns the offset after the entry's last event.
     pub fn end(&self) -> u64 {
         self.stored.base + self.events()
     }
@@ -34,7 +35,7 @@ impl Appended {
         self.stored.batch.events.is_empty()
     }
 
-    /// Bytes on the wire and on disk.
+    /// Returns the entry's size in bytes, on the wire and on disk.
     pub fn bytes(&self) -> u32 {
         12 + self.stored.batch.bytes()
     }
@@ -50,10 +51,11 @@ impl faultline_raft::Entry for Appended {
     }
 }
 
-/// What is left of the entries that retention has dropped. To Raft it is the state machine, and dropping is compaction.
+/// A summary of the entries that retention has deleted. Raft treats it as the state machine, and retention as
+/// log compaction.
 #[derive(Clone, Default, Debug)]
 pub struct Dropped {
-    /// Offset after their last event.
+    /// The offset after the last deleted event.
     pub end: u64,
     pub producers: Producers,
 }
@@ -71,16 +73,17 @@ impl StateMachine for Dropped {
 /// The log of one replica.
 pub type Entries = Log<Dropped>;
 
-/// A log by the numbers of its entries and the offsets of its events. An entry's number is one less than Raft's index of it.
+/// Access to a partition's log by entry number and event offset. An entry's number is its Raft index minus
+/// one.
 pub trait Offsets {
     fn whole(&self) -> &Entries;
 
-    /// Number of the first entry that is kept.
+    /// Returns the number of the oldest retained entry.
     fn first(&self) -> u64 {
         self.whole().snapshot_index()
     }
 
-    /// Number of the next entry.
+    /// Returns the number that the next appended entry will get.
     fn end(&self) -> u64 {
         self.whole().last_index()
     }
@@ -89,12 +92,12 @@ pub trait Offsets {
         self.whole().snapshot().state.end
     }
 
-    /// Offset of the next event.
+    /// Returns the log end offset, which the next appended event will get.
     fn end_offset(&self) -> u64 {
         self.offset_at(self.end())
     }
 
-    /// What entries that are not kept any more say of producers.
+    /// Returns the producer state summarised from the entries that retention has deleted.
     fn dropped(&self) -> &Producers {
         &self.whole().snapshot().state.producers
     }
@@ -103,17 +106,18 @@ pub trait Offsets {
         self.whole().entry(number + 1)
     }
 
-    /// The entries of these numbers.
+    /// Returns the retained entries with numbers in `from..end`.
     fn range(&self, from: u64, end: u64) -> impl Iterator<Item = &Entry> {
         self.whole().between(from, end)
     }
 
-    /// The offset at which an entry begins, or what comes after the last one.
+    /// Returns the offset at which entry `number` begins, or the log end offset for the next entry.
     fn offset_at(&self, number: u64) -> u64 {
         self.whole().entry(number).map_or(self.first_offset(), |before| before.end())
     }
 
-    /// Number of the entry that has this offset, or of the one after the last.
+    /// Returns the number of the entry that contains `offset`, or the next entry's number if the offset is
+    /// past the end.
     fn number_of(&self, offset: u64) -> u64 {
         let is_before = |number: u64| self.get(number).is_some_and(|entry| entry.end() <= offset);
         let (mut low, mut high) = (self.first(), self.end());
@@ -144,7 +148,7 @@ impl Offsets for Entries {
     }
 }
 
-/// What a leader begins with.
+/// Returns the empty batch that a new leader appends at the start of its term.
 pub fn nothing() -> Rc<Batch> {
     Rc::new(Batch::new(0, 0, []))
 }

@@ -1,20 +1,23 @@
-//! The events of a batch, packed. A log retains all events of a run, and these are most of the memory that the run takes.
+//! A compact encoding of a batch's events. A log retains all events of a run, and they take most of the run's
+//! memory.
 //!
-//! Packing is the simulator's own business: what an event weighs on a wire or a disk is its `bytes`.
+//! The encoding is internal to the simulator. An event's simulated size on the wire and on disk is its
+//! `bytes`.
 
 use faultline_workload::operation::{KeyId, Operand, OperationId, OperationKind, Precondition, Request};
 
-/// Events in their order. A view takes about 19 bytes here, and 48 as a [`Request`].
+/// A compactly encoded list of log events. An event for one video view takes about 19 bytes here, and 48 as a
+/// [`Request`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Events {
     count: u32,
     packed: Box<[u8]>,
 }
 
-/// An event as numbers that are mostly small, of which postcard writes only the digits.
+/// An event as a tuple of mostly small integers, which postcard encodes as varints.
 type Packed = (OperationKind, (u32, u64), [KeyId; 2], u16, u32, [u64; 2], Option<Operand>);
 
-/// Room for an ordinary event, so that packing seldom has to grow its buffer.
+/// Bytes reserved for each event, so that packing seldom has to grow its buffer.
 const USUAL_BYTES: usize = 24;
 
 impl Events {
@@ -44,13 +47,14 @@ impl FromIterator<Request> for Events {
             bytes = postcard::to_extend(&packed(event), bytes).expect("every event can be packed");
             count += 1;
         }
-        // A copy: a buffer that shrinks in its place would leave a small hole behind each batch.
+        // Copy the bytes: shrinking the buffer in place would fragment the heap behind each batch.
         Events { count, packed: Box::from(bytes.as_slice()) }
     }
 }
 
-/// Most events end at their key, have their own number as their value, and the operand of generated traffic. None has a
-/// precondition: nobody waits for the answer of its store.
+/// Encodes an event compactly, as its differences from the common case: `end` equals the key, the value
+/// equals the id, and the operand is the generated one. Preconditions are dropped, because no caller waits
+/// for the store's answer to an event.
 fn packed(Request { id, kind, key, end, rows, bytes, after, value, operand, .. }: Request) -> Packed {
     let operand = Some(operand).filter(|operand| *operand != Operand::generated(id, kind));
     (kind, (id.client(), id.number()), [key, end ^ key], rows, bytes, [after, value ^ id.0], operand)

@@ -1,7 +1,8 @@
-//! The consumer's side of the log: which partitions a worker has, where their leaders are, and its open fetches and commits.
+//! The consumer's side of the log: a worker's assigned partitions, their leaders, and its in-flight fetches
+//! and offset commits.
 //!
-//! Workers that pass events on and workers that add them up both read through a [`Fetcher`]. They differ in what they do with a
-//! fetch, and in where they keep their offsets.
+//! Both forwarding and aggregating workers read through a [`Fetcher`]. They differ in how they process a
+//! fetch, and in where they store their offsets.
 
 use super::batch::Batch;
 use super::group::Assignment;
@@ -13,38 +14,43 @@ use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Tick
 use faultline_workload::operation::Request;
 use std::rc::Rc;
 
-/// The time for which a consumer waits after a refusal. Without it, two brokers could redirect it to each other for ever.
+/// A consumer's backoff after a refusal. Without it, two brokers could redirect the consumer to each other
+/// for ever.
 pub const RETRY_AFTER: SimDuration = SimDuration::from_ms(100);
-/// Longer than a broker lets a fetch wait for new events.
+/// Time-out of a fetch or offset commit. It exceeds the time for which a broker holds an empty fetch.
 const TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
-/// Each partition has one fetch and one commit open at most.
+/// Maximum number of in-flight fetches and offset commits. Each partition has at most one of each.
 const OPEN_MAX: usize = 4_096;
-/// How a broker that does not answer is treated.
+/// The error that a consumer assumes when a broker does not answer.
 const UNREACHABLE: LogRefusal = LogRefusal::NotLeader { hint: None };
 
-/// A request to a partition's leader.
+/// An in-flight fetch or offset commit, sent to a partition's leader.
 #[derive(Clone, Copy)]
 #[non_exhaustive]
-pub struct Asked {
+pub struct FetcherRequest {
     pub partition: u16,
     pub generation: u64,
-    /// The offset that it commits. `None` for a fetch.
+    /// The offset being committed, or `None` for a fetch.
     pub commits: Option<u64>,
 }
 
-/// How an assignment differs from what the consumer had.
+#[doc(hidden)]
+pub use self::FetcherRequest as Asked;
+
+/// The difference between a consumer's new partition assignment and its previous one.
 #[non_exhaustive]
 pub struct Reassigned {
-    /// The group had taken the consumer for dead, and others have had these partitions since. Its state of them is obsolete.
+    /// Partitions that other consumers have owned while this one was presumed dead. The consumer must discard
+    /// its state for them.
     pub obsolete: Vec<u16>,
-    /// Partitions that it has to start on, including the obsolete ones.
+    /// Partitions that the consumer must start reading, including the obsolete ones.
     pub gained: Vec<Assignment>,
 }
 
 #[derive(Clone, Copy)]
 struct Owned {
     assignment: Assignment,
-    /// The index of the broker that is believed to lead it.
+    /// The index of the broker that is believed to lead the partition.
     leader: usize,
 }
 
@@ -52,8 +58,8 @@ struct Owned {
 pub struct Fetcher {
     pub member: Member,
     owned: Table<Owned>,
-    open: PendingTable<Asked>,
-    /// Added to a partition's number to guess its leader.
+    open: PendingTable<FetcherRequest>,
+    /// The number added to a partition's index for the first guess at which broker leads it.
     first_guess: usize,
 }
 
@@ -73,8 +79,8 @@ impl Fetcher {
         self.member.say_alive(log, owned, leaves, ctx);
     }
 
-    /// Takes in the coordinator's answer, unless it is out of date. The consumer keeps a partition that is not in `target` until it
-    /// calls [`release`](Self::release).
+    /// Applies an assignment from the coordinator, or returns `None` if it is stale. A partition that is not
+    /// in `target` stays owned until the consumer calls [`release`](Self::release).
     pub fn on_assigned(&mut self, log: &Log, epoch: u64, target: &[Assignment]) -> Option<Reassigned> {
         if !self.member.learns(epoch) {
             return None;
@@ -100,7 +106,8 @@ impl Fetcher {
         self.owned.remove(partition.into());
     }
 
-    /// Asks for events from an offset on, and returns whether it could. When `timer` fires, call [`pop_expired`](Self::pop_expired).
+    /// Fetches events from an offset on, and returns whether the request was sent. When `timer` fires, call
+    /// [`pop_expired`](Self::pop_expired).
     pub fn fetch<P: LogHost>(
         &mut self,
         log: &Log,
@@ -112,7 +119,7 @@ impl Fetcher {
         self.ask(log, (partition, None), fetch, timer, ctx)
     }
 
-    /// Tells the log that the group has done all events before an offset. Returns whether it could.
+    /// Commits the consumer group's offset for a partition. Returns whether the request was sent.
     pub fn commit<P: LogHost>(
         &mut self,
         log: &Log,
@@ -136,20 +143,20 @@ impl Fetcher {
         let Some(owned) = self.owned.get(partition.into()).filter(|_| !self.member.is_evicted()) else {
             return false;
         };
-        let asked = Asked { partition, generation: owned.assignment.generation, commits };
+        let asked = FetcherRequest { partition, generation: owned.assignment.generation, commits };
         let Ok(ticket) = self.open.insert(ctx.monotonic(), asked) else { return false };
         ctx.send(log.brokers[owned.leader], message(ticket));
         self.arm(timer, ctx);
         true
     }
 
-    /// The request that an answer belongs to, unless it has timed out.
-    pub fn answered(&mut self, ticket: Ticket) -> Option<Asked> {
+    /// Removes and returns the request that a reply belongs to, or `None` if it has timed out.
+    pub fn answered(&mut self, ticket: Ticket) -> Option<FetcherRequest> {
         self.open.remove(ticket)
     }
 
-    /// Follows a refusal of a partition that the consumer has read up to `next`. Returns the offset from which it has to go on, if
-    /// the log no longer has `next`: retention has deleted it, or a failover has cut the log below it.
+    /// Handles a broker's refusal for a partition that was read up to `next`. Returns the offset to resume
+    /// from if the log no longer has `next`, because retention deleted it or a failover truncated the log.
     pub fn on_refusal<P: LogHost>(
         &mut self,
         log: &Log,
@@ -173,23 +180,25 @@ impl Fetcher {
         }
     }
 
-    /// A broker has refused or reset the connection. Returns what it was asked, each with a refusal that points to the next broker.
-    pub fn on_disconnected(&mut self, log: &Log, broker: NodeId) -> Vec<(Asked, LogRefusal)> {
+    /// Handles a broker's refused or reset connection. Returns the requests that were in flight to it, each
+    /// with a redirect to the next broker.
+    pub fn on_disconnected(&mut self, log: &Log, broker: NodeId) -> Vec<(FetcherRequest, LogRefusal)> {
         self.member.on_disconnected(log, broker);
         let Some(index) = log.brokers.iter().position(|other| *other == broker) else { return Vec::new() };
         let refusal = LogRefusal::NotLeader { hint: Some(log.brokers[(index + 1) % log.brokers.len()]) };
-        let is_there =
-            |asked: &Asked| self.owned.get(asked.partition.into()).is_some_and(|owned| owned.leader == index);
+        let is_there = |asked: &FetcherRequest| {
+            self.owned.get(asked.partition.into()).is_some_and(|owned| owned.leader == index)
+        };
         self.open.remove_where(is_there).into_iter().map(|asked| (asked, refusal)).collect()
     }
 
-    /// The next request that was unanswered at a time. Call [`arm`](Self::arm) after the last one.
-    pub fn pop_expired(&mut self, at: SimTime) -> Option<(Asked, LogRefusal)> {
+    /// Removes the next request that has timed out by `at`. Call [`arm`](Self::arm) after the last one.
+    pub fn pop_expired(&mut self, at: SimTime) -> Option<(FetcherRequest, LogRefusal)> {
         self.open.timer_fired();
         Some((self.open.pop_expired(at)?, UNREACHABLE))
     }
 
-    /// Sets the timer for the oldest open request, unless it is set.
+    /// Sets the time-out timer for the oldest in-flight request, unless it is already set.
     pub fn arm<P: LogHost>(&mut self, timer: impl Into<P::Timer>, ctx: &mut Context<P>) {
         if let Some(at) = self.open.arm() {
             ctx.set_timer_at(at, timer);
@@ -197,7 +206,7 @@ impl Fetcher {
     }
 }
 
-/// The events of a fetch from an offset on. Its first batch can begin earlier.
+/// Returns the fetched events from `offset` on. The first fetched batch can begin earlier.
 pub fn events_from(fetched: &Fetched, offset: u64) -> impl Iterator<Item = Request> {
     let batches = fetched.batches.iter();
     batches

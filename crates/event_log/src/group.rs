@@ -1,29 +1,29 @@
-//! The consumer group: which worker has which partition.
+//! The consumer group coordinator, which assigns partitions to workers.
 //!
-//! Models assignment by the server as in Kafka 4.0 (KIP-848). The broker that leads partition 0 coordinates.
-//! Members say again and again what they have; the answer says what they are to have. Nobody waits
-//! for anybody: a member gives up what is not in the answer, and only when it says so, or its session
-//! has run out, the partition goes to the next owner.
+//! Models server-side assignment as in Kafka 4.0 (KIP-848). The broker that leads partition 0 coordinates.
+//! Each member's heartbeat lists the partitions that it owns, and the reply lists its target assignment.
+//! There is no global barrier: a member revokes the partitions that are not in its target. A partition goes
+//! to its next owner only when the previous owner confirms this, or its session expires.
 //!
 //! ```text
-//! A has 0 1 2 3 ── B joins ──► A is to have 0 1 ── A says: 0 1 ──► B is to have 2 3
+//! A owns 0 1 2 3 ── B joins ──► A's target is 0 1 ── A reports 0 1 ──► B's target is 2 3
 //! ```
 //!
-//! Each time that a partition is given it gets a generation: the coordinator's term, and a number. So
-//! generations grow for ever, also from one coordinator to the next, and whoever takes checkpoints can tell an owner
-//! who was taken for dead from the one that came after it.
+//! Each assignment of a partition gets a generation, made of the coordinator's term and a counter.
+//! Generations rise even across coordinators, so a checkpoint store can fence an owner that was presumed
+//! dead.
 //!
-//! Balanced within one; a member keeps what it has as far as that allows. One that is about to leave gets nothing
-//! more. An operator can have everything assigned anew.
+//! Assignments are sticky, and balanced to within one partition. A member that is leaving gets no new
+//! partitions. An operator can force a full reassignment.
 //!
-//! With `stop_the_world` it is Kafka's classic, eager protocol: whenever a member comes or goes, all members give up all
-//! partitions, and none is assigned before the last is given up.
+//! `stop_the_world` selects Kafka's classic, eager protocol: whenever a member joins or leaves, all members
+//! revoke all partitions before any is reassigned.
 //!
-//! Simplified: Kafka's coordinator keeps the group in a log of its own. Here a new one learns it from
-//! what members say: until a session time-out has passed it gives nobody what nobody says it has. Only the
-//! first coordinator ever knows that there is nothing to be learned. How far consumers are
-//! stands in the partition itself (Kafka has a log of its own for that, too), unless they keep it elsewhere, with what they have
-//! counted. A log is one topic. Each group has its own members, assignment and offsets.
+//! Simplified: Kafka's coordinator persists the group in a log. Here a new coordinator rebuilds the group
+//! from heartbeats, and assigns no unclaimed partition until a session time-out has passed. Only the very
+//! first coordinator skips that wait. Committed offsets are stored in the partition itself (Kafka has a
+//! separate log), unless consumers keep them in their own checkpoints. A log is one topic. Each group has its
+//! own members, assignment and offsets.
 
 use crate::message::{LogEvent, LogHost};
 use crate::settings::Log;
@@ -31,21 +31,22 @@ use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use std::rc::Rc;
 
-/// A partition that a member has, or is to have, by the generation that it was given with: a later owner's is
-/// higher.
+/// A partition assigned to a group member, with its fencing generation. A later owner has a higher
+/// generation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Assignment {
     pub partition: u16,
     pub generation: u64,
 }
 
-/// Who has a partition, and who is to have it.
+/// The current and the target owner of one partition.
 #[derive(Clone, Copy, Default)]
-struct Place {
-    /// Who was given it and has not given it up, as of which of its epochs.
+struct Ownership {
+    /// The member that owns the partition and has not revoked it. `given` is the member epoch that granted
+    /// it.
     holder: Option<NodeId>,
     given: u64,
-    /// With which generation it was given last.
+    /// The generation of the partition's latest assignment.
     generation: u64,
     wanted: Option<NodeId>,
 }
@@ -53,37 +54,39 @@ struct Place {
 #[derive(Clone)]
 struct Member {
     heard: SimTime,
-    /// It gives up what it has, and gets nothing more.
+    /// Whether the member is leaving: it revokes its partitions, and gets no new ones.
     leaves: bool,
-    /// What it was told last.
+    /// The epoch (version number) of the member's latest partition assignment, `target`.
     epoch: u64,
     target: Rc<[Assignment]>,
 }
 
-/// Members at most; the next is not answered.
+/// Maximum number of members of a consumer group. Further members get no reply.
 const MEMBERS_MAX: usize = 1_024;
 
-/// What coordinates the group, while its broker leads partition 0.
+/// The coordinator of one consumer group. It runs on the broker that leads partition 0.
 #[derive(Clone)]
 pub struct Coordinator {
     term: u32,
-    /// Epochs and generations of this term so far.
+    /// Number of assignment epochs and fencing generations that this group coordinator has issued in its
+    /// term.
     counter: u32,
-    /// It gives nothing away before then.
+    /// The earliest time at which a new coordinator assigns partitions.
     assigns_at: SimTime,
     is_assigning: bool,
     stops_the_world: bool,
-    /// Whether it waits until nobody has a partition, and whether that was told.
+    /// Whether an eager rebalance is waiting for all partitions to be revoked. `is_stop_told` records that
+    /// this was reported.
     is_stopping: bool,
     is_stop_told: bool,
     members: Table<Member>,
-    places: Vec<Place>,
+    places: Vec<Ownership>,
 }
 
 impl Coordinator {
-    /// The coordinator of a term; whether there was none before.
+    /// Creates the coordinator for `term`. `is_first` says that no coordinator came before it.
     pub fn new(log: &Log, term: u32, is_first: bool, now: SimTime) -> Coordinator {
-        // Members that start together are to be there before it begins (`group.initial.rebalance.delay.ms`).
+        // Wait for members that start together (`group.initial.rebalance.delay.ms`).
         let gather = SimDuration(2 * log.member_heartbeat.0);
         let wait = if is_first { gather.min(log.session_timeout) } else { log.session_timeout };
         Coordinator {
@@ -95,7 +98,7 @@ impl Coordinator {
             is_stopping: false,
             is_stop_told: false,
             members: Table::default(),
-            places: vec![Place::default(); usize::from(log.partitions)],
+            places: vec![Ownership::default(); usize::from(log.partitions)],
         }
     }
 
@@ -103,18 +106,18 @@ impl Coordinator {
         self.term
     }
 
-    /// Members that are taken to be alive.
+    /// Returns the group members whose sessions have not expired.
     pub fn members(&self) -> impl Iterator<Item = NodeId> {
         self.members.iter().map(|(node, _)| NodeId(*node as u16))
     }
 
-    /// Those of them that are not about to leave.
+    /// Returns the group members that are not leaving.
     fn staying(&self) -> Vec<NodeId> {
         let staying = self.members.iter().filter(|(_, member)| !member.leaves);
         staying.map(|(node, _)| NodeId(*node as u16)).collect()
     }
 
-    /// Who has a partition and has not given it up, as far as it knows, and by which generation.
+    /// Returns a partition's current owner and generation, as known to the coordinator.
     pub fn holder(&self, partition: u16) -> Option<(NodeId, u64)> {
         let place = self.places.get(usize::from(partition))?;
         place.holder.map(|holder| (holder, place.generation))
@@ -125,7 +128,8 @@ impl Coordinator {
         u64::from(self.term) << 32 | u64::from(self.counter)
     }
 
-    /// A member says what it has, as of the answer with this epoch; what it is told, if it is answered.
+    /// Handles a member's heartbeat, which lists the partitions that it owns as of `epoch`. Returns the
+    /// member's new epoch and target assignment, or `None` if the group is full.
     pub fn on_alive<P: LogHost>(
         &mut self,
         node: NodeId,
@@ -149,17 +153,17 @@ impl Coordinator {
         if (is_new || has_changed) && self.is_assigning {
             self.balance();
         }
-        self.give();
+        self.grant_partitions();
         self.members.get(node.0.into()).map(|member| (member.epoch, Rc::clone(&member.target)))
     }
 
-    /// What a member says that it has, and what follows from what it does not say.
+    /// Updates partition ownership from the partitions that a member's heartbeat claims or omits.
     fn learn(&mut self, node: NodeId, epoch: u64, owned: &[Assignment]) {
         for (number, place) in self.places.iter_mut().enumerate() {
             let claim = owned.iter().find(|assignment| usize::from(assignment.partition) == number);
             match claim {
                 Some(claim) => {
-                    // Of two who say so the later owner has it.
+                    // If two members claim a partition, the higher generation wins.
                     let is_later = claim.generation > place.generation;
                     if is_later || (claim.generation == place.generation && place.holder.is_none()) {
                         place.holder = Some(node);
@@ -170,14 +174,14 @@ impl Coordinator {
                         }
                     }
                 }
-                // It knows that it was given it, and does not have it (any more).
+                // The member has seen the assignment and does not claim the partition, so it has revoked it.
                 None if place.holder == Some(node) && epoch >= place.given => place.holder = None,
                 None => {}
             }
         }
     }
 
-    /// A member has left.
+    /// Removes a member from the group, and reassigns its partitions.
     pub fn left(&mut self, node: NodeId) {
         if self.members.remove(node.0.into()).is_some() {
             self.forget(node);
@@ -201,22 +205,22 @@ impl Coordinator {
         if !self.is_assigning && now >= self.assigns_at {
             self.is_assigning = true;
             self.balance();
-            self.give();
+            self.grant_partitions();
         }
     }
 
-    /// What a member had is free.
+    /// Frees the partitions of a departed member, and rebalances.
     fn forget(&mut self, node: NodeId) {
         for place in &mut self.places {
             place.holder = place.holder.filter(|holder| *holder != node);
         }
         if self.is_assigning {
             self.balance();
-            self.give();
+            self.grant_partitions();
         }
     }
 
-    /// An operator wants everything assigned anew, whoever has it: all that a member has goes to the next one.
+    /// Forces a full reassignment: each member's partitions move to the next member.
     pub fn assign_anew(&mut self) {
         self.is_stopping = self.stops_the_world && self.is_assigning;
         let members = self.staying();
@@ -224,10 +228,10 @@ impl Coordinator {
             let rank = members.iter().position(|member| Some(*member) == place.wanted);
             place.wanted = rank.map(|rank| members[(rank + 1) % members.len()]);
         }
-        self.give();
+        self.grant_partitions();
     }
 
-    /// Decides who is to have what: as even as can be, and as before as far as that allows.
+    /// Computes each partition's target owner, balancing evenly while moving as few partitions as possible.
     fn balance(&mut self) {
         let members = self.staying();
         if members.is_empty() {
@@ -256,31 +260,31 @@ impl Coordinator {
         }
     }
 
-    /// Gives what nobody has to whom it is meant for, and finds out what each member is to be told.
-    fn give(&mut self) {
+    /// Grants unowned partitions to their target owners, and refreshes every member's assignment.
+    fn grant_partitions(&mut self) {
         self.is_stopping &= self.places.iter().any(|place| place.holder.is_some());
         if self.is_assigning && !self.is_stopping {
             for number in 0..self.places.len() {
-                let Place { holder: None, wanted: Some(wanted), .. } = self.places[number] else {
+                let Ownership { holder: None, wanted: Some(wanted), .. } = self.places[number] else {
                     continue;
                 };
                 if self.members.contains(wanted.0.into()) {
                     let generation = self.number();
                     let given = u64::MAX;
                     self.places[number] =
-                        Place { holder: Some(wanted), given, generation, wanted: Some(wanted) };
+                        Ownership { holder: Some(wanted), given, generation, wanted: Some(wanted) };
                 }
             }
         }
         for node in self.members().collect::<Vec<NodeId>>() {
-            self.tell_apart(node);
+            self.refresh_assignment(node);
         }
     }
 
-    /// Another epoch for a member whose target has changed.
-    fn tell_apart(&mut self, node: NodeId) {
+    /// Recomputes a member's assignment, and issues a new epoch if it has changed.
+    fn refresh_assignment(&mut self, node: NodeId) {
         let mine =
-            |place: &Place| !self.is_stopping && place.holder == Some(node) && place.wanted == Some(node);
+            |place: &Ownership| !self.is_stopping && place.holder == Some(node) && place.wanted == Some(node);
         let numbered = self.places.iter().zip(0..);
         let target: Vec<Assignment> = numbered
             .filter(|(place, _)| mine(place))

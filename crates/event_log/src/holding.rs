@@ -1,4 +1,5 @@
-//! What a broker holds: the events that a consumer group has not committed. And the events that messages carry.
+//! Tells the ledger which writes a broker holds (events that a consumer group has not committed), and which
+//! writes log messages carry.
 
 use crate::batch::Batch;
 use crate::broker::Broker;
@@ -6,12 +7,12 @@ use crate::entries::{Entries, Offsets};
 use crate::message::LogMessage;
 use crate::record::LogDisk;
 use faultline_workload::holding::{
-    Carrier, Custody, Held, Holder, Inspection, Keeping, Medium, Reader, Value, Visit,
+    Carrier, Custody, Held, Holder, Inspection, Medium, Reader, StorageState, Value, Visit,
 };
 use faultline_workload::operation::Request;
 use std::ops::Range;
 
-/// The events of a log at these offsets.
+/// Returns a log's events in a range of offsets.
 pub(crate) fn events_at(entries: &Entries, offsets: Range<u64>) -> impl Iterator<Item = Request> + '_ {
     let (start, end) = (offsets.start, offsets.end);
     let batches = entries.range(entries.number_of(start), entries.end()).map(|entry| &entry.stored);
@@ -21,7 +22,7 @@ pub(crate) fn events_at(entries: &Entries, offsets: Range<u64>) -> impl Iterator
     events.filter(move |(_, offset)| offsets.contains(offset)).map(|(event, _)| event)
 }
 
-/// The offset that a group has committed last, as far as these entries say.
+/// Returns a consumer group's latest committed offset according to `entries`.
 pub(crate) fn committed_by(entries: &Entries, group: u8) -> u64 {
     let newest_first = (entries.first()..entries.end()).rev().filter_map(|number| entries.get(number));
     let mut batches = newest_first.map(|entry| &entry.stored.batch).filter(|batch| batch.group == group);
@@ -50,7 +51,7 @@ impl Holder for Broker {
             };
             let Some(entries) = entries else { continue };
             let committed = committed.unwrap_or_else(|| committed_by(entries, group));
-            // After the log has lost its end, a consumer can stand before the offset that it had committed.
+            // After the log is truncated, a consumer's position can be below its committed offset.
             let from = reader.position(partition).map_or(committed, |position| position.min(committed));
             let next = reader.position(partition).unwrap_or(from);
             // A consumer that has skipped a malformed event would skip it again.
@@ -65,7 +66,8 @@ impl Holder for Broker {
         let key = at.key;
         for partition in 0..self.settings().partitions {
             for (offset, event) in waiting_events(self, partition).filter(|(_, event)| event.key == key) {
-                let keeping = Keeping::Logged { is_committed: offset < self.committed_offset(partition) };
+                let keeping =
+                    StorageState::Logged { is_committed: offset < self.committed_offset(partition) };
                 Value::of_request(&event, at.is_tally).into_iter().for_each(|value| at.push(value, keeping));
             }
         }
@@ -96,7 +98,8 @@ impl Carrier for LogMessage {
 /// Maximum number of entries of a partition that [`waiting_events`] searches.
 const LOG_ENTRIES_MAX: usize = 2_048;
 
-/// The events of a partition after the committed offset that a broker knows, each with its offset.
+/// Returns a partition's unconsumed events, each with its offset: those after the last offset commit that
+/// this broker knows of.
 pub(crate) fn waiting_events(broker: &Broker, partition: u16) -> impl Iterator<Item = (u64, Request)> + '_ {
     let done = broker.done_offset(partition);
     let entries = broker.replica(partition).map(|replica| replica.entries());

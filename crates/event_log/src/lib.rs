@@ -49,8 +49,8 @@ pub mod settings;
 use faultline_engine::NodeId;
 use settings::Log;
 
-/// The brokers that have a partition, its preferred leader first. The partition after the last one is that of
-/// dead letters, and the one after that is the controller's.
+/// Returns the brokers that host a partition, preferred leader first. Two extra partition numbers follow the
+/// regular ones: the dead-letter queue, and then the controller's metadata log.
 pub fn replicas_of(log: &Log, partition: u16) -> impl Iterator<Item = NodeId> {
     let brokers = &log.brokers;
     let (first, copies) = if partition > log.partitions {

@@ -1,4 +1,5 @@
-//! A consumer as a member of its [group](super::group): it says again and again that it is there, and what it has.
+//! A consumer's membership of its [group](super::group), maintained by heartbeats that list the partitions it
+//! owns.
 
 use super::group::Assignment;
 use super::message::{LogEvent, LogHost, LogMessage};
@@ -6,13 +7,13 @@ use super::settings::Log;
 use faultline_engine::{Context, NodeId, SimTime};
 use std::rc::Rc;
 
-/// Heartbeats without an answer, after which another broker is asked.
+/// Number of unanswered heartbeats after which a group member tries the next broker.
 const UNANSWERED_MAX: u32 = 2;
 
-/// What a member knows of its group.
+/// A consumer's state as a member of its consumer group.
 #[derive(Clone, Default)]
 pub struct Member {
-    /// Who coordinates, as far as it knows: a place among the brokers.
+    /// Index of the broker that is believed to be the group's coordinator.
     coordinator: usize,
     epoch: u64,
     unanswered: u32,
@@ -20,27 +21,32 @@ pub struct Member {
 }
 
 /// Whether a member still belongs to its group.
-pub enum Belonging {
+pub enum MemberStatus {
     Belongs,
-    /// It has left, and still works on what it had fetched: others may do the same events meanwhile.
+    /// The member was evicted but is still processing its last fetch, so others may process the same events.
     Evicted,
-    /// That work is over. It has lost its partitions, and joins anew.
+    /// The evicted consumer has finished processing its last fetch. It has lost its partitions, and rejoins
+    /// the group.
     Returns,
 }
 
+#[doc(hidden)]
+pub use self::MemberStatus as Belonging;
+
 impl Member {
-    /// Leaves the group if it has worked on one fetch for longer than `max.poll.interval.ms`.
+    /// Returns the member's status, first leaving the group if one fetch has been processed for longer than
+    /// `max.poll.interval.ms`.
     pub fn belonging<P: LogHost>(
         &mut self,
         log: &Log,
         works_since: Option<SimTime>,
         ctx: &mut Context<P>,
-    ) -> Belonging {
+    ) -> MemberStatus {
         let Some(since) = works_since else {
             return if std::mem::take(&mut self.is_evicted) {
-                Belonging::Returns
+                MemberStatus::Returns
             } else {
-                Belonging::Belongs
+                MemberStatus::Belongs
             };
         };
         if !self.is_evicted && log.poll_interval.is_some_and(|longest| ctx.monotonic().since(since) > longest)
@@ -49,20 +55,21 @@ impl Member {
             ctx.send(self.coordinator(log), LogMessage::MemberLeaves);
             ctx.output(LogEvent::Evicted { node: ctx.id() });
         }
-        if self.is_evicted { Belonging::Evicted } else { Belonging::Belongs }
+        if self.is_evicted { MemberStatus::Evicted } else { MemberStatus::Belongs }
     }
 
-    /// An evicted member fetches nothing, and the log takes no offset of it.
+    /// Returns whether the member was evicted from its group. An evicted member neither fetches nor commits
+    /// offsets.
     pub fn is_evicted(&self) -> bool {
         self.is_evicted
     }
 
-    /// Who coordinates, as far as it knows.
+    /// Returns the broker that is believed to be the group's coordinator.
     pub fn coordinator(&self, log: &Log) -> NodeId {
         log.brokers[self.coordinator]
     }
 
-    /// It is there, has this, and wants to leave, or not.
+    /// Sends the coordinator a heartbeat with the member's partitions, and whether it wants to leave.
     pub fn say_alive<P: LogHost>(
         &mut self,
         log: &Log,
@@ -78,7 +85,7 @@ impl Member {
         ctx.send(self.coordinator(log), LogMessage::MemberAlive { epoch: self.epoch, owned, leaves });
     }
 
-    /// Another broker coordinates. Whether it is one that can be asked at once.
+    /// Follows a redirect to another coordinator. Returns true if the hint names a new broker to ask at once.
     pub fn is_sent_on(&mut self, log: &Log, hint: Option<NodeId>) -> bool {
         let hinted = log.brokers.iter().position(|broker| Some(*broker) == hint);
         let Some(place) = hinted.filter(|place| *place != self.coordinator) else { return false };
@@ -87,19 +94,20 @@ impl Member {
         true
     }
 
-    /// A broker has refused or reset the connection. If it was the coordinator, the next heartbeat goes to another one.
+    /// Handles a broker's refused or reset connection. If that was the coordinator, the next heartbeat goes
+    /// to another broker.
     pub fn on_disconnected(&mut self, log: &Log, broker: NodeId) {
         if self.coordinator(log) == broker {
             self.unanswered = UNANSWERED_MAX;
         }
     }
 
-    /// The coordinator has answered.
+    /// Records that the coordinator has answered a heartbeat.
     pub fn is_answered(&mut self) {
         self.unanswered = 0;
     }
 
-    /// Whether an answer is not older than what it knows; then that is what it knows.
+    /// Records the epoch of an assignment. Returns false if the assignment is stale or the member is evicted.
     pub fn learns(&mut self, epoch: u64) -> bool {
         let is_newer = epoch >= self.epoch && !self.is_evicted;
         self.epoch = self.epoch.max(epoch);

@@ -1,4 +1,4 @@
-//! What a log, its producers and its consumers say to each other, set timers for and report.
+//! The messages, timers and reported events of brokers, producers and consumers.
 
 use super::batch::Batch;
 use super::group::Assignment;
@@ -11,23 +11,23 @@ use faultline_raft::Synced;
 use faultline_workload::operation::HEADER_BYTES;
 use std::rc::Rc;
 
-/// Anything that travels between them.
+/// A message between brokers, producers and consumers of an event log.
 #[derive(Clone, Debug)]
 pub enum LogMessage {
-    /// Producer to broker. Offsets count events, from zero.
+    /// A producer asks a broker to append a batch. Offsets count events, from zero.
     Produce {
         ticket: Ticket,
         partition: u16,
         batch: Rc<Batch>,
         acks: Acks,
     },
-    /// And back: the offset of its first event.
+    /// The reply to `Produce`: the offset of the batch's first event, or a refusal.
     Produced {
         ticket: Ticket,
         outcome: Result<u64, LogRefusal>,
     },
-    /// Worker to broker: what comes from an offset on, as many events at most. It is answered when there
-    /// is something, or after a while.
+    /// A consumer asks for up to `events_max` events from `offset` on. The broker replies when events are
+    /// available, or after the fetch wait.
     Fetch {
         ticket: Ticket,
         partition: u16,
@@ -38,69 +38,71 @@ pub enum LogMessage {
         ticket: Ticket,
         outcome: Result<Fetched, LogRefusal>,
     },
-    /// Broker to broker, about one partition.
+    /// A replication message between two brokers, for one partition.
     Replica {
         partition: u16,
         message: ReplicaMessage,
     },
-    /// Broker to whoever may be the controller, again and again; and back, when there is something new.
+    /// A broker's periodic heartbeat to every possible controller. The controller replies with `Metadata` if
+    /// the broker's is stale.
     Heartbeat(Rc<Heartbeat>),
     Metadata(Rc<Metadata>),
-    /// Worker to the coordinator of its group, again and again: it is there, and has these partitions, by these
-    /// generations. One that is to leave gets no more, and is to give up what it has.
+    /// A consumer's periodic heartbeat to its group coordinator, with the partitions that it owns. If
+    /// `leaves` is set, the member gets no new partitions and revokes its own.
     MemberAlive {
         epoch: u64,
         owned: Rc<[Assignment]>,
         leaves: bool,
     },
-    /// It has left: whatever it was given is free.
+    /// A consumer leaves its group, which frees all its partitions.
     MemberLeaves,
-    /// And back: what it is to have. It gives up what is not in it, says so, and gets more when others have given up.
+    /// The coordinator's reply to a heartbeat: the member's target assignment. The member revokes all other
+    /// partitions, and may gain more once other members revoke theirs.
     Assigned {
         epoch: u64,
         target: Rc<[Assignment]>,
     },
-    /// Another broker coordinates, if it is known which.
+    /// The broker is not the group coordinator. `hint` names the coordinator, if known.
     NotCoordinator {
         hint: Option<NodeId>,
     },
 }
 
-/// In place of an offset: from where the group has got to.
+/// A sentinel fetch offset that means: start at the consumer group's committed offset.
 pub const WHERE_THE_GROUP_IS: u64 = u64::MAX;
 
-/// What a fetch found.
+/// The result of a successful fetch from a partition.
 #[derive(Clone, Debug)]
 pub struct Fetched {
-    /// In the order of their offsets; the first may begin before the offset that was asked for.
+    /// The fetched batches in offset order. The first may begin before the requested offset.
     pub batches: Rc<[Stored]>,
-    /// The offset up to which the log is written for good.
+    /// The partition's high watermark: all events below this offset are committed.
     pub committed: u64,
-    /// The first offset that is kept.
+    /// The log start offset: the oldest event that the partition retains.
     pub first: u64,
-    /// The one that was asked for.
+    /// The offset at which the fetch asked to start.
     pub from: u64,
 }
 
-/// Why a broker does not take a request.
+/// The reason why a broker refuses a produce or fetch request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LogRefusal {
-    /// It does not lead the partition; who may, if it knows.
+    /// The broker does not lead the partition. `hint` names the likely leader, if known.
     NotLeader { hint: Option<NodeId> },
-    /// What was asked for is not kept any more; what is begins here.
+    /// Retention has deleted the requested offset. The log now starts at `first`.
     Gone { first: u64 },
-    /// What was asked for comes after the end: a crash has lost what was there, as a majority had it in
-    /// memory only.
+    /// The requested offset is past the end of the log, because a crash lost events that a majority had only
+    /// in memory.
     NeverWritten { end: u64 },
-    /// An idempotent producer's batch is not the one that comes next, nor one of those that came last.
+    /// An idempotent producer's batch has neither the next sequence number nor that of a recent batch.
     OutOfSequence,
     /// Fewer replicas are in sync than a commit needs.
     TooFewInSync,
-    /// Too much waits.
+    /// The broker has too many requests or entries waiting.
     Overloaded,
 }
 
-/// Classes of messages: to show, and for the trace.
+/// The message class of produce requests. Classes are used for display and in the trace.
 pub const CLASS_PRODUCE: u8 = 40;
 pub const CLASS_PRODUCED: u8 = 41;
 pub const CLASS_FETCH: u8 = 42;
@@ -149,28 +151,29 @@ impl LogMessage {
             }
     }
 
-    /// Whether somebody who has asked a broker gets it.
+    /// Returns whether the message is a broker's reply to a produce or fetch request.
     pub fn is_answer(&self) -> bool {
         matches!(self, LogMessage::Produced { .. } | LogMessage::Fetched { .. })
     }
 }
 
-/// What they set timers for.
+/// The timers of producers and brokers.
 #[derive(Clone, Copy, Debug)]
 pub enum LogTimer {
-    /// Producer: a batch of a partition has waited long enough; `number` says which.
+    /// A producer's linger time for a partition has ended. `number` identifies stale timers.
     Linger { partition: u16, number: u32 },
-    /// Producer: requests have run out of time.
+    /// A producer's oldest in-flight request may have timed out.
     TimeOut,
-    /// Producer: what was put off is tried again.
+    /// A producer's retry backoff has ended.
     Retry,
-    /// Broker: time to look at elections, heartbeats and waiting fetches of all partitions.
+    /// A broker's periodic tick, which drives elections, heartbeats and waiting fetches.
     Tick,
-    /// A timer of a process's second or later producer.
+    /// A timer of an additional producer, in a process that has several.
     OfProducer { slot: u8, timer: ProducerTimer },
 }
 
-/// The timers of a producer, as [`LogTimer`] has them for the first one of a process.
+/// The timers of an additional producer in a process. The first producer uses the equivalent variants of
+/// [`LogTimer`].
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum ProducerTimer {
@@ -190,14 +193,14 @@ impl ProducerTimer {
     }
 }
 
-/// What comes back when a broker's fsync is done.
+/// Identifies a broker's completed fsync of one partition.
 #[derive(Clone, Copy, Debug)]
 pub struct LogToken {
     pub partition: u16,
     pub synced: Synced,
 }
 
-/// Something to tell whoever watches.
+/// A notable event in an event log, reported to observers.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum LogEvent {
     /// A broker leads a partition from now on.
@@ -206,39 +209,41 @@ pub enum LogEvent {
         partition: u16,
         term: u32,
     },
-    /// A member of the group is taken for dead, or has come.
+    /// A consumer group member's session expired, so it is presumed dead.
     MemberLost {
         node: NodeId,
     },
     MemberJoined {
         node: NodeId,
     },
-    /// A member took too long for one fetch, and has left.
+    /// A consumer exceeded the maximum poll interval, and left its group.
     Evicted {
         node: NodeId,
     },
-    /// All members have to give up their partitions.
+    /// An eager rebalance began: all group members must revoke all their partitions.
     WorldStops,
     /// A broker has left the in-sync set of some partition, or is back in all of them.
     InSync {
         node: NodeId,
         is_in: bool,
     },
-    /// A broker leads a partition for which it was not in sync.
+    /// An unclean election made a broker the leader of a partition for which it was not in sync.
     UncleanLeader {
         node: NodeId,
     },
-    /// So many partitions commit nothing now.
+    /// More partitions have become unable to commit, for lack of a leader or of in-sync replicas.
+    /// `partitions` is the new total.
     TooFewInSync {
         partitions: u16,
     },
-    /// What a consumer would have read next had been dropped, or was lost after it had read it.
+    /// A consumer's position is no longer in the log: retention deleted unread events, or events that it had
+    /// read were lost.
     Overtaken {
         node: NodeId,
         partition: u16,
         events: u64,
     },
-    /// A batch of a producer was given up, with so many events.
+    /// A producer gave up on delivering `events` events.
     BatchLost {
         node: NodeId,
         events: u32,
@@ -246,7 +251,8 @@ pub enum LogEvent {
 }
 
 impl LogEvent {
-    /// A word for the trace hash. The numbers of its kinds are apart from those of other events of a counting service.
+    /// Encodes the event as one 64-bit word for the trace hash, with type tags that do not collide with those
+    /// of the view-counting service's events.
     pub fn word(&self) -> u64 {
         use LogEvent as E;
         let (kind, node, value) = match *self {

@@ -1,18 +1,20 @@
-//! What the [controller](super::controller) decides, and what brokers tell it.
+//! The metadata that the [controller](super::controller) publishes, and the heartbeats that brokers send to
+//! it.
 
 use super::settings::Log;
 
-/// Brokers that keep the log of the metadata, at most.
+/// Maximum number of brokers that replicate the metadata log.
 pub const VOTERS_MAX: usize = 5;
 
-/// Who leads one partition, and who is in sync. Replicas are named by their places, sets have a bit for each.
+/// A partition's leader and in-sync set. Replicas are indexes into the partition's replica list, and sets are
+/// bit masks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Leadership {
     pub leader: Option<u8>,
     pub in_sync: u8,
-    /// Raised with each leader: the term of its entries.
+    /// The leader epoch, which rises with each change of leader and is the term of its entries.
     pub epoch: u32,
-    /// Raised with each change, so that a wish that comes late is recognised.
+    /// Rises with each change of leader or in-sync set, so that stale change requests are recognised.
     pub version: u32,
 }
 
@@ -21,7 +23,9 @@ impl Leadership {
         *self = Leadership { leader, epoch: self.epoch + 1, version: self.version + 1, ..*self };
     }
 
-    /// These replicas lead no more, and leave the set. One always stays: it alone has all that was acknowledged.
+    /// Removes the replicas in a bit mask from the in-sync set, and from the leader role. If the mask covers
+    /// all in-sync replicas, the one with the lowest index stays in the set, because only in-sync replicas
+    /// are sure to have every acknowledged event.
     pub fn take_out(&mut self, places: u8) {
         let left = match self.in_sync & !places {
             0 => 1 << self.in_sync.trailing_zeros(),
@@ -35,18 +39,18 @@ impl Leadership {
     }
 }
 
-/// All that the controller has decided.
+/// The cluster metadata that the controller decides: every partition's leader and in-sync set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Metadata {
-    /// Later metadata has a greater one.
+    /// The metadata version. Later metadata has a higher number.
     pub number: u64,
     pub partitions: Vec<Leadership>,
-    /// By broker, the last of its starts that the controller knows of.
+    /// The latest incarnation (restart count) of each broker that the controller knows of.
     pub starts: Vec<u32>,
 }
 
 impl Metadata {
-    /// Of a topic that was just made.
+    /// Returns the metadata of a newly created topic.
     pub fn first(log: &Log) -> Metadata {
         let state = Leadership { leader: Some(0), in_sync: (1 << log.replication) - 1, epoch: 1, version: 1 };
         Metadata {
@@ -61,21 +65,24 @@ impl Metadata {
     }
 }
 
-/// A broker's word to the controller.
+/// A broker's heartbeat to the controller.
 #[derive(Clone, Debug)]
 pub struct Heartbeat {
-    /// The number of its restarts, and that of the metadata which it acts by.
+    /// The broker's restart count. `knows` is the metadata version that the broker uses.
     pub start: u32,
     pub knows: u64,
-    pub replicas: Vec<OfReplica>,
+    pub replicas: Vec<ReplicaStatus>,
 }
 
-/// What a heartbeat says of one replica.
+/// The state of one replica, as reported in a broker's heartbeat.
 #[derive(Clone, Copy, Debug)]
-pub struct OfReplica {
+pub struct ReplicaStatus {
     pub partition: u16,
     pub epoch: u32,
     pub version: u32,
-    /// The set that a leader asks for (Kafka's `AlterPartition`).
+    /// The new in-sync set that a leader requests, if any (Kafka's `AlterPartition`).
     pub wish: Option<u8>,
 }
+
+#[doc(hidden)]
+pub use self::ReplicaStatus as OfReplica;

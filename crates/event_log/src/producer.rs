@@ -1,27 +1,28 @@
-//! A producer: what a process has in it that writes to a log.
+//! A producer: the client that a process embeds to write to a log.
 //!
-//! Models Kafka 4.0's (`RecordAccumulator` and `Sender`). Events of one partition travel in batches: a batch goes when it
-//! is full or its first event has waited for the linger time, and no more batches are under way than may be, so that
-//! batches grow when the log is slow. A batch that is not answered in time is sent again, to the next replica of the
-//! partition, and so is one whose connection is refused or reset; after the delivery time-out it is given up.
+//! Models the producer of Kafka 4.0 (`RecordAccumulator` and `Sender`). Events are batched by partition. A
+//! batch is sent when it is full, or when its first event has waited for the linger time. The number of
+//! in-flight batches is limited, so batches grow when the log is slow. After a request time-out or a refused
+//! or reset connection, a batch is resent to the partition's next replica. After the delivery time-out, it is
+//! abandoned.
 //!
 //! ```text
-//! events ─► partition 0 │ waiting ▒▒▒▒ │ under way [7] [6] [5] ─► its leader
-//!           partition 1 │ waiting ▒    │ under way [3]         ─► its leader
+//! events ─► partition 0 │ waiting ▒▒▒▒ │ in flight [7] [6] [5] ─► its leader
+//!           partition 1 │ waiting ▒    │ in flight [3]         ─► its leader
 //! ```
 //!
-//! Idempotence (KIP-98): batches have their producer's number and follow each other in sequence; up to five are
-//! under way, sent in order, and sent again in order. It needs acknowledgement by a majority, as Kafka demands.
-//! Without it one batch is under way, so that order is kept, and one that is sent again may be there twice.
+//! Idempotence (KIP-98): batches carry a producer id and a sequence number. Up to five are in flight, and
+//! they are sent and resent in order. As in Kafka, this requires `acks=all`. Without idempotence, one batch
+//! is in flight so that order is kept, and a resent batch may be duplicated.
 //!
-//! When a batch is given up nobody knows whether it is in the log. Those behind it keep their numbers until they
-//! are answered or given up, and nothing new is sent meanwhile; then the producer takes a new number and begins
-//! with sequence 1, so that no hole is left (Kafka raises the producer's epoch in its place, KIP-360). One that
-//! the log refuses to take next although all before it are answered is given up too: the log has lost what came
-//! before. Kafka would send it under the new epoch, and could have it twice.
+//! An abandoned batch may or may not be in the log. Later batches keep their sequence numbers until they are
+//! answered or abandoned, and nothing new is sent meanwhile. The producer then takes a new id and restarts at
+//! sequence 1, so that no gap remains (Kafka raises the producer's epoch instead, KIP-360). A batch that is
+//! refused as out of sequence although all earlier ones were answered is abandoned too, because the log has
+//! lost its predecessors. Kafka would resend it under the new epoch, and could duplicate it.
 //!
-//! A producer that waits for no answer does not see who leads: it asks from time to time (Kafka's learns it from
-//! broken connections, and sooner).
+//! With `acks=0`, a producer gets no replies that reveal the leader, so it probes periodically (Kafka's
+//! learns sooner, from closed connections).
 
 use super::batch::Batch;
 use super::message::{LogEvent, LogHost, LogMessage, LogRefusal, LogTimer, ProducerTimer};
@@ -34,28 +35,35 @@ use faultline_workload::operation::{Cause, Request};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Batches of an idempotent producer under way to a partition (`max.in.flight.requests.per.connection`).
+/// Maximum number of an idempotent producer's in-flight batches for one partition
+/// (`max.in.flight.requests.per.connection`).
 const BATCHES_MAX: usize = super::producers::BATCHES_KNOWN;
-/// Requests under way to all partitions.
+/// Maximum number of a producer's in-flight requests, over all partitions.
 const REQUESTS_MAX: usize = 65_536;
-/// What a broker refused is tried again after this (`retry.backoff.ms`).
+/// A producer's backoff before it retries a refused batch (`retry.backoff.ms`).
 const BACKOFF: SimDuration = SimDuration::from_ms(100);
 
-/// What has become of an event.
+/// The outcome of delivering one event to the log.
 #[derive(Clone, Copy, Debug)]
-pub enum Fate {
-    /// It is in the log, at this offset.
+pub enum DeliveryOutcome {
+    /// The event is in the log, at this offset.
     Written(u64),
-    /// It waited for too long, and was never sent.
+    /// The event reached its delivery time-out before it was ever sent.
     NeverSent(Cause),
-    /// Nobody knows.
+    /// The event was sent but never acknowledged, so it may or may not be in the log.
     Unknown(Cause),
 }
 
-/// Is told of every event what has become of it, with whoever had it written.
-pub type Told<'t, P> = &'t mut dyn FnMut(&Request, NodeId, Fate, &mut Context<P>);
+#[doc(hidden)]
+pub use self::DeliveryOutcome as Fate;
 
-/// An event and whoever waits for it.
+/// A callback that receives each event's delivery outcome, and the node that submitted the event.
+pub type OnDelivery<'t, P> = &'t mut dyn FnMut(&Request, NodeId, DeliveryOutcome, &mut Context<P>);
+
+#[doc(hidden)]
+pub use self::OnDelivery as Told;
+
+/// An event that waits to be batched, and the caller that awaits its outcome.
 #[derive(Clone, Copy)]
 struct Waiting {
     event: Request,
@@ -63,73 +71,77 @@ struct Waiting {
     since: SimTime,
 }
 
-/// A batch that the log has not answered.
+/// A batch that the log has not acknowledged yet.
 #[derive(Clone)]
-struct Sent {
+struct PendingBatch {
     batch: Rc<Batch>,
     callers: Rc<[NodeId]>,
-    /// When its first event came.
+    /// When the batch's first event was submitted.
     since: SimTime,
-    /// Of the request that it is under way with, if it is.
+    /// The ticket of the batch's in-flight request, or `None` if the batch waits to be sent.
     ticket: Option<Ticket>,
-    /// Whether all before it were answered when it was sent.
+    /// Whether all earlier batches had been answered when this batch was sent.
     was_first: bool,
-    /// It goes when all before it are answered: sent earlier it was refused.
+    /// Whether the batch was refused as out of sequence, and now waits until all earlier batches are
+    /// answered.
     waits_for_turn: bool,
 }
 
-/// What a producer has for one partition.
+/// A producer's queue and in-flight batches for one partition.
 #[derive(Clone)]
-struct Lane {
+struct PartitionQueue {
     waiting: VecDeque<Waiting>,
-    /// The first of them has waited long enough.
+    /// Whether the oldest waiting event has reached the linger time.
     is_due: bool,
-    /// Counts linger timers, so that an old one is known.
+    /// Serial number of the current linger timer, used to ignore stale timers.
     lingers: u32,
-    under_way: VecDeque<Sent>,
+    in_flight: VecDeque<PendingBatch>,
     producer: u64,
     sequence: u32,
-    /// The log has answered a batch of this producer: until then it would take any for the first.
+    /// Whether the log has acknowledged a batch under this producer id. Until then it accepts any sequence
+    /// number, so only one batch may be in flight.
     is_known: bool,
-    /// A batch was given up: nothing new is sent until nothing is under way, and then with a new number.
+    /// Whether an abandoned batch left a gap in the sequence. New batches wait until none is in flight, and
+    /// then use a new producer id.
     has_hole: bool,
-    /// Whom it takes for the leader, among the replicas.
+    /// The broker that is believed to lead the partition.
     leader: NodeId,
-    /// Refused since something was taken.
+    /// Number of `NotLeader` refusals since the last acknowledged batch.
     refusals: u32,
     again_at: SimTime,
-    /// Why events are given up here, as far as the last answer says.
+    /// The failure cause to report if the producer gives up on these events, based on the broker's last
+    /// reply.
     obstacle: Cause,
 }
 
-/// A request under way: its partition and batch.
+/// The partition and batch sequence number of an in-flight produce request.
 #[derive(Clone, Copy)]
-struct Asked {
+struct ProduceRequest {
     partition: u16,
     sequence: u32,
 }
 
-/// One producer.
+/// A Kafka-style producer, which batches events and delivers them to a log's partitions.
 #[derive(Clone)]
 pub struct Producer {
     log: Rc<Log>,
     settings: Producing,
     index: usize,
-    lanes: Vec<Lane>,
-    requests: PendingTable<Asked>,
-    /// Events that it holds.
+    lanes: Vec<PartitionQueue>,
+    requests: PendingTable<ProduceRequest>,
+    /// Number of accepted events whose outcome has not been reported yet.
     held: usize,
-    /// Numbers that it had so far.
+    /// Number of producer ids that this producer has allocated since it started.
     producers: u32,
     is_retry_armed: bool,
-    /// Its place among the producers of its process.
+    /// This producer's index among the producers of its process.
     slot: u8,
 }
 
 impl Producer {
-    /// No two producers of a log have the same `index`.
+    /// Creates a producer. `index` must be unique among the producers of a log.
     pub fn new(log: Rc<Log>, settings: Producing, index: usize) -> Producer {
-        let lanes = (0..log.partitions).map(|partition| Lane::new(&log, partition)).collect();
+        let lanes = (0..log.partitions).map(|partition| PartitionQueue::new(&log, partition)).collect();
         Producer {
             requests: PendingTable::new(settings.request_timeout, REQUESTS_MAX),
             log,
@@ -143,31 +155,31 @@ impl Producer {
         }
     }
 
-    /// The same as a further producer of a process. Its timers and tickets differ from those of the other slots, and from the
-    /// tickets of a consumer of the same log.
+    /// Marks this as an additional producer in its process, so that its timers and request ids do not collide
+    /// with those of the process's other producers, or of a consumer of the same log.
     pub fn in_slot(self, slot: u8) -> Producer {
         Producer { slot, ..self }
     }
 
-    /// Whether a node is a broker of its log.
+    /// Returns whether `broker` belongs to the log that this producer writes to.
     pub fn writes_to(&self, broker: NodeId) -> bool {
         self.log.brokers.contains(&broker)
     }
 
-    /// Whether it has set this timer.
+    /// Returns whether this producer set `timer`.
     pub fn owns(&self, timer: LogTimer) -> bool {
         self.slot == if let LogTimer::OfProducer { slot, .. } = timer { slot } else { 0 }
     }
 
-    /// Events that it has taken and not answered.
+    /// Returns the number of accepted events whose outcome has not been reported yet.
     pub fn held(&self) -> usize {
         self.held
     }
 
-    /// For each event that it holds, the broker that it waits for.
+    /// Returns the broker that each undelivered event waits for, once for each event.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
-        let held = |lane: &Lane| {
-            lane.waiting.len() + lane.under_way.iter().map(|sent| sent.callers.len()).sum::<usize>()
+        let held = |lane: &PartitionQueue| {
+            lane.waiting.len() + lane.in_flight.iter().map(|sent| sent.callers.len()).sum::<usize>()
         };
         self.lanes.iter().flat_map(move |lane| std::iter::repeat_n(lane.leader, held(lane)))
     }
@@ -176,7 +188,7 @@ impl Producer {
         self.log.partitions
     }
 
-    /// The partition of all events about one thing.
+    /// Returns the partition for all events with the key `thing`.
     pub fn partition_of(&self, thing: u64) -> u16 {
         self.log.partition_of(thing)
     }
@@ -197,7 +209,7 @@ impl Producer {
         }
     }
 
-    /// Another number, which no run of any producer ever had.
+    /// Takes a new, globally unique producer id for a partition, and restarts the sequence numbers.
     fn renew<P: LogHost>(&mut self, partition: usize, ctx: &mut Context<P>) {
         self.producers += 1;
         let run = u64::from(ctx.incarnation() & 0xFFF_FFFF);
@@ -208,7 +220,7 @@ impl Producer {
         lane.has_hole = false;
     }
 
-    /// Brings an event to a partition.
+    /// Queues an event for delivery to a partition.
     pub fn write<P: LogHost>(
         &mut self,
         partition: u16,
@@ -225,7 +237,7 @@ impl Producer {
         self.pump(partition, ctx);
     }
 
-    /// Waits until the first event that waits has waited long enough.
+    /// Starts the linger timer for a partition's oldest waiting event.
     fn linger<P: LogHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let lane = &mut self.lanes[usize::from(partition)];
         lane.lingers = lane.lingers.wrapping_add(1);
@@ -241,10 +253,10 @@ impl Producer {
 
     // Batches.
 
-    /// Sends what can be sent to a partition.
+    /// Forms and sends all batches that are ready for a partition.
     fn pump<P: LogHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let place = usize::from(partition);
-        if self.lanes[place].has_hole && self.lanes[place].under_way.is_empty() {
+        if self.lanes[place].has_hole && self.lanes[place].in_flight.is_empty() {
             self.renew(place, ctx);
         }
         let again_at = self.lanes[place].again_at;
@@ -253,8 +265,8 @@ impl Producer {
             return;
         }
         while self.gather(partition, ctx) {}
-        for number in 0..self.lanes[place].under_way.len() {
-            let sent = &self.lanes[place].under_way[number];
+        for number in 0..self.lanes[place].in_flight.len() {
+            let sent = &self.lanes[place].in_flight[number];
             if sent.ticket.is_some() {
                 continue;
             }
@@ -268,14 +280,15 @@ impl Producer {
         }
     }
 
-    /// Makes a batch of what waits, if it is time and there may be one more; whether it did.
+    /// Forms a batch from the waiting events, if one is due and the in-flight limit allows. Returns whether a
+    /// batch was formed.
     fn gather<P: LogHost>(&mut self, partition: u16, ctx: &mut Context<P>) -> bool {
         let (events_max, acks) = (self.settings.batch_events.max(1), self.settings.acks);
         let is_idempotent = self.is_idempotent();
         let lane = &mut self.lanes[usize::from(partition)];
         let batches_max = if is_idempotent && lane.is_known { BATCHES_MAX } else { 1 };
         let is_time = lane.waiting.len() >= events_max || (lane.is_due && !lane.waiting.is_empty());
-        if !is_time || lane.has_hole || (lane.under_way.len() >= batches_max && acks != Acks::None) {
+        if !is_time || lane.has_hole || (lane.in_flight.len() >= batches_max && acks != Acks::None) {
             return false;
         }
         let count = lane.waiting.len().min(events_max);
@@ -288,7 +301,7 @@ impl Producer {
             let (leader, ticket) = (lane.leader, Ticket::default());
             ctx.send(leader, LogMessage::Produce { ticket, partition, batch, acks });
         } else {
-            lane.under_way.push_back(Sent {
+            lane.in_flight.push_back(PendingBatch {
                 batch,
                 callers: taken.iter().map(|waiting| waiting.caller).collect(),
                 since: taken[0].since,
@@ -303,9 +316,9 @@ impl Producer {
 
     fn send<P: LogHost>(&mut self, partition: u16, number: usize, ctx: &mut Context<P>) {
         let lane = &mut self.lanes[usize::from(partition)];
-        let sent = &mut lane.under_way[number];
-        let asked = Asked { partition, sequence: sent.batch.sequence };
-        // With that many under way the next one waits until one has timed out.
+        let sent = &mut lane.in_flight[number];
+        let asked = ProduceRequest { partition, sequence: sent.batch.sequence };
+        // With the request table full, the batch waits until a request times out.
         let Ok(ticket) = self.requests.insert(ctx.monotonic(), asked) else {
             return;
         };
@@ -316,27 +329,27 @@ impl Producer {
         ctx.send(lane.leader, LogMessage::Produce { ticket, partition, batch, acks });
     }
 
-    /// Everything under way to a partition is to be sent again, in order.
-    fn call_back(&mut self, partition: u16) {
-        for sent in &mut self.lanes[usize::from(partition)].under_way {
+    /// Cancels a partition's in-flight requests, so that their batches are resent in order.
+    fn cancel_in_flight(&mut self, partition: u16) {
+        for sent in &mut self.lanes[usize::from(partition)].in_flight {
             sent.ticket.take().map(|ticket| self.requests.remove(ticket));
             sent.waits_for_turn = false;
         }
     }
 
-    /// A broker has answered a request.
+    /// Handles a broker's reply to a produce request, and reports each event's outcome to `on_delivery`.
     pub fn on_produced<P: LogHost>(
         &mut self,
         ticket: Ticket,
         outcome: Result<u64, LogRefusal>,
-        told: Told<P>,
+        on_delivery: OnDelivery<P>,
         ctx: &mut Context<P>,
     ) {
-        let Some(Asked { partition, sequence }) = self.requests.remove(ticket) else {
+        let Some(ProduceRequest { partition, sequence }) = self.requests.remove(ticket) else {
             return;
         };
         let lane = &mut self.lanes[usize::from(partition)];
-        let Some(number) = lane.under_way.iter().position(|sent| sent.batch.sequence == sequence) else {
+        let Some(number) = lane.in_flight.iter().position(|sent| sent.batch.sequence == sequence) else {
             return;
         };
         match outcome {
@@ -344,16 +357,16 @@ impl Producer {
                 lane.refusals = 0;
                 lane.is_known = true;
                 lane.obstacle = Cause::TimedOut;
-                if let Some(sent) = lane.under_way.remove(number) {
+                if let Some(sent) = lane.in_flight.remove(number) {
                     self.held -= sent.callers.len();
                     for ((event, caller), offset) in
                         sent.batch.events.iter().zip(sent.callers.iter()).zip(base..)
                     {
-                        told(&event, *caller, Fate::Written(offset), ctx);
+                        on_delivery(&event, *caller, DeliveryOutcome::Written(offset), ctx);
                     }
                 }
             }
-            Err(refusal) => self.on_refused(partition, number, refusal, told, ctx),
+            Err(refusal) => self.on_refused(partition, number, refusal, on_delivery, ctx),
         }
         self.pump(partition, ctx);
     }
@@ -363,50 +376,50 @@ impl Producer {
         partition: u16,
         number: usize,
         refusal: LogRefusal,
-        told: Told<P>,
+        on_delivery: OnDelivery<P>,
         ctx: &mut Context<P>,
     ) {
         let place = usize::from(partition);
         let lane = &mut self.lanes[place];
-        lane.under_way[number].ticket = None;
+        lane.in_flight[number].ticket = None;
         lane.obstacle =
             if refusal == LogRefusal::TooFewInSync { Cause::NotEnoughReplicas } else { Cause::TimedOut };
         match refusal {
-            LogRefusal::OutOfSequence if lane.under_way[number].was_first => {
-                self.give_up(partition, 0, told, ctx);
+            LogRefusal::OutOfSequence if lane.in_flight[number].was_first => {
+                self.give_up(partition, 0, on_delivery, ctx);
             }
-            LogRefusal::OutOfSequence => lane.under_way[number].waits_for_turn = true,
+            LogRefusal::OutOfSequence => lane.in_flight[number].waits_for_turn = true,
             LogRefusal::NotLeader { hint } => {
                 lane.refusals += 1;
                 let is_known = hint.filter(|hint| *hint != lane.leader && lane.refusals == 1);
                 if is_known.is_none() {
-                    // Nobody knows, or two send it to each other.
+                    // The leader is unknown, or two brokers redirect to each other.
                     lane.again_at = ctx.monotonic() + BACKOFF;
                 }
                 lane.leader = hint.unwrap_or_else(|| next_replica(&self.log, partition, lane.leader));
-                self.call_back(partition);
+                self.cancel_in_flight(partition);
             }
             _ => {
                 lane.again_at = ctx.monotonic() + BACKOFF;
-                self.call_back(partition);
+                self.cancel_in_flight(partition);
             }
         }
-        self.expire(partition, told, ctx);
+        self.expire(partition, on_delivery, ctx);
     }
 
-    /// Gives the batches up that have taken too long, and events that waited for too long.
-    fn expire<P: LogHost>(&mut self, partition: u16, told: Told<P>, ctx: &mut Context<P>) {
+    /// Abandons a partition's batches and waiting events that have exceeded the delivery time-out.
+    fn expire<P: LogHost>(&mut self, partition: u16, on_delivery: OnDelivery<P>, ctx: &mut Context<P>) {
         let (now, timeout) = (ctx.monotonic(), self.settings.delivery_timeout);
         let place = usize::from(partition);
         while let Some(number) =
-            self.lanes[place].under_way.iter().position(|sent| now.since(sent.since) >= timeout)
+            self.lanes[place].in_flight.iter().position(|sent| now.since(sent.since) >= timeout)
         {
-            self.give_up(partition, number, told, ctx);
+            self.give_up(partition, number, on_delivery, ctx);
         }
         let mut lost = 0;
-        let Lane { waiting, obstacle, .. } = &mut self.lanes[place];
+        let PartitionQueue { waiting, obstacle, .. } = &mut self.lanes[place];
         while let Some(late) = waiting.pop_front_if(|waiting| now.since(waiting.since) >= timeout) {
-            told(&late.event, late.caller, Fate::NeverSent(*obstacle), ctx);
+            on_delivery(&late.event, late.caller, DeliveryOutcome::NeverSent(*obstacle), ctx);
             lost += 1;
         }
         self.held -= lost;
@@ -415,18 +428,24 @@ impl Producer {
         }
     }
 
-    /// Nobody knows what has become of a batch.
-    fn give_up<P: LogHost>(&mut self, partition: u16, number: usize, told: Told<P>, ctx: &mut Context<P>) {
+    /// Abandons a batch, and reports the outcome of its events as unknown.
+    fn give_up<P: LogHost>(
+        &mut self,
+        partition: u16,
+        number: usize,
+        on_delivery: OnDelivery<P>,
+        ctx: &mut Context<P>,
+    ) {
         let is_idempotent = self.is_idempotent();
         let lane = &mut self.lanes[usize::from(partition)];
-        let Some(sent) = lane.under_way.remove(number) else {
+        let Some(sent) = lane.in_flight.remove(number) else {
             return;
         };
         lane.has_hole |= is_idempotent;
         self.held -= sent.callers.len();
         sent.ticket.map(|ticket| self.requests.remove(ticket));
         for (event, caller) in sent.batch.events.iter().zip(sent.callers.iter()) {
-            told(&event, *caller, Fate::Unknown(lane.obstacle), ctx);
+            on_delivery(&event, *caller, DeliveryOutcome::Unknown(lane.obstacle), ctx);
         }
         if !sent.callers.is_empty() {
             ctx.output(LogEvent::BatchLost { node: ctx.id(), events: sent.callers.len() as u32 });
@@ -435,7 +454,12 @@ impl Producer {
 
     // Timers.
 
-    pub fn on_timer<P: LogHost>(&mut self, timer: LogTimer, told: Told<P>, ctx: &mut Context<P>) {
+    pub fn on_timer<P: LogHost>(
+        &mut self,
+        timer: LogTimer,
+        on_delivery: OnDelivery<P>,
+        ctx: &mut Context<P>,
+    ) {
         match timer {
             LogTimer::Linger { partition, number } => {
                 let lane = &mut self.lanes[usize::from(partition)];
@@ -444,18 +468,18 @@ impl Producer {
                     self.pump(partition, ctx);
                 }
             }
-            LogTimer::TimeOut => self.on_time_out(told, ctx),
+            LogTimer::TimeOut => self.on_time_out(on_delivery, ctx),
             LogTimer::Retry => {
                 self.is_retry_armed = false;
                 if self.settings.acks == Acks::None {
-                    self.ask_who_leads(ctx);
+                    self.probe_leaders(ctx);
                 }
                 for partition in 0..self.log.partitions {
-                    self.expire(partition, told, ctx);
+                    self.expire(partition, on_delivery, ctx);
                     self.pump(partition, ctx);
                 }
             }
-            LogTimer::OfProducer { timer, .. } => self.on_timer(timer.in_slot(0), told, ctx),
+            LogTimer::OfProducer { timer, .. } => self.on_timer(timer.in_slot(0), on_delivery, ctx),
             LogTimer::Tick => {}
         }
     }
@@ -467,14 +491,14 @@ impl Producer {
         }
     }
 
-    /// Brokers that did not answer in time: connections to them are closed, and others tried.
-    fn on_time_out<P: LogHost>(&mut self, told: Told<P>, ctx: &mut Context<P>) {
+    /// Handles timed-out produce requests by reconnecting and trying each partition's next replica.
+    fn on_time_out<P: LogHost>(&mut self, on_delivery: OnDelivery<P>, ctx: &mut Context<P>) {
         self.requests.timer_fired();
-        while let Some(Asked { partition, sequence }) = self.requests.pop_expired(ctx.monotonic()) {
+        while let Some(ProduceRequest { partition, sequence }) = self.requests.pop_expired(ctx.monotonic()) {
             let lane = &mut self.lanes[usize::from(partition)];
-            if lane.under_way.iter().any(|sent| sent.batch.sequence == sequence) {
+            if lane.in_flight.iter().any(|sent| sent.batch.sequence == sequence) {
                 ctx.reconnect(lane.leader);
-                self.try_next_replica(partition, told, ctx);
+                self.try_next_replica(partition, on_delivery, ctx);
             }
         }
         if let Some(at) = self.requests.arm() {
@@ -482,31 +506,42 @@ impl Producer {
         }
     }
 
-    /// A broker has refused or reset the connection: its partitions try their next replicas, after the back-off.
-    pub fn on_disconnected<P: LogHost>(&mut self, broker: NodeId, told: Told<P>, ctx: &mut Context<P>) {
+    /// Handles a broker's refused or reset connection: after a backoff, its partitions try their next
+    /// replicas.
+    pub fn on_disconnected<P: LogHost>(
+        &mut self,
+        broker: NodeId,
+        on_delivery: OnDelivery<P>,
+        ctx: &mut Context<P>,
+    ) {
         for partition in 0..self.log.partitions {
             let lane = &mut self.lanes[usize::from(partition)];
             if lane.leader == broker {
                 lane.again_at = ctx.monotonic() + BACKOFF;
-                self.try_next_replica(partition, told, ctx);
+                self.try_next_replica(partition, on_delivery, ctx);
             }
         }
     }
 
-    fn try_next_replica<P: LogHost>(&mut self, partition: u16, told: Told<P>, ctx: &mut Context<P>) {
+    fn try_next_replica<P: LogHost>(
+        &mut self,
+        partition: u16,
+        on_delivery: OnDelivery<P>,
+        ctx: &mut Context<P>,
+    ) {
         let lane = &mut self.lanes[usize::from(partition)];
         lane.leader = next_replica(&self.log, partition, lane.leader);
         lane.refusals = 0;
-        self.call_back(partition);
-        self.expire(partition, told, ctx);
+        self.cancel_in_flight(partition);
+        self.expire(partition, on_delivery, ctx);
         self.pump(partition, ctx);
     }
 
-    /// Where no answer is waited for: a batch without events goes to each partition, and is answered.
-    fn ask_who_leads<P: LogHost>(&mut self, ctx: &mut Context<P>) {
-        for lane in self.lanes.iter_mut().filter(|lane| lane.under_way.is_empty()) {
+    /// Sends an empty batch to each partition to discover its leader, because `acks=0` requests get no reply.
+    fn probe_leaders<P: LogHost>(&mut self, ctx: &mut Context<P>) {
+        for lane in self.lanes.iter_mut().filter(|lane| lane.in_flight.is_empty()) {
             lane.sequence += 1;
-            lane.under_way.push_back(Sent {
+            lane.in_flight.push_back(PendingBatch {
                 batch: Rc::new(Batch::new(0, lane.sequence, [])),
                 callers: Rc::from([]),
                 since: ctx.monotonic(),
@@ -519,13 +554,13 @@ impl Producer {
     }
 }
 
-impl Lane {
-    fn new(log: &Log, partition: u16) -> Lane {
-        Lane {
+impl PartitionQueue {
+    fn new(log: &Log, partition: u16) -> PartitionQueue {
+        PartitionQueue {
             waiting: VecDeque::new(),
             is_due: false,
             lingers: 0,
-            under_way: VecDeque::new(),
+            in_flight: VecDeque::new(),
             producer: 0,
             sequence: 0,
             is_known: false,
@@ -538,7 +573,7 @@ impl Lane {
     }
 }
 
-/// The replica to try after this one.
+/// Returns the replica that follows `after` in a partition's replica list, wrapping around.
 fn next_replica(log: &Log, partition: u16, after: NodeId) -> NodeId {
     let mut replicas = replicas_of(log, partition).skip_while(|node| *node != after).skip(1);
     let next = replicas.next().or_else(|| replicas_of(log, partition).next());
@@ -551,7 +586,7 @@ impl Holder for Producer {
     fn pending(&self, _medium: Medium<()>, visit: Visit) {
         for lane in &self.lanes {
             visit_writes(lane.waiting.iter().map(|waiting| &waiting.event), Custody::InTransit, visit);
-            lane.under_way.iter().for_each(|sent| visit_batch(&sent.batch, Custody::InTransit, None, visit));
+            lane.in_flight.iter().for_each(|sent| visit_batch(&sent.batch, Custody::InTransit, None, visit));
         }
     }
 }

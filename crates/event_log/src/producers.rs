@@ -1,52 +1,54 @@
-//! Idempotence: which batches of which producers a partition has.
+//! Idempotence: a partition's record of each producer's recent batches.
 //!
-//! As Kafka's brokers do (KIP-98; `ProducerStateManager`): of each producer the last five batches are known.
-//! One of them that comes again is not appended again, and is answered with the offset that it has; anything but
-//! the next one is refused. It is derived from the log's entries, so that a new leader knows it too. Of a producer
-//! that is not known any batch is taken (KIP-360). What is dropped from the log leaves behind what it says of
-//! producers, and so does what a follower gets that begins anew (Kafka keeps snapshots for both).
+//! As in Kafka's brokers (KIP-98; `ProducerStateManager`), the last five batches of each producer are
+//! remembered. A duplicate of one of them is not appended, and is answered with its original offset. Any
+//! other batch must have the next sequence number. The state is derived from the log's entries, so a new
+//! leader has it too. Any batch of an unknown producer is accepted (KIP-360). The state survives retention,
+//! and is sent to a follower that restarts its log (Kafka keeps snapshots for both).
 //!
-//! Simplified: Kafka forgets a producer after a day, here it is forgotten when too many others came.
+//! Simplified: Kafka forgets a producer after a day. Here a producer is forgotten when there are too many
+//! others.
 
 use super::entries::{Entries, Entry, Offsets};
 use faultline_engine::table::Table;
 
-/// Batches of a producer that are known; as many a producer has in flight at most
+/// Number of recent batches remembered for each producer, and so its maximum number in flight
 /// (`ProducerStateEntry.NUM_BATCHES_TO_RETAIN`).
 pub const BATCHES_KNOWN: usize = 5;
-/// Producers that are known; the one that was quiet for the longest is forgotten.
+/// Maximum number of producers that a partition remembers. The longest-idle producer is forgotten first.
 const PRODUCERS_MAX: usize = 256;
 
-/// A batch that is in the log.
+/// The position of a producer's recent batch in the log, kept to answer duplicates.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Known {
     sequence: u32,
-    /// Offset of its first event.
+    /// The offset of the batch's first event.
     pub base: u64,
-    /// Number after its entry.
+    /// The number of the batch's log entry, plus one.
     pub end: u64,
 }
 
-/// What a batch is to a partition.
+/// Whether a produced batch is new, a duplicate, or out of sequence.
 pub enum Novelty {
     New,
     Known(Known),
     OutOfSequence,
 }
 
-/// What a log says of those who use it.
+/// State derived from a partition's entries: producers' recent batches, committed offsets and controller
+/// metadata.
 #[derive(Clone, Default, Debug)]
 pub struct Producers {
     /// The last batches of each producer, the newest last.
     known: Table<[Known; BATCHES_KNOWN]>,
-    /// By consumer group: the offset up to which it is done.
+    /// The committed offset of each consumer group.
     pub(crate) done: Table<u64>,
-    /// In the controller's own log: its last decision.
+    /// The controller's latest metadata, if this is the metadata log.
     pub metadata: Option<std::rc::Rc<super::metadata::Metadata>>,
 }
 
 impl Producers {
-    /// What a log says of them.
+    /// Rebuilds the producer state from a log's snapshot and entries.
     pub fn of(entries: &Entries) -> Producers {
         let mut producers = Producers::clone(entries.dropped());
         for number in entries.first()..entries.end() {
@@ -57,7 +59,7 @@ impl Producers {
         producers
     }
 
-    /// The offset up to which a consumer group has said that it is done.
+    /// Returns a consumer group's committed offset, or zero if it has none.
     pub fn done(&self, group: u8) -> u64 {
         self.done.get(group.into()).copied().unwrap_or(0)
     }
@@ -75,7 +77,7 @@ impl Producers {
         }
     }
 
-    /// An entry was appended.
+    /// Updates the producer state with a newly appended entry.
     pub fn note(&mut self, number: u64, entry: &Entry) {
         let batch = &entry.stored.batch;
         if let Some(offset) = batch.done {

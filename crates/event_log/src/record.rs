@@ -1,19 +1,19 @@
-//! What a broker has on disk: for each partition its term, its vote and its entries.
+//! A broker's durable state: each partition's term, vote and entries.
 
 use super::entries::Dropped;
 use faultline_raft::{Durable, Record};
 
-/// A record of a broker, about one partition.
+/// A broker's disk record for one partition.
 #[derive(Clone)]
 pub struct LogRecord {
     pub partition: u16,
     pub record: Record<Dropped>,
 }
 
-/// What of one partition survives a crash.
+/// The durable Raft state of one partition, which survives a crash.
 pub type PartitionDisk = Durable<Dropped>;
 
-/// What a broker finds on its disk when it starts.
+/// A broker's durable state, from which it recovers at a start.
 #[derive(Clone, Default)]
 pub struct LogDisk {
     partitions: Vec<PartitionDisk>,
@@ -28,12 +28,12 @@ impl LogDisk {
         self.partitions[place].apply(record);
     }
 
-    /// None if nothing of the partition was ever written.
+    /// Returns a partition's durable state, or `None` if nothing was ever written for it.
     pub fn partition(&self, partition: u16) -> Option<&PartitionDisk> {
         self.partitions.get(usize::from(partition)).filter(|kept| !kept.is_empty())
     }
 
-    /// Bytes of entries.
+    /// Returns the size in bytes of all entries on the disk.
     pub fn bytes(&self) -> u64 {
         self.partitions.iter().map(|kept| kept.log.bytes()).sum()
     }

@@ -1,4 +1,4 @@
-//! What a log, and whoever writes to it, is set up with.
+//! The settings of an event log and its producers.
 
 use faultline_engine::random::mix;
 use faultline_engine::{Distribution, NodeId, SimDuration};
@@ -21,62 +21,63 @@ pub enum Acks {
     All,
 }
 
-/// How a producer writes.
+/// Settings of a producer: acknowledgements, idempotence, batching and time-outs.
 #[derive(Clone, Copy, Debug)]
 pub struct Producing {
     pub acks: Acks,
     /// Whether brokers recognise a batch that is sent again.
     pub is_idempotent: bool,
     pub batch_events: usize,
-    /// A batch that is not full waits so long.
+    /// How long a batch that is not full waits for more events.
     pub linger: SimDuration,
-    /// An answer is waited for so long, then the batch is sent again.
+    /// How long the producer waits for a reply before it resends a batch.
     pub request_timeout: SimDuration,
-    /// After this a batch is given up.
+    /// Total time after which the producer abandons a batch.
     pub delivery_timeout: SimDuration,
 }
 
-/// The event log.
+/// Settings of an event log, shared by its brokers, producers and consumers.
 pub struct Log {
-    /// Its brokers.
     pub brokers: Vec<NodeId>,
     pub partitions: u16,
-    /// Copies of each partition.
+    /// The replication factor: replicas of each partition.
     pub replication: usize,
-    /// Whether a batch is on disk before it counts as written; otherwise synced at an interval.
+    /// Whether a batch is synced to disk before it is acknowledged, or at an interval.
     pub sync: Sync,
-    /// What is older is dropped.
+    /// Age after which events are deleted from the log.
     pub retention: SimDuration,
-    /// And so is what is more than so many events of a partition.
+    /// Maximum number of events that a partition retains.
     pub retention_events: u64,
-    /// A follower that hears nothing from its leader stands for election after this to twice this.
+    /// A follower that hears nothing from its leader starts an election after one to two times this time-out.
     pub election_timeout: SimDuration,
     pub heartbeat: SimDuration,
-    /// Core time for each batch produced, fetched or replicated, and for each event in it.
+    /// CPU time for each batch produced, fetched or replicated, and for each event in it.
     pub batch_service: Distribution,
     pub event_service: SimDuration,
-    /// A fetch that finds nothing waits so long.
+    /// How long a broker holds a fetch that finds no new events.
     pub fetch_wait: SimDuration,
-    /// Members of the group say so often that they are there, and are taken for dead after so long.
+    /// The interval between a consumer's heartbeats. After `session_timeout` without one, the consumer is
+    /// presumed dead.
     pub member_heartbeat: SimDuration,
     pub session_timeout: SimDuration,
-    /// Kafka's replication; without it, a majority decides.
+    /// Settings of Kafka's in-sync replication, or `None` to commit by Raft majority.
     pub in_sync: Option<InSync>,
-    /// Whether all members give up all partitions before any is assigned anew.
+    /// Whether rebalances are eager: all consumers revoke all partitions before any is reassigned.
     pub stop_the_world: bool,
-    /// A member that works longer on one fetch leaves the group.
+    /// Maximum time for processing one fetch, after which a consumer leaves its group. `None` means no limit.
     pub poll_interval: Option<SimDuration>,
-    /// The members of the consumer groups after the first. Every other consumer belongs to the first.
+    /// The members of each consumer group except the first. Consumers that are not listed belong to the first
+    /// group.
     pub further_groups: Vec<Vec<NodeId>>,
 }
 
 impl Log {
-    /// The partition that has all events of one key.
+    /// Returns the partition that holds all events with this key.
     pub fn partition_of(&self, key: u64) -> u16 {
         (mix(key) % u64::from(self.partitions)) as u16
     }
 
-    /// The group of a consumer. A real one names it in its messages.
+    /// Returns the index of a consumer's group. A real consumer would name the group in its requests.
     pub fn group_of(&self, member: NodeId) -> u8 {
         self.further_groups
             .iter()
@@ -89,16 +90,16 @@ impl Log {
     }
 }
 
-/// Replication to a set of in-sync replicas.
+/// Settings of Kafka-style replication to a set of in-sync replicas.
 #[derive(Clone, Copy, Debug)]
 pub struct InSync {
-    /// `min.insync.replicas`.
+    /// Minimum number of in-sync replicas needed to commit (`min.insync.replicas`).
     pub least: u32,
-    /// Whether a replica outside the set may lead.
+    /// Whether a replica outside the in-sync set may become leader (unclean election).
     pub unclean: bool,
-    /// A follower that is behind for longer leaves the set.
+    /// Maximum time that a follower may lag before it leaves the in-sync set.
     pub lag_max: SimDuration,
-    /// A broker that the controller has not heard for longer is taken for dead.
+    /// Time without a heartbeat after which the controller presumes a broker dead.
     pub session: SimDuration,
 }
 

@@ -6,29 +6,29 @@ use faultline_texts::text;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The longest answer that is read, in bytes.
+/// Maximum length of an answer to an exercise, in bytes.
 pub const ANSWER_BYTES_MAX: usize = 200;
 
 /// A reader's answers by field id, as they are stored in a submission: the id of an option, several ids with commas between
 /// them, or typed text.
 pub type Answers = BTreeMap<String, String>;
 
-/// One thing to answer.
+/// One answer field of an exercise.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Field {
-    /// Its key in [`Answers`] and in JSON. It is the same in every language.
+    /// The field's key in [`Answers`] and in JSON, the same in every language.
     pub id: String,
-    /// Its label. It is empty if the question already says all.
+    /// The field's label. Empty if the question needs none.
     pub label: String,
     pub input: Input,
 }
 
-/// How a field is answered, with the right answer.
+/// A field's input type, with the correct answer.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Input {
-    /// Exactly one option.
+    /// A single-choice input: exactly one option is correct.
     One { options: Vec<Choice>, right: String },
-    /// Any number of options, or none.
+    /// A multiple-choice input: any number of options may be correct, including none.
     Many { options: Vec<Choice>, right: Vec<String> },
     /// A number. `tolerance` is the largest error that still counts, in `unit`.
     Number { right: f64, tolerance: f64, unit: String },
@@ -36,10 +36,10 @@ pub enum Input {
     Vector { right: Vec<i64> },
 }
 
-/// An option of a field.
+/// One option of a single-choice or multiple-choice question.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Choice {
-    /// It is the same in every language, and has no comma.
+    /// The option's identifier, which is the same in every language and has no comma.
     pub id: String,
     pub label: String,
 }
@@ -82,7 +82,7 @@ impl Field {
         }
     }
 
-    /// The right answer in the form of [`Answers`].
+    /// Returns the field's correct answer, encoded as in [`Answers`].
     pub fn solution(&self) -> String {
         match &self.input {
             Input::One { right, .. } => right.clone(),
@@ -97,7 +97,7 @@ impl Field {
         }
     }
 
-    /// An answer as people read it: the labels of its options, or the number with its unit.
+    /// Formats an answer for display: the labels of the chosen options, or the number with its unit.
     pub fn describe(&self, answer: &str) -> String {
         let answer: String = answer.trim().chars().take(ANSWER_BYTES_MAX).collect();
         match &self.input {
@@ -113,7 +113,7 @@ impl Field {
         }
     }
 
-    /// The right answer for programs: an id, a list of ids, a number or a list of numbers.
+    /// Returns the correct answer as JSON: an id, a list of ids, a number or a list of numbers.
     pub fn solution_json(&self) -> Value {
         match &self.input {
             Input::One { right, .. } => json!(right),
@@ -141,7 +141,7 @@ impl Field {
         Field::one(id, label, options, if is_yes { "yes" } else { "no" })
     }
 
-    /// The right ids are stored in the order of the options.
+    /// Creates a multiple-choice field. The correct ids are stored in the order of the options.
     pub(crate) fn many(
         id: &str,
         label: impl Into<String>,
@@ -153,7 +153,7 @@ impl Field {
         Field { id: id.into(), label: label.into(), input: Input::Many { options, right } }
     }
 
-    /// A number that is kept with four decimals.
+    /// Creates a numeric field, whose correct answer is rounded to four decimals.
     pub(crate) fn number(
         id: &str,
         label: impl Into<String>,
@@ -169,12 +169,13 @@ impl Field {
         }
     }
 
-    /// A number that may be off by 2%. That allows three significant digits in every step, and refuses binary units.
+    /// Creates a numeric field with a tolerance of 2%. That allows three significant digits in every step,
+    /// and rejects binary units.
     pub(crate) fn estimate(id: &str, label: impl Into<String>, right: f64, unit: &str) -> Field {
         Field::number(id, label, right, right * 0.02, unit)
     }
 
-    /// A whole number that has to be exact.
+    /// Creates an integer field that requires the exact answer.
     pub(crate) fn whole(id: &str, label: impl Into<String>, right: impl Into<f64>) -> Field {
         Field::number(id, label, right.into(), 0.0, "")
     }
@@ -189,7 +190,7 @@ impl Choice {
         Choice { id: id.into(), label: label.into() }
     }
 
-    /// Options whose labels are their ids, such as the names of servers.
+    /// Creates answer options whose labels are their ids, such as the names of servers.
     pub(crate) fn named(names: impl IntoIterator<Item: ToString>) -> Vec<Choice> {
         names.into_iter().map(|name| Choice::new(name.to_string(), name.to_string())).collect()
     }
@@ -207,7 +208,8 @@ fn split(answer: &str) -> impl Iterator<Item = &str> {
     answer.split(',').map(str::trim).filter(|id| !id.is_empty())
 }
 
-/// Reads a number in `unit`. The result does not depend on the reader's language, so neither does a grade.
+/// Parses a typed number in `unit`. The result does not depend on the reader's language, so neither does a
+/// grade.
 fn read_number(answer: &str, unit: &str) -> Result<f64, String> {
     let mut reading = typed::Field::called(unit).whole(false).read(answer);
     if let (Reading::Either(values), "%") = (&reading, unit) {

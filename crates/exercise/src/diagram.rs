@@ -13,19 +13,19 @@ pub const FONT_SIZE: f32 = 13.0;
 pub struct Diagram {
     pub width: f32,
     pub height: f32,
-    /// In painting order.
+    /// The diagram's shapes, in painting order.
     pub items: Vec<Item>,
-    /// The same content as lines of text, for screen readers and the command line.
+    /// The diagram's content as lines of text, for screen readers and the command line.
     pub text: Vec<String>,
 }
 
-/// A shape, and the option that pressing it chooses.
+/// A shape in a diagram, with its style and the answer option that a click selects.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Item {
     pub shape: Shape,
     pub tone: Tone,
     pub is_dashed: bool,
-    /// The ids of a field and of one of its options.
+    /// The field id and option id that a click on this shape selects, if any.
     pub chooses: Option<(String, String)>,
 }
 
@@ -33,7 +33,8 @@ pub struct Item {
 pub enum Shape {
     /// One line of text. `y` is its vertical centre.
     Text { x: f32, y: f32, text: String, anchor: Anchor, is_bold: bool },
-    /// A rounded rectangle with a centred label. `x` and `y` are its top left corner. It is filled with a pale tint of its tone.
+    /// A rounded rectangle with a centred label, filled with a pale tint of its colour. `x` and `y` are its
+    /// top left corner.
     Box { x: f32, y: f32, width: f32, height: f32, label: String },
     /// A circle with a centred label, filled like a box.
     Circle { x: f32, y: f32, radius: f32, label: String },
@@ -41,11 +42,12 @@ pub enum Shape {
     Ring { x: f32, y: f32, radius: f32 },
     /// A line through these points. An arrow has its head at the last one.
     Line { points: Vec<(f32, f32)>, is_arrow: bool },
-    /// The text box of the field with this id. `x` and `y` are its top left corner, and it is 26 high.
+    /// A text input for the answer field with this id. `x` and `y` are its top left corner, and it is 26
+    /// pixels high.
     Entry { x: f32, y: f32, width: f32, field: String },
 }
 
-/// Which part of a text is at its `x`.
+/// The horizontal alignment of a text relative to its `x` coordinate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Anchor {
     Start,
@@ -57,7 +59,7 @@ pub enum Anchor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
     Plain,
-    /// Axes, guides and options that are not chosen.
+    /// A faint colour for axes, guides and unselected options.
     Faint,
     Good,
     Bad,
@@ -90,7 +92,7 @@ impl Diagram {
         self.add(Shape::Text { x, y, text: text.to_string(), anchor, is_bold: true }, Tone::Plain);
     }
 
-    /// Adds a box around a centre. [`Shape::Box`] itself is placed by its top left corner.
+    /// Adds a labelled box, positioned by its centre. [`Shape::Box`] itself is placed by its top left corner.
     pub(crate) fn cell(
         &mut self,
         (x, y): Point,
@@ -122,12 +124,12 @@ impl Diagram {
         self.add(Shape::Line { points: vec![from, to], is_arrow: true }, tone)
     }
 
-    /// Adds a text box around a centre. [`Shape::Entry`] itself is placed by its top left corner.
+    /// Adds a text input, positioned by its centre. [`Shape::Entry`] itself is placed by its top left corner.
     pub(crate) fn entry(&mut self, (x, y): Point, width: f32, field: &str) {
         self.add(Shape::Entry { x: x - width / 2.0, y: y - 13.0, width, field: field.into() }, Tone::Plain);
     }
 
-    /// The same picture with nothing to press, as the start of a solved diagram.
+    /// Returns the diagram with no clickable shapes, as the basis of a solved diagram.
     pub(crate) fn without_choices(mut self) -> Diagram {
         self.items.iter_mut().for_each(|item| item.chooses = None);
         self
@@ -148,7 +150,7 @@ impl Item {
 
 pub(crate) type Point = (f32, f32);
 
-/// The point at `distance` from `from`, in the direction of `to`.
+/// Returns the point at `distance` from `from`, in the direction of `to`.
 pub(crate) fn towards(from: Point, to: Point, distance: f32) -> Point {
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
     let share = distance / (dx * dx + dy * dy).sqrt();

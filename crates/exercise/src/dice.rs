@@ -9,7 +9,8 @@ const ATTEMPTS_MAX: u32 = 100_000;
 
 pub struct Dice {
     stream: Stream,
-    /// The exercise that is drawn, for the message of a failed search.
+    /// The kind, difficulty and seed of the exercise being generated, for the panic message if rejection
+    /// sampling fails.
     origin: (&'static str, Level, u64),
 }
 
@@ -23,12 +24,12 @@ impl Dice {
         self.stream.below(bound as u32) as usize
     }
 
-    /// A number from `least` to `most`, both included.
+    /// Returns a random number from `least` to `most`, inclusive.
     pub fn between(&mut self, least: usize, most: usize) -> usize {
         least + self.below(most - least + 1)
     }
 
-    /// True in so many of 100 draws.
+    /// Returns `true` with a probability of `percent` in 100.
     pub fn percent(&mut self, percent: usize) -> bool {
         self.below(100) < percent
     }
@@ -43,7 +44,7 @@ impl Dice {
         }
     }
 
-    /// `count` distinct numbers below `bound`, in random order.
+    /// Returns `count` distinct random numbers below `bound`, in random order.
     pub fn distinct(&mut self, count: usize, bound: usize) -> Vec<usize> {
         let mut all: Vec<usize> = (0..bound).collect();
         self.shuffle(&mut all);
@@ -51,7 +52,7 @@ impl Dice {
         all
     }
 
-    /// `count` distinct numbers below `bound`, ascending.
+    /// Returns `count` distinct random numbers below `bound`, ascending.
     pub fn subset(&mut self, count: usize, bound: usize) -> Vec<usize> {
         let mut chosen = self.distinct(count, bound);
         chosen.sort_unstable();

@@ -1,6 +1,7 @@
 //! Cycles in the small directed graphs that explanations show.
 
-/// The nodes of a shortest cycle, in order. `has_edge` is not asked about an edge from a node to itself.
+/// Returns the nodes of a shortest cycle, in order. `has_edge` is never called for an edge from a node to
+/// itself.
 pub fn shortest_cycle(nodes: usize, has_edge: impl Fn(usize, usize) -> bool) -> Option<Vec<usize>> {
     let successors: Vec<Vec<usize>> =
         (0..nodes).map(|from| (0..nodes).filter(|to| *to != from && has_edge(from, *to)).collect()).collect();

@@ -1,8 +1,8 @@
-//! The list of kinds.
+//! The list of all exercise kinds.
 
 use crate::{Kind, clocks, consensus, consistency, estimates, replication, transactions};
 
-/// All kinds, in the order of the course.
+/// All exercise kinds, in course order.
 pub const KINDS: &[Kind] = &[
     estimates::littles_law::KIND,
     estimates::storage_bandwidth::KIND,

@@ -42,7 +42,7 @@ pub enum Level {
 impl Level {
     pub const ALL: [Level; 3] = [Level::Easy, Level::Exam, Level::Hard];
 
-    /// The value for this level, from the values for levels 1 to 3.
+    /// Picks the value for this difficulty from the values for difficulties 1 to 3.
     fn select<T: Copy>(self, values: [T; 3]) -> T {
         values[self as usize - 1]
     }
@@ -66,15 +66,15 @@ impl From<Level> for u8 {
 /// A type of exercise.
 #[derive(Debug)]
 pub struct Kind {
-    /// Its name in addresses, plans and commands, such as `raft-election`.
+    /// The kind's name in URLs, plans and commands, such as `raft-election`.
     pub name: &'static str,
-    /// The name of the lesson that teaches it.
+    /// The name of the lesson that teaches this kind of exercise.
     pub lesson: &'static str,
-    /// The time that one exercise takes.
+    /// The estimated time for one exercise, in minutes.
     pub minutes: u32,
-    /// Its title, in the reader's language.
+    /// Returns the kind's title, in the reader's language.
     pub title: fn() -> &'static str,
-    /// The rule that solves it, in a few sentences.
+    /// Returns the rule that solves this kind of exercise, in a few sentences.
     pub rule: fn() -> &'static str,
     generate: fn(Level, &mut Dice) -> Exercise,
 }
@@ -95,17 +95,17 @@ impl Kind {
 pub struct Exercise {
     /// The situation with its assumptions, a blank line, and the question.
     pub question: String,
-    /// The case as a picture. Some estimates have none.
+    /// The exercise's diagram. Some estimation exercises have none.
     pub diagram: Option<Diagram>,
-    /// What the reader has to answer, with the right answers.
+    /// The answer fields, with their correct answers.
     pub fields: Vec<Field>,
     /// The worked solution of this case, in short paragraphs.
     pub explanation: Vec<String>,
-    /// The diagram with the reason for the answer drawn in. It has the same size.
+    /// The diagram with the solution drawn in, at the same size as the unsolved diagram.
     pub solved: Option<Diagram>,
-    /// The case as data, for programs. It is the same in every language.
+    /// The generated problem as JSON, the same in every language.
     pub case: Value,
-    /// A scenario whose script shows this case on simulated nodes, if one can.
+    /// A scripted scenario that replays the exercise on simulated nodes, if that is possible.
     pub run: Option<Value>,
 }
 

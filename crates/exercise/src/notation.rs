@@ -7,7 +7,7 @@ pub const SERVERS: [&str; 12] = ["A", "B", "C", "D", "E", "F", "G", "H", "I", "J
 pub const TRANSACTIONS: [&str; 4] = ["T1", "T2", "T3", "T4"];
 pub const KEYS: [&str; 4] = ["x", "y", "z", "u"];
 
-/// Items with commas between them, or the word for none.
+/// Joins items with commas, or returns the word "none" for an empty list.
 pub fn list(items: impl IntoIterator<Item: ToString>) -> String {
     let text = joined(items, ", ");
     if text.is_empty() { text!("exercise.none").into() } else { text }
@@ -26,13 +26,14 @@ pub fn vector(entries: &[i64]) -> String {
     format!("[{}]", joined(entries, ","))
 }
 
-/// A number with the separators of the reader's language. It has at most four decimals below 100, and two from there on.
+/// Formats a number with the separators of the reader's language, with at most four decimals below 100, and
+/// two otherwise.
 pub fn number(value: impl Into<f64>) -> String {
     let value: f64 = value.into();
     decimal(value, if value.abs() < 100.0 { 4 } else { 2 })
 }
 
-/// A number with at most so many decimals.
+/// Formats a number with at most `decimals` decimal places.
 pub fn decimal(value: f64, decimals: usize) -> String {
     let digits = format!("{:.decimals$}", value.abs());
     let (whole, fraction) = digits.split_once('.').unwrap_or((&digits, ""));

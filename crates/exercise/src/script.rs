@@ -3,7 +3,7 @@
 use crate::notation::{CLIENTS, SERVERS};
 use serde_json::{Value, json};
 
-/// A scenario with users and one store, whose part is called `db`. `names` pairs node ids with the names on the board.
+/// Builds a scenario with users and one store called `db`. `names` pairs node ids with their display names.
 pub fn scenario(
     title: &str,
     store: Value,
@@ -21,7 +21,8 @@ pub fn client(index: usize) -> String {
     CLIENTS[index].to_lowercase()
 }
 
-/// A script on a ring in which every server is a replica, and every request reaches only chosen servers.
+/// A script for a leaderless store in which every server is a replica, and every request reaches only chosen
+/// servers.
 pub struct RingScript {
     servers: usize,
     steps: Vec<Value>,

@@ -1,11 +1,13 @@
-//! Finds an address of this page in a text: a share link that was mailed or noted down, the link back of an exported interview.
+//! Finds a Faultline link in text, such as a share link in an e-mail or the back link in an exported
+//! interview.
 
-/// Places of the page that files lead to, behind `#`.
-const PLACES: [&str; 3] = ["/interview/", "/learn/", "/s/"];
-/// Characters that a packed run or walk has at least: `#1.` alone is the first of a list.
+/// The route prefixes, after `#`, of the links that a file can contain.
+const ROUTE_PREFIXES: [&str; 3] = ["/interview/", "/learn/", "/s/"];
+/// Minimum length of an encoded run or interview. This keeps a list marker such as `#1.` from matching.
 const PACKED_CHARS_MIN: usize = 16;
 
-/// What stands behind the `#` of the first such address, or the whole text if it is a packed run without one.
+/// Returns the fragment (after `#`) of the first Faultline link in a text, or the whole text if it is a bare
+/// encoded run.
 pub fn address_in(text: &str) -> Option<String> {
     let whole = text.trim();
     if is_packed(whole) {
@@ -13,12 +15,13 @@ pub fn address_in(text: &str) -> Option<String> {
     }
     let mut behind = text.match_indices('#').map(|(at, _)| address(&text[at + 1..]));
     let is_one = |hash: &&str| {
-        is_packed(hash) || PLACES.iter().any(|place| hash.len() > place.len() && hash.starts_with(place))
+        is_packed(hash)
+            || ROUTE_PREFIXES.iter().any(|place| hash.len() > place.len() && hash.starts_with(place))
     };
     behind.find(is_one).map(str::to_string)
 }
 
-/// The beginning of a text that can stand in an address.
+/// Returns the longest prefix of a text that can be part of a link's fragment.
 fn address(text: &str) -> &str {
     let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_./".contains(byte);
     let length = text.bytes().take_while(|byte| is_part(byte)).count();
@@ -26,7 +29,8 @@ fn address(text: &str) -> &str {
     text[..length].trim_end_matches('.')
 }
 
-/// Whether it reads as `session::packed` writes it: `1.`, and letters. Later versions count: the page knows what to say of them.
+/// Returns whether text has the form that `session::packed` writes: a version such as `1.`, then URL-safe
+/// characters. Later versions match too, so that the page can explain them.
 fn is_packed(text: &str) -> bool {
     let Some((version, packed)) = text.split_once('.') else { return false };
     let is_version = (1..=4).contains(&version.len()) && version.bytes().all(|byte| byte.is_ascii_digit());

@@ -1,14 +1,15 @@
-//! From bytes to text, whichever program saved them.
+//! Decodes a file's bytes to text, whichever program saved them.
 //!
-//! UTF-8 and UTF-16, each with or without a byte-order mark. Other text is read as recorded traffic is, byte by byte, which may be
-//! wrong: the first line of which it was so is known. What is no text is known by its first bytes.
+//! UTF-8 and UTF-16 are supported, each with or without a byte-order mark. Other text is decoded byte by
+//! byte, like recorded traffic. That may be wrong, so the first affected line is reported. Binary formats are
+//! recognized by their magic bytes.
 
 use super::Other;
 use faultline_workload::recorded;
 use faultline_workload::recorded::encoding::{of_utf_16, utf_16};
 
-/// How files begin that are no text.
-const BEGINNINGS: [(&[u8], Other); 9] = [
+/// The magic bytes of recognized binary formats.
+const MAGIC_BYTES: [(&[u8], Other); 9] = [
     (b"\x89PNG", Other::Picture),
     (b"\xff\xd8\xff", Other::Picture),
     (b"GIF8", Other::Picture),
@@ -19,26 +20,27 @@ const BEGINNINGS: [(&[u8], Other); 9] = [
     (b"\xfd7zXZ", Other::Packed),
     (b"7z\xbc\xaf", Other::Packed),
 ];
-/// Bytes of a file that is no text in which an address is looked for: pictures of the page have it before all else.
+/// How many leading bytes of a binary file are searched for a link. Images exported by the page carry their
+/// link at the start.
 const BEGINNING_BYTES: usize = 72 << 10;
 
-/// What bytes are.
+/// The decoded content of a file: text, or a binary format.
 pub enum Content {
     Text {
         text: String,
-        /// The first line with bytes that are no UTF-8, from 1.
+        /// The first line (from 1) that has invalid UTF-8; `None` if there is none.
         damaged_at: Option<usize>,
     },
     Other {
         other: Other,
-        /// As far as it is text.
+        /// The start of the binary file, decoded lossily as UTF-8.
         beginning: String,
     },
 }
 
-/// Makes text of bytes.
+/// Decodes a file's bytes as text, or identifies its binary format.
 pub fn content(bytes: Vec<u8>) -> Content {
-    if let Some((_, other)) = BEGINNINGS.iter().find(|(beginning, _)| bytes.starts_with(beginning)) {
+    if let Some((_, other)) = MAGIC_BYTES.iter().find(|(beginning, _)| bytes.starts_with(beginning)) {
         let beginning = &bytes[..bytes.len().min(BEGINNING_BYTES)];
         return Content::Other { other: *other, beginning: String::from_utf8_lossy(beginning).into_owned() };
     }

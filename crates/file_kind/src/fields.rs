@@ -1,6 +1,7 @@
-//! The names of the fields of a JSON text's outermost object, also where the text is broken further on.
+//! Extracts the field names of the outermost JSON object, even if the text is malformed further on.
 
-/// In the order in which they stand; none if the text begins with no object. Of several objects, as in JSON lines, it is the first.
+/// Returns the field names of the outermost JSON object in file order; empty if the text does not start with
+/// an object. For JSON Lines, only the first object is read.
 pub fn outermost(text: &str) -> Vec<&str> {
     let mut names = Vec::new();
     if !text.starts_with('{') {
@@ -28,7 +29,8 @@ pub fn outermost(text: &str) -> Vec<&str> {
     names
 }
 
-/// Where the quote stands that closes a string, or where the text ends.
+/// Returns the index of the quote that closes a JSON string, or the text's length if the string is not
+/// closed.
 fn end_of_string(text: &str, from: usize) -> usize {
     let mut is_escaped = false;
     let rest = text.as_bytes().iter().enumerate().skip(from);

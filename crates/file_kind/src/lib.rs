@@ -1,18 +1,19 @@
-//! What kind of file somebody opens: found out from its content, never from its name.
+//! Detects the kind of an opened file from its content, never from its name.
 //!
 //! ```text
 //! bytes ── encoding ──▶ text ── fields of its JSON, or how it begins ──▶ Kind
 //! ```
 //!
-//! A file that is broken further on is still of its kind: a scenario without a comma is a scenario, and whoever reads scenarios
-//! says where the comma is missing. So nothing is parsed here that somebody else parses afterwards: of JSON the names of
-//! the outermost fields are enough, of recorded traffic the first lines.
+//! A malformed file keeps its kind: a scenario with a missing comma is still a scenario, and the scenario
+//! parser reports the comma. So this crate does no full parse. The outermost field names are enough for JSON,
+//! and the first lines for recorded traffic.
 //!
-//! What can't be opened is told apart too ([`Other`]), because a message that names what was recognised helps more than one
-//! that does not.
+//! Unsupported files are classified too ([`Other`]), because an error message helps more if it names what was
+//! recognised.
 //!
-//! **To let the page open another kind of file.** How it is recognised by its content in this file, where it leads in
-//! `crates/page/src/opening/mod.rs`. Tests: `crates/learn/tests/suite/file_kind.rs`, `tests/browser/opening.test.mjs`.
+//! **To let the page open another kind of file.** Add its detection in this file, and its handling in
+//! `crates/page/src/opening/mod.rs`. Tests: `crates/learn/tests/suite/file_kind.rs`,
+//! `tests/browser/opening.test.mjs`.
 
 mod address;
 mod encoding;
@@ -23,79 +24,79 @@ pub use encoding::{Content, content};
 use faultline_workload::recorded;
 use fields::outermost;
 
-/// Bytes at the beginning of a file that tell lines of traffic or of a history from others.
+/// How many leading bytes of a file are examined to recognize line-based formats, such as traffic and
+/// histories.
 const BEGINNING_BYTES: usize = 64 << 10;
-/// How histories name what Jepsen's, Knossos' and our own events have.
-const OF_HISTORIES: [&str; 6] =
+/// Markers that identify an operation history in Jepsen's, Knossos' or Faultline's format.
+const HISTORY_MARKERS: [&str; 6] =
     [":process", ":invoke", "\"invoke\"", "jepsen.util", "jepsen.core", "\"invoked_ns\""];
-/// The columns that recorded traffic has to have.
-const OF_TRAFFIC: [&str; 3] = ["time_ms", "operation", "key"];
-/// How requests end in access logs, whatever else stands on their lines.
-const OF_ACCESS_LOGS: [&str; 4] = [" HTTP/1.0\"", " HTTP/1.1\"", " HTTP/2\"", " HTTP/2.0\""];
-/// How the series of a run begin (`report::series_file`).
-const OF_SERIES: &str = "from_ms,cluster,";
-/// The blocks that only lessons have.
-const OF_LESSONS: [&str; 3] = ["```figure", "```predict", "```task"];
+/// The columns that a CSV file of recorded traffic must have.
+const TRAFFIC_COLUMNS: [&str; 3] = ["time_ms", "operation", "key"];
+/// The endings of request lines that identify an HTTP access log.
+const ACCESS_LOG_MARKERS: [&str; 4] = [" HTTP/1.0\"", " HTTP/1.1\"", " HTTP/2\"", " HTTP/2.0\""];
+/// The start of the header of a run's exported time series (`report::series_file`).
+const SERIES_HEADER: &str = "from_ms,cluster,";
+/// The fenced code blocks that only lessons contain.
+const LESSON_BLOCKS: [&str; 3] = ["```figure", "```predict", "```task"];
 
-/// A file that was recognised.
+/// An opened file: its detected kind and its decoded text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Opened {
     pub kind: Kind,
-    /// Without a byte-order mark. Empty where it is no text.
+    /// The file's text without a byte-order mark; empty for a binary file.
     pub text: String,
 }
 
-/// What a file is.
+/// The detected kind of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Kind {
     Scenario,
-    /// A run with all that was done to it: `run.json` of what is saved.
+    /// A saved run with all its commands, as in an exported `run.json`.
     Run,
-    /// An address of this page, or a file that has one: a share link, a saved report or chart, an exported interview. What stands
-    /// behind its `#`.
+    /// A Faultline link, or a file that contains one, such as a saved report, a chart or an exported
+    /// interview. Holds the link's fragment, after `#`.
     Address(String),
     Lesson,
-    /// Of a lesson or of a whole plan.
+    /// A student's submission for a lesson or for a whole lesson plan.
     HandIn,
     Plan,
-    /// What somebody has done of lessons and challenges.
+    /// A user's saved progress in lessons and challenges.
     Progress,
     Interview,
-    /// Of any store, to be checked.
+    /// An operation history of any store, to be checked for consistency.
     History,
-    /// Requests, to be replayed.
+    /// Recorded requests, to be replayed.
     Traffic,
-    /// A Docker Compose file, to be made into a scenario.
+    /// A Docker Compose file, to be imported as a scenario.
     Compose,
     Other(Other),
 }
 
-/// What can't be opened.
+/// A kind of file that Faultline cannot open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Other {
     Empty,
-    /// The report of a run, without an address that leads to it: older ones have none.
+    /// A run's report without a link back to the run, as older versions wrote it.
     Report,
-    /// The series of a run, for a spreadsheet.
+    /// A run's time series, exported for a spreadsheet.
     Series,
-    /// Any other table.
+    /// A table, such as CSV, in no format that Faultline knows.
     Table,
     Picture,
-    /// One or more files, compressed. Documents of office programs are of this kind too.
+    /// A compressed file or archive, which includes office documents.
     Packed,
-    /// PDF.
     Pdf,
     WebPage,
     Json,
     Text,
-    /// Text in an encoding that can't be told from others, with the first line that shows it, from 1.
+    /// Text in an unknown encoding, with the first line (from 1) that is not valid UTF-8.
     Encoding {
         line: usize,
     },
     Binary,
 }
 
-/// Recognises a file by its content.
+/// Detects a file's kind from its content, and decodes its text.
 pub fn recognise(bytes: Vec<u8>) -> Opened {
     match content(bytes) {
         Content::Text { text, damaged_at: None } => Opened { kind: kind_of(&text), text },
@@ -115,14 +116,14 @@ pub fn recognise(bytes: Vec<u8>) -> Opened {
     }
 }
 
-/// The kind of a text.
+/// Detects the kind of a text file.
 fn kind_of(text: &str) -> Kind {
     let text = text.trim_start();
     if text.is_empty() {
         return Kind::Other(Other::Empty);
     }
     let beginning = beginning(text);
-    if text.starts_with("+++") || OF_LESSONS.iter().any(|block| beginning.contains(block)) {
+    if text.starts_with("+++") || LESSON_BLOCKS.iter().any(|block| beginning.contains(block)) {
         return Kind::Lesson;
     }
     if is_compose(beginning) {
@@ -137,7 +138,7 @@ fn kind_of(text: &str) -> Kind {
     }
     if is_traffic(beginning) {
         Kind::Traffic
-    } else if OF_HISTORIES.iter().any(|sign| beginning.contains(sign)) {
+    } else if HISTORY_MARKERS.iter().any(|sign| beginning.contains(sign)) {
         Kind::History
     } else if let Some(address) = address_in(text) {
         Kind::Address(address)
@@ -146,7 +147,7 @@ fn kind_of(text: &str) -> Kind {
     }
 }
 
-/// By the names of a JSON object's fields; none where there are none.
+/// Detects a file's kind from the field names of its outermost JSON object; `None` if there are no fields.
 fn of_fields(names: &[&str]) -> Option<Kind> {
     let has = |name: &str| names.contains(&name);
     Some(if names.is_empty() {
@@ -174,7 +175,8 @@ fn of_fields(names: &[&str]) -> Option<Kind> {
     })
 }
 
-/// YAML with `services` at its top, or, in the first version of the format, with an `image` or a `build` one level below.
+/// Returns whether text looks like a Compose file: YAML with `services` at the top level, or, in format
+/// version 1, with `image` or `build` one level down.
 fn is_compose(beginning: &str) -> bool {
     let mut lines =
         beginning.lines().map(str::trim_end).filter(|line| !line.is_empty() && !line.starts_with('#'));
@@ -192,15 +194,15 @@ fn is_compose(beginning: &str) -> bool {
 fn is_traffic(beginning: &str) -> bool {
     let head = beginning.lines().next().unwrap_or_default().to_ascii_lowercase();
     let columns: Vec<&str> = head.split(',').map(|name| name.trim_matches([' ', '"'])).collect();
-    OF_TRAFFIC.iter().all(|name| columns.contains(name))
-        || OF_ACCESS_LOGS.iter().any(|end| beginning.contains(end))
+    TRAFFIC_COLUMNS.iter().all(|name| columns.contains(name))
+        || ACCESS_LOG_MARKERS.iter().any(|end| beginning.contains(end))
         || matches!(recorded::parse(beginning, 1.0), Ok(_) | Err(recorded::RecordingError::Known(_)))
 }
 
 fn other_text(text: &str, beginning: &str) -> Other {
     let starts_with =
         |tag: &str| beginning.get(..tag.len()).is_some_and(|begin| begin.eq_ignore_ascii_case(tag));
-    if text.starts_with(OF_SERIES) {
+    if text.starts_with(SERIES_HEADER) {
         return Other::Series;
     }
     if text.starts_with("<svg") || (text.starts_with("<?xml") && beginning.contains("<svg")) {
@@ -219,7 +221,7 @@ fn other_text(text: &str, beginning: &str) -> Other {
     }
 }
 
-/// The first lines, each of them whole.
+/// Returns the leading whole lines of a text, up to `BEGINNING_BYTES`.
 fn beginning(text: &str) -> &str {
     if text.len() <= BEGINNING_BYTES {
         return text;

@@ -1,7 +1,8 @@
-//! A worker that adds events up, in a design of ordinary parts.
+//! A worker that aggregates events, in a design of ordinary parts.
 //!
-//! It joins two mechanisms. A [`Worker`] reads the log, keeps the sums and checkpoints them. A [`Consumer`] takes each sum that is due
-//! to every part that the workers are wired to, as it would take an event.
+//! It combines two mechanisms. A [`Worker`] reads the log, keeps the sums and checkpoints them. A
+//! [`Consumer`] writes each flushed sum to every part that the workers are wired to, as it would write an
+//! event.
 //!
 //! ```text
 //! log or queue ─► Worker: sums by key and window ─flush─► Consumer ─► stores, logs, queues, services, providers
@@ -18,12 +19,12 @@ use faultline_service::worker::Worker;
 use faultline_workload::operation::{Operand, OperationKind, Request, Response};
 use faultline_workload::tally::Tally;
 
-/// Longer than a queue lets a receiver wait.
+/// Time-out of a receive request to a queue, longer than the queue's long-polling wait.
 const RECEIVE_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
-/// A queue that has refused or reset the connection is left alone for at least this long.
+/// Minimum delay before contacting a queue again after it refused or reset the connection.
 const RECONNECT_AFTER: SimDuration = SimDuration::from_ms(100);
 
-/// The requests for messages that are open at a queue.
+/// An aggregator's outstanding receive requests to a queue.
 #[derive(Clone)]
 struct Receiver {
     queue: NodeId,
@@ -32,12 +33,13 @@ struct Receiver {
     paused_until: SimTime,
 }
 
-/// One worker. Its host calls [`settle`](Self::settle) after it has passed anything to one of its halves.
+/// An aggregating worker process. Its host must call [`settle`](Self::settle) after passing anything to
+/// `worker` or `writer`.
 #[derive(Clone)]
 pub struct Aggregator {
     pub worker: Worker,
     pub writer: Consumer,
-    /// The nodes of the log or the queue that it reads.
+    /// The nodes of the log or queue that this aggregator reads.
     source: Vec<NodeId>,
     receiver: Option<Receiver>,
 }
@@ -47,7 +49,7 @@ impl Aggregator {
         Aggregator { worker, writer, source: brokers, receiver: None }
     }
 
-    /// It asks for so many messages at once.
+    /// Creates an aggregator that reads a queue with up to `threads` concurrent receive requests.
     pub fn of_queue(worker: Worker, writer: Consumer, queue: NodeId, threads: usize) -> Aggregator {
         let open = PendingTable::new(RECEIVE_TIMEOUT, threads);
         let receiver = Some(Receiver { queue, open, threads, paused_until: SimTime::ZERO });
@@ -74,13 +76,14 @@ impl Aggregator {
         let is_open = self.receiver.as_mut().is_some_and(|receiver| receiver.open.remove(ticket).is_some());
         match message {
             _ if is_open && self.worker.takes_messages() => self.worker.on_queue_message(message, ctx),
-            // It would stay hidden until its time-out. SQS calls this setting the visibility to zero.
+            // // Return the message, or it would stay hidden until its time-out. In SQS, this sets its
+            // visibility time-out to zero.
             Some((number, _)) => ctx.send(self.source[0], FeedMessage::Reject { number, was_begun: false }),
             None => {}
         }
     }
 
-    /// A node has refused or reset the connection.
+    /// Handles a refused or reset connection to a source or a store.
     pub fn on_disconnected<P: FrontHost + ServiceHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         match &mut self.receiver {
             _ if !self.source.contains(&from) => self.writer.on_disconnected(from, ctx),
@@ -92,7 +95,8 @@ impl Aggregator {
         }
     }
 
-    /// Passes sums and their outcomes between the two halves, and talks to the queue. The worker's heartbeat calls it regularly.
+    /// Passes aggregated counts to the store writer and the write outcomes back, and deletes and requests
+    /// queue messages. The worker's heartbeat triggers it regularly.
     pub fn settle<P: FrontHost + ServiceHost>(&mut self, ctx: &mut Context<P>) {
         for (id, outcome) in self.writer.take_ended() {
             self.worker.on_response(&Response::ended(id, outcome), ctx);
@@ -101,7 +105,7 @@ impl Aggregator {
             let count = Tally(write.value).count() as i32;
             let operand =
                 if write.kind == OperationKind::Add { Operand::Add(count) } else { Operand::Set(count) };
-            // Workers of other parts give their writes the same names.
+            // // Workers of other parts use the same operation IDs, so make this one unique.
             self.writer.offer(Request { id: write.id.branch(ctx.id().0.into()), operand, ..write }, ctx);
         }
         let Some(Receiver { queue, open, threads, paused_until }) = &mut self.receiver else { return };

@@ -22,34 +22,35 @@ use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use std::rc::Rc;
 
 const TICK: SimDuration = SimDuration::from_ms(250);
-/// Health checks in a row without an answer, after which a process counts as dead.
+/// Number of consecutive missed health checks after which a process counts as dead.
 const MISSES_MAX: u32 = 3;
 
 pub struct AutoscalerSettings {
-    /// All processes that it can start; the first `least` run at the beginning.
+    /// All processes that the autoscaler can start. The first `least` run from the beginning.
     pub processes: Vec<NodeId>,
     pub least: usize,
     pub most: usize,
     pub balancers: Vec<NodeId>,
     pub target_per_s: f64,
-    /// If it goes by the processor in place of the requests: the number of busy cores that each process should have.
+    /// The target number of busy cores per process, or `None` to scale by request rate.
     pub target_cores: Option<f64>,
-    /// Rounds in a row that need more processes until some are started, and rounds that need fewer until one is stopped.
+    /// Number of consecutive high-load rounds before scaling out. `rounds_in` is the number of low-load
+    /// rounds before scaling in.
     pub rounds_out: u32,
     pub rounds_in: u32,
     pub interval: SimDuration,
     pub boot: SimDuration,
 }
 
-/// What the autoscaler knows of one machine.
+/// The autoscaler's record of one machine.
 #[derive(Clone, Copy, Default)]
 struct Machine {
-    /// When it takes requests; none while it is stopped.
+    /// The time from which the machine takes requests, or `None` while it is stopped.
     ready_at: Option<SimTime>,
-    /// The health checks that were sent since its last answer.
+    /// Number of health checks sent since the machine last answered.
     unanswered: u32,
     is_dead: bool,
-    /// When it was last removed as dead.
+    /// The time when the machine was last removed as dead.
     removed_at: Option<SimTime>,
 }
 
@@ -58,7 +59,7 @@ impl Machine {
         self.ready_at.is_some_and(|at| at <= now)
     }
 
-    /// Whether it boots or serves, and is not dead.
+    /// Returns whether the machine is booting or serving, and not dead.
     fn counts(&self) -> bool {
         self.ready_at.is_some() && !self.is_dead
     }
@@ -67,29 +68,30 @@ impl Machine {
 #[derive(Clone)]
 pub struct Autoscaler {
     settings: Rc<AutoscalerSettings>,
-    /// In the order of `settings.processes`.
+    /// The state of each machine, in the order of `settings.processes`.
     machines: Vec<Machine>,
     /// The number of processes that should run.
     desired: usize,
-    /// The time that machines beyond the least number have run until `billed_at`.
+    /// The total running time of machines beyond the minimum number, up to `billed_at`.
     billed: SimDuration,
     billed_at: SimTime,
     polled_at: SimTime,
-    /// The span and the number of processes of the poll that awaits its decision.
+    /// The time span and process count of the load measurement that awaits a scaling decision.
     round: Option<(SimDuration, usize)>,
-    /// The requests or the nanoseconds of core time that were reported since the last decision, and the number of those reports.
+    /// The load reported since the last scaling decision, in requests or nanoseconds of CPU time.
     load: u64,
     reports: usize,
     high_rounds: u32,
     low_rounds: u32,
-    /// When it last scaled in, and from how many processes it began. None once the load needs more than those.
+    /// The time of the last scale-in, and the process count before scaling in began. `None` once the load
+    /// needs more than that count.
     scaled_in: Option<(SimTime, usize)>,
 }
 
 impl Autoscaler {
     pub fn new(settings: Rc<AutoscalerSettings>) -> Autoscaler {
-        let machine = |place: usize| Machine {
-            ready_at: (place < settings.least).then_some(SimTime::ZERO),
+        let machine = |index: usize| Machine {
+            ready_at: (index < settings.least).then_some(SimTime::ZERO),
             ..Machine::default()
         };
         Autoscaler {
@@ -108,28 +110,29 @@ impl Autoscaler {
         }
     }
 
-    /// Processes that boot or serve, without the dead ones. These are paid for.
+    /// Returns the number of live processes that are booting or serving. These are billed.
     pub fn running(&self) -> usize {
         self.machines.iter().filter(|machine| machine.counts()).count()
     }
 
-    /// Those of them that have booted.
+    /// Returns the number of live processes that have finished booting.
     pub fn serving(&self, now: SimTime) -> usize {
         self.machines.iter().filter(|machine| machine.counts() && machine.is_serving(now)).count()
     }
 
-    /// The machines that get no requests, because they are stopped or still boot.
+    /// Returns the machines that get no requests because they are stopped or still booting.
     pub fn out_of_service(&self, now: SimTime) -> impl Iterator<Item = NodeId> + '_ {
         let all = self.machines.iter().zip(&self.settings.processes);
         all.filter(move |(machine, _)| !machine.is_serving(now)).map(|(_, node)| *node)
     }
 
-    /// When it last stopped a process for lack of load, unless the load has since outgrown what it had before.
+    /// Returns the time of the last scale-in, or `None` if there was none or the load has since outgrown the
+    /// earlier capacity.
     pub fn scaled_in_at(&self) -> Option<SimTime> {
         self.scaled_in.map(|(at, _)| at)
     }
 
-    /// The time that machines beyond the least number have run, all together.
+    /// Returns the total running time of machines beyond the minimum number.
     pub fn further_time(&self, now: SimTime) -> SimDuration {
         let further = self.running().saturating_sub(self.settings.least) as u64;
         self.billed + SimDuration(further * now.max(self.billed_at).since(self.billed_at).0)
@@ -139,15 +142,15 @@ impl Autoscaler {
         ctx.set_timer(TICK, FrontTimer::Tick);
     }
 
-    /// A process reports its load. A report that comes late counts for the next decision.
+    /// Records a process's load report. A late report counts towards the next scaling decision.
     pub fn on_polled(&mut self, load: u64) {
         (self.load, self.reports) = (self.load + load, self.reports + 1);
     }
 
-    /// A process has accepted a connection.
+    /// Records that a process has accepted a health check connection.
     pub fn on_healthy(&mut self, from: NodeId) {
-        if let Some(place) = self.settings.processes.iter().position(|node| *node == from) {
-            self.machines[place].unanswered = 0;
+        if let Some(index) = self.settings.processes.iter().position(|node| *node == from) {
+            self.machines[index].unanswered = 0;
         }
     }
 
@@ -162,7 +165,7 @@ impl Autoscaler {
         if now.since(self.polled_at) >= self.settings.interval {
             self.poll(ctx);
         }
-        self.tell_balancers(ctx);
+        self.update_balancers(ctx);
         ctx.set_timer(TICK, FrontTimer::Tick);
     }
 
@@ -189,7 +192,7 @@ impl Autoscaler {
         }
     }
 
-    /// Sets the desired number of processes by the load of a round.
+    /// Sets the desired number of processes from the load of one polling round.
     fn decide<P: FrontHost>(&mut self, (span, asked): (SimDuration, usize), ctx: &mut Context<P>) {
         let (settings, before) = (&self.settings, self.desired);
         let per_s = std::mem::take(&mut self.load) as f64 * 1e3 / span.as_ms_f64();
@@ -227,7 +230,7 @@ impl Autoscaler {
             }
         }
         for _ in self.desired..self.running() {
-            // One that has missed a check goes first, and then the newest.
+            // // Stop a machine that has missed checks first, and otherwise the newest.
             let running = self.machines.iter_mut().filter(|machine| machine.counts());
             if let Some(machine) = running.max_by_key(|machine| (machine.unanswered, machine.ready_at)) {
                 (machine.ready_at, machine.unanswered) = (None, 0);
@@ -235,8 +238,9 @@ impl Autoscaler {
         }
     }
 
-    /// Sends the list again and again, because a load balancer that restarts knows only the first processes.
-    fn tell_balancers<P: FrontHost>(&self, ctx: &mut Context<P>) {
+    /// Sends the serving processes to the load balancers. This repeats on every tick, because a restarted
+    /// balancer knows only the initial processes.
+    fn update_balancers<P: FrontHost>(&self, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         let mut nodes = &self.settings.processes[..];
         // Each message covers some machines in service, and the stopped ones that follow them.

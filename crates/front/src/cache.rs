@@ -31,7 +31,7 @@ use super::settings::{CacheSettings, Callee};
 use super::write_behind::WriteBehind;
 use faultline_call::row_cache::RowCache;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
-use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit};
+use faultline_workload::holding::{Custody, Held, Holder, Inspection, Medium, StorageState, Visit};
 use faultline_workload::operation::{Cell, KeyId, OperationId, Request, Response, Selected};
 use faultline_workload::route::Topology;
 use std::rc::Rc;
@@ -41,7 +41,7 @@ use std::rc::Rc;
 pub struct CacheNode {
     settings: Rc<CacheSettings>,
     rows: RowCache,
-    /// What it has for its store, if it writes behind.
+    /// The buffer of writes for the store, if this is a write-behind cache.
     behind: Option<WriteBehind>,
     through: Option<Box<ReadThrough>>,
     counters: Counters,
@@ -49,14 +49,14 @@ pub struct CacheNode {
 }
 
 impl CacheNode {
-    /// A node, which draws by its name.
+    /// Creates a cache node. Its random streams are derived from `seed` and `name`.
     pub fn new(settings: Rc<CacheSettings>, seed: u64, name: &str, region: u8) -> CacheNode {
         let behind = settings.behind.as_ref();
         CacheNode {
             rows: RowCache::new(settings.room),
             behind: behind
                 .map(|behind| WriteBehind::new(Rc::clone(behind), settings.keys, seed, (name, region))),
-            // Only a producer needs the number of its node, and a cache has none.
+            // // Only event log producers need the node ID, and a cache has no producer.
             through: settings.through.clone().map(|client| {
                 Box::new(ReadThrough::new(Application::new(client, seed, (NodeId(0), name), region)))
             }),
@@ -70,7 +70,7 @@ impl CacheNode {
         &self.rows
     }
 
-    /// What it has for its store, if it writes behind.
+    /// Returns the buffer of writes for the store, if this is a write-behind cache.
     pub fn behind(&self) -> Option<&WriteBehind> {
         self.behind.as_ref()
     }
@@ -79,7 +79,7 @@ impl CacheNode {
         self.behind.as_mut()
     }
 
-    /// The client of its store, if it reads through.
+    /// Returns the client that calls the store, if this is a read-through cache.
     pub(crate) fn store_client(&self) -> Option<&Application> {
         self.through.as_ref().map(|through| &through.client)
     }
@@ -90,7 +90,7 @@ impl CacheNode {
         }
     }
 
-    /// Core time for one message.
+    /// Returns the cache's CPU time for one message.
     pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
         self.settings.service.sample(stream)
     }
@@ -110,7 +110,7 @@ impl CacheNode {
                 ctx.send(from, FrontMessage::Found { id, cell });
             }
             FrontMessage::Put { id, key, cell } => {
-                // Where all writes come through here, a row that is here is newer than what a slow read has found.
+                // // In a write-behind cache, a cached row is newer than the result of a slow read.
                 if self.behind.is_none() || !self.rows.has(key, now) {
                     self.rows.put(key, cell, now);
                 }
@@ -144,7 +144,7 @@ impl CacheNode {
         self.rows.get(key, now)
     }
 
-    /// A write for the store, or any request if it reads through.
+    /// Handles a write to a write-behind cache, or any request to a read-through cache.
     pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         if let Some(behind) = &mut self.behind {
             behind.on_request(from, request, ctx);
@@ -153,7 +153,7 @@ impl CacheNode {
         }
     }
 
-    /// The store has answered.
+    /// Handles the store's response, and caches the resulting row if it is current.
     pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: Response, ctx: &mut Context<P>) {
         let written = self.behind.as_mut().and_then(|behind| behind.on_response(from, response, ctx));
         if let Some((key, cell)) = written.or_else(|| self.through.as_mut()?.on_response(from, response, ctx))
@@ -162,7 +162,7 @@ impl CacheNode {
         }
     }
 
-    /// The store has answered with the rows of a range.
+    /// Handles the store's result rows for a range query.
     pub fn on_selected<P: FrontHost>(&mut self, from: NodeId, selected: Selected, ctx: &mut Context<P>) {
         match self.through.as_ref().and_then(|through| through.client.total(&selected)) {
             Some(total) => self.on_response(from, total, ctx),
@@ -170,19 +170,19 @@ impl CacheNode {
         }
     }
 
-    /// No process listens where a call to the store went.
+    /// Handles a connection refused by the cache's store.
     pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
         self.behind.iter_mut().for_each(|behind| behind.on_refused(from, id, ctx));
         self.with_store_client(|client| client.on_refused(from, id, ctx));
     }
 
-    /// A process of the store is gone.
+    /// Fails the calls to a store process that has died.
     pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         self.behind.iter_mut().for_each(|behind| behind.on_reset(from, ctx));
         self.with_store_client(|client| client.on_reset(from, ctx));
     }
 
-    /// A person has pointed callers to another primary.
+    /// Routes store calls to the new `primary` of a group of servers after a failover.
     pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
         if let Some(behind) = &mut self.behind {
             behind.on_arranged(primary, servers);
@@ -190,7 +190,7 @@ impl CacheNode {
         self.with_store_client(|client| client.on_arranged(primary, servers));
     }
 
-    /// A node has answered a heartbeat.
+    /// Marks a store node as up after it has answered a heartbeat.
     pub fn on_heartbeat(&mut self, from: NodeId) {
         if let Some(behind) = &mut self.behind {
             behind.on_heartbeat(from);
@@ -198,7 +198,7 @@ impl CacheNode {
         self.with_store_client(|client| client.on_heartbeat(from));
     }
 
-    /// Its store, if it writes behind or reads through.
+    /// Returns the backing store of a write-behind or read-through cache.
     pub fn callee(&self) -> Option<&Callee> {
         self.behind.as_ref().map(|behind| behind.callee()).or_else(|| self.store_client()?.callees().first())
     }
@@ -236,7 +236,7 @@ impl Holder for CacheNode {
 
     fn show(&self, at: &mut Inspection) -> bool {
         match (self.behind().and_then(|behind| behind.get(at.key)), self.rows().peek(at.key, at.now)) {
-            (Some(cell), _) => at.content(&cell.content, Keeping::Unwritten),
+            (Some(cell), _) => at.content(&cell.content, StorageState::Unwritten),
             (None, Some(cell)) => at.cached(&cell.content),
             (None, None) => {}
         }

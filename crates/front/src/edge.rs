@@ -21,7 +21,7 @@
 //! Left out: a second tier of caches (origin shield), conditional requests, ranges of large files.
 
 use crate::message::{FrontHost, FrontMessage, FrontTimer};
-use faultline_call::row_cache::{Room, RowCache};
+use faultline_call::row_cache::{CacheLimits, RowCache};
 use faultline_engine::SimTime;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Ticket};
@@ -34,34 +34,35 @@ use faultline_workload::steps::{Stepped, Steps};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Requests on their way to the origin, and reads that wait for one of them, at most.
-const PASSED_MAX: usize = 16_384;
+/// Maximum number of requests in flight from one edge to the origin.
+const FORWARDED_MAX: usize = 16_384;
 const JOINED_MAX: usize = 4_096;
 
 pub struct EdgeSettings {
     pub origin: Rc<Way>,
     pub entries: u32,
     pub ttl: SimDuration,
-    /// How long after that a row is still served.
+    /// How long after its time to live a row is still served while it is revalidated.
     pub stale: SimDuration,
     /// How long after its time to live a row is served if the origin fails.
     pub stale_if_error: SimDuration,
-    /// Whether a purge also drops the answers that are on their way.
+    /// Whether a purge also prevents origin responses in flight from being cached.
     pub purges_fetches: bool,
     pub joins: bool,
-    /// All edges, if a write purges them.
+    /// All edges that a write purges. Empty if writes do not purge.
     pub purged: Vec<NodeId>,
     pub timeout: SimDuration,
-    /// If reads can name a range of time: the first number that is no key. Such reads are kept from there on.
+    /// The first unused key number, from which the CDN edge allocates cache keys for time-range reads. `None`
+    /// if reads name no time range.
     pub queries_from: Option<KeyId>,
 }
 
 /// A request on its way to the origin.
 #[derive(Clone)]
-struct Passed {
+struct Forwarded {
     request: Request,
     steps: Option<Steps>,
-    /// Who gets the answer, and for which operation. Nobody waits for a revalidation.
+    /// The clients and operations that wait for this response. Empty for a background revalidation.
     waiting: Vec<(NodeId, OperationId)>,
     endpoint: u16,
     ticket: Ticket,
@@ -74,30 +75,30 @@ pub struct Edge {
     settings: Rc<EdgeSettings>,
     rows: RowCache,
     route: Route,
-    /// By operation.
-    passed: Table<Passed>,
-    /// By key: the read whose answer will be kept.
+    /// The requests forwarded to the origin, keyed by operation ID.
+    forwarded: Table<Forwarded>,
+    /// The read in flight whose response will be cached, by cache key.
     fetching: Table<OperationId>,
-    /// By key and range of time: the number under which such a read is kept.
+    /// The cache key assigned to each combination of row key and time range.
     queries: BTreeMap<(KeyId, u64), KeyId>,
     calls: PendingTable<OperationId>,
     pub counts: EdgeCounts,
 }
 
 impl Edge {
-    /// An edge, which draws by its name.
+    /// Creates a CDN edge. Its random streams are derived from `seed` and `name`.
     pub fn new(settings: Rc<EdgeSettings>, seed: u64, (name, zone): (&str, u8)) -> Edge {
         Edge {
-            rows: RowCache::new(Room {
+            rows: RowCache::new(CacheLimits {
                 entries: settings.entries,
                 bytes: None,
                 ttl: settings.ttl + settings.stale.max(settings.stale_if_error),
             }),
             route: Route::new(Rc::clone(&settings.origin), seed, (name, zone)),
-            passed: Table::default(),
+            forwarded: Table::default(),
             fetching: Table::default(),
             queries: BTreeMap::new(),
-            calls: PendingTable::new(settings.timeout, PASSED_MAX),
+            calls: PendingTable::new(settings.timeout, FORWARDED_MAX),
             counts: EdgeCounts::default(),
             settings,
         }
@@ -107,11 +108,11 @@ impl Edge {
         &self.rows
     }
 
-    /// For each request of a user, the node that it waits for.
+    /// Returns the origin node that each waiting user request is blocked on.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
-        self.passed
+        self.forwarded
             .iter()
-            .flat_map(|(_, passed)| passed.waiting.iter().map(|_| self.route.node(passed.endpoint)))
+            .flat_map(|(_, forwarded)| forwarded.waiting.iter().map(|_| self.route.node(forwarded.endpoint)))
     }
 
     pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
@@ -129,7 +130,7 @@ impl Edge {
         ctx: &mut Context<P>,
     ) {
         let (id, now) = (request.id, ctx.monotonic());
-        if self.passed.contains(id.0) {
+        if self.forwarded.contains(id.0) {
             return;
         }
         self.counts.requests += 1;
@@ -151,7 +152,8 @@ impl Edge {
             }
             return;
         }
-        let joined = fetching.filter(|_| self.settings.joins).and_then(|first| self.passed.get_mut(first.0));
+        let joined =
+            fetching.filter(|_| self.settings.joins).and_then(|first| self.forwarded.get_mut(first.0));
         match joined.filter(|first| first.waiting.len() < JOINED_MAX) {
             Some(first) => {
                 first.waiting.push((from, id));
@@ -164,7 +166,7 @@ impl Edge {
         }
     }
 
-    /// Whether it has a row that is no older than the time to live and a grace period.
+    /// Returns whether the edge has a copy of `key` that is no older than the time to live plus `grace`.
     fn is_within(&self, key: KeyId, grace: SimDuration, now: SimTime) -> bool {
         self.rows.time_left(key, now) + grace > self.settings.stale.max(self.settings.stale_if_error)
     }
@@ -189,7 +191,7 @@ impl Edge {
         ctx: &mut Context<P>,
     ) {
         self.pass(read, None, waiting, ctx);
-        if self.passed.contains(read.id.0) {
+        if self.forwarded.contains(read.id.0) {
             let key = self.cache_key(&read);
             self.fetching.entry(key.into(), || read.id);
         }
@@ -209,17 +211,17 @@ impl Edge {
         };
         let endpoint =
             self.route.pick(request.key, steps.is_some() || request.needs_primary(), ctx.monotonic());
-        self.passed.entry(request.id.0, || Passed { request, steps, waiting, endpoint, ticket });
+        self.forwarded.entry(request.id.0, || Forwarded { request, steps, waiting, endpoint, ticket });
         self.send(request.id, ctx);
         self.arm(ctx);
     }
 
     fn send<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
-        match self.passed.get(id.0) {
-            Some(Passed { steps: Some(steps), endpoint, .. }) => {
+        match self.forwarded.get(id.0) {
+            Some(Forwarded { steps: Some(steps), endpoint, .. }) => {
                 self.route.send_steps(*endpoint, steps.clone(), ctx)
             }
-            Some(passed) => self.route.send(passed.endpoint, passed.request, ctx),
+            Some(forwarded) => self.route.send(forwarded.endpoint, forwarded.request, ctx),
             None => {}
         }
     }
@@ -230,11 +232,11 @@ impl Edge {
         }
     }
 
-    /// Ends a request, and purges what it may have written.
-    fn close<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) -> Option<Passed> {
-        let passed = self.passed.remove(id.0)?;
-        self.calls.remove(passed.ticket);
-        let all = passed.steps.as_ref().map_or(std::slice::from_ref(&passed.request), |steps| &steps.0);
+    /// Ends a forwarded request, and purges the rows that it may have written.
+    fn close<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) -> Option<Forwarded> {
+        let forwarded = self.forwarded.remove(id.0)?;
+        self.calls.remove(forwarded.ticket);
+        let all = forwarded.steps.as_ref().map_or(std::slice::from_ref(&forwarded.request), |steps| &steps.0);
         for Request { key, .. } in all.iter().filter(|step| step.is_write()) {
             for edge in &Rc::clone(&self.settings).purged {
                 if *edge == ctx.id() {
@@ -244,11 +246,11 @@ impl Edge {
                 }
             }
         }
-        Some(passed)
+        Some(forwarded)
     }
 
     pub fn on_response<P: FrontHost>(&mut self, mut response: Response, ctx: &mut Context<P>) {
-        let Some(Passed { request, steps, waiting, .. }) = self.close(response.id, ctx) else { return };
+        let Some(Forwarded { request, steps, waiting, .. }) = self.close(response.id, ctx) else { return };
         let key = self.cache_key(&request);
         if self.fetching.get(key.into()) == Some(&response.id) {
             self.fetching.remove(key.into());
@@ -273,7 +275,8 @@ impl Edge {
     }
 
     pub fn on_stepped<P: FrontHost>(&mut self, stepped: Stepped, ctx: &mut Context<P>) {
-        if let Some((to, _)) = self.close(stepped.id(), ctx).and_then(|mut passed| passed.waiting.pop()) {
+        if let Some((to, _)) = self.close(stepped.id(), ctx).and_then(|mut forwarded| forwarded.waiting.pop())
+        {
             self.counts.bytes += stepped.0.iter().map(|answer| u64::from(answer.bytes)).sum::<u64>();
             ctx.send(to, stepped);
         }
@@ -281,13 +284,13 @@ impl Edge {
 
     pub fn on_selected<P: FrontHost>(&mut self, selected: Selected, ctx: &mut Context<P>) {
         if let Some((to, _)) =
-            self.close(selected.response.id, ctx).and_then(|mut passed| passed.waiting.pop())
+            self.close(selected.response.id, ctx).and_then(|mut forwarded| forwarded.waiting.pop())
         {
             ctx.send(to, selected);
         }
     }
 
-    /// Another edge or a worker purges a row.
+    /// Removes a row at the request of another edge or a worker. Only a worker gets a confirmation.
     pub fn purge<P: FrontHost>(
         &mut self,
         from: NodeId,
@@ -300,17 +303,18 @@ impl Edge {
         }
     }
 
-    /// No process listens where a request went: it goes to another node, if there is one.
+    /// Handles a refused connection: sends the request to another origin node if possible, and otherwise
+    /// fails it.
     pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
-        let Some(passed) =
-            self.passed.get_mut(id.0).filter(|passed| self.route.node(passed.endpoint) == from)
+        let Some(forwarded) =
+            self.forwarded.get_mut(id.0).filter(|forwarded| self.route.node(forwarded.endpoint) == from)
         else {
             return;
         };
-        let asked = (passed.request.key, passed.steps.is_some() || passed.request.needs_primary());
-        match self.route.other_than(passed.endpoint, asked, ctx.monotonic()) {
+        let asked = (forwarded.request.key, forwarded.steps.is_some() || forwarded.request.needs_primary());
+        match self.route.other_than(forwarded.endpoint, asked, ctx.monotonic()) {
             Some(other) => {
-                passed.endpoint = other;
+                forwarded.endpoint = other;
                 self.send(id, ctx);
             }
             None => self.give_up(id, Outcome::REFUSED, ctx),
@@ -318,7 +322,8 @@ impl Edge {
     }
 
     pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
-        let there = self.passed.iter().filter(|(_, passed)| self.route.node(passed.endpoint) == from);
+        let there =
+            self.forwarded.iter().filter(|(_, forwarded)| self.route.node(forwarded.endpoint) == from);
         for id in there.map(|(id, _)| OperationId(*id)).collect::<Vec<_>>() {
             self.give_up(id, Outcome::RESET, ctx);
         }
@@ -333,8 +338,8 @@ impl Edge {
     }
 
     fn give_up<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
-        if let Some(passed) = self.passed.get(id.0) {
-            self.route.avoid(passed.endpoint, ctx.monotonic());
+        if let Some(forwarded) = self.forwarded.get(id.0) {
+            self.route.avoid(forwarded.endpoint, ctx.monotonic());
         }
         self.on_response(Response::ended(id, outcome), ctx);
     }
@@ -354,7 +359,11 @@ impl Holder for Edge {
     }
 
     fn pending(&self, _medium: Medium<()>, visit: Visit) {
-        visit_writes(self.passed.iter().map(|(_, passed)| &passed.request), Custody::InTransit, visit);
+        visit_writes(
+            self.forwarded.iter().map(|(_, forwarded)| &forwarded.request),
+            Custody::InTransit,
+            visit,
+        );
     }
 
     fn show(&self, at: &mut Inspection) -> bool {

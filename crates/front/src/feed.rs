@@ -1,4 +1,5 @@
-//! How changes get from the node that has them to one that follows it.
+//! The messages that feed changes to a follower: queue deliveries, binlog tailing, and memory store
+//! replication.
 
 use crate::message::{CLASS_CHECK, CLASS_FEED, CLASS_FEED_ASKED};
 use faultline_engine::{SimTime, Ticket, Transport};
@@ -8,61 +9,64 @@ use std::rc::Rc;
 
 #[derive(Clone, Debug)]
 pub enum FeedMessage {
-    /// Worker to queue: the next message. It is answered when there is one, or after a while.
+    /// Worker to queue: requests the next message. The queue replies when one is available, or when the long
+    /// poll ends.
     Receive {
         ticket: Ticket,
     },
-    /// And back, with the number by which it is deleted.
+    /// Queue to worker: a message with the number by which to delete it, or `None` if the poll found nothing.
     Received {
         ticket: Ticket,
         message: Option<(u64, Request)>,
     },
-    /// Worker to queue: this message is done.
+    /// Worker to queue: acknowledges and deletes a message.
     Delete {
         number: u64,
     },
-    /// The same for many at once, as RabbitMQ's acknowledgement with `multiple`.
+    /// Worker to queue: acknowledges many messages at once, like RabbitMQ's acknowledgement with `multiple`.
     DeleteAll {
         numbers: Rc<[u64]>,
     },
-    /// Worker to a queue with connections: this message has failed, and is to be delivered again. Only one that was begun counts as a delivery.
+    /// Worker to queue: returns a message for redelivery. It counts as a delivery only if processing had
+    /// begun.
     Reject {
         number: u64,
         was_begun: bool,
     },
-    /// The same worker's heartbeat, with the messages that it holds if it keeps a list of them.
+    /// Worker to queue: a heartbeat, with the messages that the worker holds if it tracks them.
     Alive {
         held: Option<Rc<[u64]>>,
     },
-    /// The same worker has given up its connection. What was delivered before this time is void.
+    /// Worker to queue: the worker has reconnected, so its deliveries up to time `at` are void.
     Reconnect {
         at: SimTime,
     },
-    /// Queue to worker: its connection was closed, and its messages go to others.
+    /// Queue to worker: the connection was closed, and the worker's messages will be redelivered.
     Closed,
-    /// Connector to a server of a database: what was written after this version.
+    /// Connector to database server: requests the writes after version `after`.
     Tail {
         ticket: Ticket,
         after: u64,
     },
-    /// And back, with the version to ask for next; none from a server that is not the primary.
+    /// Database server to connector: changed rows and the version to resume from, which is `None` if the
+    /// server is not the primary.
     Changes {
         ticket: Ticket,
         rows: Rc<[(KeyId, Cell)]>,
         upto: Option<u64>,
     },
-    /// The primary of a memory store to its replica, again and again: it is there, since this epoch, and has sent so many rows.
+    /// Memory store primary to replica: a periodic heartbeat with the primary's epoch and replication offset.
     Beat {
         epoch: u64,
         sent: u64,
     },
-    /// The same: a row was written.
+    /// Memory store primary to replica: one written row.
     Row {
         epoch: u64,
         key: KeyId,
         cell: Cell,
     },
-    /// The replica asks for all rows, and gets them.
+    /// Memory store replica to primary: requests a full snapshot.
     Resync,
     Snapshot {
         epoch: u64,
@@ -110,7 +114,7 @@ impl FeedMessage {
         (HEADER_BYTES + 20).saturating_add(payload)
     }
 
-    /// The events that it hands over.
+    /// Returns the number of events that this message delivers.
     pub fn events(&self) -> usize {
         match self {
             FeedMessage::Received { message, .. } => message.iter().len(),

@@ -1,8 +1,9 @@
-//! The rate limit of a load balancer or a service: it counts each client's requests, and rejects those over the limit.
+//! The rate limiter of a load balancer or service: it counts each client's requests, and rejects those over
+//! the limit.
 //!
-//! Each node can count for itself. A client whose requests are spread over three nodes then gets three times its limit. Or all
-//! nodes count in one cache, as with a script in Redis, which costs each request a round trip. If that cache does not answer,
-//! requests pass uncounted (the limiter fails open).
+//! Each node can count locally. A client whose requests are spread over three nodes then gets three times its
+//! limit. Alternatively, all nodes count in one cache, as with a script in Redis, which costs each request a
+//! round trip. If that cache does not answer, requests pass uncounted (the limiter fails open).
 
 use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
 use faultline_call::limiter::{Limit, Limiter};
@@ -12,20 +13,20 @@ use faultline_workload::operation::{Cause, Request, Response};
 use faultline_workload::steps::Steps;
 use std::rc::Rc;
 
-/// How long a request waits for a shared counter, and how many may.
+/// Time that a request waits for a shared rate limit counter before it passes uncounted.
 const COUNT_TIMEOUT: SimDuration = SimDuration::from_ms(50);
 const WAITING_MAX: usize = 16_384;
 
 pub struct Limiting {
     pub limit: Limit,
-    /// The nodes of the cache that counts; none if each node counts for itself.
+    /// The cache nodes that hold the shared counters. Empty if each node counts locally.
     pub counters: Vec<NodeId>,
 }
 
 /// A request with its sender, and with all of its steps if it has several.
 pub type Arrival = (NodeId, Request, Option<Steps>);
 
-/// The limiters of all clients.
+/// The rate limiter state of each client.
 #[derive(Clone, Default)]
 pub struct Counters(Table<Limiter>);
 
@@ -34,7 +35,7 @@ impl Counters {
         self.0.entry(client.into(), Limiter::default).allows(limit, now)
     }
 
-    /// A cache answers a [`FrontMessage::Count`]. Each sender's limit has counters of its own.
+    /// Answers a [`FrontMessage::Count`] at a cache. Each distinct limit has its own counters.
     pub fn answer<P: FrontHost>(
         &mut self,
         from: NodeId,
@@ -56,7 +57,7 @@ pub struct Gate {
 }
 
 impl Gate {
-    /// The requests that wait for a shared counter.
+    /// Returns the requests that wait for a shared rate limit counter.
     pub(crate) fn queued(&self) -> impl Iterator<Item = &Arrival> {
         self.waiting.iter()
     }
@@ -69,7 +70,8 @@ impl Gate {
         self.waiting.restarted(ctx.incarnation());
     }
 
-    /// The request, if it passes now.
+    /// Applies the rate limit. Returns the request if it passes now, or `None` if it is rejected or waits for
+    /// a shared counter.
     pub fn on_request<P: FrontHost>(&mut self, arrival: Arrival, ctx: &mut Context<P>) -> Option<Arrival> {
         let (Limiting { limit, counters }, client) = (&*self.settings, arrival.1.id.trunk().client());
         if counters.is_empty() {
@@ -89,7 +91,8 @@ impl Gate {
         }
     }
 
-    /// The cache has answered, or has refused the connection.
+    /// Resolves a waiting request once the counter cache has answered or refused the connection. Returns the
+    /// request if it passes.
     pub fn on_counted<P: FrontHost>(
         &mut self,
         ticket: Ticket,
@@ -99,7 +102,7 @@ impl Gate {
         decide(self.waiting.remove(ticket)?, is_allowed, ctx)
     }
 
-    /// The requests that pass because the cache has not answered.
+    /// Returns the requests that pass uncounted because the counter cache has timed out.
     pub fn time_out<P: FrontHost>(&mut self, ctx: &mut Context<P>) -> Vec<Arrival> {
         self.waiting.timer_fired();
         let mut passing = Vec::new();

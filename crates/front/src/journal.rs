@@ -1,4 +1,4 @@
-//! What a queue, a search index, a memory store and a connector keep on their disks.
+//! The on-disk journal of a queue, a search index, a memory store or a connector.
 
 use faultline_workload::operation::{Cell, KeyId, Request};
 use std::collections::BTreeMap;
@@ -6,16 +6,16 @@ use std::rc::Rc;
 
 #[derive(Clone)]
 pub enum JournalRecord {
-    /// A message of a queue, or a write in the translog of an index, by its number; none when it is gone.
+    /// Stores a queue message or an index's translog write under its number. `None` deletes the entry.
     Message(u64, Option<Request>),
-    /// The same, moved to the dead letters.
+    /// Moves the queue message with this number to the dead letters.
     DeadLetter(u64),
     Row(KeyId, Cell),
-    /// These rows in place of all others.
+    /// Replaces all stored rows.
     Snapshot(Rc<[(KeyId, Cell)]>),
-    /// How far a connector has read the binlog of a shard.
+    /// A shard number, and the binlog version up to which a connector has read that shard.
     Position(u16, u64),
-    /// The role of a node of a memory store, and when it last took over.
+    /// A memory store node's role, and the epoch of its last takeover.
     Role {
         is_primary: bool,
         epoch: u64,
@@ -28,12 +28,12 @@ pub struct Journal {
     pub dead_letters: u64,
     pub rows: BTreeMap<KeyId, Cell>,
     pub positions: BTreeMap<u16, u64>,
-    /// Whether it is a primary, and its epoch; none until its role has changed.
+    /// Whether the memory store node is primary, and its epoch. `None` until its role first changes.
     pub role: Option<(bool, u64)>,
 }
 
 impl Journal {
-    /// The journal on a disk, or an empty one if nothing was written yet.
+    /// Returns the journal on a disk, or an empty journal if nothing has been written.
     pub(crate) fn on(disk: &dyn std::any::Any) -> &Journal {
         static EMPTY: Journal = Journal::EMPTY;
         disk.downcast_ref().unwrap_or(&EMPTY)

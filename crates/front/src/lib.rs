@@ -1,12 +1,14 @@
-//! What stands between people and the stores, and what the stores' data is copied to.
+//! The parts between users and the stores, and the parts that receive copies of the stores' data.
 //!
-//! An [`edge`] of a CDN and a [`balancer`] pass requests on, the latter through a [`gate`] if it limits rates. [`application`] does
-//! the steps of a request, and the [`autoscaler`] starts more of its processes. [`cache`] remembers rows for it, [`write_behind`] brings
-//! them to a store later, and a [`memory_store`] is a cache that is the store itself. A [`consumer`] takes events out of a log, a
-//! [`queue`] or a binlog, and brings them to stores, to a [`search_index`] or to a [`third_party`]. An [`aggregator`] adds the
-//! events of a [`counted`] log or queue up, and brings the sums there.
+//! A CDN [`edge`] and a [`balancer`] forward requests, the latter through a [`gate`] if it limits rates.
+//! [`application`] runs the steps of a request, and the [`autoscaler`] starts more of its processes.
+//! [`cache`] caches rows for it, [`write_behind`] flushes cached writes to a store later, and a
+//! [`memory_store`] is a cache that is itself the store. A [`consumer`] reads events from a log, a [`queue`]
+//! or a binlog, and writes them to stores, a [`search_index`] or a [`third_party`]. An [`aggregator`] sums
+//! the events of a [`counted`] log or queue, and writes the sums to the same kinds of part.
 //!
-//! [`message`] and [`feed`] are what they say to each other, [`journal`] what they keep on disk, [`settings`] what they are set up with.
+//! [`message`] and [`feed`] define the messages, [`journal`] the disk records, and [`settings`] the
+//! configuration.
 
 pub mod aggregator;
 pub mod application;
@@ -15,7 +17,6 @@ pub mod balancer;
 pub mod cache;
 pub mod consumer;
 pub mod counted;
-mod courses;
 mod describe;
 pub mod edge;
 pub mod feed;
@@ -23,6 +24,7 @@ pub mod gate;
 pub mod journal;
 pub mod memory_store;
 pub mod message;
+mod multi_step;
 mod publishers;
 pub mod queue;
 mod read_through;

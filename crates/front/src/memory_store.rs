@@ -26,7 +26,7 @@ use crate::settings::CacheNodes;
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream};
 use faultline_event_log::settings::Sync;
-use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit};
+use faultline_workload::holding::{Custody, Held, Holder, Inspection, Medium, StorageState, Visit};
 use faultline_workload::operation::{
     Cause, Cell, KeyId, Number, OperationKind, Request, Response, ServedBy, Versioned,
 };
@@ -36,48 +36,48 @@ use std::rc::Rc;
 const TICK: SimDuration = SimDuration::from_ms(250);
 /// The interval of Sentinel's `PING`.
 const PING: SimDuration = SimDuration::from_ms(1_000);
-/// Writes that wait for the disk at most.
+/// Maximum number of writes that may wait for an fsync.
 const UNSYNCED_MAX: usize = 4_096;
 
 pub struct MemorySettings {
-    /// When the append-only file is saved; none if there is no such file.
+    /// The fsync policy of the append-only file, or `None` if the store has no persistence.
     pub persistence: Option<Sync>,
     pub expiry: Option<SimDuration>,
-    /// How long a primary may be silent until it counts as down.
+    /// How long a primary may be silent before it counts as down.
     pub failover: SimDuration,
-    /// The time from then until callers are sent to the replica.
+    /// The delay between declaring a primary down and directing callers to its replica.
     pub promotion: SimDuration,
-    /// Which of the first primaries has each key.
+    /// The mapping from keys to the initial primaries.
     pub shards: CacheNodes,
     pub callers: Vec<NodeId>,
     pub service: Distribution,
 }
 
-/// What a replica believes of its primary.
+/// A replica's view of its primary's health.
 #[derive(Clone, Copy)]
 enum Watch {
     Alive,
-    /// Since the first ping without an answer, or since the connection was reset.
+    /// The primary has been silent since this time: its first unanswered ping, or a connection reset.
     Silent(SimTime),
 }
 
 #[derive(Clone)]
 pub struct MemoryStore {
     settings: Rc<MemorySettings>,
-    /// The first primary and its replica, of which this node is one.
+    /// The initial primary and its replica, one of which is this node. `None` without replication.
     pair: Option<(NodeId, NodeId)>,
     is_primary: bool,
-    /// When its primary took over.
+    /// The current primary's epoch: the time of its takeover in nanoseconds, or zero for the initial primary.
     epoch: u64,
-    /// The replication offset, counted in rows; none if the replica has to copy all rows.
+    /// The replication offset, counted in rows. `None` if the replica needs a full resync.
     sent: Option<u64>,
     watch: Watch,
     pinged_at: SimTime,
     ticked_at: SimTime,
-    /// When callers may hear that this node has taken over.
+    /// The earliest time at which this node announces its takeover to callers.
     announce_at: SimTime,
     synced_at: SimTime,
-    /// The version of a row is the time of its write.
+    /// The stored rows. A row's version is the time of its write.
     rows: BTreeMap<KeyId, Cell>,
     last_version: u64,
     unsynced: VecDeque<(NodeId, Response)>,
@@ -104,17 +104,18 @@ impl MemoryStore {
         }
     }
 
-    /// Since when it is the primary, if it is one. Of two, the later one counts.
+    /// Returns the time of this node's takeover, or `None` if it is not a primary. Of two primaries, the
+    /// later one wins.
     pub fn primary_since(&self) -> Option<u64> {
         self.is_primary.then_some(self.epoch)
     }
 
-    /// False also before its first start, when it has no role yet.
+    /// Returns whether this node is a replica. False before its first start, when it has no role yet.
     pub(crate) fn is_replica(&self) -> bool {
         !self.is_primary && (self.sent.is_some() || self.ticked_at > SimTime::ZERO)
     }
 
-    /// Whether the node with this number is one for a key.
+    /// Returns whether node `own` belongs to the shard that holds `key`.
     pub fn is_for(&self, own: NodeId, key: KeyId) -> bool {
         self.settings.shards.of(key) == self.pair.map_or(own, |(first, _)| first)
     }
@@ -127,7 +128,7 @@ impl MemoryStore {
         self.rows.len()
     }
 
-    /// A row, unless it has expired.
+    /// Returns a row, or an empty cell if it is missing or has expired.
     pub fn row(&self, key: KeyId, now: SimTime) -> Cell {
         let has_expired =
             |cell: &Cell| self.settings.expiry.is_some_and(|expiry| cell.content.version + expiry.0 <= now.0);
@@ -138,7 +139,7 @@ impl MemoryStore {
         self.settings.service.sample(stream)
     }
 
-    /// Takes a row that is there when the run begins.
+    /// Loads an initial row, if this node's shard holds its key.
     pub fn load<P: FrontHost>(&mut self, key: KeyId, number: Number, ctx: &mut Context<P>) {
         let cell = Cell { content: Versioned::initial(number), ..Cell::default() };
         if !self.is_for(ctx.id(), key) {
@@ -164,12 +165,13 @@ impl MemoryStore {
         ctx.set_timer(TICK, FrontTimer::Tick);
     }
 
-    /// A shard is named by its first primary. A node without a replica is a shard of its own.
+    /// Returns the node's shard ID, which is the node ID of the shard's initial primary.
     fn shard_of(&self, own: NodeId) -> u16 {
         self.pair.map_or(own, |(first, _)| first).0
     }
 
-    /// A primary says so again and again: one that was replaced without noticing counts again when its successor is gone.
+    /// Reports to the lost-write checker that this node is primary. The report repeats, so that a primary
+    /// that was replaced unawares counts again if its successor dies.
     fn report_leading<P: FrontHost>(&self, ctx: &mut Context<P>) {
         if self.is_primary {
             ctx.report(Report::Leads {
@@ -284,7 +286,8 @@ impl MemoryStore {
             self.synced_at = now;
             ctx.disk_sync_background();
         }
-        // After its own pause, it cannot tell whether the primary was silent (Sentinel's TILT mode).
+        // // After its own pause, the replica cannot tell whether the primary was silent (Sentinel's TILT
+        // mode).
         if now.since(std::mem::replace(&mut self.ticked_at, now)) > PING {
             self.watch = Watch::Alive;
         }
@@ -295,7 +298,7 @@ impl MemoryStore {
         if let (true, Some(pair), Some(peer)) = (self.is_primary, self.pair, self.peer(ctx.id())) {
             ctx.send(peer, FeedMessage::Beat { epoch: self.epoch, sent: self.sent.unwrap_or(0) });
             let has_changed = self.epoch > 0 || !ctx.is_first_start();
-            // Again and again, because a caller that starts again knows only the first primary.
+            // // Repeat on every tick, because a restarted caller knows only the initial primary.
             for caller in self.settings.callers.iter().filter(|_| has_changed && now >= self.announce_at) {
                 ctx.send(*caller, FrontMessage::Primary { pair });
             }
@@ -305,7 +308,8 @@ impl MemoryStore {
 }
 
 impl MemoryStore {
-    /// Takes the next step towards a failover, if one is due. The primary's beats stand for its answers to pings.
+    /// Takes the next step towards a failover, if one is due. The primary's heartbeats stand in for its
+    /// replies to pings.
     fn watch_primary<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         let (now, settings) = (ctx.monotonic(), Rc::clone(&self.settings));
         if now.since(self.pinged_at) >= PING {
@@ -330,7 +334,7 @@ impl MemoryStore {
         }
     }
 
-    /// The role is saved, as Sentinel rewrites a server's configuration file.
+    /// Changes the node's role and persists it, as Sentinel rewrites a server's configuration file.
     fn take_role<P: FrontHost>(&mut self, is_primary: bool, ctx: &mut Context<P>) {
         self.is_primary = is_primary;
         ctx.disk_append(JournalRecord::Role { is_primary, epoch: self.epoch });
@@ -383,7 +387,7 @@ impl<P: FrontHost> Server<P> for MemoryStore {
 impl Holder for MemoryStore {
     type Disk = Journal;
 
-    /// A row that has expired is visited too, because the store still has it.
+    /// Visits a stored row even if it has expired, because the store still holds it.
     fn row(&self, medium: Medium<Journal>, key: KeyId, visit: Visit) {
         let rows = match medium {
             Medium::Memory => &self.rows,
@@ -406,7 +410,7 @@ impl Holder for MemoryStore {
         for key in if at.is_tally { at.stored_as.to_vec() } else { vec![at.key] } {
             let durable = Journal::on(at.disk).rows.get(&key).map(|cell| cell.content).unwrap_or_default();
             let shown = if at.is_up { MemoryStore::row(self, key, at.now).content } else { durable };
-            at.content(&shown, if durable == shown { Keeping::Durable } else { Keeping::InMemory });
+            at.content(&shown, if durable == shown { StorageState::Durable } else { StorageState::InMemory });
         }
         true
     }

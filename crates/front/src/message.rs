@@ -1,4 +1,4 @@
-//! What load balancers, services, caches and workers say to each other, set timers for and report.
+//! The messages, timers, completion tokens and events of load balancers, services, caches and workers.
 
 use crate::application::SagaRecord;
 use crate::feed::FeedMessage;
@@ -13,105 +13,107 @@ use faultline_workload::operation::{
 use faultline_workload::steps::{Stepped, Steps};
 use faultline_workload::transaction::TransactionEvent;
 
-/// Anything that travels between them, ordinary requests and answers aside.
+/// A message between services, caches, load balancers and similar nodes, other than an ordinary request or
+/// response.
 #[derive(Clone, Copy, Debug)]
 pub enum FrontMessage {
-    /// Service to cache: a row, for this operation.
+    /// Service to cache: looks up a row for operation `id`.
     Get {
         id: OperationId,
         key: KeyId,
     },
-    /// And back, if it is there.
+    /// Cache to service: the result of a lookup, or `None` on a miss.
     Found {
         id: OperationId,
         cell: Option<Cell>,
     },
-    /// Service to cache: keep this row.
+    /// Service to cache: stores a row.
     Put {
         id: OperationId,
         key: KeyId,
         cell: Cell,
     },
-    /// Service to cache: forget it.
+    /// Service to cache: invalidates a row.
     Remove {
         id: OperationId,
         key: KeyId,
     },
-    /// And back, for either.
+    /// Cache to caller: confirms a `Put`, `Remove` or `Remember`.
     Done {
         id: OperationId,
     },
-    /// Load balancer to a backend: are you there? In this round of checks.
+    /// Load balancer to backend: a health check that the process itself must answer.
     Check {
         round: u32,
     },
-    /// The same, by opening a connection and nothing more.
+    /// A health check that only opens a connection to the backend's machine.
     Connect {
         round: u32,
     },
-    /// And back, for either.
+    /// The reply to a successful `Check` or `Connect` health check.
     Healthy {
         round: u32,
     },
-    /// To a shared cache: count a request of this client.
+    /// Rate limiter to shared cache: counts one request of `client` against `limit`.
     Count {
         ticket: Ticket,
         client: u32,
         limit: Limit,
     },
-    /// And back.
+    /// Shared cache to rate limiter: whether the counted request is within the limit.
     Counted {
         ticket: Ticket,
         is_allowed: bool,
     },
-    /// A node of a search index to each of the others: your hits for this search.
+    /// Search coordinator to another index shard: requests its hits for a search.
     Query {
         id: OperationId,
         key: KeyId,
     },
-    /// And back, with the row if that node has it.
+    /// Index shard to search coordinator: the matching row, if this shard has it.
     Hits {
         id: OperationId,
         cell: Option<Cell>,
     },
-    /// Autoscaler to a process: how many requests have you had? And back.
+    /// Autoscaler to process: requests the number of requests since the last poll.
     Poll,
     Polled {
         requests: u64,
     },
-    /// The same for the core time that it has used.
+    /// Autoscaler to process: requests the CPU time used since the last poll.
     PollCpu,
     PolledCpu {
         busy: SimDuration,
     },
-    /// Autoscaler to a load balancer: of the processes from `first` on, so many are in service, and the others up to `last` are not.
+    /// Autoscaler to load balancer: of the processes from `first` to `last`, only the first `serving` are in
+    /// service.
     Scaled {
         first: NodeId,
         last: NodeId,
         serving: u16,
     },
-    /// A memory store to its callers: of this pair of nodes, the sender is the primary.
+    /// Memory store to its callers: the sender is now the primary of `pair`.
     Primary {
         pair: (NodeId, NodeId),
     },
-    /// Worker to cache: have you seen the event with this identity?
+    /// Worker to cache: asks whether the event with this ID was already processed.
     HasSeen {
         id: OperationId,
         event: u64,
     },
-    /// And back.
+    /// Cache to worker: whether an event was already processed.
     Seen {
         id: OperationId,
         is_seen: bool,
     },
-    /// Worker to cache: this event is done. The answer is `Done`.
+    /// Worker to cache: records an event as processed. The reply is `Done`.
     Remember {
         id: OperationId,
         event: u64,
     },
 }
 
-/// Message classes of this module.
+/// The message class of cache lookups and similar requests. The other classes of this crate follow it.
 pub const CLASS_LOOK_UP: u8 = 50;
 pub const CLASS_LOOKED_UP: u8 = 51;
 pub const CLASS_CHECK: u8 = 52;
@@ -154,12 +156,12 @@ impl FrontMessage {
         (HEADER_BYTES + 20).saturating_add(payload)
     }
 
-    /// Whether a request waits for it.
+    /// Returns whether this message is a reply that a request waits for.
     pub fn is_answer(&self) -> bool {
         self.class() == CLASS_LOOKED_UP
     }
 
-    /// The operation that it is about.
+    /// Returns the operation that a cache read or write message belongs to, or `None` for other messages.
     pub fn operation(&self) -> Option<OperationId> {
         match self {
             FrontMessage::Get { id, .. }
@@ -172,134 +174,138 @@ impl FrontMessage {
     }
 }
 
-/// What they set timers for.
+/// A timer set by a load balancer, service, cache, worker or similar part.
 #[derive(Clone, Copy, Debug)]
 pub enum FrontTimer {
-    /// The oldest call may have run out of time.
+    /// The oldest call in flight may have timed out.
     Calls,
-    /// The oldest question to a cache may have.
+    /// The oldest cache lookup may have timed out.
     LookUps,
-    /// The first that waits for a connection may have waited too long.
+    /// The oldest wait for a pooled connection may have timed out.
     Pool,
-    /// An operation is tried again; the number of the attempt.
+    /// The backoff before retry number `attempt` of an operation has ended.
     Again {
         id: OperationId,
         attempt: u8,
     },
-    /// A program goes on after a pause.
+    /// A request resumes its instructions after a `wait` or a retry backoff.
     Resume {
         id: OperationId,
     },
-    /// A load balancer begins a round of checks.
+    /// A load balancer begins a round of health checks.
     Check,
-    /// A row is due that a cache writes behind.
+    /// A write-behind cache has a row that is due to be flushed.
     Due,
-    /// A worker says that it is there.
+    /// A worker sends its consumer group heartbeat.
     Alive,
-    /// Its oldest question to a broker may have run out of time; one that was refused is asked again.
+    /// A worker's oldest request to its event source may have timed out.
     Asked,
     Retry,
-    /// It tells the log how far it is.
+    /// A worker commits its offsets.
     Tell,
-    /// The oldest question to a shared counter may have run out of time.
+    /// The oldest request to a shared rate limit counter may have timed out.
     Counts,
-    /// What a queue, an index, a memory store or an autoscaler does at an interval.
+    /// The periodic tick of a queue, index, memory store, autoscaler or queue worker.
     Tick,
-    /// A provider has worked on a call.
+    /// A third-party provider has finished processing a call.
     Served {
         ticket: Ticket,
     },
 }
 
-/// Work that has had its turn on a core or on a disk.
+/// A token that identifies a completed piece of CPU work or disk sync.
 #[derive(Clone, Copy, Debug)]
 pub enum FrontToken {
-    /// The first event of a partition is ready to be written.
+    /// A worker has finished the CPU work for a partition's next event, which can now be written to the
+    /// stores.
     Processed { partition: u16, generation: u64 },
-    /// Every answer of a broker that had arrived by this time has been read.
+    /// All replies from a worker's event source that arrived by this time have been handled, so older
+    /// requests can time out.
     QuestionsExpire(SimTime),
-    /// The same for the answers of stores.
+    /// All store replies that arrived by this time have been handled, so older calls can time out.
     CallsExpire(SimTime),
-    /// The log of a service has the next write of this saga.
+    /// A saga's log record for its next write is on disk.
     SagaLogged { id: OperationId },
-    /// The journal has the oldest write that waits for it.
+    /// The oldest write that waits for a journal sync is on disk.
     Journalled,
 }
 
-/// Something worth telling.
+/// An event that a service, cache, load balancer, worker or similar node reports to observers.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum FrontEvent {
-    /// A load balancer sends nothing more to a backend that missed its checks, or failed.
+    /// A load balancer took a backend out of rotation, after missed health checks or failed requests.
     Out {
         balancer: NodeId,
         backend: NodeId,
         by_check: bool,
     },
-    /// And sends to it again.
+    /// A load balancer put a backend back into rotation.
     Back {
         balancer: NodeId,
         backend: NodeId,
     },
-    /// A service's circuit breaker for one that it calls opened, or closed again.
+    /// A service's circuit breaker for one of its callees opened.
     BreakerOpened {
         service: NodeId,
     },
     BreakerClosed {
         service: NodeId,
     },
-    /// A cache has taken a write that its store gets later; its version there.
+    /// A write-behind cache accepted a write, with the version that the cache assigned.
     Taken {
         key: KeyId,
         content: Versioned,
     },
-    /// A service is about to write a row, for a request that has seen this in it.
+    /// A service is about to write a row, based on the version `seen` that the same request read or wrote
+    /// earlier.
     BuildsUpon {
         id: OperationId,
         key: KeyId,
         seen: Versioned,
     },
-    /// An event log has a write that its store gets later; its version there.
+    /// An event log, queue or memory store accepted a write, with the version that it assigned.
     Logged {
         key: KeyId,
         content: Versioned,
     },
-    /// A store does not answer a worker, and does so again.
+    /// A worker's writes to a store have failed several times in a row.
     StoreGone {
         worker: NodeId,
     },
     StoreBack {
         worker: NodeId,
     },
-    /// A worker has tried an event as often as it may, and goes on without it.
+    /// A worker skipped an event, because it ran out of attempts or the event was malformed.
     Skipped {
         worker: NodeId,
     },
-    /// A service reports what it has done for a program.
+    /// A service reports a transaction event of a request program to the checkers.
     Transaction(TransactionEvent),
-    /// A store has taken a write that a service has still to tell others of.
+    /// A store accepted a write, and the service has yet to notify other components of it.
     Stored {
         key: KeyId,
         write: u64,
     },
-    /// A connector has read a write from a binlog.
+    /// A change-data-capture connector has read a write from a binlog.
     Captured {
         key: KeyId,
         write: u64,
     },
-    /// A write has taken effect in the derived copy that this node belongs to.
+    /// A write has taken effect in the derived data store, such as a search index, that `node` belongs to.
     Applied {
         node: NodeId,
         key: KeyId,
         write: u64,
     },
-    /// An event with this time is about to be sent to the [counted](crate::counted) log or queue of this node.
+    /// An event with timestamp `at` is about to be sent to the [counted](crate::counted) log or queue
+    /// `channel`.
     Offered {
         channel: NodeId,
         id: u64,
         key: KeyId,
         at: SimTime,
     },
-    /// What has become of it.
+    /// The outcome of sending an event to a log or queue whose events are aggregated.
     Published {
         channel: NodeId,
         id: u64,
@@ -311,17 +317,17 @@ pub enum FrontEvent {
     Admitted {
         client: u32,
     },
-    /// A request goes on writing, so long after the lease of its lock has ended.
+    /// A request writes `late_ms` after the lease of its lock expired.
     LeaseOver {
         service: NodeId,
         late_ms: u32,
     },
-    /// A store has seen a higher fencing token than this one.
+    /// A store refused a write because it has seen a fencing token higher than `token`.
     TokenRefused {
         service: NodeId,
         token: u64,
     },
-    /// A queue has given up on a message.
+    /// A queue moved a message to the dead letters.
     DeadLetter {
         queue: NodeId,
     },
@@ -329,12 +335,12 @@ pub enum FrontEvent {
     Promoted {
         node: NodeId,
     },
-    /// An autoscaler has found a process dead.
+    /// An autoscaler found a process dead, and will replace it.
     Replaces {
         autoscaler: NodeId,
         process: NodeId,
     },
-    /// An autoscaler wants another number of processes.
+    /// An autoscaler changed its desired number of processes.
     Scales {
         autoscaler: NodeId,
         from: u16,
@@ -343,7 +349,7 @@ pub enum FrontEvent {
 }
 
 impl FrontEvent {
-    /// A word for the trace hash.
+    /// Encodes the event as one word for the trace hash.
     pub fn word(&self) -> u64 {
         let word = |kind: u64, node: NodeId, other: NodeId, more: u64| {
             kind << 40 ^ u64::from(node.0) << 24 ^ u64::from(other.0) << 8 ^ more
@@ -382,7 +388,7 @@ impl FrontEvent {
     }
 }
 
-/// A process that can contain them.
+/// A process type that can host the roles of this crate.
 pub trait FrontHost:
     LogHost
     + Process<

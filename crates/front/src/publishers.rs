@@ -4,19 +4,20 @@ use crate::message::FrontHost;
 use crate::settings::Publishing;
 use faultline_engine::{Context, NodeId, Ticket};
 use faultline_event_log::message::{LogRefusal, LogTimer};
-use faultline_event_log::producer::{Fate, Producer, Told};
+use faultline_event_log::producer::{DeliveryOutcome, OnDelivery, Producer};
 use faultline_workload::holding::{Holder, Medium, Visit};
 use faultline_workload::operation::{OperationId, Request};
 use std::rc::Rc;
 
-/// What has become of an event, and the place of its log among those that the process writes to.
-pub(crate) type Published = (usize, OperationId, Fate);
+/// The outcome of publishing an event: the index of its log, its operation ID, and its fate.
+pub(crate) type Published = (usize, OperationId, DeliveryOutcome);
 
 #[derive(Clone)]
 pub(crate) struct Publishers(Vec<Producer>);
 
 impl Publishers {
-    /// A consumer that also writes to the log which it reads begins at slot 1, so that it can tell the answers apart.
+    /// Creates one producer per log, numbered from `first_slot`. A consumer that writes to the log that it
+    /// reads starts at slot 1, to tell the replies apart.
     pub fn new<'s>(logs: impl Iterator<Item = &'s Publishing>, node: NodeId, first_slot: u8) -> Publishers {
         let producer = |(to, slot): (&Publishing, u8)| {
             Producer::new(Rc::clone(&to.log), to.producing, node.index()).in_slot(slot)
@@ -24,7 +25,7 @@ impl Publishers {
         Publishers(logs.zip(first_slot..).map(producer).collect())
     }
 
-    /// For each event that they hold, the broker that it waits for.
+    /// Returns the broker that each unacknowledged event waits for.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.0.iter().flat_map(Producer::awaited)
     }
@@ -37,7 +38,7 @@ impl Publishers {
         self.0.iter_mut().for_each(|producer| producer.on_start(ctx));
     }
 
-    /// Sends an event to the partition of its row, or so many partitions further on.
+    /// Publishes an event to its key's partition, shifted by `further` partitions.
     pub fn write<P: FrontHost>(
         &mut self,
         (log, further): (usize, u8),
@@ -57,8 +58,8 @@ impl Publishers {
         (ticket, outcome): (Ticket, Result<u64, LogRefusal>),
         ctx: &mut Context<P>,
     ) -> Vec<Published> {
-        let act = |producer: &mut Producer, told: Told<P>, ctx: &mut Context<P>| {
-            producer.on_produced(ticket, outcome, told, ctx)
+        let act = |producer: &mut Producer, on_delivery: OnDelivery<P>, ctx: &mut Context<P>| {
+            producer.on_produced(ticket, outcome, on_delivery, ctx)
         };
         self.with(|producer| producer.writes_to(broker), act, ctx)
     }
@@ -66,16 +67,17 @@ impl Publishers {
     pub fn on_timer<P: FrontHost>(&mut self, timer: LogTimer, ctx: &mut Context<P>) -> Vec<Published> {
         self.with(
             |producer| producer.owns(timer),
-            |producer, told, ctx| producer.on_timer(timer, told, ctx),
+            |producer, on_delivery, ctx| producer.on_timer(timer, on_delivery, ctx),
             ctx,
         )
     }
 
-    /// A node has refused or reset the connection.
+    /// Handles a connection that a broker has refused or reset. Returns the events whose outcome this
+    /// decides.
     pub fn on_disconnected<P: FrontHost>(&mut self, node: NodeId, ctx: &mut Context<P>) -> Vec<Published> {
         self.with(
             |producer| producer.writes_to(node),
-            |producer, told, ctx| producer.on_disconnected(node, told, ctx),
+            |producer, on_delivery, ctx| producer.on_disconnected(node, on_delivery, ctx),
             ctx,
         )
     }
@@ -83,7 +85,7 @@ impl Publishers {
     fn with<P: FrontHost>(
         &mut self,
         is_meant: impl Fn(&Producer) -> bool,
-        act: impl FnOnce(&mut Producer, Told<P>, &mut Context<P>),
+        act: impl FnOnce(&mut Producer, OnDelivery<P>, &mut Context<P>),
         ctx: &mut Context<P>,
     ) -> Vec<Published> {
         let mut ended = Vec::new();

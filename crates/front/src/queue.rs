@@ -30,39 +30,42 @@ use crate::server::{Incoming, Server};
 use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream, Ticket};
 use faultline_workload::data::{Carried, Kinds};
-use faultline_workload::holding::{Custody, Holder, Inspection, Keeping, Medium, Value, Visit, visit_writes};
+use faultline_workload::holding::{
+    Custody, Holder, Inspection, Medium, StorageState, Value, Visit, visit_writes,
+};
 use faultline_workload::operation::{Cause, KeyId, Request, Response, ServedBy, Versioned};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
 const TICK: SimDuration = SimDuration::from_ms(100);
-/// A worker that finds nothing waits so long (long polling).
+/// How long a receive request waits for a message when the queue is empty (long polling).
 const RECEIVE_WAIT: SimDuration = SimDuration::from_ms(1_000);
-/// Messages that wait for the disk at most.
+/// Maximum number of messages that may wait for an fsync.
 const UNSYNCED_MAX: usize = 4_096;
-/// Heartbeat intervals without a message, after which a connection is closed.
+/// Number of silent heartbeat intervals after which the queue closes a connection.
 const MISSES_MAX: u8 = 2;
 
 /// The settings of a queue that ties deliveries to connections.
 #[derive(Clone, Copy, Debug)]
 pub struct Connection {
-    /// Unacknowledged messages that one thread of a worker may hold.
+    /// Maximum number of unacknowledged messages that one worker thread may hold.
     pub prefetch: usize,
     pub heartbeat: SimDuration,
-    /// The network gives up a connection that has stalled for this long.
+    /// Time after which the network drops a stalled connection.
     pub timeout: SimDuration,
 }
 
 pub struct QueueSettings {
-    /// The visibility time-out, or with a connection the consumer time-out.
+    /// The visibility time-out of a delivered message, or the consumer time-out if deliveries are tied to
+    /// connections.
     pub visibility: SimDuration,
     pub connection: Option<Connection>,
-    /// Deliveries after which a message is a dead letter.
+    /// Number of deliveries after which a message becomes a dead letter. `None` means no limit.
     pub deliveries_max: Option<u32>,
     pub is_ordered: bool,
     pub is_durable: bool,
     pub messages_max: usize,
-    /// Kinds of data that it takes in place of their stores.
+    /// The kinds of data whose writes the queue accepts in place of their stores.
     pub taken: Carried,
     pub data: Kinds,
     pub service: Distribution,
@@ -71,28 +74,29 @@ pub struct QueueSettings {
 #[derive(Clone, Copy)]
 struct Message {
     event: Request,
-    /// Deliveries that count towards the limit.
+    /// Number of deliveries that count towards the dead letter limit.
     deliveries: u32,
     was_delivered: bool,
-    /// Whether its worker's last heartbeat did not list it.
+    /// Whether the holding worker's last heartbeat failed to list this message.
     is_missed: bool,
-    /// The worker that has it, and until when.
+    /// The worker that holds this message, and the time when the delivery expires.
     holder: Option<(NodeId, SimTime)>,
 }
 
 #[derive(Clone)]
 pub struct Queue {
     settings: Rc<QueueSettings>,
-    /// By their numbers, which rise with time.
+    /// All undeleted messages, keyed by their numbers, which rise with time.
     messages: BTreeMap<u64, Message>,
-    /// Those that a worker can get, and those that one has, with the time at which they show again.
+    /// The numbers of the messages available for delivery. `hidden` has the delivered ones, with the time
+    /// when each reappears.
     visible: BTreeSet<u64>,
     hidden: BTreeSet<(SimTime, u64)>,
-    /// With order: all messages, by their rows. Only the first of a row is visible or hidden.
+    /// All messages of an ordered queue, indexed by key. Only a key's first message can be delivered.
     by_row: BTreeSet<(KeyId, u64)>,
     unsynced: VecDeque<(NodeId, u64, Request)>,
     receivers: VecDeque<(NodeId, Ticket, SimTime)>,
-    /// The open connections, each with the heartbeat intervals that have begun since its last message.
+    /// The open worker connections, each with the number of heartbeat intervals begun since its last message.
     connections: BTreeMap<NodeId, u8>,
     checked_at: SimTime,
     last_number: u64,
@@ -100,7 +104,7 @@ pub struct Queue {
     dead_letters: u64,
 }
 
-/// What an event makes of its row, in the order of the queue.
+/// Returns the row that an event produces, versioned by its message number.
 fn taken(number: u64, event: &Request) -> Versioned {
     event.written_blindly(number)
 }
@@ -123,17 +127,17 @@ impl Queue {
         }
     }
 
-    /// Messages that no worker has deleted, the oldest first, each with its number.
+    /// Returns the undeleted messages with their numbers, oldest first.
     pub fn messages(&self) -> impl ExactSizeIterator<Item = (u64, &Request)> {
         self.messages.iter().map(|(number, message)| (*number, &message.event))
     }
 
-    /// The messages that workers have got and not deleted: each with its worker and its number.
+    /// Returns the delivered but unacknowledged messages, each as its worker and message number.
     pub fn deliveries(&self) -> impl Iterator<Item = (NodeId, u64)> {
         self.hidden.iter().filter_map(|(_, number)| Some((self.messages.get(number)?.holder?.0, *number)))
     }
 
-    /// The numbers of the messages that were delivered before, and wait for a worker again.
+    /// Returns the numbers of the messages that wait for redelivery.
     pub fn requeued(&self) -> impl Iterator<Item = u64> {
         self.visible
             .iter()
@@ -141,7 +145,7 @@ impl Queue {
             .filter(|number| self.messages.get(number).is_some_and(|message| message.was_delivered))
     }
 
-    /// Deliveries after the first one, since it started.
+    /// Returns the number of redeliveries since the queue process started.
     pub fn redelivered(&self) -> u64 {
         self.redelivered
     }
@@ -154,7 +158,7 @@ impl Queue {
         self.messages.len() + self.unsynced.len() >= self.settings.messages_max
     }
 
-    /// Whether it takes writes of a row in place of its store.
+    /// Returns whether the queue accepts writes to `key` in place of its store.
     pub fn takes(&self, key: KeyId) -> bool {
         self.settings.taken.has(self.settings.data.of(key))
     }
@@ -173,7 +177,7 @@ impl Queue {
         ctx.set_timer(TICK, FrontTimer::Tick);
     }
 
-    /// Somebody sends a message.
+    /// Enqueues a producer's message, or refuses it if the queue is full.
     pub fn on_request<P: FrontHost>(&mut self, from: NodeId, event: Request, ctx: &mut Context<P>) {
         if !event.is_write() {
             return ctx.send(from, Response::failed(event.id, Cause::NoBackend));
@@ -181,7 +185,7 @@ impl Queue {
         if self.is_full() || self.unsynced.len() >= UNSYNCED_MAX || ctx.disk_falls_behind() {
             return ctx.send(from, Response::failed(event.id, Cause::Overloaded));
         }
-        // Later than any that it gave before it crashed.
+        // // Time-based numbers exceed any number assigned before a crash.
         self.last_number = ctx.monotonic().0.max(self.last_number + 1);
         if self.takes(event.key) {
             ctx.output(FrontEvent::Logged { key: event.key, content: taken(self.last_number, &event) });
@@ -223,7 +227,7 @@ impl Queue {
         self.by_row.range((key, 0)..=(key, u64::MAX)).next().map(|(_, number)| *number)
     }
 
-    /// Takes a message out, and writes down why.
+    /// Removes a message from the queue, and journals `record` if the queue is durable.
     fn remove<P: FrontHost>(&mut self, number: u64, record: JournalRecord, ctx: &mut Context<P>) {
         let Some(Message { event, holder, .. }) = self.messages.remove(&number) else { return };
         if let Some((_, until)) = holder {
@@ -259,10 +263,10 @@ impl Queue {
                 if let Some(message) = self.messages.get_mut(&number).filter(|_| !was_begun) {
                     message.deliveries -= 1;
                 }
-                self.take_back(number, ctx);
+                self.requeue(number, ctx);
             }
-            FeedMessage::Alive { held: Some(ref held) } => self.take_back_missing(from, held, ctx),
-            FeedMessage::Reconnect { at } => self.take_back_all(from, at, ctx),
+            FeedMessage::Alive { held: Some(ref held) } => self.requeue_missing(from, held, ctx),
+            FeedMessage::Reconnect { at } => self.requeue_all(from, at, ctx),
             _ => {}
         }
         self.deliver(ctx);
@@ -275,15 +279,16 @@ impl Queue {
             .is_some_and(|(holder, _)| holder == worker)
     }
 
-    /// An acknowledgement is valid only on the connection of its delivery.
+    /// Deletes an acknowledged message. With connections, only the worker that holds the message may
+    /// acknowledge it.
     fn delete<P: FrontHost>(&mut self, worker: NodeId, number: u64, ctx: &mut Context<P>) {
         if self.settings.connection.is_none() || self.is_held_by(worker, number) {
             self.remove(number, JournalRecord::Message(number, None), ctx);
         }
     }
 
-    /// Ends a delivery that has failed. The message shows again, or becomes a dead letter.
-    fn take_back<P: FrontHost>(&mut self, number: u64, ctx: &mut Context<P>) {
+    /// Ends a failed delivery: the message becomes visible again, or a dead letter.
+    fn requeue<P: FrontHost>(&mut self, number: u64, ctx: &mut Context<P>) {
         let Some(message) = self.messages.get_mut(&number) else { return };
         if let Some((_, until)) = message.holder.take() {
             self.hidden.remove(&(until, number));
@@ -297,30 +302,30 @@ impl Queue {
         }
     }
 
-    /// Forgets the open receives of a worker whose process is gone.
+    /// Drops the pending receive requests of a worker whose process has died.
     pub fn on_reset(&mut self, worker: NodeId) {
         self.receivers.retain(|(node, ..)| *node != worker);
     }
 
-    /// Ends the connection of a worker, and the deliveries that are tied to it.
+    /// Closes a worker's connection, and requeues the messages delivered over it.
     fn disconnect<P: FrontHost>(&mut self, worker: NodeId, ctx: &mut Context<P>) {
         self.on_reset(worker);
         if self.connections.remove(&worker).is_some() {
-            self.take_back_all(worker, ctx.monotonic(), ctx);
+            self.requeue_all(worker, ctx.monotonic(), ctx);
             self.deliver(ctx);
         }
     }
 
-    /// Takes back the messages that a worker has got up to a time.
-    fn take_back_all<P: FrontHost>(&mut self, worker: NodeId, upto: SimTime, ctx: &mut Context<P>) {
+    /// Requeues the messages that were delivered to a worker by time `upto`.
+    fn requeue_all<P: FrontHost>(&mut self, worker: NodeId, upto: SimTime, ctx: &mut Context<P>) {
         let delivered = self.hidden.range(..=(upto + self.settings.visibility, u64::MAX));
         let held = delivered.map(|(_, number)| *number).filter(|number| self.is_held_by(worker, *number));
-        Vec::from_iter(held).into_iter().for_each(|number| self.take_back(number, ctx));
+        Vec::from_iter(held).into_iter().for_each(|number| self.requeue(number, ctx));
     }
 
-    /// Takes back the messages that two heartbeats in a row did not list. The network has given up on their delivery or their
-    /// acknowledgement, which would have closed a real connection.
-    fn take_back_missing<P: FrontHost>(&mut self, worker: NodeId, held: &[u64], ctx: &mut Context<P>) {
+    /// Requeues the messages that two consecutive heartbeats of a worker did not list. The network dropped
+    /// their delivery or acknowledgement, which would have closed a real connection.
+    fn requeue_missing<P: FrontHost>(&mut self, worker: NodeId, held: &[u64], ctx: &mut Context<P>) {
         let own = self.deliveries().filter(|(holder, _)| *holder == worker).map(|(_, number)| number);
         for number in Vec::from_iter(own) {
             let is_missed = held.binary_search(&number).is_err();
@@ -329,7 +334,7 @@ impl Queue {
                 .get_mut(&number)
                 .is_some_and(|message| std::mem::replace(&mut message.is_missed, is_missed));
             if is_missed && was_missed {
-                self.take_back(number, ctx);
+                self.requeue(number, ctx);
             }
         }
     }
@@ -373,7 +378,7 @@ impl Queue {
             {
                 message.deliveries -= 1;
             }
-            self.take_back(number, ctx);
+            self.requeue(number, ctx);
         }
         self.check_heartbeats(ctx);
         self.deliver(ctx);
@@ -449,7 +454,7 @@ impl Holder for Queue {
             .filter(|event| event.key == key)
             .filter_map(|event| Value::of_request(event, is_tally))
         {
-            at.push(value, Keeping::Logged { is_committed: true });
+            at.push(value, StorageState::Logged { is_committed: true });
         }
         false
     }

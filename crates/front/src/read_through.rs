@@ -11,7 +11,7 @@ use faultline_engine::{Context, NodeId};
 use faultline_workload::operation::{Cell, KeyId, OperationId, OperationKind, Request, Response, ServedBy};
 use std::collections::BTreeMap;
 
-/// A call to the store.
+/// A read-through cache's call to its store.
 #[derive(Clone, Copy)]
 struct Call {
     request: Request,
@@ -57,7 +57,7 @@ impl ReadThrough {
         }
     }
 
-    /// Returns the row that the cache may keep.
+    /// Handles the store's response, and returns the row if it is safe to cache.
     pub fn on_response<P: FrontHost>(
         &mut self,
         from: NodeId,
@@ -78,7 +78,8 @@ impl ReadThrough {
             .then_some((request.key, Cell { content: response.result, bytes, count: 0 }))
     }
 
-    /// Lets the client handle anything but a plain answer, and forgets the calls that it has ended.
+    /// Runs `act` on the store client, and forgets the calls that this ended. Used for everything except
+    /// plain responses.
     pub fn with_client(&mut self, act: impl FnOnce(&mut Application)) {
         act(&mut self.client);
         self.calls.retain(|id, _| self.client.is_working_on(*id));

@@ -20,16 +20,18 @@ use crate::settings::CacheNodes;
 use faultline_engine::custody::Report;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream};
-use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit, visit_writes};
+use faultline_workload::holding::{
+    Custody, Held, Holder, Inspection, Medium, StorageState, Visit, visit_writes,
+};
 use faultline_workload::operation::{Cause, Cell, KeyId, OperationId, Request, Response, ServedBy};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-/// Writes that wait for the disk, and searches that wait for shards, at most.
+/// Maximum combined number of writes that wait for the disk and searches that wait for shards.
 const WAITING_MAX: usize = 4_096;
-/// Writes that one refresh takes in at most.
+/// Maximum number of writes that may wait for the next index refresh.
 const UNREFRESHED_MAX: usize = 16_384;
-/// A search that has waited so long is forgotten at the next refresh.
+/// Age at which an unfinished search is dropped at the next refresh.
 const SEARCH_TIMEOUT: SimDuration = SimDuration::from_ms(5_000);
 
 pub struct IndexSettings {
@@ -50,7 +52,7 @@ struct Search {
 #[derive(Clone)]
 pub struct IndexNode {
     settings: Rc<IndexSettings>,
-    /// What searches find, and the writes since the last refresh.
+    /// The rows visible to searches. Later writes wait in `unrefreshed`.
     rows: BTreeMap<KeyId, Cell>,
     unrefreshed: Vec<(u64, Request)>,
     unsynced: VecDeque<(NodeId, u64, Request)>,
@@ -75,12 +77,12 @@ impl IndexNode {
         }
     }
 
-    /// What searches find.
+    /// Returns the rows visible to searches.
     pub fn rows(&self) -> &BTreeMap<KeyId, Cell> {
         &self.rows
     }
 
-    /// The writes that they find after the next refresh.
+    /// Returns the writes that become searchable at the next refresh.
     pub fn unrefreshed(&self) -> impl Iterator<Item = &Request> {
         self.unrefreshed.iter().map(|(_, write)| write)
     }
@@ -89,7 +91,7 @@ impl IndexNode {
         self.settings.shards.of(key)
     }
 
-    /// For each search, a shard that it waits for.
+    /// Returns one shard that each unfinished search waits for.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.searches.iter().filter_map(|(_, search)| search.awaited.first().copied())
     }
@@ -167,7 +169,7 @@ impl IndexNode {
         }
     }
 
-    /// Another shard has refused or reset the connection.
+    /// Fails the searches that wait for a shard which has refused or reset the connection.
     pub fn on_disconnected<P: FrontHost>(&mut self, shard: NodeId, ctx: &mut Context<P>) {
         for (id, search) in self.searches.iter().filter(|(_, search)| search.awaited.contains(&shard)) {
             ctx.send(search.from, Response::failed(OperationId(*id), Cause::ConnectionRefused));
@@ -256,9 +258,9 @@ impl Holder for IndexNode {
             return false;
         }
         let rows = if is_up { &self.rows } else { &Journal::on(at.disk).rows };
-        rows.get(&key).into_iter().for_each(|cell| at.content(&cell.content, Keeping::Durable));
+        rows.get(&key).into_iter().for_each(|cell| at.content(&cell.content, StorageState::Durable));
         let waiting = self.unrefreshed().filter(|write| is_up && write.key == key);
-        waiting.for_each(|write| at.content(&write.written_blindly(1), Keeping::Unapplied));
+        waiting.for_each(|write| at.content(&write.written_blindly(1), StorageState::Unapplied));
         true
     }
 }

@@ -10,7 +10,7 @@ use faultline_engine::{Context, NodeId, SimDuration, Stream};
 use faultline_workload::holding::Holder;
 use faultline_workload::operation::Request;
 
-/// The kinds of message whose core time can differ.
+/// A borrowed incoming message, used to choose how much CPU time it costs.
 #[derive(Clone, Copy)]
 #[non_exhaustive]
 pub enum Incoming<'m> {
@@ -20,10 +20,10 @@ pub enum Incoming<'m> {
 }
 
 pub trait Server<P: FrontHost>: Describe {
-    /// The process starts, with what its disk has kept.
+    /// Starts the process from the journal on its disk.
     fn start(&mut self, _journal: &Journal, _ctx: &mut Context<P>) {}
 
-    /// The core time that a message takes before it is handled.
+    /// Returns the CPU time that a message takes before it is handled.
     fn core_time(&self, _message: Incoming, _stream: &mut Stream) -> SimDuration {
         SimDuration::ZERO
     }
@@ -36,13 +36,13 @@ pub trait Server<P: FrontHost>: Describe {
 
     fn timer(&mut self, _timer: FrontTimer, _ctx: &mut Context<P>) {}
 
-    /// The oldest record that it has appended to its journal is on disk.
+    /// Called when the oldest journal record that awaits a sync is on disk.
     fn journalled(&mut self, _ctx: &mut Context<P>) {}
 
-    /// The process at `peer` is gone.
+    /// Called when the process at `peer` has died.
     fn reset(&mut self, _peer: NodeId, _ctx: &mut Context<P>) {}
 
-    /// What it holds of users' writes, if it keeps any.
+    /// Returns the interface for listing the user writes that this node holds, or `None` if it keeps none.
     fn holder(&self) -> Option<&dyn Holder<Disk = Journal>> {
         None
     }

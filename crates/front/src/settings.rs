@@ -1,4 +1,4 @@
-//! What load balancers, services, caches and workers are set up with.
+//! The configuration of load balancers, services, caches and workers.
 
 use crate::counted::CountedChannel;
 use crate::gate::Limiting;
@@ -6,7 +6,7 @@ use crate::queue::Connection;
 use faultline_call::breaker::Breaker;
 use faultline_call::pool::Pool;
 use faultline_call::retry::Retries;
-use faultline_call::row_cache::Room;
+use faultline_call::row_cache::CacheLimits;
 use faultline_engine::{Distribution, NodeId, SimDuration};
 use faultline_event_log::settings::{Log, Producing};
 use faultline_setting::Settings;
@@ -52,7 +52,7 @@ pub enum Caching {
 }
 
 impl Caching {
-    /// Whether the cache is told of a write that the store has taken.
+    /// Returns whether the cache is updated or invalidated after a write to the store.
     pub fn tells(self) -> bool {
         matches!(self, Caching::Aside | Caching::WriteThrough)
     }
@@ -71,81 +71,87 @@ pub enum PublishAcks {
     All,
 }
 
-/// All load balancers of one part.
+/// The settings shared by all nodes of one load balancer.
 pub struct BalancerSettings {
-    /// Those that requests are passed on to.
+    /// The nodes that the load balancer forwards requests to.
     pub backends: Vec<NodeId>,
-    /// Which kinds of data each of them is read for, and which it is written for; and of which kind each row is.
+    /// The kinds of data that each backend serves, as `[reads, writes]`.
     pub carried: Vec<[Carried; 2]>,
-    /// The shares of the wires to them.
+    /// The traffic weights of the load balancer's groups of backends.
     pub split: Split,
-    /// Those that an autoscaler has not started yet.
+    /// The backends that an autoscaler has not started yet.
     pub standing_by: Vec<NodeId>,
     pub limiting: Option<Rc<Limiting>>,
     pub data: Kinds,
     pub balancing: Balancing,
     pub check: Option<HealthCheck>,
     pub timeout: SimDuration,
-    /// After so long, whoever asked closes the connection.
+    /// The client's time-out, after which it closes its connection to the load balancer.
     pub patience: SimDuration,
-    /// Failures within `fail_timeout` after which a backend is avoided for as long; zero: failures do not count.
+    /// Number of failures within `fail_timeout` after which a backend is avoided for `fail_timeout`. Zero
+    /// disables this.
     pub max_fails: u32,
     pub fail_timeout: SimDuration,
-    /// Whether a read that failed, and a write that was refused, go on to another backend.
+    /// Whether failed reads and refused writes are retried at another backend.
     pub next_if_failed: bool,
-    /// Otherwise: how often a refused connection is tried again, and whether at another backend.
+    /// Number of retries of a refused connection if `next_if_failed` is off. With `redispatch`, they go to
+    /// another backend.
     pub connect_retries: u8,
     pub redispatch: bool,
     pub in_flight_max: usize,
     pub service: Distribution,
 }
 
-/// How a load balancer finds out which backends are there.
+/// The settings of a load balancer's active health checks.
 #[derive(Clone, Copy, Debug)]
 pub struct HealthCheck {
     pub interval: SimDuration,
-    /// Missed answers in a row until a backend is out.
+    /// Number of consecutive failed health checks that take a backend out of rotation.
     pub fall: u32,
-    /// Answers in a row until it is back.
+    /// Number of consecutive successful health checks that put a backend back into rotation.
     pub rise: u32,
-    /// Whether the process has to answer. Otherwise its machine has to accept a connection.
+    /// Whether the backend process must answer the check. Otherwise its machine only has to accept a
+    /// connection.
     pub is_http: bool,
 }
 
-/// All processes of one service.
+/// The settings shared by all processes of one service.
 pub struct AppSettings {
-    /// Stores or services that it calls for each request. All that take writes of a kind of data get every one of it, one
-    /// after the other; the first that has such data answers reads.
+    /// The stores and services that the service calls. A write goes to every callee for its kind of data, in
+    /// order, and a read goes to the first.
     pub callees: Vec<Callee>,
-    /// The last of `callees` are called beside the stores, and say for what.
+    /// The purpose of each callee that only approves requests or is notified of them. These are the last
+    /// `sides.len()` entries of `callees`.
     pub sides: Vec<Side>,
-    /// Whether those are called at once.
+    /// Whether approval and notification calls run concurrently instead of one after another.
     pub calls_at_once: bool,
-    /// A search index, by its place among `callees`, and the share of the reads that are searches.
+    /// The first search index, as its position in `callees` and the fraction of reads that search it.
     pub searches: Option<(usize, f64)>,
-    /// The same for its other indexes.
+    /// The remaining search indexes, each as its position in `callees` and the fraction of reads that search
+    /// it.
     pub further_searches: Vec<(usize, f64)>,
-    /// The shares of the wires to those `callees` that are asked.
+    /// The traffic weights of the callees, excluding those that only approve requests or are notified of
+    /// them.
     pub split: Split,
     pub limiting: Option<Rc<Limiting>>,
     pub shedding: Option<Shedding>,
-    /// An event log that takes writes in place of the stores, or is told of them afterwards.
+    /// The first event log, which takes writes in place of the stores or is notified of them afterwards.
     pub publishing: Option<Publishing>,
     pub further_publishing: Vec<Publishing>,
-    /// Those of its logs and queues whose events are added up.
+    /// The service's logs and queues whose events are aggregated by workers.
     pub counted: Vec<CountedChannel>,
-    /// Of which kind each row is.
+    /// The mapping from each row to its kind of data.
     pub data: Kinds,
     pub cache: Option<CacheWay>,
-    /// The caches that it looks into after the first one.
+    /// The caches that a read tries after the first cache.
     pub further_caches: Vec<CacheWay>,
     pub in_flight_max: usize,
-    /// Requests that wait until fewer are under way.
+    /// Maximum number of requests that may wait for a thread.
     pub queue_max: usize,
     pub pool: Pool,
     pub timeout: SimDuration,
     pub cache_timeout: SimDuration,
-    /// How often a transaction is started again after a conflict with another one.
+    /// Maximum number of times that a transaction is retried after a conflict.
     pub transaction_retries: u32,
     pub retries: Option<Retries>,
     pub breaker: Option<Breaker>,
@@ -166,89 +172,93 @@ impl AppSettings {
 pub struct Publishing {
     pub log: Rc<Log>,
     pub producing: Producing,
-    /// Kinds of data that go there in place of the stores, and those that go there after them.
+    /// The kinds of data written to this log in place of the stores. The kinds in `notified` are published
+    /// after the store write.
     pub carried: Carried,
     pub notified: Carried,
-    /// Kinds of data whose source of truth gets its writes in the order of this log.
+    /// The kinds of data whose source of truth receives its writes in the order of this log.
     pub ordered: Carried,
-    /// Kinds of data for whose reads it gets an event.
+    /// The kinds of data whose reads are published to this log as events.
     pub notified_of_reads: Carried,
-    /// The share of the notifications that it gets.
+    /// The subset of write and read notifications that this log receives.
     pub sample: Sample,
 }
 
-/// What a part is called for that has not the last word on a row.
+/// The reason why a service calls a component that is not the row's source of truth.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Side {
-    /// It has to agree before a request begins.
+    /// The callee must approve a request before it begins.
     Consulted,
-    /// It is told of each write that the stores have taken.
+    /// The callee is notified of each write that the stores have accepted.
     Notified,
 }
 
-/// Which requests a busy service refuses first.
+/// The load shedding policy: which requests a busy service refuses first.
 pub struct Shedding {
-    /// Requests under way or waiting, from which on it does so.
+    /// The number of running and queued requests at which load shedding starts.
     pub above: usize,
-    /// The clients whose requests matter least. Without any, it is the reads of all.
+    /// The ID ranges of low-priority clients. If empty, the reads of all clients are shed instead.
     pub clients: Vec<Range<u32>>,
 }
 
-/// A part that a service, a cache or a worker calls.
+/// A store or service that a service, a cache or a worker calls.
 #[derive(Clone)]
 pub struct Callee {
     pub way: Rc<Way>,
-    /// Kinds of data that it is asked for, and those that are written there.
+    /// The kinds of data that are read from this callee. `written` has the kinds that are written to it.
     pub carried: Carried,
     pub written: Carried,
-    /// Whether it takes a connection of a bounded pool: servers of a database without a proxy before them.
+    /// Whether calls use a bounded connection pool, as they do for database servers without a proxy.
     pub is_pooled: bool,
-    /// Nodes that say when the way has changed.
+    /// The nodes that announce changes to this callee's topology.
     pub told_by: Vec<NodeId>,
-    /// Whether those are a configuration service, which a process that starts again asks for the primaries.
+    /// Whether `told_by` is a configuration service, which a restarted process asks for the current
+    /// primaries.
     pub is_asked_at_start: bool,
     pub semantics: Semantics,
-    /// If it is notified: the kinds of data for whose reads it gets an event.
+    /// The kinds of data whose reads are sent to this callee as events, if it is a notified callee.
     pub notified_of_reads: Carried,
-    /// If it is called beside the stores, or by workers: the share of the requests or events that it gets.
+    /// The subset of requests or events that this callee receives for approval, as notifications, or from
+    /// workers.
     pub sample: Sample,
 }
 
-/// What a store does with a write, as far as a program has to know.
+/// The kinds of writes that a store supports, which decide how a service executes a request's instructions.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Semantics {
-    /// It checks, adds and has transactions.
+    /// The store supports conditional writes, increments and transactions.
     Database,
-    /// The last write wins.
+    /// The store only overwrites rows, and the last write wins.
     Overwrites,
     CompareAndSet,
     Counters,
-    /// It checks and adds one row at a time, and has no transactions.
+    /// The store supports conditional writes and increments on single rows, but no transactions.
     Atomic,
 }
 
-/// A cache that a service looks into.
+/// A service's settings for one cache that it uses.
 #[derive(Clone)]
 pub struct CacheWay {
     pub caching: Caching,
-    /// Kinds of data that are kept there.
+    /// The kinds of data that this cache holds.
     pub carried: Carried,
     pub nodes: Rc<CacheNodes>,
 }
 
-/// The nodes of a cache, and which of them has which keys.
+/// The nodes of a cache, and the consistent hash ring that assigns keys to them.
 pub struct CacheNodes {
     nodes: Vec<NodeId>,
-    /// Places on a ring of hashes, ascending, with the node that has the keys up to there.
+    /// The points of the hash ring in ascending order, each with the index of the node that owns the keys up
+    /// to it.
     points: Vec<(u32, u16)>,
     keys: KeySpace,
 }
 
-/// Places of each node on the ring, as many as libketama gives one server.
+/// Number of hash ring points per cache node, as many as libketama gives one server.
 const POINTS_PER_NODE: u32 = 160;
 
 impl CacheNodes {
-    /// By consistent hashing, so that one node more or less moves few keys.
+    /// Builds a consistent hash ring over `nodes`, so that adding or removing a node moves few keys.
     pub fn new(nodes: Vec<NodeId>, keys: KeySpace) -> CacheNodes {
         use faultline_engine::random::mix;
         let place = |node: usize, point: u32| (mix((node as u64) << 32 | u64::from(point)) >> 32) as u32;
@@ -258,7 +268,7 @@ impl CacheNodes {
         CacheNodes { nodes, points, keys }
     }
 
-    /// The node that has a key.
+    /// Returns the cache node that owns a key.
     pub fn of(&self, key: KeyId) -> NodeId {
         match self.nodes[..] {
             [only] => only,
@@ -275,7 +285,7 @@ impl CacheNodes {
         self.points[at % self.points.len()].1
     }
 
-    /// The way for requests: each key to its node, among these endpoints.
+    /// Builds a routing table over `endpoints` that sends each key to its cache node.
     pub fn way_among(&self, endpoints: Vec<NodeId>) -> Way {
         let places: Vec<u16> = self
             .nodes
@@ -296,128 +306,137 @@ impl CacheNodes {
         }
     }
 
-    /// The same among its own nodes.
+    /// Builds a routing table over the cache's own nodes that sends each key to its owner.
     pub fn way(&self) -> Way {
         self.way_among(self.nodes.clone())
     }
 }
 
-/// All nodes of one cache.
+/// The settings shared by all nodes of one cache.
 pub struct CacheSettings {
-    pub room: Room,
-    /// Keys that there are.
+    pub room: CacheLimits,
+    /// The number of keys in the key space.
     pub keys: usize,
-    /// Its store, if it writes behind.
+    /// The write-behind settings, if this is a write-behind cache.
     pub behind: Option<Rc<Behind>>,
-    /// How it calls its store, if it reads through.
+    /// The settings of the store client, if this is a read-through cache.
     pub through: Option<Rc<AppSettings>>,
     pub service: Distribution,
 }
 
-/// How a cache writes behind.
+/// The settings of a write-behind cache.
 pub struct Behind {
     pub store: Callee,
-    /// From the first write that the store lacks of a row until the row is written there.
+    /// The delay from a row's first unflushed write until the row is flushed to the store.
     pub delay: SimDuration,
-    /// Rows on their way to the store at once, at most.
+    /// Maximum number of rows in flight to the store.
     pub batch: usize,
-    /// Rows that the store lacks, at most.
+    /// Maximum number of dirty rows that the cache buffers.
     pub rows_max: usize,
-    /// From a failure of the store until a row is written again.
+    /// The delay before a failed flush is retried.
     pub retry: SimDuration,
     pub timeout: SimDuration,
     pub pool: Pool,
 }
 
-/// When a worker tells its log how far it is: what comes after is done again if it crashes.
+/// A worker's offset commit policy. Events after the committed offset are processed again after a crash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Telling {
-    /// Before it does the events that it has fetched: those that it has not done are lost then.
+pub enum CommitPolicy {
+    /// Commits offsets before processing the fetched events, so a crash loses unprocessed ones (at most
+    /// once).
     First,
-    /// At an interval.
+    /// Commits offsets at this interval (at least once).
     Every(SimDuration),
-    /// After each event, before it goes on.
+    /// Commits the offset after each event, before processing the next.
     Each,
 }
+
+#[doc(hidden)]
+pub use self::CommitPolicy as Telling;
 
 /// Where a consumer takes its events from.
 pub enum Source {
     Log(Rc<Log>),
-    /// With so many threads, each of which works on one message.
+    /// A message queue, read by `threads` threads that each process one message at a time.
     Queue {
         node: NodeId,
         threads: u16,
     },
-    /// The servers of each shard of a database.
+    /// A database's binlog, given as the servers of each shard.
     Binlog(Vec<Vec<NodeId>>),
-    /// The sums of an [aggregator](crate::aggregator) in the same process.
+    /// The consumer writes out the counts computed by an [aggregator](crate::aggregator) in the same process.
     Sums,
 }
 
-/// What a consumer does with an event at one of its stores.
+/// The action that a consumer performs for an event at one of its stores.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Delivery {
-    /// It writes the row. A derived copy is reported to the checker, unless it reports itself.
+    /// Writes the row. If `is_reported`, the consumer reports the write to the checker of derived copies,
+    /// because the store does not.
     Write {
         is_reported: bool,
     },
-    /// The same at a second primary, which must not send the write back.
+    /// Writes the row to a second primary, marked so that it is not replicated back.
     Replicate,
-    /// It writes so many other rows, drawn from these.
+    /// Writes `rows` other rows chosen from `among` (fan-out).
     Derive {
         rows: u16,
         among: Rc<[KeyId]>,
     },
-    /// It removes the row from a cache.
+    /// Removes the row from a cache.
     Invalidate,
     Publish,
-    /// It reads the row, and goes on when it has an answer.
+    /// Reads the row, and continues once the read is answered.
     Consult,
-    /// It asks a cache whether the event was done before, and drops it if so. Workers of different parts have different salts.
+    /// Asks a cache whether the event was already processed, and drops it if so. `salt` separates different
+    /// groups of workers.
     DropIfSeen {
         salt: u64,
     },
-    /// It tells that cache that the event is done.
+    /// Records the event as processed in the deduplication cache.
     Remember {
         salt: u64,
     },
-    /// It sends a follow-up event about one of these rows, unless the event has been round the loop too often.
+    /// Sends a follow-up event about a row from `among`, unless the chain of follow-up events is already too
+    /// long.
     Requeue {
         among: Rc<[KeyId]>,
     },
 }
 
-/// All workers of one part, or the connector of a database.
+/// The settings shared by one group of workers, or by a database's change-data-capture connector.
 pub struct ConsumerSettings {
     pub source: Source,
-    /// The queues that it reads besides its source, each with as many threads.
+    /// The queues that the consumer reads besides `source`, each with the same number of threads.
     pub further_queues: Vec<NodeId>,
-    /// The queues that it reads over a connection.
+    /// The queues that tie deliveries to connections, with their connection settings.
     pub connections: Vec<(NodeId, Connection)>,
-    /// Where events are written: to all that are for their kind of data, one after the other.
+    /// The destinations of events. Each event goes to every store for its kind of data, in order.
     pub stores: Vec<Callee>,
-    /// For each of them, what is made of an event there.
+    /// The action to perform at each store, indexed like `stores`.
     pub deliveries: Vec<Delivery>,
-    /// The event logs among them, in the same order.
+    /// The first event log among `stores`. The others follow in `further_publishing`, in the same order.
     pub publishing: Option<Publishing>,
     pub further_publishing: Vec<Publishing>,
-    /// The logs and queues among them whose events are added up.
+    /// The logs and queues among `stores` whose events are aggregated by workers.
     pub counted: Vec<CountedChannel>,
-    /// Kinds of data whose writes have their order from its log, which took them in place of the stores.
+    /// The kinds of data whose write order is set by the source log, which accepted them in place of the
+    /// stores.
     pub ordered: Carried,
-    /// Whether calls have the names of the requests that they are for. Those of several groups must not.
+    /// Whether store calls reuse the operation IDs of the original requests. Must be false if several
+    /// consumer groups read the same events.
     pub keeps_ids: bool,
     pub data: Kinds,
-    pub telling: Telling,
+    pub telling: CommitPolicy,
     pub fetch_events: u32,
     pub timeout: SimDuration,
     pub backoff_first: SimDuration,
     pub backoff_max: SimDuration,
-    /// Attempts to write an event before it is skipped; none: until it is written.
+    /// Maximum number of attempts to write an event before it is skipped. `None` retries until it succeeds.
     pub attempts: Option<u8>,
-    /// Whether an event that cannot be read is skipped at once.
+    /// Whether a malformed event is skipped immediately.
     pub sets_aside: bool,
-    /// Whether one thread does the events of all partitions.
+    /// Whether a single thread processes the events of all partitions.
     pub has_one_thread: bool,
     pub service: Distribution,
 }
@@ -427,13 +446,13 @@ impl ConsumerSettings {
         self.publishing.iter().chain(&self.further_publishing)
     }
 
-    /// The place of a store among the [logs](Self::logs), if it is one.
+    /// Returns a store's index among the [logs](Self::logs), or `None` if it is not an event log.
     pub(crate) fn log_at(&self, store: usize) -> Option<usize> {
         let node = self.stores.get(store)?.way.endpoints.first()?;
         self.logs().position(|to| to.log.brokers.contains(node))
     }
 
-    /// The queue that a thread reads, if it reads queues.
+    /// Returns the queue that a thread reads, or `None` if the source is not a queue.
     pub(crate) fn queue_of(&self, thread: u16) -> Option<NodeId> {
         let Source::Queue { node, threads } = self.source else { return None };
         usize::from(thread / threads)

@@ -25,13 +25,13 @@ use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
 const KEYS_MAX: usize = 100_000;
-/// Calls under way at most, and a time that none reaches.
+/// Maximum number of calls in flight at a provider. `CALL_MAX` is a time-out that no call reaches.
 const CALLS_MAX: usize = 65_536;
 const CALL_MAX: SimDuration = SimDuration::from_ms(86_400_000);
 
 pub struct ThirdPartySettings {
     pub latency: Distribution,
-    /// The share of calls that fail when nothing is wrong.
+    /// The fraction of calls that fail in normal operation, from 0 to 1.
     pub errors: f64,
     pub limit: Option<Limit>,
     pub has_idempotency_keys: bool,
@@ -42,12 +42,12 @@ pub struct ThirdParty {
     settings: Rc<ThirdPartySettings>,
     calls: PendingTable<(NodeId, Request)>,
     limiter: Limiter,
-    /// The writes that have had their effect, and the same with the oldest first.
+    /// The idempotency keys of the writes that have taken effect. `keys_in_order` lists them oldest first.
     keys: BTreeSet<u64>,
     keys_in_order: VecDeque<u64>,
-    /// The keys whose first call is being worked on.
+    /// The idempotency keys whose first call is still running.
     running: BTreeSet<u64>,
-    /// The share of calls that a fault lets fail.
+    /// The fraction of calls that an injected fault makes fail, from 0 to 1.
     pub errors: f64,
     effects: u64,
     throttled_at: Option<SimTime>,
@@ -68,7 +68,8 @@ impl ThirdParty {
         }
     }
 
-    /// What the provider has done survives its outage.
+    /// Takes over the idempotency keys and effect count of the provider's previous process, so that they
+    /// survive an outage.
     pub fn inherit(&mut self, ended: ThirdParty) {
         (self.keys, self.keys_in_order, self.effects) = (ended.keys, ended.keys_in_order, ended.effects);
     }
@@ -81,17 +82,17 @@ impl ThirdParty {
         self.effects
     }
 
-    /// The share of its calls that fail now.
+    /// Returns the fraction of calls that currently fail, from 0 to 1.
     pub fn error_share(&self) -> f64 {
         self.errors.max(self.settings.errors)
     }
 
-    /// Whether it has refused a call in the last second.
+    /// Returns whether the provider has throttled a call in the last second.
     pub fn throttles(&self, now: SimTime) -> bool {
         self.throttled_at.is_some_and(|at| now.since(at) <= SimDuration::from_ms(1_000))
     }
 
-    /// The calls that it works on.
+    /// Returns the calls that the provider is processing.
     pub fn calls(&self) -> impl Iterator<Item = &Request> {
         self.calls.iter().map(|(_, request)| request)
     }

@@ -1,4 +1,4 @@
-//! Rows that a cache has taken, and brings to its store a moment later.
+//! The write-behind buffer: rows that a cache has accepted, and flushes to its store a moment later.
 //!
 //! ```text
 //! write x=1   ├┤ acknowledged
@@ -6,10 +6,10 @@
 //!              ├───── delay ─────┤ x=2 goes to the store: one write in place of two
 //! ```
 //!
-//! A row is due some time after the first write that its store lacks. One that is written again on its way to the store
-//! goes there once more, later. If the store fails, or does not answer, the row is sent again after a while, as it is by
-//! then. There is room for a bounded number of rows: without room a new row waits, and its writer with it, while the others
-//! go as fast as the store takes them.
+//! A row is due a fixed delay after its first unflushed write. A row that is rewritten during its flush is
+//! flushed again later. If the store fails or does not answer, the row's latest value is resent after a
+//! delay. The number of dirty rows is bounded. When the buffer is full, writes to new rows wait, and rows are
+//! flushed as fast as the store accepts them.
 
 use super::message::{FrontEvent, FrontHost, FrontTimer};
 use super::settings::{Behind, Callee};
@@ -24,48 +24,49 @@ use faultline_workload::route::{Route, Topology};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// A row that the store does not have as it is here.
+/// A dirty row: its latest write has not reached the store.
 #[derive(Clone, Copy)]
-struct Held {
-    /// The last write to it: the only one that the store gets.
+struct DirtyRow {
+    /// The row's latest write, which is the only one that the store receives.
     request: Request,
     version: u64,
     due: SimTime,
 }
 
-impl Held {
+impl DirtyRow {
     fn cell(&self) -> Cell {
         let content = self.request.written_blindly(self.version);
         Cell { content, bytes: self.request.bytes, count: 0 }
     }
 }
 
-/// A row on its way to the store.
+/// A row being flushed to the store.
 #[derive(Clone, Copy)]
-struct Sent {
+struct Flush {
     request: Request,
     version: u64,
     endpoint: u16,
-    /// The call that it waits for; none while it waits for a connection, or for the next attempt.
+    /// The handle of the row's store call in flight. It matches no call while the row waits for a connection
+    /// or a retry.
     ticket: Ticket,
 }
 
-/// What one node of a cache has for its store.
+/// One cache node's buffer of writes that have yet to reach its store.
 #[derive(Clone)]
 pub struct WriteBehind {
     settings: Rc<Behind>,
-    /// By key.
-    held: PagedVec<Option<Held>>,
-    /// Those of them that are not on their way, in the order in which they are due.
+    /// The dirty rows, indexed by key.
+    held: PagedVec<Option<DirtyRow>>,
+    /// The keys of the dirty rows that are not being flushed, in the order in which they are due.
     queue: LruList,
-    /// The others, by operation.
-    sent: Table<Sent>,
+    /// The rows being flushed, keyed by operation ID.
+    sent: Table<Flush>,
     calls: PendingTable<OperationId>,
     route: Route,
-    /// By endpoint; empty where connections are not bounded.
+    /// One connection pool per store endpoint. Empty if connections are unlimited.
     pools: Vec<ConnectionPool<OperationId>>,
-    /// Writes that wait for room, with their writers.
-    line: VecDeque<(NodeId, Request)>,
+    /// Writes that wait for room in the buffer, each with its sender.
+    blocked_writes: VecDeque<(NodeId, Request)>,
     last_version: u64,
     timer_set: bool,
     taken: u64,
@@ -73,7 +74,7 @@ pub struct WriteBehind {
 }
 
 impl WriteBehind {
-    /// For so many keys, of a node that draws by its name.
+    /// Creates a write-behind buffer for `keys` keys. Its random streams are derived from `seed` and `name`.
     pub fn new(settings: Rc<Behind>, keys: usize, seed: u64, (name, region): (&str, u8)) -> WriteBehind {
         let store = &settings.store;
         let pools = if store.is_pooled { store.way.endpoints.len() } else { 0 };
@@ -84,7 +85,7 @@ impl WriteBehind {
             calls: PendingTable::new(settings.timeout, settings.batch),
             route: Route::new(Rc::clone(&store.way), seed, (name, region)),
             pools: vec![ConnectionPool::default(); pools],
-            line: VecDeque::new(),
+            blocked_writes: VecDeque::new(),
             last_version: 0,
             timer_set: false,
             taken: 0,
@@ -93,7 +94,7 @@ impl WriteBehind {
         }
     }
 
-    /// Rows that the store lacks.
+    /// Returns the number of dirty rows.
     pub fn len(&self) -> usize {
         self.queue.len() + self.sent.len()
     }
@@ -102,47 +103,50 @@ impl WriteBehind {
         self.len() == 0
     }
 
-    /// Writes that wait for room.
+    /// Returns the number of writes that wait for room in the buffer.
     pub fn in_line(&self) -> usize {
-        self.line.len()
+        self.blocked_writes.len()
     }
 
-    /// Writes that it has taken since it started, and rows that it has written for them.
+    /// Returns the number of writes accepted and the number of rows flushed since the process started.
     pub fn taken_and_written(&self) -> (u64, u64) {
         (self.taken, self.written)
     }
 
-    /// If writes wait for room, the nodes that keep them waiting.
+    /// Returns the store nodes with flushes in flight, but only while writes wait for room in the buffer.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
-        self.sent.iter().filter(|_| !self.line.is_empty()).map(|(_, sent)| self.route.node(sent.endpoint))
+        self.sent
+            .iter()
+            .filter(|_| !self.blocked_writes.is_empty())
+            .map(|(_, sent)| self.route.node(sent.endpoint))
     }
 
-    /// A row that the store lacks.
+    /// Returns the buffered row for `key`, or `None` if it is not dirty.
     pub fn get(&self, key: KeyId) -> Option<Cell> {
-        self.held.get(key as usize)?.as_ref().map(Held::cell)
+        self.held.get(key as usize)?.as_ref().map(DirtyRow::cell)
     }
 
     pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         self.calls.restarted(ctx.incarnation());
     }
 
-    /// Somebody writes a row.
+    /// Buffers a write, or queues or refuses it if the buffer is full.
     pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let has_room = self.len() < self.settings.rows_max || self.get(request.key).is_some();
         if has_room {
             self.take(from, request, ctx);
-        } else if self.line.len() < self.settings.rows_max {
-            self.line.push_back((from, request));
+        } else if self.blocked_writes.len() < self.settings.rows_max {
+            self.blocked_writes.push_back((from, request));
         } else {
             ctx.send(from, Response::failed(request.id, Cause::Overloaded));
         }
-        self.send_what_is_due(ctx);
+        self.flush_due_rows(ctx);
     }
 
     fn take<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         let Some(place) = self.held.get_mut(request.key as usize) else { return };
-        // Later than any that it gave before it crashed.
+        // // Time-based versions exceed any version assigned before a crash.
         let version = now.0.max(self.last_version + 1);
         let due = match place {
             Some(held) => held.due,
@@ -151,7 +155,7 @@ impl WriteBehind {
                 now + self.settings.delay
             }
         };
-        let merges = place.replace(Held { request, version, due }).is_some();
+        let merges = place.replace(DirtyRow { request, version, due }).is_some();
         self.last_version = version;
         self.taken += 1;
         let content = request.written_blindly(version);
@@ -160,13 +164,14 @@ impl WriteBehind {
         ctx.send(from, Response { served_by: ServedBy::Cache, ..Response::ok(request.id, content, 0) });
     }
 
-    /// Sends rows to the store, as many at once as it may.
-    fn send_what_is_due<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+    /// Flushes the rows that are due, oldest first, up to the concurrency limit. While writes are blocked for
+    /// lack of room, it also flushes rows that are not due yet.
+    fn flush_due_rows<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         while self.sent.len() < self.settings.batch
             && let Some(key) = self.queue.oldest()
         {
             let due = self.held.get(key as usize).copied().flatten().map_or(SimTime::ZERO, |held| held.due);
-            if due > ctx.monotonic() && self.line.is_empty() {
+            if due > ctx.monotonic() && self.blocked_writes.is_empty() {
                 if !self.timer_set {
                     self.timer_set = true;
                     ctx.set_timer_at(due, FrontTimer::Due);
@@ -178,17 +183,17 @@ impl WriteBehind {
         }
     }
 
-    /// Sends a row as it is now, or lets it wait for a connection.
+    /// Starts flushing a row's current value, waiting for a connection if necessary.
     fn call<P: FrontHost>(&mut self, key: KeyId, ctx: &mut Context<P>) {
-        let Some(Held { request, version, .. }) = self.held.get(key as usize).copied().flatten() else {
+        let Some(DirtyRow { request, version, .. }) = self.held.get(key as usize).copied().flatten() else {
             return;
         };
         let endpoint = self.route.pick(key, true, ctx.monotonic());
-        self.connect(Sent { request, version, endpoint, ticket: Ticket::default() }, ctx);
+        self.connect(Flush { request, version, endpoint, ticket: Ticket::default() }, ctx);
     }
 
-    fn connect<P: FrontHost>(&mut self, sent: Sent, ctx: &mut Context<P>) {
-        let (Sent { request, endpoint, .. }, now) = (sent, ctx.monotonic());
+    fn connect<P: FrontHost>(&mut self, sent: Flush, ctx: &mut Context<P>) {
+        let (Flush { request, endpoint, .. }, now) = (sent, ctx.monotonic());
         *self.sent.entry(request.id.0, || sent) = sent;
         let admission = match self.pools.get_mut(usize::from(endpoint)) {
             None => Admission::Connected,
@@ -201,10 +206,10 @@ impl WriteBehind {
         }
     }
 
-    /// Sends a row that has its connection.
+    /// Sends a row to the store, once it has a connection.
     fn send<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let Some(sent) = self.sent.get_mut(id.0) else { return };
-        // There is room for as many calls as for rows on their way.
+        // // The call table has room for every row in flight.
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), id) else { return };
         sent.ticket = ticket;
         self.route.send(sent.endpoint, sent.request, ctx);
@@ -213,7 +218,7 @@ impl WriteBehind {
         }
     }
 
-    /// The connection of a row is free: the next gets it.
+    /// Passes a freed connection to the next waiting row, or returns it to the pool.
     fn connection_free<P: FrontHost>(&mut self, endpoint: u16, ctx: &mut Context<P>) {
         let pool = self.pools.get_mut(usize::from(endpoint));
         if let Some(next) = pool.and_then(ConnectionPool::give_back) {
@@ -221,7 +226,7 @@ impl WriteBehind {
         }
     }
 
-    /// The store has answered. Returns the row if both have the same now.
+    /// Handles the store's response to a flush. Returns the row if it is now clean.
     pub fn on_response<P: FrontHost>(
         &mut self,
         from: NodeId,
@@ -231,7 +236,7 @@ impl WriteBehind {
         let sent = self.sent.get(response.id.0).copied()?;
         let is_own =
             self.route.node(sent.endpoint) == from || self.route.is_passed_on(&sent.request, from, &response);
-        // Late: the row is sent again, or waits for that.
+        // // A late response: the row has been resent, or waits for a retry.
         if !is_own || self.calls.remove(sent.ticket).is_none() {
             return None;
         }
@@ -246,16 +251,16 @@ impl WriteBehind {
         ctx.report(Report::Released { key, id, reading: None, why: Release::Consumed });
         let row = self.has_written(&sent, ctx);
         while self.len() < self.settings.rows_max
-            && let Some((from, request)) = self.line.pop_front()
+            && let Some((from, request)) = self.blocked_writes.pop_front()
         {
             self.take(from, request, ctx);
         }
-        self.send_what_is_due(ctx);
+        self.flush_due_rows(ctx);
         row
     }
 
-    /// Lets a row go that the store has, unless it was written again meanwhile.
-    fn has_written<P: FrontHost>(&mut self, sent: &Sent, ctx: &mut Context<P>) -> Option<(KeyId, Cell)> {
+    /// Marks a flushed row as clean and returns it, unless it was rewritten during the flush.
+    fn has_written<P: FrontHost>(&mut self, sent: &Flush, ctx: &mut Context<P>) -> Option<(KeyId, Cell)> {
         let key = sent.request.key;
         let place = self.held.get_mut(key as usize)?;
         let held = place.as_mut()?;
@@ -269,22 +274,22 @@ impl WriteBehind {
         Some((key, cell))
     }
 
-    /// The store did not take a row: it is sent again later.
+    /// Schedules a retry of a failed flush.
     fn failed<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         ctx.set_timer(self.settings.retry, FrontTimer::Again { id, attempt: 0 });
     }
 
-    /// A person has pointed callers to another primary.
+    /// Routes flushes to the new `primary` of a group of servers after a failover.
     pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
         self.route.arrange(primary, servers);
     }
 
-    /// A node has answered a heartbeat.
+    /// Marks a store node as up after it has answered a heartbeat.
     pub fn on_heartbeat(&mut self, from: NodeId) {
         self.route.mark_up(from);
     }
 
-    /// The store has changed.
+    /// Returns the store that this buffer flushes to.
     pub fn callee(&self) -> &Callee {
         &self.settings.store
     }
@@ -297,7 +302,7 @@ impl WriteBehind {
         match timer {
             FrontTimer::Due => {
                 self.timer_set = false;
-                self.send_what_is_due(ctx);
+                self.flush_due_rows(ctx);
             }
             FrontTimer::Calls => self.calls_time_out(ctx),
             FrontTimer::Again { id, .. } => {
@@ -325,7 +330,8 @@ impl WriteBehind {
         }
     }
 
-    /// No process listens where a row went: it goes to another endpoint, if there is one.
+    /// Handles a refused connection: sends the row to another endpoint if possible, and otherwise retries
+    /// later.
     pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
         let Some(sent) = self.sent.get(id.0).copied() else { return };
         if self.route.node(sent.endpoint) != from || self.calls.remove(sent.ticket).is_none() {
@@ -334,13 +340,13 @@ impl WriteBehind {
         match self.route.instead_of(sent.endpoint, &sent.request, ctx.monotonic()) {
             Some(endpoint) => {
                 self.connection_free(sent.endpoint, ctx);
-                self.connect(Sent { endpoint, ticket: Ticket::default(), ..sent }, ctx);
+                self.connect(Flush { endpoint, ticket: Ticket::default(), ..sent }, ctx);
             }
             None => self.give_up(id, ctx),
         }
     }
 
-    /// A process of the store is gone, and with it all rows that it had.
+    /// Fails all flushes sent to a store process that has died.
     pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         let is_there =
             |id: &OperationId| self.sent.get(id.0).is_some_and(|sent| self.route.node(sent.endpoint) == from);
@@ -366,6 +372,10 @@ impl Holder for WriteBehind {
         let keys = self.queue.iter().chain(sent().map(|request| request.key));
         let held = keys.filter_map(|key| self.held.get(key as usize)?.as_ref());
         visit_writes(held.map(|held| &held.request), Custody::Merged, visit);
-        visit_writes(sent().chain(self.line.iter().map(|(_, request)| request)), Custody::InTransit, visit);
+        visit_writes(
+            sent().chain(self.blocked_writes.iter().map(|(_, request)| request)),
+            Custody::InTransit,
+            visit,
+        );
     }
 }

@@ -1,7 +1,8 @@
-//! What a candidate has answered so far. With the question's file it is the whole walk, and it fits into a link.
+//! A candidate's answers so far. With the question's file they determine the whole interview, and they fit
+//! into a link.
 //!
-//! Answers to a question that has changed since stay as far as they still mean something: [`Walk`](super::walk::Walk)
-//! drops what the file does not know.
+//! If the question has changed since, the answers that still apply are kept: [`Walk`](super::walk::Walk)
+//! drops the rest.
 
 use faultline_scenario::document;
 use faultline_session::link::LinkError;
@@ -12,35 +13,36 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Answers {
-    /// The question's name.
+    /// The name of the question being answered.
     pub question: String,
-    /// Inquiries that were made, by name, in order.
+    /// The names of the clarifying questions that the candidate asked, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub asked: Vec<String>,
-    /// By decision: the option. By `experiment/prediction`: the number of the outcome, or the name of the cluster.
+    /// The option chosen for each design decision, by decision name. Also holds predictions (an outcome's
+    /// index or a cluster's name), keyed by `experiment/prediction`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub chosen: BTreeMap<String, String>,
-    /// By estimate, or by `experiment/prediction`.
+    /// The candidate's numeric answers, keyed by estimate name or by `experiment/prediction`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub estimated: BTreeMap<String, f64>,
-    /// Experiments that were run, by name: what was predicted of them stands.
+    /// The names of the experiments that were run, whose predictions are now final.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ran: Vec<String>,
-    /// Whether the clock runs.
+    /// Whether the interview is in timed mode.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub timed: bool,
-    /// By step: seconds spent in it while the clock ran.
+    /// The seconds spent in timed mode, keyed by step name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub seconds: BTreeMap<String, u32>,
 }
 
 impl Answers {
-    /// As text for an address.
+    /// Packs the answers into text for a URL.
     pub fn encode(&self) -> Result<String, LinkError> {
         pack(&serde_json::to_string(self).expect("answers have text keys and finite numbers"))
     }
 
-    /// From such a text. Nothing in it is known to be of the question yet.
+    /// Unpacks answers from a URL. They are not yet validated against the question.
     pub fn decode(link: &str) -> Result<Answers, LinkError> {
         let tree = document::parse_tree(&unpack(link)?.json)
             .map_err(|error| LinkError::NotAWalk(error.to_string()))?;

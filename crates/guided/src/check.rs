@@ -1,17 +1,16 @@
-//! Says what is wrong with a question's data file: first what can be seen without a run, then what the runs of a
-//! strong candidate tell.
+//! Validates a question's file: first statically, and then by running a strong candidate's design.
 //!
-//! A question is good if a strong candidate meets every requirement, on every cluster that the question defends; if
-//! each option that is said to break a requirement does so; and if its runs answer every prediction with one outcome.
-//! Others may choose whatever they like: no choice leads to a step without anything in it, or to a run that cannot be made.
+//! A question is valid if a strong candidate meets every requirement on every defensible cluster, if each
+//! option breaks the requirements that it claims to, and if every prediction has exactly one correct answer.
+//! No combination of choices may lead to an empty step or an invalid run.
 
 use super::answers::Answers;
-use super::every_design::Beginning;
+use super::every_design::SmokeRun;
 use super::evidence::Evidence;
 use super::judge::{JudgeError, judge};
 use super::question::{Decision, Estimate, Expected, Experiment, Finding, Part, Question};
 use super::scorecard::{Runs, Scorecard};
-use super::walk::{Place, Walk};
+use super::walk::{Position, Walk};
 use faultline_report::expression::Expression;
 use faultline_report::outcome::SERIES;
 use faultline_report::sentence::say;
@@ -24,12 +23,12 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::rc::Rc;
 
-/// Something that is wrong, and where.
+/// A problem in a question's file, with its location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// From 1; none where it is the whole file's.
+    /// The line number, starting at 1, or `None` if the problem concerns the whole file.
     pub line: Option<usize>,
-    /// Such as `steps[3].parts[1].decide`; may be empty.
+    /// The path of the offending field, such as `steps[3].parts[1].decide`. May be empty.
     pub field: String,
     pub problem: String,
 }
@@ -46,24 +45,25 @@ impl fmt::Display for Problem {
     }
 }
 
-/// Runs a scenario to its end: [`outcome`](faultline_report::outcome::outcome), or what keeps it from another time.
+/// A callback that runs a scenario to its end, and returns its
+/// [`outcome`](faultline_report::outcome::outcome). It may cache results.
 pub type RunOne<'a> = &'a mut dyn FnMut(Scenario) -> Result<String, String>;
 
-/// The rules of a question, and the problems found so far.
+/// A validator for one question, with the problems found so far.
 pub(super) struct Checker<'a> {
     file: FileChecker<'a>,
     pub(super) question: Rc<Question>,
     problems: Vec<Problem>,
 }
 
-/// A question that could be read.
+/// An interview question that has been parsed and checked without running it.
 pub struct Checked {
     pub question: Rc<Question>,
-    /// Runs that show whether all that is asked of any design has an answer.
-    pub(super) beginnings: Vec<Beginning>,
+    /// Smoke runs that test whether all expressions can be evaluated on every reachable design.
+    pub(super) beginnings: Vec<SmokeRun>,
 }
 
-/// All that is wrong with a file as far as that can be seen without a run.
+/// Parses a question file, and returns all problems that can be found without a run.
 pub fn check(text: &str) -> (Option<Checked>, Vec<Problem>) {
     let question = match Question::parse(text) {
         Ok(question) => Rc::new(question),
@@ -82,15 +82,16 @@ pub fn check(text: &str) -> (Option<Checked>, Vec<Problem>) {
     (Some(Checked { question, beginnings }), checker.problems)
 }
 
-/// Whether every run begins, on every design, and has what is asked of it. Runs take a moment each. Only of a question without
-/// problems.
+/// Makes a brief smoke run of every design, and checks that all expressions can be evaluated. The question
+/// must have passed the static checks.
 pub fn check_beginnings(text: &str, checked: &Checked, run: RunOne) -> Vec<Problem> {
     let mut checker = Checker::new(text, &checked.question);
     checker.beginnings(&checked.beginnings, run);
     checker.problems
 }
 
-/// And all that its runs tell. Only of a question without problems.
+/// Makes the smoke runs and a strong candidate's full runs, and returns the problems. The question must have
+/// passed the static checks.
 pub fn check_runs(text: &str, checked: &Checked, run: RunOne) -> Vec<Problem> {
     let mut checker = Checker::new(text, &checked.question);
     checker.beginnings(&checked.beginnings, run);
@@ -101,7 +102,7 @@ pub fn check_runs(text: &str, checked: &Checked, run: RunOne) -> Vec<Problem> {
     checker.problems
 }
 
-/// What a strong candidate answers, once for every cluster that the question defends; the one that it prefers first.
+/// Returns a strong candidate's answers for each acceptable choice of cluster, the preferred cluster first.
 pub fn strong(question: &Question) -> Vec<Answers> {
     let mut best = Answers { question: question.name.clone(), ..Answers::default() };
     best.asked = question
@@ -142,11 +143,11 @@ impl<'a> Checker<'a> {
         Checker { file: FileChecker::new(text), question: question.clone(), problems: Vec::new() }
     }
 
-    /// Notes that something is wrong at a path such as `steps[3].parts[1].decide`.
+    /// Records a problem at a path such as `steps[3].parts[1].decide`.
     pub(super) fn wrong(&mut self, field: &str, problem: impl fmt::Display) {
         let line = Some(self.file.line(field));
         let problem = Problem { line, field: field.to_string(), problem: problem.to_string() };
-        // Several designs can have it.
+        // Several designs can have the same problem.
         if !self.problems.contains(&problem) {
             self.problems.push(problem);
         }
@@ -158,7 +159,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// An expression or a sentence over the requirements alone, which is asked at once.
+    /// Checks an estimate's formula and worked calculation, which depend only on the requirements.
     fn over_requirements(&mut self, field: &str, estimate: &Estimate) {
         let facts = Value::from_iter([("asked".to_string(), self.question.asked())]);
         match Expression::parse(&estimate.formula).and_then(|formula| formula.number(&facts)) {
@@ -362,7 +363,8 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Walks the whole question and holds every sentence of it against its runs.
+    /// Plays the whole question with the given answers, and checks all its expressions and requirements
+    /// against the runs.
     fn walk(&mut self, answers: Answers, run: RunOne) {
         let question = self.question.clone();
         let Ok(walk) = Walk::new(question.clone(), answers) else { return };
@@ -372,7 +374,7 @@ impl<'a> Checker<'a> {
                 let field = format!("{field} (run `{}`)", experiment.name);
                 match evidence(&walk, place, experiment, run) {
                     Ok(evidence) => {
-                        self.held_against(&field, &walk, experiment, &evidence, true);
+                        self.check_expressions(&field, &walk, experiment, &evidence, true);
                         runs.insert(experiment.name.clone(), Rc::new(evidence));
                     }
                     Err(error) => self.wrong(&field, error),
@@ -391,7 +393,7 @@ impl<'a> Checker<'a> {
                     .wrong(&format!("{field}.decide"), "seen_in names a run that this design does not make"),
             }
         }
-        let stands_on = walk.stands_on(Place::begin(question.steps.len()));
+        let stands_on = walk.stands_on(Position::begin(question.steps.len()));
         for missed in Scorecard::of(&walk, &runs).requirements.into_iter().filter(|one| !one.is_met) {
             let measured = missed.measured.unwrap_or("nothing".to_string());
             let problem = format!(
@@ -402,8 +404,9 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Whether every question to a run has an answer there. One that was not made to its end has no outcome yet.
-    pub(super) fn held_against(
+    /// Checks that an experiment's metrics, predictions and findings can be evaluated. Unless `is_whole`, a
+    /// prediction need not have a unique answer yet.
+    pub(super) fn check_expressions(
         &mut self,
         field: &str,
         walk: &Walk,
@@ -444,7 +447,8 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Whether each option that is said to break a requirement does, chosen alone.
+    /// Checks that each design option breaks the requirements listed for it, when all other choices are a
+    /// strong candidate's.
     fn breaks(&mut self, run: RunOne) {
         let question = self.question.clone();
         for answers in strong(&question) {
@@ -483,7 +487,7 @@ impl<'a> Checker<'a> {
     }
 }
 
-/// Walks a question to its end with these answers, and makes every run on the way.
+/// Plays a question to its end with the given answers, and makes all its runs.
 pub fn walked(question: &Rc<Question>, answers: Answers, run: RunOne) -> Result<(Walk, Runs), String> {
     let mut walk = Walk::new(question.clone(), answers).map_err(|error| error.to_string())?;
     let mut runs = Runs::new();
@@ -497,7 +501,12 @@ pub fn walked(question: &Rc<Question>, answers: Answers, run: RunOne) -> Result<
 }
 
 /// Runs an experiment.
-pub fn evidence(walk: &Walk, place: Place, experiment: &Experiment, run: RunOne) -> Result<Evidence, String> {
+pub fn evidence(
+    walk: &Walk,
+    place: Position,
+    experiment: &Experiment,
+    run: RunOne,
+) -> Result<Evidence, String> {
     let scenario = walk.scenario_of(place, experiment).map_err(|error| error.to_string())?;
     Evidence::read(&run(scenario)?, &walk.question().asked())
 }
@@ -506,15 +515,15 @@ pub(super) fn last_run(question: &Question) -> Option<&Experiment> {
     question.parts().find_map(|part| if let Part::Score(last) = part { Some(&**last) } else { None })
 }
 
-/// Every part with its path.
+/// Returns every item (such as a decision or experiment) of every interview step, with its JSON path.
 fn parts(question: &Question) -> impl Iterator<Item = (String, &Part)> {
     places(question).map(|(_, field, part)| (field, part))
 }
 
-fn places(question: &Question) -> impl Iterator<Item = (Place, String, &Part)> {
+fn places(question: &Question) -> impl Iterator<Item = (Position, String, &Part)> {
     question.places().map(|(place, part)| (place, field_of(place), part))
 }
 
-pub(super) fn field_of(place: Place) -> String {
+pub(super) fn field_of(place: Position) -> String {
     format!("steps[{}].parts[{}]", place.step, place.part)
 }

@@ -1,22 +1,22 @@
-//! Whether a question holds whatever somebody chooses: every step has something to do, every run can be made, and what is asked
-//! of a run has an answer there.
+//! Checks a question for all combinations of choices: every step has content, every run is valid, and every
+//! expression can be evaluated on its run.
 
 use super::answers::Answers;
 use super::check::{Checker, RunOne, decisions, field_of, last_run};
+use super::combinations::{choices, each_part, features};
 use super::evidence::Evidence;
 use super::question::{Experiment, Part};
-use super::states::{choices, each_part, features};
-use super::walk::{Place, Walk};
+use super::walk::{Position, Walk};
 use faultline_report::expression::Expression;
 use faultline_scenario::Scenario;
 use std::collections::BTreeSet;
 
-/// What a report has follows from which parts a design has and how they work, and not from numbers: so each of these stands in one
-/// run at least, of a moment.
+/// The duration of a smoke run, in simulated ms. A report's fields depend on the design's parts and modes
+/// rather than on its numbers, so one brief run of each is enough.
 const MOMENT_MS: f64 = 1.0;
 
-/// The run of an experiment on a design that has something which no other such run has.
-pub(super) struct Beginning {
+/// A smoke run of an experiment, on a design with a feature that no other smoke run covers.
+pub(super) struct SmokeRun {
     field: String,
     walk: Walk,
     experiment: Experiment,
@@ -24,8 +24,9 @@ pub(super) struct Beginning {
 }
 
 impl Checker<'_> {
-    /// Whether every step has something to do, and every run can be made, whatever was decided before.
-    pub(super) fn designs(&mut self) -> Vec<Beginning> {
+    /// Checks that every interview step has content and a valid scenario, whatever the candidate chose before
+    /// it. Returns the smoke runs to make.
+    pub(super) fn designs(&mut self) -> Vec<SmokeRun> {
         let question = self.question.clone();
         let walk = match Walk::new(question.clone(), Answers::default()) {
             Ok(walk) => walk,
@@ -40,7 +41,7 @@ impl Checker<'_> {
         for step in (0..question.steps.len()).filter(|step| question.steps[*step].parts.is_empty()) {
             problems.push((format!("steps[{step}]"), "has no parts; give it one".to_string()));
         }
-        let visit = |place: Place, part: &Part, walks: &[Walk]| {
+        let visit = |place: Position, part: &Part, walks: &[Walk]| {
             if let Some(walk) = walks.iter().find(|walk| place.part == 0 && !walk.has_step(place.step)) {
                 let problem =
                     format!("has nothing to show when {}; give it a part for that design", choices(walk));
@@ -55,7 +56,7 @@ impl Checker<'_> {
                         Err(error) => {
                             let problem = format!("cannot be run when {}: {error}", choices(walk));
                             problems.push((field.clone(), problem));
-                            // One way there is enough to mend it.
+                            // One failing path is enough for the author to fix it.
                             break;
                         }
                     };
@@ -63,7 +64,7 @@ impl Checker<'_> {
                     if !features.is_subset(&known) {
                         known.extend(features);
                         let (field, experiment) = (field.clone(), experiment.clone());
-                        beginnings.push(Beginning { field, walk: walk.clone(), experiment, scenario });
+                        beginnings.push(SmokeRun { field, walk: walk.clone(), experiment, scenario });
                     }
                 }
             }
@@ -80,10 +81,10 @@ impl Checker<'_> {
         beginnings
     }
 
-    /// Whether every run begins and can answer all that it is asked.
-    pub(super) fn beginnings(&mut self, beginnings: &[Beginning], run: RunOne) {
+    /// Executes the smoke runs, and checks that all their expressions can be evaluated.
+    pub(super) fn beginnings(&mut self, beginnings: &[SmokeRun], run: RunOne) {
         let question = self.question.clone();
-        for Beginning { field, walk, experiment, scenario } in beginnings {
+        for SmokeRun { field, walk, experiment, scenario } in beginnings {
             let scenario = Scenario { duration_ms: MOMENT_MS, faults: Vec::new(), ..scenario.clone() };
             match run(scenario).and_then(|json| Evidence::read(&json, &question.asked())) {
                 Ok(evidence) => self.can_be_asked(field, walk, experiment, &evidence),
@@ -92,10 +93,10 @@ impl Checker<'_> {
         }
     }
 
-    /// Whether a run has every figure that is asked of it, anywhere in the question.
+    /// Checks that a run's report has every metric that the question reads from it.
     fn can_be_asked(&mut self, field: &str, walk: &Walk, experiment: &Experiment, evidence: &Evidence) {
         let question = self.question.clone();
-        self.held_against(field, walk, experiment, evidence, false);
+        self.check_expressions(field, walk, experiment, evidence, false);
         for one in question.requirements.iter().filter(|one| question.run_of(one) == Some(&experiment.name)) {
             for figure in one.at_most.iter().chain(&one.at_least) {
                 if let Err(error) =

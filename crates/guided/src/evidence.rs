@@ -1,38 +1,38 @@
-//! What came of a run ([`outcome`](faultline_report::outcome)), as expressions and the page read it.
+//! A run's [`outcome`](faultline_report::outcome), in the form that expressions and the page read.
 
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::names::{MYSQL, RING_NODE};
 use serde_json::{Map, Value};
 
-/// The role of whatever keeps the rows.
+/// The name by which expressions refer to the database nodes, whatever kind of database the design uses.
 const DATABASE: &str = "database";
 
-/// One run. Its facts are its report with two things more: `asked`, the requirements, and `it`, the cluster that is
-/// spoken of. Of each cluster `busy` says how busy the busiest machine of a role was, from 0 to 1: `it.busy.mysql`, or
-/// `it.busy.database` for either kind.
+/// The results of one run. Expressions see its report, plus `asked` (the requirements) and `it` (the cluster
+/// in question). Each cluster's `busy` has the utilisation of each role's busiest machine, from 0 to 1:
+/// `it.busy.mysql`, or `it.busy.database` for either kind of database.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Evidence {
-    /// By cluster.
+    /// The evaluation context for expressions, for each cluster.
     facts: Vec<Value>,
     pub clusters: Vec<String>,
-    pub story: Vec<Told>,
+    pub story: Vec<NarrationLine>,
     pub step_ms: f64,
-    /// By cluster, then by name.
+    /// The time series of each cluster, keyed by series name.
     series: Vec<Value>,
 }
 
-/// Something that went wrong.
+/// One line of a run's narration, about something that went wrong.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Told {
+pub struct NarrationLine {
     pub at_ms: f64,
-    /// Its number; none if it is about all.
+    /// The index of the affected cluster, or `None` if the line concerns all clusters.
     pub cluster: Option<usize>,
-    /// `**` marks what stands out.
+    /// The narrated sentence. `**` marks emphasis.
     pub text: String,
 }
 
 impl Evidence {
-    /// From the JSON of an outcome. The error is for users.
+    /// Parses the JSON of a run's outcome. The error message is for users.
     pub fn read(json: &str, asked: &Value) -> Result<Evidence, String> {
         let tree =
             parse_tree(json).map_err(|error| format!("what came of the run cannot be read: {error}"))?;
@@ -51,7 +51,7 @@ impl Evidence {
             facts.insert("it".to_string(), cluster);
             Value::Object(facts)
         });
-        let told = |told: &Value| Told {
+        let told = |told: &Value| NarrationLine {
             at_ms: told["at_ms"].as_f64().unwrap_or(0.0),
             cluster: clusters.iter().position(|name| Some(name.as_str()) == told["cluster"].as_str()),
             text: told["text"].as_str().unwrap_or_default().to_string(),
@@ -65,19 +65,21 @@ impl Evidence {
         })
     }
 
-    /// With a cluster as `it`; the first is that of the design.
+    /// Returns the evaluation context in which `it` is the given cluster. Cluster 0 is the candidate's
+    /// design.
     pub fn facts(&self, cluster: usize) -> &Value {
         self.facts.get(cluster).unwrap_or(&Value::Null)
     }
 
-    /// A figure over time; none where there was nothing.
+    /// Returns a cluster's time series by name, with `None` for intervals without data.
     pub fn series(&self, cluster: usize, name: &str) -> Vec<Option<f64>> {
         let series = self.series.get(cluster).map_or(&Value::Null, |series| &series[name]);
         list(series).iter().map(Value::as_f64).collect()
     }
 }
 
-/// By role; `database` is whichever of them keeps the rows.
+/// Returns the utilisation of each role's busiest machine. `database` is an alias for the role that stores
+/// the rows.
 fn busy(cluster: &Value) -> Value {
     let mut busy = Map::new();
     for role in list(&cluster["forecast"]["roles"]) {
@@ -95,3 +97,6 @@ fn busy(cluster: &Value) -> Value {
 fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
+
+#[doc(hidden)]
+pub use self::NarrationLine as Told;

@@ -1,4 +1,4 @@
-//! Holds what was said beforehand against the run that followed, and numbers of the sheet against their formulas.
+//! Grades predictions against their runs, and estimates against their formulas.
 
 use super::evidence::Evidence;
 use super::question::{Expected, Experiment, Finding, Prediction};
@@ -7,21 +7,21 @@ use faultline_report::expression::{Expression, ExpressionError};
 use faultline_report::sentence::{SentenceError, say};
 use thiserror::Error;
 
-/// An estimate is right within so many times.
+/// The factor within which an estimate counts as correct.
 pub const FACTOR: f64 = 2.0;
 
-/// A prediction, judged by its run.
+/// A graded prediction or estimate.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Judged {
     pub ask: String,
-    /// What was said; none if nothing was.
+    /// The candidate's answer, or `None` if there was none.
     pub given: Option<String>,
-    /// What the run says.
+    /// The correct answer.
     pub right: String,
     pub is_right: bool,
 }
 
-/// Why a run does not answer a prediction: the data file is wrong about it.
+/// The reason why a run cannot grade a prediction. It indicates an error in the question's file.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum JudgeError {
     #[error("{0}")]
@@ -34,12 +34,12 @@ pub enum JudgeError {
     NoExtreme(String),
 }
 
-/// Whether two numbers are the same, roughly.
+/// Returns whether `given` is within a factor of two of `right`.
 pub fn is_near(given: f64, right: f64) -> bool {
     if right == 0.0 { given == 0.0 } else { (1.0 / FACTOR..=FACTOR).contains(&(given / right)) }
 }
 
-/// Judges one prediction. Exactly one answer is right, or the run does not tell.
+/// Grades one prediction. Fails unless the run determines exactly one correct answer.
 pub fn judge(
     walk: &Walk,
     experiment: &Experiment,
@@ -85,7 +85,7 @@ pub fn judge(
     })
 }
 
-/// The cluster of which a figure is largest, or smallest where `sign` is -1.
+/// Grades a prediction of the cluster with the largest value of a metric, or the smallest if `sign` is -1.
 fn extreme(
     ask: String,
     chosen: Option<&String>,
@@ -107,7 +107,7 @@ fn extreme(
     Ok(Judged { ask, given: chosen.cloned(), is_right: chosen == Some(&right), right })
 }
 
-/// The findings that hold, said of a cluster of a run.
+/// Returns the text of each conditional remark about a run whose condition holds for the run's first cluster.
 pub fn findings(findings: &[Finding], evidence: &Evidence) -> Result<Vec<String>, JudgeError> {
     let facts = evidence.facts(0);
     let mut said = Vec::new();

@@ -1,11 +1,11 @@
-//! Interviews of format version 1, in which a candidate chooses from lists. People's files and links of that format go on opening.
+//! Guided interviews (format version 1), in which a candidate chooses from lists. This crate keeps existing
+//! files and links working.
 //!
-//! A [`question`] is a data file. A [`walk`] is a candidate's way through it: what was asked, estimated, chosen and
-//! predicted ([`answers`], which fit into a link), and the scenario that follows from it at every step. Runs of those
-//! scenarios are [`evidence`]; [`judge`] holds what was said beforehand against them, and [`scorecard`] sums up.
-//! [`check`] says what is wrong with a data file.
+//! A [`question`] is a data file. A [`walk`] is a candidate's path through it: the [`answers`], which fit
+//! into a link, and the resulting scenario at every step. Run results are [`evidence`]. [`judge`] grades
+//! predictions against them, and [`scorecard`] sums up. [`check`] validates a data file.
 //!
-//! Nothing here reads a clock or starts a run: time and evidence come in as values.
+//! Nothing here reads a clock or starts a run: time and run results are passed in.
 
 pub mod answers;
 pub mod check;
@@ -15,5 +15,5 @@ pub mod judge;
 pub mod question;
 pub mod scorecard;
 
-mod states;
+mod combinations;
 pub mod walk;

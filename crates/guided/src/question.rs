@@ -1,24 +1,24 @@
 //! An interview question as a data file: `static/interviews/<name>.json`.
 //!
 //! ```text
-//! requirements   numbers that good questions bring to light, and how the final run is held against each
+//! requirements   the numbers that good questions reveal, and how the final run is measured against each
 //! scenario       the simplest design, as an ordinary scenario; every cluster that the candidate can end with
 //! steps          what happens, in order, each with its parts:
 //!   say            a text
-//!   requirements   all of them, with those that nobody asked for
+//!   requirements   all requirements, including those that the candidate did not ask about
 //!   ask            questions that one could ask the interviewer
 //!   estimate       a back-of-the-envelope sheet
 //!   decide         a choice, which changes the design from there on
-//!   run            a run of the design as it stands, with predictions before and findings after it
+//!   run            a run of the current design, with predictions before and findings after it
 //!   compare        such runs as the rows of a table, a column for each cluster
-//!   score          the final run, held against the requirements
+//!   score          the final run, compared with the requirements
 //! ```
 //!
-//! Figures are asked of runs and of the requirements by expressions (`report::expression`): `it` is the cluster that
-//! is spoken of, `asked.NAME` a requirement. A text in the scenario or in a change that begins with `=` is calculated:
-//! `"rate_per_s": "= asked.reads_per_s / asked.one_in"`. Paths are those of sweeps; `clusters.*` is each cluster.
+//! Expressions (`report::expression`) read metrics and requirements: `it` is the cluster in question, and `asked.NAME`
+//! is a requirement. A string that begins with `=`, in the scenario or in a change, is evaluated as a formula:
+//! `"rate_per_s": "= asked.reads_per_s / asked.one_in"`. Paths have the syntax of sweeps, and `clusters.*` means each cluster.
 
-use super::walk::Place;
+use super::walk::Position;
 use faultline_quantity::Unit;
 use faultline_scenario::ScenarioError;
 use faultline_scenario::document::Step as PathStep;
@@ -28,21 +28,21 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// The version of the format that this program reads.
+/// The question format version that this crate reads.
 pub const QUESTION_VERSION: u32 = 1;
 
-/// Fields of a scenario that are different, by path.
+/// Overrides of scenario fields, keyed by path.
 pub type Changes = BTreeMap<String, Value>;
 
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Question {
-    /// Version of this format: 1.
+    /// The file's format version, which must be 1.
     pub version: u32,
-    /// Lower-case words joined by hyphens, as its file is called.
+    /// The question's identifier and file name: lower-case words joined by hyphens.
     pub name: String,
     pub title: String,
-    /// What one learns by it, in a sentence.
+    /// A one-sentence summary of what the question teaches.
     pub about: String,
     pub part: PartOfAll,
     pub requirements: Vec<Requirement>,
@@ -50,33 +50,36 @@ pub struct Question {
     pub steps: Vec<Step>,
 }
 
-/// What is asked for is too much for one run: it simulates one part in so many of the load.
+/// The fraction of the required load that a run simulates, since the full load is too large to run.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PartOfAll {
-    /// 1, 10 or 100: a run's forecast says what the whole needs. Expressions know it as `asked.one_in`.
+    /// The divisor of the load: 1, 10 or 100. The run's forecast extrapolates to the full load. Expressions
+    /// read it as `asked.one_in`.
     pub one_in: f64,
-    /// What that means, for whoever reads a run's figures.
+    /// An explanation of the scaling, for readers of a run's metrics.
     pub why: String,
 }
 
-/// A number that the design has to keep to, or starts from.
+/// A limit that the design must meet, or a premise that it starts from.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Requirement {
-    /// As expressions name it behind `asked.`: lower-case words joined by underscores.
+    /// The requirement's name, in lower-case words joined by underscores. Expressions read its value as
+    /// `asked.NAME`.
     pub name: String,
     pub label: String,
     pub value: f64,
     #[serde(default)]
     pub unit: Unit,
-    /// What of a run is held against it: at most as much. A mere premise has neither.
+    /// An expression, evaluated on a run's report, that must not exceed `value`. A requirement that is only a
+    /// given fact has neither this nor `at_least`.
     #[serde(default)]
     pub at_most: Option<String>,
-    /// The same: at least as much.
+    /// An expression, evaluated on a run's report, that must be at least `value`.
     #[serde(default)]
     pub at_least: Option<String>,
-    /// The run that is asked; the final one without it.
+    /// The name of the run on which the requirement is measured. Defaults to the final run.
     #[serde(default)]
     pub measured_in: Option<String>,
 }
@@ -84,14 +87,14 @@ pub struct Requirement {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Step {
-    /// In the address: lower-case words joined by hyphens.
+    /// The step's URL slug: lower-case words joined by hyphens.
     pub name: String,
     pub title: String,
-    /// Steps in a row with the same phase share its time.
+    /// The interview phase that this step belongs to. Consecutive steps of a phase share one time budget.
     pub phase: String,
-    /// Of the timed mode.
+    /// The step's planned time in timed mode, in minutes.
     pub minutes: u32,
-    /// What the interviewer says first.
+    /// The interviewer's opening line for the step.
     #[serde(default)]
     pub says: String,
     pub parts: Vec<Part>,
@@ -101,7 +104,7 @@ pub struct Step {
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Part {
     Say(String),
-    /// The requirements as they stand, with those that nobody asked for.
+    /// Shows all requirements, including those that the candidate did not ask about.
     Requirements,
     Ask(Vec<Inquiry>),
     Estimate(Vec<Estimate>),
@@ -111,21 +114,22 @@ pub enum Part {
     Score(Box<Experiment>),
 }
 
-/// A question to the interviewer.
+/// A clarifying question that the candidate can ask the interviewer.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Inquiry {
     pub name: String,
     pub ask: String,
     pub answer: String,
-    /// Why it matters, or does not.
+    /// An explanation of why the question does or does not matter.
     pub why: String,
-    /// Requirements that the answer fixes; a question that fixes none was none to ask now.
+    /// Names of the requirements that the answer reveals. A question that reveals none is irrelevant at this
+    /// point.
     #[serde(default)]
     pub fixes: Vec<String>,
 }
 
-/// A line of the back-of-the-envelope sheet.
+/// One back-of-the-envelope estimate that the candidate makes.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Estimate {
@@ -133,28 +137,28 @@ pub struct Estimate {
     pub label: String,
     #[serde(default)]
     pub unit: Unit,
-    /// Over the requirements.
+    /// The formula for the correct value, as an expression over the requirements.
     pub formula: String,
-    /// How one gets there, shown afterwards.
+    /// The worked calculation, shown after the candidate has answered.
     pub working: String,
 }
 
-/// A choice that the candidate makes.
+/// A design decision, in which the candidate picks one option.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Decision {
     pub name: String,
-    /// Only of a design on this cluster.
+    /// If set, the decision applies only while the design is based on the cluster with this name.
     #[serde(default)]
     pub only_with: Option<String>,
     pub ask: String,
     pub options: Vec<Choice>,
-    /// Options that a strong candidate defends; the first is the one to compare with.
+    /// Names of the options that a strong candidate could defend. The first is the reference for comparison.
     pub strong: Vec<String>,
-    /// What they would say, about the runs that were made.
+    /// A strong candidate's reasons for the decision, as remarks that can quote a run's results.
     #[serde(default)]
     pub because: Vec<Finding>,
-    /// The run that it is said about; the final one without it.
+    /// The name of the run that `because` refers to. Defaults to the final run.
     #[serde(default)]
     pub seen_in: Option<String>,
 }
@@ -164,69 +168,70 @@ pub struct Decision {
 pub struct Choice {
     pub name: String,
     pub label: String,
-    /// What there is to say of it, once it is chosen.
+    /// The comment shown after the option is chosen.
     pub remark: String,
     #[serde(default)]
     pub changes: Changes,
-    /// What is different besides, where earlier choices ask for it.
+    /// Further scenario overrides, which apply only after certain earlier choices.
     #[serde(default)]
     pub also: Vec<Also>,
-    /// The cluster that the design stands on from here.
+    /// The name of the cluster that becomes the basis of the candidate's design once this option is chosen.
     #[serde(default)]
     pub design: Option<String>,
-    /// Requirements that are missed if this alone is chosen otherwise than a strong candidate would.
+    /// Names of the requirements that are missed if this is the only choice that differs from a strong
+    /// candidate's.
     #[serde(default)]
     pub breaks: Vec<String>,
 }
 
-/// Changes of some designs only.
+/// Scenario overrides that apply only to designs with certain settings.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Also {
-    /// What these have, by path.
+    /// The values that a design must have for the overrides to apply, keyed by path.
     #[serde(rename = "if")]
     pub has: Changes,
     pub changes: Changes,
 }
 
-/// A run of the design as it stands.
+/// A run of the current design, with predictions before it and findings after it.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Experiment {
     pub name: String,
-    /// Only of a design on this cluster.
+    /// If set, the experiment applies only while the design is based on the cluster with this name.
     #[serde(default)]
     pub only_with: Option<String>,
     pub title: String,
-    /// What is done, and why.
+    /// A description of the experiment and its purpose.
     pub text: String,
-    /// Clusters that are run; the one of the design without any.
+    /// Names of the clusters to run. Empty means the design's current cluster.
     #[serde(default)]
     pub clusters: Vec<String>,
-    /// What is different in this run alone.
+    /// Overrides that apply only to this run.
     #[serde(default)]
     pub changes: Changes,
-    /// Several versions of the design on one clock, in place of it.
+    /// Variants of the design that run side by side, instead of the design itself.
     #[serde(default)]
     pub variants: Vec<Variant>,
     #[serde(default)]
     pub predict: Vec<Prediction>,
-    /// What is shown of each cluster.
+    /// The metrics shown for each cluster.
     pub figures: Vec<Figure>,
-    /// What is drawn over time, of [`SERIES`](faultline_report::outcome::SERIES).
+    /// Names of the time series to chart, from [`SERIES`](faultline_report::outcome::SERIES).
     #[serde(default)]
     pub charts: Vec<String>,
-    /// Those that hold are said.
+    /// Conditional remarks about the run. Those whose conditions hold are shown.
     #[serde(default)]
     pub findings: Vec<Finding>,
 }
 
-/// A cluster like that of the design, but for some fields.
+/// A copy of the design's cluster with some fields overridden.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Variant {
     pub name: String,
-    /// By paths within the cluster: `service.store`.
+    /// Overrides keyed by path within the cluster, such as `service.store`.
     #[serde(default)]
     pub changes: Changes,
 }
@@ -243,13 +248,13 @@ pub struct Figure {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Finding {
-    /// It always holds without it.
+    /// The condition under which the finding is shown. `None` means always.
     #[serde(default, rename = "if")]
     pub condition: Option<String>,
     pub say: String,
 }
 
-/// Said before the run, and judged by it.
+/// A question that the candidate answers before a run, and that the run grades.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Prediction {
@@ -261,13 +266,13 @@ pub struct Prediction {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Expected {
-    /// One of these; right is the one that holds.
+    /// A multiple-choice answer. The correct option is the one whose condition holds.
     Options(Vec<Outcome>),
-    /// The cluster of the run of which this figure is largest.
+    /// The answer is the cluster for which this expression is largest.
     Most(String),
-    /// Or smallest.
+    /// The answer is the cluster for which this expression is smallest.
     Least(String),
-    /// A number, right within a factor of two.
+    /// A numeric answer, correct within a factor of two.
     Number(Figure),
 }
 
@@ -279,7 +284,7 @@ pub struct Outcome {
     pub condition: String,
 }
 
-/// Runs as the rows of a table.
+/// A table that compares several runs, one per row.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Comparison {
@@ -289,7 +294,7 @@ pub struct Comparison {
 }
 
 impl Question {
-    /// Reads a data file. What its names and expressions refer to is [`check`](super::check)'s to say.
+    /// Parses a question file. [`check`](super::check) validates its names and expressions separately.
     pub fn parse(text: &str) -> Result<Question, ScenarioError> {
         FileChecker::new(text).version(QUESTION_VERSION)?;
         read_file(text, kinds)
@@ -303,13 +308,13 @@ impl Question {
         self.requirements.iter().find(|requirement| requirement.name == name)
     }
 
-    /// What expressions know as `asked`.
+    /// Returns the requirements' values, which expressions read as `asked`.
     pub fn asked(&self) -> Value {
         let numbers = self.requirements.iter().map(|one| (one.name.clone(), Value::from(one.value)));
         numbers.chain([("one_in".to_string(), Value::from(self.part.one_in))]).collect()
     }
 
-    /// The run that a requirement is held against.
+    /// Returns the name of the run on which a requirement is measured.
     pub fn run_of<'a>(&'a self, requirement: &'a Requirement) -> Option<&'a str> {
         let last = self.parts().find_map(|part| match part {
             Part::Score(last) => Some(last.name.as_str()),
@@ -332,16 +337,17 @@ impl Question {
         self.steps.iter().flat_map(|step| &step.parts)
     }
 
-    /// Every part with its place, in order.
-    pub fn places(&self) -> impl Iterator<Item = (Place, &Part)> {
+    /// Returns every item (such as a decision or experiment) of every interview step with its position, in
+    /// order.
+    pub fn places(&self) -> impl Iterator<Item = (Position, &Part)> {
         self.steps.iter().enumerate().flat_map(|(step, parts)| {
-            parts.parts.iter().enumerate().map(move |(part, it)| (Place { step, part }, it))
+            parts.parts.iter().enumerate().map(move |(part, it)| (Position { step, part }, it))
         })
     }
 }
 
 impl Part {
-    /// The runs that belong to it.
+    /// Returns the experiments in this item of an interview step.
     pub fn experiments(&self) -> &[Experiment] {
         match self {
             Part::Run(experiment) | Part::Score(experiment) => std::slice::from_ref(experiment),
@@ -350,7 +356,8 @@ impl Part {
         }
     }
 
-    /// The cluster without which it has no sense.
+    /// Returns the cluster that the design must be based on for this item of an interview step to apply, if
+    /// any.
     pub fn only_with(&self) -> Option<&str> {
         match self {
             Part::Decide(decision) => decision.only_with.as_deref(),
@@ -360,7 +367,7 @@ impl Part {
     }
 }
 
-/// The kinds that may stand at a path, for messages.
+/// Returns the enum variant names that are valid at a path of the question's file, for error messages.
 fn kinds(path: &[PathStep]) -> Vec<String> {
     let last = path.iter().rev().find_map(|step| match step {
         PathStep::Field(name) => Some(name.as_str()),

@@ -1,11 +1,13 @@
-//! The scorecard: every requirement against what the final run measured, and what the candidate knew beforehand.
+//! The scorecard: each requirement compared with the final run, and the candidate's estimates, predictions
+//! and decisions.
 //!
-//! It is made from the answers and from the runs that are at hand; what was not run is said to be missing, never guessed.
+//! It is built from the answers and the available runs. A result that was not run is reported as missing,
+//! never guessed.
 
 use super::evidence::Evidence;
 use super::judge::{Judged, findings, is_near, judge};
 use super::question::{Decision, Experiment, Figure, Part, Requirement};
-use super::walk::{Place, Walk};
+use super::walk::{Position, Walk};
 use faultline_quantity::Unit;
 use faultline_report::bound::Bound;
 use faultline_report::expression::Expression;
@@ -15,64 +17,66 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::rc::Rc;
 
-/// Runs by the names of their experiments.
+/// Run results, keyed by experiment name.
 pub type Runs = BTreeMap<String, Rc<Evidence>>;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scorecard {
     pub title: String,
     pub requirements: Vec<Scored>,
-    /// What a month costs, of all that was asked for: what is paid for, and USD; then machines, by role.
+    /// The monthly cost of the full system, as (cost category, USD). `machines` has the machine count for
+    /// each role.
     pub costs: Vec<(String, String)>,
     pub machines: Vec<(String, String)>,
     pub predictions: Vec<Judged>,
-    /// Lines of the sheet.
+    /// The graded back-of-the-envelope estimates.
     pub estimates: Vec<Judged>,
     pub decisions: Vec<Reviewed>,
-    /// Questions that would have brought something to light and were not asked.
+    /// Clarifying questions that would have revealed a requirement, but were not asked.
     pub not_asked: Vec<String>,
-    /// Phase, minutes planned, minutes taken; empty without the timed mode.
+    /// The name, planned minutes and actual minutes of each phase. Empty unless the interview was timed.
     pub phases: Vec<(String, u32, u32)>,
-    /// How much of what was asked for a run simulates.
+    /// A sentence that explains what fraction of the required load a run simulates.
     pub part: String,
     pub runs: Vec<Shown>,
 }
 
-/// A run, as it is shown.
+/// A run's metrics and findings, formatted for display.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shown {
     pub title: String,
     pub clusters: Vec<String>,
-    /// Label, and a figure of each cluster.
+    /// Each metric's label, with its formatted value for each cluster.
     pub figures: Vec<(String, Vec<String>)>,
     pub findings: Vec<String>,
 }
 
-/// A requirement and the final run.
+/// A requirement compared with the measured value.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scored {
     pub name: String,
     pub label: String,
     pub asked: String,
-    /// None where nothing was measured.
+    /// The formatted measured value, or `None` if nothing was measured.
     pub measured: Option<String>,
     pub is_met: bool,
-    /// How much room is left, as a share of what was asked: below 0 if it is missed.
+    /// The margin by which the design meets the requirement, as a fraction of the required value. Negative if
+    /// missed.
     pub margin: Option<f64>,
-    /// Whether the candidate had asked for it.
+    /// Whether the candidate asked about this requirement.
     pub was_asked: bool,
 }
 
-/// A decision, looked back upon.
+/// A candidate's decision, compared with a strong candidate's.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Reviewed {
     pub ask: String,
     pub chosen: Option<String>,
     pub strong: String,
     pub is_strong: bool,
-    /// What a strong candidate would say, with figures of this walk's runs.
+    /// A strong candidate's reasons, with numbers from this interview's runs.
     pub because: Vec<String>,
-    /// Requirements that were missed, and that this choice alone is known to break.
+    /// Labels of the missed requirements that this choice alone is known to break.
     pub broke: Vec<String>,
 }
 
@@ -117,7 +121,7 @@ impl Scorecard {
         self.requirements.iter().filter(|one| one.is_met).count()
     }
 
-    /// As a Markdown document; `link` leads back to the walk.
+    /// Renders the scorecard as Markdown. `link` is the URL that reopens the interview.
     pub fn markdown(&self, link: &str) -> String {
         let mut text = format!("# {}\n\n[The whole walk]({link}). {}\n", self.title, self.part);
         let mut table = |title: &str, head: [&str; 4], rows: Vec<[String; 4]>| {
@@ -204,13 +208,14 @@ fn scored(walk: &Walk, one: &Requirement, runs: &Runs) -> Option<Scored> {
     })
 }
 
-/// The entry of the run's forecast for all that was asked; none where the run simulates all of it.
+/// Returns the index and entry of the run's forecast for the full load, or `None` if the run simulates the
+/// full load.
 fn of_all(last: &Evidence, one_in: f64) -> Option<(usize, &Value)> {
     let at = last.facts(0)["it"]["forecast"]["at"].as_array()?;
     at.iter().enumerate().find(|(_, at)| at["factor"].as_f64() == Some(one_in))
 }
 
-/// By what is paid for.
+/// Returns the monthly cost in USD by cost category.
 fn costs(last: &Evidence, one_in: f64) -> Vec<(String, String)> {
     let it = &last.facts(0)["it"];
     let mut kinds: BTreeMap<String, f64> = BTreeMap::new();
@@ -245,7 +250,7 @@ fn machines(last: &Evidence, one_in: f64) -> Vec<(String, String)> {
     roles.map(role).collect()
 }
 
-/// A run's figures and what there is to say of it.
+/// Formats a run's metrics and findings for display.
 pub fn shown(experiment: &Experiment, evidence: &Evidence) -> Shown {
     let figure = |figure: &Figure| {
         let asked = Expression::parse(&figure.figure);
@@ -282,7 +287,7 @@ fn predictions(walk: &Walk, runs: &Runs) -> Vec<Judged> {
     all
 }
 
-/// The sheet, line by line.
+/// Grades each of the candidate's back-of-the-envelope estimates.
 pub fn estimates(walk: &Walk) -> Vec<Judged> {
     let lines = walk.question().estimates().filter_map(|estimate| {
         let right = walk.right_estimate(estimate).ok()??;
@@ -321,7 +326,7 @@ fn reviewed(
     }
 }
 
-/// Minutes planned and taken, by phase.
+/// Returns the planned and actual minutes of each phase.
 pub fn phases(walk: &Walk) -> Vec<(String, u32, u32)> {
     let mut phases: Vec<(String, u32, u32)> = Vec::new();
     for step in &walk.question().steps {
@@ -340,12 +345,12 @@ pub fn phases(walk: &Walk) -> Vec<(String, u32, u32)> {
     phases
 }
 
-/// How the sheet's line is worked out, in words.
+/// Fills in the template of an estimate's worked calculation.
 pub fn working(walk: &Walk, working: &str) -> String {
     say(working, &walk.facts()).unwrap_or_else(|error| error.to_string())
 }
 
-/// Minutes that are over by the plan when a step ends.
-pub fn planned_until(walk: &Walk, place: Place) -> u32 {
+/// Returns the planned minutes from the start of the interview to the end of a step.
+pub fn planned_until(walk: &Walk, place: Position) -> u32 {
     walk.question().steps.iter().take(place.step + 1).map(|step| step.minutes).sum()
 }

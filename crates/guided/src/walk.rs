@@ -1,7 +1,7 @@
-//! A candidate's way through a question: a pure function of the question and the answers so far.
+//! A candidate's path through a question, as a pure function of the question and the answers so far.
 //!
-//! The question's scenario is the simplest design. Each decision changes it by path; what stands at a place of the
-//! walk is an ordinary scenario, which opens in the playground like any other.
+//! The question's scenario is the simplest design, and each decision overrides some of its fields. The result
+//! at any point is an ordinary scenario, which opens in the playground.
 
 use super::answers::Answers;
 use super::question::{
@@ -21,33 +21,33 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use thiserror::Error;
 
-/// Longest time that is kept for a step, in seconds: a day.
+/// Maximum time recorded for one step, in seconds: a day.
 const SECONDS_MAX: u32 = 86_400;
 
-/// Part so-and-so of step so-and-so, from 0.
+/// A position in an interview question: the index of a step and of an item within it, both from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Place {
+pub struct Position {
     pub step: usize,
     pub part: usize,
 }
 
-impl Place {
-    /// Before the first part of a step.
-    pub fn begin(step: usize) -> Place {
-        Place { step, part: 0 }
+impl Position {
+    /// Returns the position of the first item of an interview step.
+    pub fn begin(step: usize) -> Position {
+        Position { step, part: 0 }
     }
 }
 
-/// A question with what was answered so far.
+/// A question together with the candidate's answers so far.
 #[derive(Clone, Debug)]
 pub struct Walk {
     question: Rc<Question>,
     answers: Answers,
-    /// The simplest design, with every field.
+    /// The question's initial scenario as JSON, with all defaults filled in.
     simplest: Rc<Value>,
 }
 
-/// What is wrong with a design: with the data file, as long as nobody checked it.
+/// An error while building a design. It indicates a mistake in a question file that was not checked.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum DesignError {
     #[error("{path}: {error}")]
@@ -62,14 +62,14 @@ pub enum DesignError {
     Cluster(Box<UnknownName>),
 }
 
-/// A design with all clusters that there can be, and the one that it stands on.
+/// A candidate's design: the scenario's JSON with every cluster on offer, and the name of the cluster chosen.
 struct Design {
     tree: Value,
     cluster: String,
 }
 
 impl Walk {
-    /// Goes on with these answers, as far as the question knows them.
+    /// Resumes an interview from saved answers, dropping those that do not match the question.
     pub fn new(question: Rc<Question>, answers: Answers) -> Result<Walk, DesignError> {
         let facts = facts_of(&question);
         let simplest = tree_of(&from_tree(&calculated(&question.scenario, &facts)?, None)?);
@@ -86,7 +86,8 @@ impl Walk {
         &self.answers
     }
 
-    /// Answers without what the question does not know: its file may have changed, or somebody wrote a link by hand.
+    /// Drops the answers that do not match the question, whose file may have changed. A link may also have
+    /// been edited by hand.
     fn known(&self, answers: Answers) -> Answers {
         let question = &*self.question;
         let is_choice = |key: &str, value: &str| {
@@ -138,8 +139,8 @@ impl Walk {
         known
     }
 
-    /// An experiment, with where it stands.
-    pub fn experiment(&self, name: &str) -> Option<(Place, &Experiment)> {
+    /// Looks up an experiment by name, and returns it with its position.
+    pub fn experiment(&self, name: &str) -> Option<(Position, &Experiment)> {
         self.places().find_map(|(place, part)| {
             Some((place, part.experiments().iter().find(|experiment| experiment.name == name)?))
         })
@@ -150,21 +151,22 @@ impl Walk {
         Some((experiment, experiment.predict.iter().find(|prediction| prediction.name == name)?))
     }
 
-    /// Every part with its place, in order.
-    pub fn places(&self) -> impl Iterator<Item = (Place, &Part)> {
+    /// Returns every item (such as a decision or experiment) of every interview step with its position, in
+    /// order.
+    pub fn places(&self) -> impl Iterator<Item = (Position, &Part)> {
         self.question.places()
     }
 
     // ---- What the candidate does ----
 
-    /// Asks the interviewer something.
+    /// Records that the candidate asked a clarifying question.
     pub fn ask(&mut self, inquiry: &str) {
         if !self.answers.asked.iter().any(|asked| asked == inquiry) {
             self.answers.asked.push(inquiry.to_string());
         }
     }
 
-    /// Writes a number into the sheet, or predicts one (`experiment/prediction`); none takes it back.
+    /// Sets an estimate, or a numeric prediction named `experiment/prediction`. `None` clears it.
     pub fn estimate(&mut self, name: &str, value: Option<f64>) {
         match value.filter(|value| value.is_finite()) {
             Some(value) => self.answers.estimated.insert(name.to_string(), value),
@@ -172,12 +174,12 @@ impl Walk {
         };
     }
 
-    /// Predicts an outcome, or a cluster.
+    /// Records a prediction of an outcome or a cluster.
     pub fn predict(&mut self, key: &str, value: &str) {
         self.answers.chosen.insert(key.to_string(), value.to_string());
     }
 
-    /// Takes an option. What was run of later designs was of others, and is to be run again.
+    /// Selects an option. If that changes the design, all later experiments must be run again.
     pub fn choose(&mut self, decision: &str, option: &str) {
         let before = self.answers.chosen.insert(decision.to_string(), option.to_string());
         if before.as_deref() == Some(option) {
@@ -190,14 +192,14 @@ impl Walk {
         self.answers.ran = ran;
     }
 
-    /// An experiment has been run: what was predicted of it stands.
+    /// Marks an experiment as run, which makes its predictions final.
     pub fn has_run(&mut self, experiment: &str) {
         if !self.answers.ran.iter().any(|ran| ran == experiment) {
             self.answers.ran.push(experiment.to_string());
         }
     }
 
-    /// Begins or stops the timed mode.
+    /// Turns timed mode on or off.
     pub fn set_timed(&mut self, timed: bool) {
         self.answers.timed = timed;
         if timed {
@@ -205,7 +207,7 @@ impl Walk {
         }
     }
 
-    /// So many seconds went by in a step.
+    /// Adds elapsed seconds to a step, if the interview is timed.
     pub fn spend(&mut self, step: usize, seconds: u32) {
         if self.answers.timed
             && let Some(step) = self.question.steps.get(step)
@@ -215,57 +217,58 @@ impl Walk {
         }
     }
 
-    // ---- What follows from it ----
+    // ---- Derived state ----
 
-    /// What the sheet and the requirements are calculated over.
+    /// Returns the evaluation context for estimates and scenario formulas.
     pub fn facts(&self) -> Value {
         facts_of(&self.question)
     }
 
-    /// Whether some question that was asked fixed this requirement.
+    /// Returns whether the candidate asked a question that reveals this requirement.
     pub fn is_fixed(&self, requirement: &str) -> bool {
         let fixes =
             |inquiry: &&super::question::Inquiry| inquiry.fixes.iter().any(|name| name == requirement);
         self.question.inquiries().filter(fixes).any(|inquiry| self.answers.asked.contains(&inquiry.name))
     }
 
-    /// What a line of the sheet comes to.
+    /// Computes the correct value of an estimate.
     pub fn right_estimate(&self, estimate: &Estimate) -> Result<Option<f64>, ExpressionError> {
         Expression::parse(&estimate.formula)?.number(&self.facts())
     }
 
-    /// The option that was taken.
+    /// Returns the option that the candidate chose for a decision, if any.
     pub fn choice<'a>(&self, decision: &'a Decision) -> Option<&'a Choice> {
         decision.option(self.answers.chosen.get(&decision.name)?)
     }
 
-    /// The name of the cluster that the design stands on at a place.
-    pub fn stands_on(&self, before: Place) -> String {
+    /// Returns the name of the cluster that the candidate's design is based on at a given point of the
+    /// interview.
+    pub fn stands_on(&self, before: Position) -> String {
         let mut cluster = clusters(&self.simplest).first().map_or("", cluster_name).to_string();
         self.decisions(before, &mut cluster, |_| Ok(())).unwrap_or_default();
         cluster
     }
 
-    /// Whether a part has a sense with the design as it stands there.
-    pub fn has_part(&self, place: Place, part: &Part) -> bool {
+    /// Returns whether an item of an interview step applies to the design chosen up to that point.
+    pub fn has_part(&self, place: Position, part: &Part) -> bool {
         part.only_with().is_none_or(|only| only == self.stands_on(place))
     }
 
-    /// Whether there is anything in a step with the design as it stands there.
+    /// Returns whether any item of an interview step applies to the current design.
     pub fn has_step(&self, step: usize) -> bool {
         let mut parts = self.places().filter(|(place, _)| place.step == step);
         parts.any(|(place, part)| self.has_part(place, part))
     }
 
-    /// The scenario as it stands after all decisions before a place.
-    pub fn scenario(&self, before: Place) -> Result<Scenario, DesignError> {
+    /// Returns the scenario that results from all decisions before a given point of the interview.
+    pub fn scenario(&self, before: Position) -> Result<Scenario, DesignError> {
         let Design { mut tree, cluster } = self.design(before)?;
         keep(&mut tree, &[cluster])?;
         Ok(from_tree(&tree, None)?)
     }
 
-    /// The scenario of a run, of the design as it stands at its place.
-    pub fn scenario_of(&self, place: Place, experiment: &Experiment) -> Result<Scenario, DesignError> {
+    /// Returns an experiment's scenario, based on the design at the experiment's position.
+    pub fn scenario_of(&self, place: Position, experiment: &Experiment) -> Result<Scenario, DesignError> {
         let Design { mut tree, cluster } = self.design(place)?;
         self.change(&mut tree, &experiment.changes)?;
         if !experiment.variants.is_empty() {
@@ -282,7 +285,8 @@ impl Walk {
         Ok(from_tree(&tree, None)?)
     }
 
-    /// Names of the clusters that an experiment runs, as far as they do not depend on the design.
+    /// Returns the names of the clusters or variants that an experiment lists. Empty if it just runs the
+    /// current design.
     pub fn cluster_names(&self, experiment: &Experiment) -> Vec<String> {
         if experiment.variants.is_empty() {
             experiment.clusters.clone()
@@ -291,7 +295,7 @@ impl Walk {
         }
     }
 
-    fn design(&self, before: Place) -> Result<Design, DesignError> {
+    fn design(&self, before: Position) -> Result<Design, DesignError> {
         let mut tree = (*self.simplest).clone();
         let mut cluster = clusters(&tree).first().map_or("", cluster_name).to_string();
         self.decisions(before, &mut cluster, |choice| {
@@ -306,10 +310,11 @@ impl Walk {
         Ok(Design { tree, cluster })
     }
 
-    /// Goes through the options that were taken before a place, and follows the cluster that the design stands on.
+    /// Calls `take` for each option chosen before a given point of the interview, and updates `cluster` to
+    /// the design's base cluster.
     fn decisions(
         &self,
-        before: Place,
+        before: Position,
         cluster: &mut String,
         mut take: impl FnMut(&Choice) -> Result<(), DesignError>,
     ) -> Result<(), DesignError> {
@@ -341,7 +346,7 @@ impl Walk {
         Ok(())
     }
 
-    /// Puts versions of the design's cluster in the place of all clusters.
+    /// Replaces the scenario's clusters with the experiment's variants of the design's cluster.
     fn vary(&self, tree: &mut Value, cluster: &str, experiment: &Experiment) -> Result<(), DesignError> {
         let original = find(tree, cluster)?;
         tree["clusters"] = vec![original; experiment.variants.len()].into();
@@ -366,7 +371,7 @@ fn facts_of(question: &Question) -> Value {
     Value::Object(Map::from_iter([("asked".to_string(), question.asked())]))
 }
 
-/// Whether a design has all of these values, by path.
+/// Returns whether a design has all the given values at their paths.
 fn has(tree: &Value, values: &Changes) -> Result<bool, DesignError> {
     for (path, value) in values {
         let steps = resolve(tree, path).map_err(|error| DesignError::Path { path: path.clone(), error })?;
@@ -386,7 +391,7 @@ fn put(tree: &mut Value, path: &str, value: Value) -> Result<(), DesignError> {
     Err(wrong(PathError::Malformed { problem: format!("`{path}` leads into a value that has no fields") }))
 }
 
-/// Leaves out all other clusters, and puts these in this order.
+/// Keeps only the named clusters of a scenario, in the given order.
 fn keep(tree: &mut Value, names: &[String]) -> Result<(), DesignError> {
     let kept = names.iter().map(|name| find(tree, name)).collect::<Result<Vec<Value>, DesignError>>()?;
     tree["clusters"] = kept.into();
@@ -401,9 +406,10 @@ fn find(tree: &Value, name: &str) -> Result<Value, DesignError> {
     })
 }
 
-/// Faults may name nodes of every design (`mysql-1-1`, `ring-1`): this one has only some of them.
+/// Removes nodes that this design lacks from the scenario's faults, which may name nodes of any design
+/// (`mysql-1-1`, `ring-1`).
 fn only_nodes_that_are_there(tree: &mut Value) -> Result<(), DesignError> {
-    // Most name none.
+    // Most faults name no nodes.
     if !tree["faults"].to_string().contains("\"nodes\":[\"") {
         return Ok(());
     }
@@ -424,7 +430,7 @@ fn only_nodes_that_are_there(tree: &mut Value) -> Result<(), DesignError> {
     Ok(())
 }
 
-/// Leaves unknown nodes out; false if a set of nodes has none left.
+/// Removes unknown nodes from a fault's targets. Returns `false` if a node list becomes empty.
 fn leave_out(value: &mut Value, names: &BTreeSet<String>) -> bool {
     match value {
         Value::Object(fields) => fields.iter_mut().all(|(name, field)| match field {
@@ -439,7 +445,7 @@ fn leave_out(value: &mut Value, names: &BTreeSet<String>) -> bool {
     }
 }
 
-/// With a number in the place of each text that begins with `=`.
+/// Replaces each string that begins with `=` by the value of its formula.
 fn calculated(value: &Value, facts: &Value) -> Result<Value, DesignError> {
     Ok(match value {
         Value::String(text) => match text.strip_prefix('=') {
@@ -461,7 +467,7 @@ fn calculated(value: &Value, facts: &Value) -> Result<Value, DesignError> {
     })
 }
 
-/// Fields that count want whole numbers, and take no 3.0.
+/// Converts a number to JSON, as an integer if it is whole, because integer fields reject `3.0`.
 fn whole_or_float(number: f64) -> Value {
     const EXACT_MAX: f64 = 9e15;
     if number.fract() == 0.0 && number.abs() < EXACT_MAX {
@@ -469,3 +475,6 @@ fn whole_or_float(number: f64) -> Value {
     }
     Number::from_f64(number).map_or(Value::Null, Value::Number)
 }
+
+#[doc(hidden)]
+pub use self::Position as Place;

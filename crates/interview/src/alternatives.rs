@@ -1,7 +1,8 @@
-//! The interviewer's questions about the candidate's own choices: "Why MySQL, and not a ring?"
+//! The interviewer's questions about alternatives to the candidate's design: "Why MySQL, and not a ring?"
 //!
-//! Each [`Alternative`] is the candidate's drawing with one part replaced or removed. It gets the same exam, and the two stand side by
-//! side. Nothing is graded by it: the alternative has usual settings, and nobody has tuned it.
+//! Each [`Alternative`] is the candidate's drawing with one part replaced or removed. It is evaluated against
+//! the same requirements, and shown side by side. It does not affect the grade, because the alternative has
+//! default settings and is not tuned.
 
 use super::brief::Brief;
 use super::edits::{with_part, without_part};
@@ -15,20 +16,21 @@ use faultline_sweep::path::tree_of;
 use faultline_texts::text;
 use serde_json::{Value, json};
 
-/// The replicas of each row in a store that takes the place of the candidate's.
+/// The replication factor of a store that replaces the candidate's store.
 const COPIES: u32 = 3;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Alternative {
-    /// The name under which a sitting keeps the candidate's answer.
+    /// The key under which the candidate's answer is stored.
     pub key: String,
     pub ask: String,
-    /// What the other design has, as the heading of a column.
+    /// The column heading that describes the alternative design.
     pub title: String,
     pub drawing: Value,
 }
 
-/// One alternative for the main store, and one for a cache, a CDN, a log or a queue. None if the drawing cannot run.
+/// Returns up to two alternatives to the candidate's design: one changes the main store, and one a cache,
+/// CDN, log or queue. Returns none if the design cannot run.
 pub fn alternatives(brief: &Brief, drawing: &Value) -> Vec<Alternative> {
     let Ok(scenario) = admitted(brief, drawing) else { return Vec::new() };
     let design = Design::of(&scenario.clusters[0]);
@@ -42,7 +44,7 @@ pub fn alternatives(brief: &Brief, drawing: &Value) -> Vec<Alternative> {
     store.into_iter().chain(helper).collect()
 }
 
-/// What the exams of the candidate's design and of its alternative say about the choice.
+/// Summarises which requirements only the candidate's design meets, and which only the alternative meets.
 pub fn conclusion(own: &Exam, other: &Exam) -> String {
     let only_met_by = |better: &Exam, worse: &Exam| {
         let is_met = |one: &Examined| one.point.grade == Grade::Right;
@@ -57,7 +59,7 @@ pub fn conclusion(own: &Exam, other: &Exam) -> String {
     if said.is_empty() { text!("instead.same").to_string() } else { said.join(" ") }
 }
 
-/// The candidate's design.
+/// The candidate's design, from which alternatives are derived.
 struct Own<'a> {
     brief: &'a Brief<'a>,
     drawing: &'a Value,
@@ -79,7 +81,7 @@ impl Own<'_> {
         with_part(self.drawing, &self.design.parts[part].key, other)
     }
 
-    /// A store of another kind, with about as many servers.
+    /// Returns an alternative that replaces a store with another kind of store of about as many servers.
     fn other_store(&self, part: usize) -> Option<Alternative> {
         let (ask, servers) = match &self.design.parts[part].content {
             Content::Database(_) => return Some(self.with_ring(part)),
@@ -121,7 +123,7 @@ impl Own<'_> {
         self.alternative(part, text!("instead.ask.database"), text!("instead.ring", nodes), drawing)
     }
 
-    /// The design without a cache or a CDN, or with a queue and a log exchanged.
+    /// Returns an alternative that removes a cache or CDN, or swaps a queue for a log or vice versa.
     fn other_helper(&self, part: usize) -> Option<Alternative> {
         let without = || without_part(self.drawing, &self.design.parts[part].key);
         let (ask, title, drawing) = match self.design.kind_of(part) {

@@ -1,7 +1,8 @@
-//! The requirements at one moment of an interview, and the scenario that they make of a drawing.
+//! The requirements in force at one point of an interview, and the scenario that they build from a drawing.
 //!
-//! A drawing is a design as JSON. Beside `parts` and `wires` it can have `choices`, whose options change the traffic, and the
-//! workload's `requests`: the candidate may make a write conditional, or publish what is appended. All other traffic is the question's.
+//! A drawing is a design as JSON. Besides `parts` and `wires` it can have `choices`, whose options change the
+//! traffic, and the workload's `requests`: the candidate may make a write conditional, or publish an appended
+//! event. The question defines all other traffic.
 
 use super::question::{Kept, Question, Requirement, Twist, named_in};
 use faultline_challenge::rules::Rules;
@@ -14,15 +15,15 @@ use faultline_texts::text;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// Requests a second at which faults are searched for: a search makes dozens of long runs.
+/// The request rate for fault searches. It is low because a search makes dozens of long runs.
 pub const QUIET_RATE_PER_S: f64 = 80.0;
-/// The length of the run on the board.
+/// Minimum duration of a run in the interview's design editor, in simulated ms.
 const BOARD_MS: f64 = 30_000.0;
 
 pub struct Brief<'a> {
     pub question: &'a Question,
     pub requirements: Vec<Requirement>,
-    /// The shares into which the system is divided, of which one runs.
+    /// The number of equal cells into which the system is divided. Only one is simulated.
     pub cells: f64,
     world: Value,
     /// The names of the requirements that the candidate does not know.
@@ -30,7 +31,7 @@ pub struct Brief<'a> {
 }
 
 impl<'a> Brief<'a> {
-    /// All that is required, whether or not anybody has asked.
+    /// Creates the full set of requirements, including those that the candidate has not asked about.
     pub fn new(question: &'a Question, twist: Option<&Twist>) -> Brief<'a> {
         let (requirements, world) = (question.requirements.clone(), question.world.clone());
         let cells = twist.and_then(|twist| twist.cells).unwrap_or(question.cells);
@@ -42,7 +43,7 @@ impl<'a> Brief<'a> {
         brief.requirements.extend(twist.add.iter().cloned());
         for requirement in &mut brief.requirements {
             if let Some(value) = twist.set.get(&requirement.name) {
-                // The old excuse spoke of the old number, and so does the walkthrough.
+                // The weaker form and the walkthrough step referred to the old value.
                 (requirement.value, requirement.defensible) = (Some(*value), None);
                 requirement.step.take_if(|_| twist.add.iter().all(|new| new.name != requirement.name));
             }
@@ -53,7 +54,8 @@ impl<'a> Brief<'a> {
         brief
     }
 
-    /// The brief as a candidate knows it: premises that were not told are assumed, and limits that were not told are gone.
+    /// Reduces the requirements to what the candidate knows: facts not yet revealed take their assumed
+    /// values, and limits not yet revealed are dropped.
     pub fn as_told(mut self, is_told: impl Fn(&str) -> bool) -> Brief<'a> {
         for requirement in self.requirements.iter_mut().filter(|requirement| !is_told(&requirement.name)) {
             let value = requirement.assumed.or(requirement.value);
@@ -63,30 +65,32 @@ impl<'a> Brief<'a> {
         self
     }
 
-    /// What expressions know: `asked`.
+    /// Returns the JSON object over which expressions are evaluated, with the requirements' values under
+    /// `asked`.
     pub fn facts(&self) -> Value {
         let values = self.requirements.iter().filter_map(|one| Some((one.name.as_str(), one.value?)));
         json!({"asked": values.chain([("cells", self.cells)]).collect::<Value>()})
     }
 
-    /// The value of an expression over `asked`.
+    /// Evaluates an expression over `asked` to a finite number.
     pub fn number(&self, formula: &str) -> Result<f64, String> {
         let number = Expression::parse(formula).and_then(|formula| formula.number(&self.facts()));
         let number = number.map_err(|error| error.to_string())?.filter(|number| number.is_finite());
-        number.ok_or_else(|| format!("`{formula}` comes to no number"))
+        number.ok_or_else(|| format!("`{formula}` does not evaluate to a number"))
     }
 
-    /// A sentence with its figures. Those of a file that was read can all be said.
+    /// Fills a sentence template with the requirements' values. This cannot fail for a validated question.
     pub fn say(&self, sentence: &str) -> String {
         say(sentence, &self.facts()).unwrap_or_else(|error| error.to_string())
     }
 
-    /// The run at full load. A drawing that changes facts of the world, or goes round the part that it must pass, is refused.
+    /// Builds the scenario that runs the candidate's design at full load. Rejects a design that changes
+    /// fields which the question fixes, or that bypasses a component which every request must pass.
     pub fn scenario(&self, drawing: &Value) -> Result<Scenario, ScenarioError> {
         self.with_rules(drawing, |rules, design| rules.admit(design))
     }
 
-    /// The run for the board, on which a drawing may be unfinished.
+    /// Builds the scenario for the design editor, where the design may be unfinished.
     pub fn board(&self, drawing: &Value) -> Result<Scenario, ScenarioError> {
         let scenario = self.with_rules(drawing, |rules, design| rules.scenario(design, 1, &[]))?;
         Ok(Scenario {
@@ -117,7 +121,7 @@ impl<'a> Brief<'a> {
         }
         let Question { name, title, passes, .. } = self.question;
         let mut world = world.as_object().cloned().unwrap_or_default();
-        // A provider's fees are the same for every design that does its work, so no bill has them.
+        // A provider's fees are the same for every correct design, so they are left out of the bill.
         if let Value::Array(own) = world.entry("price_overrides").or_insert(json!([])) {
             own.retain(|price| price["item"] != PROVIDER_CALL);
             own.push(json!({"item": PROVIDER_CALL, "usd": 0}));
@@ -129,7 +133,8 @@ impl<'a> Brief<'a> {
         make(&rules, &design_of(drawing))
     }
 
-    /// What the bill counts beyond the run. Data whose size the candidate has not asked for is left out, or the bill would tell it.
+    /// Returns the scenario's `scale`: the copies of the system and the stored data that are billed but not
+    /// simulated. Data whose size the candidate has not asked for is omitted, or the bill would reveal it.
     fn scale(&self) -> Value {
         let is_known = |kept: &&Kept| {
             named_in(&kept.megabytes).all(|name| self.untold.iter().all(|untold| untold != name))
@@ -138,7 +143,8 @@ impl<'a> Brief<'a> {
         json!({"copies": self.cells, "stored": self.question.keeps.iter().filter(is_known).map(stored).collect::<Value>()})
     }
 
-    /// Says whether the candidate draws the whole system, or which share of it.
+    /// Returns a sentence that says whether the candidate designs the whole system or one of several equal
+    /// cells.
     pub fn share(&self) -> String {
         if self.cells > 1.0 {
             text!("room.share", copies = self.cells)
@@ -162,24 +168,25 @@ impl<'a> Brief<'a> {
     }
 }
 
-/// A drawing without what it says of the traffic.
+/// Strips the traffic fields, `requests` and `choices`, from a candidate's design.
 pub(super) fn design_of(drawing: &Value) -> Value {
     merged(drawing, &json!({"requests": null, "choices": null}))
 }
 
-/// The drawing with another option of a choice. Its own steps go, because the option may bring others.
+/// Returns the candidate's design with another option for an API or data-model choice. Custom request steps
+/// are dropped, because the option may define different ones.
 pub fn with_option(drawing: &Value, choice: &str, option: &str) -> Value {
     merged(drawing, &json!({"requests": null, "choices": {choice: option}}))
 }
 
-/// The same design at a quiet hour, in a run that is long enough for a fault and its end.
+/// Returns the scenario at low load, with a duration long enough for a fault and the recovery.
 pub fn at_quiet_hour(scenario: &Scenario) -> Scenario {
     let mut quiet = Scenario { duration_ms: 20_000.0, ..scenario.clone() };
     quiet.workload.rate_per_s = quiet.workload.rate_per_s.min(QUIET_RATE_PER_S);
     quiet
 }
 
-/// The drawing in a scenario of the board. Of several designs the first counts.
+/// Extracts the candidate's design from the editor's scenario. Only the first design counts.
 pub fn drawing_in(scenario: &Value) -> Option<Value> {
     let mut drawing = scenario["clusters"][0]["design"].as_object()?.clone();
     drawing.extend(
@@ -188,7 +195,7 @@ pub fn drawing_in(scenario: &Value) -> Option<Value> {
     Some(drawing.into())
 }
 
-/// Whether a drawing has a part of this kind.
+/// Returns whether a design has a component of this kind.
 pub fn has_part(drawing: &Value, kind: &str) -> bool {
     drawing["parts"].as_object().is_some_and(|parts| parts.values().any(|part| part.get(kind).is_some()))
 }

@@ -1,7 +1,8 @@
-//! Checks a question's verdict against a much longer search.
+//! Calibrates a question's grading against a much longer fault search.
 //!
-//! The model answer has to keep its requirements. A [classic mistake](super::variants) has to be caught wherever it breaks one, with
-//! its part named. A harmless change must cost nothing but money.
+//! The model answer must meet its requirements. A [classic mistake](super::variants) must be caught whenever
+//! it breaks a requirement, and the responsible part must be named. A harmless change must affect only the
+//! cost.
 
 use super::brief::Brief;
 use super::exam::{Exam, Examined};
@@ -13,28 +14,27 @@ use faultline_scenario::design::Design;
 use serde::Serialize;
 use serde_json::Value;
 
-/// A mistake that the verdict passes is searched with this share of the model answer's schedules.
+/// The divisor of the fault search budget for deliberately flawed designs: one that passes grading is
+/// searched again with a fifth of the model answer's fault schedules.
 const SHARE_FOR_MISTAKES: u32 = 5;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Calibration {
-    /// What the verdict says of each classic mistake.
+    /// The grading result for each classic mistake, one sentence each.
     pub mistakes: Vec<String>,
     pub problems: Vec<String>,
 }
 
 impl Calibration {
-    /// Every search of the model answer makes `schedules` guesses. The question's file has no mistakes.
+    /// Calibrates a validated question, with `schedules` fault schedules in each search of the model answer.
     pub fn of(question: &Question, schedules: u32, results: &mut Results) -> Calibration {
         let (brief, strong) = (Brief::new(question, None), &question.candidates.strong);
         let design = Design::of(&brief.scenario(strong).expect("it was checked").clusters[0]);
         let mut found = Calibration::default();
         let model = exam(&searching(question, schedules), strong, results);
-        found.problems.extend(
-            misses(&model).map(|miss| {
-                format!("against {schedules} schedules, the strong design misses {}", told(miss))
-            }),
-        );
+        found.problems.extend(misses(&model).map(|miss| {
+            format!("against {schedules} schedules, the strong design misses {}", describe_miss(miss))
+        }));
         let longer = searching(question, schedules.div_ceil(SHARE_FOR_MISTAKES));
         for mistake in classic_mistakes(strong, &design) {
             found.judge(&mistake, (&brief, &longer), results);
@@ -44,7 +44,7 @@ impl Calibration {
             let is_of_money = |miss: &&Examined| {
                 miss.requirement.figure().is_some_and(|figure| figure.contains("usd_per_month"))
             };
-            let misses = misses(&exam).filter(|miss| !is_of_money(miss)).map(told);
+            let misses = misses(&exam).filter(|miss| !is_of_money(miss)).map(describe_miss);
             found.problems.extend(
                 misses
                     .chain(exam.0.clone().err())
@@ -63,7 +63,7 @@ impl Calibration {
             (_, Grade::Right) => {
                 let deeper = exam(longer, &mistake.drawing, results);
                 self.problems.extend(misses(&deeper).map(|miss| {
-                    format!("{name} passes, and a longer search finds that it misses {}", told(miss))
+                    format!("{name} passes, and a longer search finds that it misses {}", describe_miss(miss))
                 }));
                 "breaks no requirement".to_string()
             }
@@ -79,7 +79,7 @@ impl Calibration {
     }
 }
 
-/// The question's requirements, with at least so many guesses in each search.
+/// Returns the question's requirements, with at least `schedules` fault schedules in each search.
 fn searching(question: &Question, schedules: u32) -> Brief<'_> {
     let mut brief = Brief::new(question, None);
     for requirement in &mut brief.requirements {
@@ -96,6 +96,6 @@ fn misses(exam: &Exam) -> impl Iterator<Item = &Examined> {
     exam.all().iter().filter(|one| one.point.grade != Grade::Right)
 }
 
-fn told(miss: &Examined) -> String {
+fn describe_miss(miss: &Examined) -> String {
     format!("`{}`: {}", miss.requirement.name, miss.point.said)
 }

@@ -1,22 +1,24 @@
-//! Three made-up candidates who sit an interview the way people do: they type, estimate, draw and predict.
+//! Three scripted candidates who take an interview as a person would: they type, estimate, draw and predict.
 
 use super::brief::Brief;
 use super::exam::Exam;
 use super::follow_up::follow_ups;
-use super::hearing::Hearing;
 use super::question::Question;
-use super::sitting::{Phase, Sitting};
+use super::state::{InterviewState, Phase};
+use super::topic_matcher::TopicMatcher;
 use super::work::Results;
 use faultline_challenge::rules::merged;
 use serde_json::Value;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Candidate {
-    /// Asks everything, is right about everything, and answers the twist.
+    /// A candidate who asks every useful question, answers correctly, and adapts to the late change of
+    /// requirements.
     Strong,
-    /// Asks every other question, estimates roughly, gets every other prediction right, and leaves the design as it is.
+    /// A candidate who asks every other question, estimates roughly, gets half the predictions right, and
+    /// ignores the late change of requirements.
     Middling,
-    /// Asks nothing useful, and is far off.
+    /// A candidate who asks nothing useful, and whose answers are far off.
     Careless,
 }
 
@@ -33,14 +35,14 @@ impl Candidate {
         }
     }
 
-    /// Whether the candidate gets the thing with this number right.
+    /// Returns whether the candidate gets the item with this index right.
     fn knows(self, number: usize) -> bool {
         self == Candidate::Strong || self == Candidate::Middling && number.is_multiple_of(2)
     }
 
-    /// Sits a mock interview up to its verdict.
-    pub fn sit(self, question: &Question, round: u32, results: &mut Results) -> Sitting {
-        let mut sitting = Sitting::new(question, true, round);
+    /// Plays a mock interview up to its verdict.
+    pub fn sit(self, question: &Question, round: u32, results: &mut Results) -> InterviewState {
+        let mut sitting = InterviewState::new(question, true, round);
         for phase in sitting.phases() {
             self.act(phase, question, &mut sitting, results);
             let timed = Phase::TIMED.iter().find(|(timed, _)| *timed == phase);
@@ -50,11 +52,11 @@ impl Candidate {
         sitting
     }
 
-    fn act(self, phase: Phase, question: &Question, sitting: &mut Sitting, results: &mut Results) {
+    fn act(self, phase: Phase, question: &Question, sitting: &mut InterviewState, results: &mut Results) {
         let brief = Brief::new(question, None);
         match phase {
             Phase::Ask => {
-                let hearing = Hearing::new(question);
+                let hearing = TopicMatcher::new(question);
                 for (_, topic) in
                     question.useful_topics().enumerate().filter(|(number, _)| self.knows(*number))
                 {

@@ -1,14 +1,14 @@
-//! Says what is wrong with a question's file: first what can be seen in it, then what three candidates find.
+//! Validates a question's file: first statically, and then by playing it with three scripted candidates.
 
 use super::brief::{Brief, with_option};
 use super::candidates::Candidate;
 use super::exam::Exam;
 use super::facts::facts;
 use super::grade::Grade;
-use super::hearing::Hearing;
 use super::question::{ChoiceOption, Question, Requirement, Twist, named_in};
-use super::sitting::Sitting;
-use super::verdict::Verdict;
+use super::state::InterviewState;
+use super::topic_matcher::TopicMatcher;
+use super::verdict::Assessment;
 use super::work::Results;
 use faultline_board::Kind;
 use faultline_challenge::rules::merged;
@@ -19,19 +19,19 @@ use faultline_scenario::error::UnknownName;
 use faultline_scenario::file_checker::FileChecker;
 use serde_json::Value;
 
-/// Requests of the run at full load, at most: people wait for it.
+/// Maximum number of requests in the full-load run, since users wait for it.
 const REQUESTS_MAX: f64 = 500_000.0;
-/// The highest load of a search, which makes dozens of runs.
+/// Maximum request rate of a fault search, which makes dozens of runs.
 const SEARCH_RATE_MAX: f64 = 5_000.0;
 
-/// The rules of a question, and the mistakes found so far.
+/// A validator for one question, with the errors found so far.
 struct Checker<'a> {
     question: &'a Question,
     file: FileChecker<'a>,
     found: Vec<ScenarioError>,
 }
 
-/// All mistakes that need no run.
+/// Returns all errors in a question that can be found without a run.
 pub fn mistakes(question: &Question, text: &str) -> Vec<ScenarioError> {
     let mut checker = Checker { question, file: FileChecker::new(text), found: Vec::new() };
     checker.lists();
@@ -46,7 +46,8 @@ pub fn mistakes(question: &Question, text: &str) -> Vec<ScenarioError> {
     checker.found
 }
 
-/// What the interviewer mishears, and where verdicts are not as they should be. The file has no [`mistakes`].
+/// Runs a question's examples and sample designs, and returns mismatched topics and unexpected grades. The
+/// file must have no [`mistakes`].
 pub fn disproved(question: &Question, text: &str, results: &mut Results) -> Vec<ScenarioError> {
     let mut checker = Checker { question, file: FileChecker::new(text), found: Vec::new() };
     checker.examples();
@@ -127,7 +128,7 @@ impl Checker<'_> {
             self.must(
                 !shows || one.assumed.is_some(),
                 &field,
-                "shows on the board; give it an `assumed` value for whoever has not asked",
+                "shows on the board; give it an `assumed` value for candidates who have not asked",
             );
         }
         let has_faults = question.requirements.iter().any(|one| one.survives.is_some());
@@ -176,7 +177,8 @@ impl Checker<'_> {
         );
     }
 
-    /// The board must open before anything is asked or drawn, and the strong design must run.
+    /// Checks that the design editor opens before the candidate has asked or drawn anything, and that the
+    /// model answer can run.
     fn world(&mut self, field: &str, brief: Brief, strong: &Value) {
         if let Some(scenario) = self.usable(field, brief.scenario(strong)) {
             let requests = scenario.workload.rate_per_s * scenario.duration_ms / 1e3;
@@ -206,7 +208,7 @@ impl Checker<'_> {
                 );
             }
         }
-        self.usable(field, brief.as_told(|_| false).board(&Sitting::default().first_drawing()));
+        self.usable(field, brief.as_told(|_| false).board(&InterviewState::default().first_drawing()));
     }
 
     fn topics(&mut self) {
@@ -219,7 +221,7 @@ impl Checker<'_> {
             let is_open = named_in(&topic.answer).all(|name| topic.tells.iter().any(|told| told == name));
             self.must(is_open, &field, "has a requirement in its `answer` that is not in its `tells`");
         }
-        for group in Hearing::new(self.question).unknown_groups {
+        for group in TopicMatcher::new(self.question).unknown_groups {
             self.wrong("topics", format!("names the group {group}; add it to `synonyms`"));
         }
     }
@@ -292,7 +294,7 @@ impl Checker<'_> {
     }
 
     fn examples(&mut self) {
-        let hearing = Hearing::new(self.question);
+        let hearing = TopicMatcher::new(self.question);
         for (at, topic) in self.question.topics.iter().enumerate() {
             for typed in topic.examples.iter().chain([&topic.ask]) {
                 let heard: Vec<&str> = hearing.hear(typed).iter().map(|heard| heard.name.as_str()).collect();
@@ -313,7 +315,7 @@ impl Checker<'_> {
             let field = format!("candidates.{name}");
             self.graded(&field, &brief, &candidate.drawing(question), expected, results);
             let sitting = candidate.sit(question, 0, results);
-            let verdict = results.settle(|results| Verdict::of(question, &sitting, results));
+            let verdict = results.settle(|results| Assessment::of(question, &sitting, results));
             for skill in [&verdict.asking, &verdict.estimating, &verdict.designing] {
                 let problem = format!(
                     "must be {} in {}, and the verdict says: {}",
@@ -351,7 +353,8 @@ impl Checker<'_> {
         }
     }
 
-    /// Some right design has each sound option. Any other option spoils the strong design, before or after a twist.
+    /// Checks that each option marked `sound` occurs in some correct design, and that every other option
+    /// makes the model answer fail, before or after a change of requirements.
     fn options(&mut self, results: &mut Results) {
         let (question, strong) = (self.question, &self.question.candidates.strong);
         let twisted = question.twists.iter().map(|twist| (Some(twist), merged(strong, &twist.solution)));
@@ -407,7 +410,7 @@ impl Checker<'_> {
                 all.collect::<String>()
             ),
         );
-        // A figure that no run has is the likeliest cause.
+        // The likeliest cause is an expression that names a metric missing from the report.
         let Ok(scenario) = brief.scenario(drawing) else { return };
         let facts = results.settle(|results| Ok(facts(brief, &scenario, results.report(&scenario)?)));
         for figure in brief.requirements.iter().filter_map(Requirement::figure) {

@@ -1,4 +1,5 @@
-//! Judges the choices of the API and the data model: the candidate's own design runs again with a sound option in place of theirs.
+//! Grades the candidate's API and data-model choices, by rerunning their design with a sound option in place
+//! of the chosen one.
 
 use super::brief::{Brief, with_option};
 use super::exam::Exam;
@@ -8,15 +9,15 @@ use super::work::{Results, Work};
 use faultline_texts::text;
 use serde_json::Value;
 
-/// A drawing that was handed in, with the requirements of that moment and its exam.
-pub struct HandedIn<'a> {
+/// A submitted drawing, with the requirements in force at the time and its evaluation.
+pub struct SubmittedDrawing<'a> {
     pub brief: &'a Brief<'a>,
     pub drawing: Value,
     pub exam: &'a Exam,
 }
 
-/// One point for each choice, as it was made for the first of these drawings.
-pub fn judged(stages: &[HandedIn], results: &Results) -> Result<Vec<Point>, Work> {
+/// Grades the candidate's API and data-model choices, as made for the first submitted design.
+pub fn judged(stages: &[SubmittedDrawing], results: &Results) -> Result<Vec<Point>, Work> {
     let Some(first) = stages.first().filter(|first| first.exam.0.is_ok()) else { return Ok(Vec::new()) };
     let question = first.brief.question;
     let options = |drawing: &Value| question.chosen(drawing).unwrap_or_default();
@@ -42,11 +43,11 @@ pub fn judged(stages: &[HandedIn], results: &Results) -> Result<Vec<Point>, Work
     Ok(points)
 }
 
-/// The first requirement that a drawing misses, and keeps with this option.
+/// Returns the first requirement that the design misses but would meet with `option`.
 fn kept_only_with(
     option: &ChoiceOption,
     choice: &Choice,
-    stage: &HandedIn,
+    stage: &SubmittedDrawing,
     results: &Results,
 ) -> Result<Option<Point>, Work> {
     if stage.exam.grade() == Grade::Right {

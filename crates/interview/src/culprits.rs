@@ -1,4 +1,4 @@
-//! Finds the parts at which a design misses a requirement, from the report of the run that shows the miss.
+//! Identifies the parts responsible for a missed requirement, from the report of the failing run.
 
 use super::facts::{list, number};
 use faultline_scenario::Scenario;
@@ -7,7 +7,7 @@ use faultline_scenario::kind::Kind;
 use faultline_scenario::names::seats;
 use faultline_scenario::promise::Promise;
 use faultline_search::Schedule;
-use faultline_search::stage::Stage;
+use faultline_search::setup::SearchSetup;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -18,7 +18,8 @@ struct Evidence<'a> {
     report: &'a Value,
 }
 
-/// The keys of the parts behind a figure of the run at full load. `figure` is the requirement's expression.
+/// Returns the keys of the parts responsible for a metric of the full-load run. `figure` is the requirement's
+/// expression.
 pub fn of_figure(figure: &str, scenario: &Scenario, report: &Value) -> Vec<String> {
     let run = Evidence { scenario, design: Design::of(&scenario.clusters[0]), report };
     let is_about = |names: &[&str]| names.iter().any(|name| figure.contains(name));
@@ -34,8 +35,9 @@ pub fn of_figure(figure: &str, scenario: &Scenario, report: &Value) -> Vec<Strin
     })
 }
 
-/// The keys of the parts that a breaking schedule hits, and of those that the damage shows at.
-pub fn of_break(promise: Promise, stage: &Stage, faults: &Schedule, report: &Value) -> Vec<String> {
+/// Returns the keys of the components to blame for a violated guarantee: those that the faults hit, and those
+/// where the damage shows.
+pub fn of_break(promise: Promise, stage: &SearchSetup, faults: &Schedule, report: &Value) -> Vec<String> {
     let run = Evidence { scenario: &stage.scenario, design: stage.design.clone(), report };
     // A zone has a node of nearly every part, and the far side of a cut is everything else.
     let sides = faults.iter().filter_map(|one| one.fault.selectors().first().copied());
@@ -53,8 +55,8 @@ pub fn of_break(promise: Promise, stage: &Stage, faults: &Schedule, report: &Val
     )
 }
 
-/// The parts that have all their machines in a zone which a schedule hits.
-fn within_zone(stage: &Stage, faults: &Schedule) -> Vec<usize> {
+/// Returns the parts whose machines all lie in a zone that the fault schedule hits.
+fn within_zone(stage: &SearchSetup, faults: &Schedule) -> Vec<usize> {
     let sides = faults.iter().filter_map(|one| one.fault.selectors().first().copied());
     let hit = Vec::from_iter(
         sides.filter(|side| !side.zones.is_empty()).map(|zone| stage.directory.machines(zone)),
@@ -82,7 +84,7 @@ impl Evidence<'_> {
         (0..self.design.parts.len()).filter(|part| self.design.is_store(*part))
     }
 
-    /// The part that caused most failures.
+    /// Returns the index of the part that caused the most failures.
     fn failing(&self) -> Option<usize> {
         let worst = list(&self.report["root_causes"]).max_by_key(|cause| cause["failures"].as_u64())?;
         self.part_of(&worst["node"])
@@ -97,14 +99,15 @@ impl Evidence<'_> {
         if losers.is_empty() && has_anomaly { self.stores().collect() } else { losers }
     }
 
-    /// The derived copies that lack a write, or have one twice.
+    /// Returns the components whose derived data, such as a search index, lacks a write or applied one twice.
     fn miscopied(&self) -> Vec<usize> {
         let wrong = list(&self.report["copies"]["each"])
             .filter(|copy| number(&copy["missing"]) + number(&copy["twice"]) > 0.0);
         wrong.filter_map(|copy| self.design.parts.iter().position(|part| copy["part"] == part.key)).collect()
     }
 
-    /// The caches if they gave most of the stale answers, and else the stores with the workers that write to them.
+    /// Returns the parts to blame for stale reads: the caches if they served most of them, otherwise the
+    /// stores and the workers that write to them.
     fn serving_old_data(&self) -> Vec<usize> {
         let caches = [Kind::Cache, Kind::Cdn].into_iter().flat_map(|kind| self.design.parts_of(kind));
         let is_plain = |part: &usize| !self.design.is_store(*part);

@@ -3,19 +3,19 @@
 use faultline_challenge::rules::merged;
 use serde_json::{Value, json};
 
-/// The drawing with a difference applied to the settings of one part.
+/// Returns the drawing with a merge patch applied to one part's settings.
 pub fn with_settings(drawing: &Value, (key, kind): (&str, &str), difference: Value) -> Value {
     merged(drawing, &json!({"parts": {key: {kind: difference}}}))
 }
 
-/// The drawing with another part under the same key, on the same wires.
+/// Returns the drawing with one part replaced, keeping its key and wires.
 pub fn with_part(drawing: &Value, key: &str, part: Value) -> Value {
     let mut drawing = drawing.clone();
     drawing["parts"][key] = part;
     drawing
 }
 
-/// The drawing without a part. Its callers call what it called.
+/// Returns the drawing without a part, with the part's callers wired directly to its callees.
 pub fn without_part(drawing: &Value, key: &str) -> Value {
     let (own, mut wires): (Vec<Value>, Vec<Value>) =
         wires_of(drawing).into_iter().partition(|wire| wire["from"] == key || wire["to"] == key);
@@ -33,13 +33,13 @@ pub fn without_part(drawing: &Value, key: &str) -> Value {
     drawing
 }
 
-/// The drawing with a difference applied to every wire that leads to a part.
+/// Returns the drawing with a merge patch applied to every wire that leads to a part.
 pub fn with_wires_to(drawing: &Value, key: &str, difference: &Value) -> Value {
     let change = |wire: Value| if wire["to"] == key { merged(&wire, difference) } else { wire };
     merged(drawing, &json!({"wires": Value::from_iter(wires_of(drawing).into_iter().map(change))}))
 }
 
-/// The same design, in which every part has another key.
+/// Returns the drawing with every part's key renamed.
 pub fn renamed(drawing: &Value) -> Value {
     let new = |key: &str| format!("my-{key}");
     let rename = |key: &mut Value| *key = new(key.as_str().unwrap_or_default()).into();
@@ -56,7 +56,7 @@ pub fn renamed(drawing: &Value) -> Value {
     renamed
 }
 
-/// Every wire as an object, also one that is written as a pair.
+/// Returns the drawing's wires, converting the `[from, to]` shorthand to objects.
 fn wires_of(drawing: &Value) -> Vec<Value> {
     let as_object =
         |wire: &Value| if wire.is_array() { json!({"from": wire[0], "to": wire[1]}) } else { wire.clone() };

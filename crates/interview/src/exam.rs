@@ -1,4 +1,5 @@
-//! Holds a drawing against a brief. Every judgement is a run or a search of this drawing, and of no other.
+//! Evaluates a drawing against the requirements. Every grade comes from a run or a fault search of this very
+//! drawing.
 
 use super::brief::{Brief, at_quiet_hour};
 use super::culprits;
@@ -14,37 +15,39 @@ use faultline_scenario::Scenario;
 use faultline_scenario::names::CACHE;
 use faultline_scenario::promise::Promise;
 use faultline_search::words::zone_hit;
-use faultline_search::{Attack, Break, Finding, Quest, Search};
+use faultline_search::{Attack, Break, Finding, Search, SearchRequest};
 use faultline_texts::text;
 use serde_json::Value;
 
-/// Figures that differ by less than this factor are close.
+/// The factor within which a measured value counts as close to its limit.
 const CLOSE: f64 = 1.15;
-/// A share of answers under faults is nearly kept with half as many failures again, and at most this many percentage points.
+/// Maximum shortfall in availability under faults that counts as a near miss, in percentage points. Within
+/// this cap, a near miss may have 50 % more failed requests than allowed.
 const NEAR_POINTS_MAX: f64 = 3.0;
 
-/// Whether a figure of a run counts lost or corrupted data.
+/// Returns whether a requirement's expression measures lost or corrupted data.
 fn counts_data(figure: &str) -> bool {
     ["lost_acknowledged_writes", "providers.twice", "providers.missing", "repeated_effects", "total_change"]
         .iter()
         .any(|name| figure.contains(name))
 }
 
-/// One requirement, judged.
+/// The result of evaluating one requirement.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Examined {
     pub requirement: Requirement,
     pub point: Point,
-    /// The search behind it, if it is about faults.
-    pub search: Option<(Quest, Finding)>,
-    /// The run at full load, if that judges it.
+    /// The fault search and its result, for a requirement about faults.
+    pub search: Option<(SearchRequest, Finding)>,
+    /// The full-load scenario, if that run decided the requirement.
     pub run: Option<Scenario>,
-    /// What was found, in a few words for a table.
+    /// The measured result in a few words, for a table cell.
     pub found: String,
 }
 
 impl Examined {
-    /// Uses the page's names for nodes. A miss also names its parts, and links to the walkthrough.
+    /// Makes the feedback readable by replacing node names with display titles. For a missed requirement,
+    /// also names the components to blame and links to the walkthrough.
     fn explain(&mut self, brief: &Brief, names: &Names) {
         let point = &mut self.point;
         (point.said, self.found) = (names.put_into(&point.said), names.put_into(&self.found));
@@ -61,7 +64,7 @@ impl Examined {
             .map(|step| format!("#/walkthrough/{}/{step}", brief.question.name));
     }
 
-    /// Whether the design loses or corrupts what it has confirmed.
+    /// Returns whether this result shows that the design loses or corrupts acknowledged data.
     pub fn loses_data(&self) -> bool {
         use Promise::{
             EachEffectOnce, EveryViewCountedOnce, NeverNegative, NoAcknowledgedWriteLost, Serializable,
@@ -83,20 +86,21 @@ impl Examined {
     }
 }
 
-/// Every requirement that a design is held against, or why the drawing cannot run.
+/// The results for all graded requirements, or the reason why the drawing cannot run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Exam(pub Result<Vec<Examined>, String>);
 
-/// An exam as far as its results are there.
+/// A partial evaluation of a drawing: the requirements decided so far, and the work still needed.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Progress {
     pub examined: Vec<Examined>,
-    /// For each other requirement, the work that it needs next. Several can need the same.
+    /// The next run or search for each undecided requirement. May contain duplicates.
     pub pending: Vec<Work>,
 }
 
 impl Progress {
-    /// The error says why the drawing cannot run.
+    /// Evaluates the requirements that the cached results can decide. Fails with a message if the drawing
+    /// cannot run.
     pub fn of(brief: &Brief, drawing: &Value, results: &Results) -> Result<Progress, String> {
         let scenario = admitted(brief, drawing)?;
         let report = results.report(&scenario).map(|report| (report, facts(brief, &scenario, report)));
@@ -138,7 +142,7 @@ impl Exam {
         self.0.as_deref().unwrap_or_default()
     }
 
-    /// A design is as good as its worst requirement.
+    /// Returns the design's overall grade, which is that of its worst requirement.
     pub fn grade(&self) -> Grade {
         self.all().iter().map(|one| one.point.grade).min().unwrap_or(Grade::Wrong)
     }
@@ -148,7 +152,7 @@ impl Exam {
     }
 }
 
-/// The run of a drawing at full load, or why it has none, in words for the candidate.
+/// Returns a drawing's full-load scenario, or a message that tells the candidate why it cannot run.
 pub fn admitted(brief: &Brief, drawing: &Value) -> Result<Scenario, String> {
     let has = |kind| super::brief::has_part(drawing, kind);
     if !has("users") || !["database", "ring", "object_store", "cache"].into_iter().any(has) {
@@ -211,7 +215,7 @@ fn attacked(
     let finding = results.finding(&quest)?;
     let weaker = requirement.defensible.as_ref().and_then(|weaker| weaker.survives.as_ref());
     let holds = |attack: &Attack| {
-        let quest = Quest { shrinks: false, ..attack.on(quiet.clone(), 0) };
+        let quest = SearchRequest { shrinks: false, ..attack.on(quiet.clone(), 0) };
         let Some(weaker) = Search::new(quest.clone()).ok().filter(|_| !finding.has_held()) else {
             return Ok(false);
         };
@@ -257,7 +261,8 @@ fn attacked(
     Ok(Examined { search: Some((quest, finding.clone())), ..examined(requirement, point, found) })
 }
 
-/// Adds why most requests of a run failed, and what helps: a share alone does not say which part to change.
+/// Appends the main root cause of failed requests, and advice: a failure rate alone does not say which part
+/// to change.
 fn with_root_cause(said: String, report: &Value) -> String {
     let causes = report["clusters"][0]["root_causes"].as_array().into_iter().flatten();
     let worst = causes.max_by_key(|cause| cause["failures"].as_u64());
@@ -267,7 +272,7 @@ fn with_root_cause(said: String, report: &Value) -> String {
     }
 }
 
-/// Adds the run's advice against the first of these kinds of wrong data that occurred.
+/// Appends the report's advice for the first of these kinds of data error that occurred.
 fn with_remedy(said: String, report: &Value, kinds: &[&str]) -> String {
     match kinds.iter().find_map(|kind| report["remedies"][0][kind].as_str()) {
         Some(remedy) => format!("{said} {remedy}"),
@@ -275,7 +280,7 @@ fn with_remedy(said: String, report: &Value, kinds: &[&str]) -> String {
     }
 }
 
-/// Adds the weaker form of a requirement, if that is what the design keeps.
+/// Adds a note to the feedback if the design meets only the weaker form of a requirement.
 fn with_weaker_form(said: String, requirement: &Requirement, is_kept: bool) -> String {
     match requirement.defensible.as_ref().filter(|_| is_kept) {
         Some(weaker) => text!("exam.defensible", said, condition = weaker.condition),
@@ -283,7 +288,8 @@ fn with_weaker_form(said: String, requirement: &Requirement, is_kept: bool) -> S
     }
 }
 
-/// The same attack on a slightly lower share of answers, and that share in percent. Lost data is never a near miss.
+/// Returns the fault search with a slightly lower availability target, and that target in percent. Returns
+/// `None` for other guarantees: data loss is never a near miss.
 fn nearly(attack: &Attack) -> Option<(Attack, f64)> {
     let mut near = attack.clone();
     let (Promise::Answered { percent } | Promise::Available { percent }) = &mut near.promise else {
@@ -294,7 +300,8 @@ fn nearly(attack: &Attack) -> Option<(Attack, f64)> {
     Some((near, percent))
 }
 
-/// Grades a figure of the run. A grade that depends on operations which were not judged is not given.
+/// Grades a run's metric against a requirement. The grade is `Wrong` if it depends on operations that the
+/// consistency checkers could not judge.
 fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let (grade, said) = graded(requirement, facts);
     match why_undecided(facts, |worst| graded(requirement, worst).0 >= grade) {
@@ -319,7 +326,7 @@ fn graded(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let is_met = bound.is_met_by(found);
     let weaker = requirement.defensible.as_ref().and_then(|weaker| requirement.bound_at(weaker.value?));
     let grade = Grade::of(is_met, weaker.is_some_and(|weaker| weaker.is_met_by(found)));
-    // Of a share that must be high, the failures count.
+    // For a share that must be high, compare the failure shares.
     let (own, asked) =
         if unit == Unit::Share && !is_most { (1.0 - found, 1.0 - limit) } else { (found, limit) };
     let margin = margin(is_met, own, asked);
@@ -348,7 +355,7 @@ fn graded(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     (grade, said)
 }
 
-/// How far a figure is from its limit, in words.
+/// Describes in words how far a measured value is from its limit.
 fn margin(is_kept: bool, found: f64, limit: f64) -> &'static str {
     let factor = (found / limit).max(limit / found);
     match is_kept {

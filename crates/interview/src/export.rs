@@ -3,15 +3,15 @@
 use super::alternatives::alternatives;
 use super::brief::Brief;
 use super::grade::{Grade, Point};
-use super::hearing::Hearing;
 use super::question::Question;
-use super::sitting::Sitting;
-use super::verdict::Verdict;
+use super::state::InterviewState;
+use super::topic_matcher::TopicMatcher;
+use super::verdict::Assessment;
 use faultline_report::markdown::escape;
 use faultline_texts::text;
 
-/// `site` is the page's address before the `#`.
-pub fn markdown(question: &Question, sitting: &Sitting, verdict: &Verdict, site: &str) -> String {
+/// Renders a finished interview as Markdown. `site` is the page's URL before the `#`, used for links.
+pub fn markdown(question: &Question, sitting: &InterviewState, verdict: &Assessment, site: &str) -> String {
     let point = |Point { grade, title, said, address, walkthrough, .. }: &Point| {
         let links = [(text!("room.open-run"), address), (text!("room.open-step"), walkthrough)];
         let link = String::from_iter(
@@ -20,7 +20,7 @@ pub fn markdown(question: &Question, sitting: &Sitting, verdict: &Verdict, site:
         format!("- **{}** ({}) {}{link}", escape(title), grade.word(), escape(said))
     };
     let mut parts = vec![format!("# {}", escape(&question.title))];
-    // The first address of a file is the one that the page opens.
+    // The page opens the first link in a file, so the interview's link comes first.
     parts.extend(
         sitting.address().map(|address| format!("[{}]({site}{address})", text!("room.open-interview"))),
     );
@@ -58,7 +58,7 @@ pub fn markdown(question: &Question, sitting: &Sitting, verdict: &Verdict, site:
         }
     }
     parts.push(format!("## {}", text!("room.talk")));
-    let (hearing, brief) = (Hearing::new(question), Brief::new(question, None));
+    let (hearing, brief) = (TopicMatcher::new(question), Brief::new(question, None));
     parts.extend(
         sitting
             .exchanges

@@ -1,4 +1,5 @@
-//! What requirements can ask of a run: `it` is the design's report, with a few figures more.
+//! The values that requirement expressions can read. `it` is the design's report, extended with a few derived
+//! metrics.
 
 use super::brief::Brief;
 use super::question::Question;
@@ -13,7 +14,8 @@ use faultline_scenario::schema::{CachePartSection, WorkloadSection};
 use faultline_texts::text;
 use serde_json::Value;
 
-/// `asked` and `it`.
+/// Builds the evaluation context for requirements: their values under `asked`, and the design's metrics under
+/// `it`.
 pub fn facts(brief: &Brief, scenario: &Scenario, report: &Value) -> Value {
     let design = Design::of(&scenario.clusters[0]);
     let mut it = report["clusters"][0].clone();
@@ -36,7 +38,7 @@ pub fn facts(brief: &Brief, scenario: &Scenario, report: &Value) -> Value {
     facts
 }
 
-/// The figures of all providers together. Each is null in a design that calls none.
+/// Aggregates the metrics of all third-party providers. Each metric is null if the design calls no provider.
 fn at_providers(design: &Design, cluster: &Value) -> Value {
     let is_provider =
         |copy: &&Value| design.parts_of(Kind::ThirdParty).any(|part| copy["part"] == design.parts[part].key);
@@ -49,7 +51,7 @@ fn at_providers(design: &Design, cluster: &Value) -> Value {
     sums.into_iter().chain(worst).collect()
 }
 
-/// By kind of data: how many of its rows workers write for one event.
+/// Returns, for each kind of data, the number of rows that workers write per event.
 fn fan_out(design: &Design, workload: &WorkloadSection) -> Value {
     let rows = |data: &String| {
         let wires = design.wires.iter().filter(|wire| wire.into.as_ref() == Some(data));
@@ -58,14 +60,15 @@ fn fan_out(design: &Design, workload: &WorkloadSection) -> Value {
     workload.data.keys().map(|data| (data.clone(), rows(data))).collect()
 }
 
-/// The share of ended requests that got an answer. "Somebody else was faster" is an answer.
+/// Returns the share of finished requests that got an answer. A rejection, such as a conflict, counts as an
+/// answer.
 pub fn answered(cluster: &Value) -> f64 {
     let operations = &cluster["operations"];
     let answers = number(&operations["ok"]) + number(&operations["rejected"]);
     answers / (number(&operations["invoked"]) - number(&operations["under_way"])).max(1.0)
 }
 
-/// The prices of stored data, if the question keeps any.
+/// Returns a sentence with the storage prices, if the question bills long-term data.
 pub fn storage_prices(question: &Question) -> Option<String> {
     question.keeps.first()?;
     let prices = PriceSheet::of(&Brief::new(question, None).scenario(&question.candidates.strong).ok()?);

@@ -1,7 +1,8 @@
-//! What the interviewer asks about a design: the faults that break it, or, where none were found, those that came closest.
+//! The interviewer's follow-up questions about a design: the faults that break it or, if none were found,
+//! those that came closest.
 //!
-//! The candidate cannot tell which of the two it is. How much fails is read off that run. Whether a promise *can* break is the answer
-//! of the whole search.
+//! The candidate cannot tell which case it is. The share of failed requests comes from that one run. Whether
+//! a promise *can* break comes from the whole fault search.
 
 use super::exam::Exam;
 use super::facts::{answered, number};
@@ -13,37 +14,39 @@ use faultline_scenario::Scenario;
 use faultline_scenario::promise::Promise;
 use faultline_search::Finding;
 use faultline_search::descent::fingerprint;
-use faultline_search::stage::Stage;
+use faultline_search::setup::SearchSetup;
 use faultline_search::words::{steps, zone_hit};
 use faultline_texts::text;
 use serde_json::Value;
 
-/// Follow-ups about faults; one about full load comes after them.
+/// Maximum number of follow-up questions about faults. A question about full load is added after them.
 const FOLLOW_UPS_MAX: usize = 3;
-/// The factor within which a figure is near the border of a range.
+/// The factor by which a measured value may miss a multiple-choice answer's interval and still count as near
+/// it.
 const NEAR: f64 = 1.3;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct FollowUp {
-    /// A hash of the faults and the promise. A prediction counts only for the question that it answered.
+    /// A hash of the follow-up question's faults and guarantee, so that a prediction counts only for the
+    /// question that it answered.
     pub key: String,
     pub says: String,
     pub probes: Vec<Probe>,
     pub address: Option<String>,
 }
 
-/// One thing to predict, by choosing a range.
+/// A multiple-choice question in which the candidate predicts which interval a metric will fall in.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Probe {
     pub ask: String,
-    /// Each option, with the highest figure that it stands for.
+    /// The label and inclusive upper bound of each answer option.
     pub options: Vec<(&'static str, f64)>,
     found: f64,
-    /// The figure in a sentence.
+    /// A sentence that states the measured value.
     said: String,
 }
 
-/// The follow-ups to a design, those that break it first.
+/// Returns the follow-up questions for a design, starting with the faults that break it.
 pub fn follow_ups(exam: &Exam, results: &Results) -> Result<Vec<FollowUp>, Work> {
     let searches = exam.all().iter().filter_map(|one| one.search.as_ref());
     let (broken, held): (Vec<_>, Vec<_>) = searches.partition(|(_, finding)| finding.broken.is_some());
@@ -54,7 +57,7 @@ pub fn follow_ups(exam: &Exam, results: &Results) -> Result<Vec<FollowUp>, Work>
             .as_ref()
             .map(|broken| &broken.faults)
             .or(finding.closest.as_ref().map(|closest| &closest.faults));
-        let (Some(faults), Ok(stage)) = (faults, Stage::new(quest)) else { continue };
+        let (Some(faults), Ok(stage)) = (faults, SearchSetup::new(quest)) else { continue };
         let scenario = Scenario { faults: faults.clone(), ..stage.scenario.clone() };
         let report = results.report(&scenario)?;
         let rate = Unit::Count.written(scenario.workload.rate_per_s);
@@ -96,7 +99,8 @@ pub fn follow_ups(exam: &Exam, results: &Results) -> Result<Vec<FollowUp>, Work>
     Ok(all)
 }
 
-/// Makes a question with the answers yes and no one about every schedule of a search. None if the search is undecided.
+/// Turns a yes/no question about one run into one about all runs of a fault search. Returns `None` if the
+/// search was inconclusive.
 fn by_search(probe: Probe, finding: &Finding) -> Option<Probe> {
     if probe.options.len() > 2 {
         return Some(probe);
@@ -114,7 +118,7 @@ fn by_search(probe: Probe, finding: &Finding) -> Option<Probe> {
 
 fn failing(scenario: &Scenario, report: &Value) -> Probe {
     let found = 1.0 - answered(&report["clusters"][0]);
-    // More fail than were sent while the faults lasted.
+    // Detects that more requests failed than were sent while the faults lasted.
     let faults_ms: f64 = scenario.faults.iter().filter_map(|fault| fault.for_ms).sum();
     let is_late = faults_ms > 0.0 && found > 2.0 * faults_ms / scenario.duration_ms;
     let mut said = text!("follow-up.failed", share = Unit::Share.written(found), is_late);
@@ -134,7 +138,8 @@ fn failing(scenario: &Scenario, report: &Value) -> Probe {
     }
 }
 
-/// The question about the promise itself. It does not name the promise's limit, which may never have been asked for.
+/// Returns the follow-up question about whether a guarantee holds. It omits the guarantee's numeric limit,
+/// which the candidate may never have asked for.
 fn promised(promise: Promise, found: &Value) -> Option<Probe> {
     let found = number(found);
     let count = Unit::Count.written(found);
@@ -179,7 +184,7 @@ fn promised(promise: Promise, found: &Value) -> Option<Probe> {
 }
 
 impl Probe {
-    /// The option that the run bears out.
+    /// Returns the index of the correct option.
     pub fn right(&self) -> usize {
         self.option_of(self.found)
     }
@@ -190,7 +195,8 @@ impl Probe {
 }
 
 impl FollowUp {
-    /// Holds predictions against the run. An option is defensible if the figure is near it.
+    /// Grades the candidate's predictions. A wrong option gets partial credit if the measured value is near
+    /// its interval.
     pub fn judged(&self, predicted: Option<&Vec<u8>>) -> Vec<Point> {
         let point = |(place, probe): (usize, &Probe)| {
             let given =

@@ -1,36 +1,36 @@
-//! The three answers to "was that good?", and one thing that is said with one of them.
+//! The three-level grade of interviews, and a graded point of feedback.
 
 use faultline_texts::text;
 use serde::Serialize;
 
-/// Ordered from worst to best.
+/// The grade of an answer or a skill, ordered from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Grade {
     Wrong,
-    /// Right under another requirement, which is named with it.
+    /// Acceptable under a weaker requirement, which the feedback names.
     Defensible,
     Right,
 }
 
-/// One judgement, with its evidence.
+/// One graded point of feedback, with its evidence.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Point {
     pub grade: Grade,
     pub title: String,
     pub said: String,
-    /// The page's address of the run that shows it.
+    /// The URL of the run that demonstrates this point.
     pub address: Option<String>,
-    /// Of a missed requirement: the keys of the parts that it fails at.
+    /// For a missed requirement, the keys of the responsible parts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub parts: Vec<String>,
-    /// Of a missed requirement: the page's address of the walkthrough's step that shows how to keep it.
+    /// For a missed requirement, the URL of the walkthrough step that shows how to meet it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub walkthrough: Option<String>,
 }
 
 impl Point {
-    /// A judgement without evidence.
+    /// Creates a point of feedback without links or responsible parts.
     pub fn new(grade: Grade, title: impl Into<String>, said: String) -> Point {
         Point { grade, title: title.into(), said, address: None, parts: Vec::new(), walkthrough: None }
     }
@@ -45,14 +45,14 @@ impl Grade {
         }
     }
 
-    /// The grade of several answers together. A defensible one counts half.
+    /// Combines the grades of several answers into one. An answer graded `Defensible` counts as half right.
     pub fn together(points: &[Point]) -> Grade {
         let share = points.iter().map(|point| f64::from(point.grade as u8) / 2.0).sum::<f64>()
             / points.len().max(1) as f64;
         Grade::of(share >= 0.8, share >= 0.4)
     }
 
-    /// The word for one answer.
+    /// Returns the grade's label for a single answer.
     pub fn word(self) -> &'static str {
         match self {
             Grade::Right => text!("grade.right"),
@@ -61,7 +61,7 @@ impl Grade {
         }
     }
 
-    /// The word for a whole skill.
+    /// Returns the grade's label for a whole skill.
     pub fn strength(self) -> &'static str {
         match self {
             Grade::Right => text!("grade.strong"),

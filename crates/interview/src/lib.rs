@@ -1,13 +1,16 @@
-//! The interview: a candidate asks, estimates, draws and defends, and their own design answers for them.
+//! System-design interviews: a candidate asks, estimates, draws and defends, and simulation grades their
+//! design.
 //!
-//! A [`question`] is a data file. A [`sitting`] is all that one candidate has said and drawn. The interviewer's [`hearing`]
-//! matches typed questions with answers. A [`brief`] is the requirements at one moment, and makes a scenario of a drawing.
-//! An [`exam`] holds a drawing against a brief by runs and searches, with the [`facts`] that requirements speak of.
-//! [`follow_up`]s come from those searches, and [`alternatives`] from the drawing. The [`verdict`] sums up, and [`export`] writes it down.
-//! [`check`] plays a file as three [`candidates`], and [`calibration`] tries [`variants`] of its model answer.
+//! A [`question`] is a data file. The [`state`] holds everything that one candidate has said and drawn. The
+//! [`topic_matcher`] matches typed questions to answers. A [`brief`] holds the current requirements, and
+//! builds a scenario from a drawing. An [`exam`] evaluates a drawing against a brief by runs and fault
+//! searches, using the metrics in [`facts`]. [`follow_up`] questions come from those searches, and
+//! [`alternatives`] from the drawing. The [`verdict`] sums up, and [`export`] writes it as Markdown.
+//! [`check`] tests a question with three scripted [`candidates`], and [`calibration`] tries [`variants`] of
+//! its model answer.
 //!
-//! Nothing here reads a clock or starts a run: whatever needs one returns the [`work`] that is missing.
-//! The crate `faultline-guided` reads and plays files and links of format version 1.
+//! Nothing here reads a clock or starts a run: a function that needs a run returns the missing [`work`]. The
+//! crate `faultline-guided` plays files and links of format version 1.
 
 pub mod alternatives;
 pub mod brief;
@@ -22,10 +25,16 @@ pub mod export;
 pub mod facts;
 pub mod follow_up;
 pub mod grade;
-pub mod hearing;
 pub mod names;
 pub mod question;
-pub mod sitting;
+pub mod state;
+pub mod topic_matcher;
 pub mod variants;
 pub mod verdict;
 pub mod work;
+
+#[doc(hidden)]
+pub use state as sitting;
+
+#[doc(hidden)]
+pub use topic_matcher as hearing;

@@ -1,4 +1,4 @@
-//! An interview question as a data file: `static/interviews/<name>.json`. `docs/interviews.md` says how to write one.
+//! An interview question as a data file: `static/interviews/<name>.json`. `docs/authoring/interviews.md` says how to write one.
 
 use super::check::mistakes;
 use faultline_quantity::Unit;
@@ -11,38 +11,41 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// The version of this format. The crate `faultline-guided` reads version 1.
+/// The version of the interview question format. The crate `faultline-guided` reads version 1.
 pub const QUESTION_VERSION: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Question {
     pub version: u32,
-    /// Lower-case words joined by hyphens, as its file is called.
+    /// The question's identifier and file name: lower-case words joined by hyphens.
     pub name: String,
-    /// It is raised when a question changes so much that an interview which has begun could not go on with it.
+    /// The question's edition, incremented for a change that would break an interview in progress.
     #[serde(default = "first_edition")]
     pub edition: u32,
     pub title: String,
-    /// One sentence for the list, which gives nothing away.
+    /// A one-sentence summary for the list of questions, without spoilers.
     pub about: String,
     pub level: Level,
     /// The interviewer's first line.
     pub opening: String,
-    /// What rows and requests of the simulator stand for in this question, and what is left out.
+    /// An explanation of what the simulator's rows and requests stand for in this question, and of what is
+    /// left out.
     pub model: String,
-    /// The number of equal shares into which a system is divided that is too large to run. The candidate draws one, and pays for all.
+    /// The number of equal cells into which a system too large to simulate is divided. The candidate draws
+    /// one cell, and pays for all.
     #[serde(default = "one")]
     pub cells: f64,
     pub requirements: Vec<Requirement>,
-    /// Groups of words for patterns, beside those that every interviewer knows.
+    /// Synonym groups for topic patterns, in addition to the built-in groups.
     #[serde(default)]
     pub synonyms: BTreeMap<String, String>,
     pub topics: Vec<Topic>,
     pub estimates: Vec<Estimate>,
-    /// Fields of the scenario that are not the candidate's. A text that begins with `=` is calculated.
+    /// The scenario fields that the candidate cannot change. A string that begins with `=` is evaluated as a
+    /// formula.
     pub world: Value,
-    /// The kind of part that every request must pass.
+    /// The kind of part that every request must pass through, if any.
     #[serde(default)]
     pub passes: Option<String>,
     #[serde(default)]
@@ -62,37 +65,40 @@ pub enum Level {
     Hard,
 }
 
-/// A premise (only a `value`), a limit (`at_most`, `at_least`), a condition (`holds`), or a promise under faults (`survives`).
+/// A requirement of an interview question: a given fact (only a `value`), a limit on a metric (`at_most`,
+/// `at_least`), a boolean expression (`holds`), or a guarantee under faults (`survives`).
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Requirement {
-    /// Expressions know its value as `asked.NAME`.
+    /// The requirement's name. Expressions read its value as `asked.NAME`.
     pub name: String,
     pub label: String,
     pub value: Option<f64>,
     pub unit: Unit,
-    /// The value that the board runs with until the candidate has asked.
+    /// The value that the design editor assumes until the candidate asks about this requirement.
     pub assumed: Option<f64>,
     pub at_most: Option<String>,
     pub at_least: Option<String>,
     pub holds: Option<String>,
     pub survives: Option<Attack>,
-    /// The load of its search, where the usual one has too few reads or too few writes to measure a share of them.
+    /// The request rate of the fault search, for cases where the default rate gives too few reads or writes
+    /// to measure a share.
     pub search_rate_per_s: Option<f64>,
     pub defensible: Option<Defensible>,
-    /// What is said if the run lacks its figure, if `holds` is false, or if the design cannot make its promise.
+    /// The feedback shown if the run lacks the metric, if `holds` is false, or if the guarantee does not
+    /// apply to the design.
     pub otherwise: Option<String>,
-    /// The address of a lesson or a challenge for whoever misses it.
+    /// The URL of a lesson or challenge to recommend to a candidate who misses this requirement.
     pub practise: Option<String>,
-    /// The step of the question's walkthrough that shows how to keep it.
+    /// The ID of the walkthrough step that shows how to meet this requirement.
     pub step: Option<String>,
 }
 
-/// A weaker requirement. A design that keeps only this one is defensible.
+/// A weaker form of a requirement. A design that meets only the weaker form is graded as defensible.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Defensible {
-    /// The end of the sentence "It holds if …".
+    /// The assumption that justifies the weaker requirement, worded to complete "It holds if …".
     #[serde(rename = "if")]
     pub condition: String,
     #[serde(default)]
@@ -101,25 +107,26 @@ pub struct Defensible {
     pub survives: Option<Attack>,
 }
 
-/// Something that the interviewer can answer.
+/// A subject that the candidate can ask the interviewer about, with the answer.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Topic {
-    /// With the name of a topic that every interviewer knows, it also has that topic's patterns.
+    /// The name of this subject that a candidate can ask about. Reusing a built-in topic's name inherits its
+    /// word patterns.
     pub name: String,
-    /// The question as the list of help shows it.
+    /// The question's wording in the help list.
     pub ask: String,
-    /// See [`hearing`](super::hearing).
+    /// Word patterns that match typed questions. See [`topic_matcher`](super::topic_matcher) for the syntax.
     pub patterns: Vec<String>,
-    /// Other ways to ask it, which `interview check` tries.
+    /// Alternative wordings of the question, which `interview check` tests against the patterns.
     pub examples: Vec<String>,
-    /// A sentence with figures over `asked`.
+    /// The interviewer's answer, a template that may embed expressions over `asked`.
     pub answer: String,
-    /// The requirements that the answer tells.
+    /// Names of the requirements that the answer reveals.
     pub tells: Vec<String>,
-    /// What the answer decides.
+    /// An explanation of why the answer matters for the design.
     pub why: String,
-    /// Whether it gets a shrug, and costs a minute.
+    /// Whether the question is irrelevant, in which case asking it costs a minute.
     pub useless: bool,
 }
 
@@ -130,27 +137,28 @@ pub struct Estimate {
     pub label: String,
     #[serde(default)]
     pub unit: Unit,
-    /// An expression over `asked` alone, so that no constant of the simulator is in it.
+    /// The formula for the correct estimate. It may use only `asked`, so it depends on no constant of the
+    /// simulator.
     pub formula: String,
-    /// The factor within which an answer leads to the same decision.
+    /// The tolerance, as the factor within which an estimate leads to the same design decision.
     #[serde(default = "three")]
     pub within: f64,
-    /// The way to the number, and what it decides: a sentence with figures.
+    /// The worked calculation and its consequence for the design, as a template with embedded expressions.
     pub working: String,
 }
 
-/// Data that is kept for longer than a run, and is paid for.
+/// Long-term stored data that the run does not simulate, but that is billed.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Kept {
-    /// A kind of data of the workload; of a counting service, `events` or `counts`.
+    /// The name of one of the workload's kinds of data. For a counting service, `events` or `counts`.
     #[serde(default)]
     pub data: String,
-    /// One copy, over all cells: an expression over `asked`.
+    /// The size of one copy of the data across all cells, as an expression over `asked`.
     pub megabytes: String,
 }
 
-/// A decision of the API or the data model that acts on the run, such as the shard key.
+/// An API or data-model decision that affects the run, such as the shard key.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Choice {
@@ -164,72 +172,75 @@ pub struct Choice {
 pub struct ChoiceOption {
     pub name: String,
     pub label: String,
-    /// What follows from it. The verdict says this.
+    /// The option's consequences, quoted in the verdict.
     pub why: String,
-    /// Whether a strong candidate could choose it.
+    /// Whether this option is acceptable: a strong candidate could choose it.
     #[serde(default)]
     pub sound: bool,
-    /// The difference from `world`.
+    /// A JSON merge patch that this option applies to the question's `world`.
     #[serde(default)]
     pub world: Option<Value>,
-    /// Requirements that make no sense with it.
+    /// Names of the requirements that do not apply if this option is chosen.
     #[serde(default)]
     pub drop: Vec<String>,
 }
 
-/// Something of the design that the candidate gives reasons for.
+/// A design decision that the candidate is asked to justify.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Decision {
     pub name: String,
     pub ask: String,
-    /// A kind of part. Only a design that has one is asked.
+    /// A kind of part. If set, the decision is asked only of designs that have such a part.
     #[serde(default)]
     pub only_with: Option<String>,
-    /// Whether it is about the API or the data model, and is asked before the board.
+    /// Whether the decision concerns the API or the data model, and is therefore asked before drawing.
     #[serde(default)]
     pub before_drawing: bool,
-    /// What a strong candidate says.
+    /// The model answer: what a strong candidate would say.
     pub strong: String,
-    /// What the candidate ticks, if their own words had it.
+    /// The key points of the model answer. The candidate ticks those that their own answer covered.
     pub points: Vec<String>,
-    /// The requirements whose runs judge it.
+    /// Names of the requirements whose results grade this decision.
     pub rests_on: Vec<String>,
 }
 
-/// A requirement that changes late in the interview.
+/// A change of requirements that the interviewer introduces late in the interview.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Twist {
     pub name: String,
     pub says: String,
-    /// New values of requirements.
+    /// New values for existing requirements, keyed by name.
     #[serde(default)]
     pub set: BTreeMap<String, f64>,
-    /// New requirements. Each takes the place of an old one of its name.
+    /// Added requirements. Each replaces any existing requirement of the same name.
     #[serde(default)]
     pub add: Vec<Requirement>,
-    /// Requirements that no longer hold.
+    /// Names of the requirements that no longer apply.
     #[serde(default)]
     pub drop: Vec<String>,
-    /// The difference from `world`.
+    /// A JSON merge patch that this change of requirements applies to the question's fixed scenario fields
+    /// (`world`).
     #[serde(default)]
     pub world: Option<Value>,
-    /// In place of the question's, where the load changes.
+    /// The new number of equal cells into which the system is divided, if the changed requirements change the
+    /// load.
     #[serde(default)]
     pub cells: Option<f64>,
-    /// What a strong candidate says.
+    /// What a strong candidate would say in response to the changed requirements.
     pub strong: String,
-    /// What they draw: the difference from their first design.
+    /// A strong candidate's revised design, as a merge patch on their first design.
     pub solution: Value,
 }
 
-/// The designs with which `interview check` plays. Beside `parts` and `wires`, each can have `choices` and the workload's `requests`.
+/// The sample designs that `interview check` grades. Besides `parts` and `wires`, each can have `choices` and
+/// the workload's `requests`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Candidates {
     pub strong: Value,
-    /// These three are differences from the strong design.
+    /// The mediocre design. Like `careless` and `also_right`, it is a merge patch on the strong design.
     pub middling: Value,
     pub careless: Value,
     #[serde(default)]
@@ -248,25 +259,25 @@ fn three() -> f64 {
     3.0
 }
 
-/// Where an earlier edition of a question stands, below the folder of questions.
+/// Returns the path of an earlier edition of a question, relative to the folder of questions.
 pub fn former_file(name: &str, edition: u32) -> String {
     format!("former/{name}-{edition}.json")
 }
 
-/// Whether a file is of format version 1.
+/// Returns whether a question file has format version 1.
 pub fn is_guided(text: &str) -> bool {
     let tree = FileChecker::new(text).tree;
     tree["version"].as_f64().map_or(!tree["steps"].is_null(), |version| version == 1.0)
 }
 
 impl Question {
-    /// Reads a file, and checks all that can be seen without a run. The first mistake is the error.
+    /// Parses a question file, and performs all checks that need no run. Returns the first error.
     pub fn parse(text: &str) -> Result<Question, ScenarioError> {
         let question = Question::read(text)?;
         mistakes(&question, text).into_iter().next().map_or(Ok(question), Err)
     }
 
-    /// Reads a file whose names and expressions may still be wrong.
+    /// Parses a question file without validating its names and expressions.
     pub fn read(text: &str) -> Result<Question, ScenarioError> {
         let file = FileChecker::new(text);
         let version = file.tree["version"].as_f64();
@@ -277,12 +288,13 @@ impl Question {
         read_file(text, |_| Vec::new())
     }
 
-    /// Whether it has the phase for the API and the data model.
+    /// Returns whether the interview includes the API and data-model phase.
     pub fn has_model(&self) -> bool {
         !self.choices.is_empty() || self.decisions.iter().any(|decision| decision.before_drawing)
     }
 
-    /// The option that a drawing names for each choice. Where it names none, that of the strong candidate counts.
+    /// Returns the option that a design selects for each API or data-model choice. An unset choice defaults
+    /// to the strong candidate's option.
     pub fn chosen<'a>(&'a self, drawing: &Value) -> Result<Vec<&'a ChoiceOption>, ScenarioError> {
         let unknown =
             |field: String, what, name: &str, known| ScenarioError::unknown(field, what, name, known);
@@ -306,24 +318,24 @@ impl Question {
         self.choices.iter().map(option).collect()
     }
 
-    /// The topics whose answers matter to the design.
+    /// Returns the topics whose answers reveal a requirement.
     pub fn useful_topics(&self) -> impl Iterator<Item = &Topic> {
         self.topics.iter().filter(|topic| !topic.tells.is_empty())
     }
 }
 
 impl Requirement {
-    /// The expression that the run at full load answers.
+    /// Returns the requirement's expression, which is evaluated on the full-load run.
     pub fn figure(&self) -> Option<&str> {
         self.at_most.as_deref().or(self.at_least.as_deref()).or(self.holds.as_deref())
     }
 
-    /// The bound on its figure, if it has `at_most` or `at_least`.
+    /// Returns the requirement's bound, if it has `at_most` or `at_least`.
     pub fn bound(&self) -> Option<Bound> {
         self.bound_at(self.value?)
     }
 
-    /// The same bound with another limit, such as the defensible one.
+    /// Returns the requirement's bound with a different limit, such as that of its weaker form.
     pub(super) fn bound_at(&self, limit: f64) -> Option<Bound> {
         self.at_most
             .as_ref()
@@ -331,13 +343,13 @@ impl Requirement {
             .or(self.at_least.as_ref().map(|_| Bound::AtLeast(limit)))
     }
 
-    /// Whether a design is held against it.
+    /// Returns whether designs are graded against this requirement, which is false if it only states a fact.
     pub fn is_judged(&self) -> bool {
         self.figure().is_some() || self.survives.is_some()
     }
 }
 
-/// The requirements that an expression or a sentence names.
+/// Returns the names of the requirements that an expression or template refers to.
 pub fn named_in(text: &str) -> impl Iterator<Item = &str> {
     let name_ends = |letter: char| !letter.is_ascii_alphanumeric() && letter != '_';
     text.split("asked.")

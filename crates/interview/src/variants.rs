@@ -1,4 +1,5 @@
-//! Designs that differ from a model answer in one way: by a classic mistake, or by a change that does no harm.
+//! Mutations of a model answer: designs that differ from it by one classic mistake, or by one harmless
+//! change.
 
 use super::edits::{renamed, with_settings, with_wires_to};
 use faultline_scenario::design::{Content, Design};
@@ -9,12 +10,12 @@ use serde_json::{Value, json};
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mistake {
     pub name: &'static str,
-    /// The key of the part that has it.
+    /// The key of the part that contains the mistake.
     pub part: String,
     pub drawing: Value,
 }
 
-/// Every classic mistake that can be made in a design, each in a drawing of its own.
+/// Returns one mutated drawing for each classic mistake that applies to the design.
 pub fn classic_mistakes(drawing: &Value, design: &Design) -> Vec<Mistake> {
     let mut all: Vec<Mistake> = Vec::new();
     for (place, part) in design.parts.iter().enumerate() {
@@ -43,7 +44,7 @@ pub fn classic_mistakes(drawing: &Value, design: &Design) -> Vec<Mistake> {
     all
 }
 
-/// For each mistake in the settings of a part: whether the part does not have it yet, its name, and its difference.
+/// Lists the possible misconfigurations of a part, each as (whether it applies, name, merge patch).
 fn wrong_settings(content: &Content) -> Vec<(bool, &'static str, Value)> {
     const SINGLE: &str = "a single instance";
     const NO_REPLICA: &str = "no replica";
@@ -108,7 +109,7 @@ fn wrong_settings(content: &Content) -> Vec<(bool, &'static str, Value)> {
     }
 }
 
-/// Changes that must not cost a requirement other than the budget, each with its name.
+/// Returns named mutations of a drawing that must not break any requirement except the budget.
 pub fn harmless_changes(drawing: &Value, design: &Design) -> [(&'static str, Value); 2] {
     let larger = design.parts.iter().fold(drawing.clone(), |drawing, part| {
         let difference = match &part.content {

@@ -1,26 +1,27 @@
-//! The verdict on a sitting: six skills with their evidence, what would have decided it, and what to practise.
+//! The final assessment of an interview: six graded skills with evidence, the deciding factor, and what to
+//! practise.
 
 use super::brief::Brief;
-use super::choices::{self, HandedIn};
+use super::choices::{self, SubmittedDrawing};
 use super::exam::{Exam, Examined};
 use super::follow_up::follow_ups;
 use super::grade::{Grade, Point};
-use super::hearing::Hearing;
 use super::question::{Decision, Estimate, Question, named_in};
-use super::sitting::{Phase, SECONDS, Sitting};
+use super::state::{InterviewState, Phase, SECONDS};
+use super::topic_matcher::TopicMatcher;
 use super::work::{Results, Work};
 use faultline_quantity::Unit;
 use faultline_texts::text;
 use serde::Serialize;
 
-/// Things to practise that are named.
+/// Maximum number of practice recommendations.
 const PRACTISE_MAX: usize = 3;
-/// A phase may take this many times its plan before it counts as too long.
+/// The factor by which a phase may exceed its planned time before it counts as too long.
 const LONG: f64 = 1.5;
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Verdict {
-    /// The one thing that weighs most.
+pub struct Assessment {
+    /// A sentence about the factor that weighs most in the assessment.
     pub decisive: String,
     pub asking: Skill,
     pub estimating: Skill,
@@ -28,34 +29,37 @@ pub struct Verdict {
     pub defending: Skill,
     pub reacting: Skill,
     pub time: Skill,
-    /// By decision: what the runs of the design say of it.
+    /// The grade that the design's runs give each decision, with the decision's name.
     pub decisions: Vec<(String, Point)>,
-    /// What is to be practised, and the page's address for it.
+    /// Practice recommendations, each a label and a URL.
     pub practise: Vec<(String, String)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Skill {
     pub title: &'static str,
-    /// None if the interview did not come to it.
+    /// The skill's grade, or `None` if the interview did not assess it.
     pub grade: Option<Grade>,
     pub said: String,
     pub points: Vec<Point>,
 }
 
-impl Verdict {
-    pub fn of(question: &Question, sitting: &Sitting, results: &Results) -> Result<Verdict, Work> {
+impl Assessment {
+    pub fn of(question: &Question, sitting: &InterviewState, results: &Results) -> Result<Assessment, Work> {
         let brief = Brief::new(question, None);
         let exam = Exam::of(&brief, &sitting.first_drawing(), results)?;
         let twist = sitting.twist(question);
         let twisted = Brief::new(question, twist);
         let changed = twist.map(|_| Exam::of(&twisted, &sitting.last_drawing(), results)).transpose()?;
-        let first = HandedIn { brief: &brief, drawing: sitting.first_drawing(), exam: &exam };
-        let last =
-            changed.as_ref().map(|exam| HandedIn { brief: &twisted, drawing: sitting.last_drawing(), exam });
+        let first = SubmittedDrawing { brief: &brief, drawing: sitting.first_drawing(), exam: &exam };
+        let last = changed.as_ref().map(|exam| SubmittedDrawing {
+            brief: &twisted,
+            drawing: sitting.last_drawing(),
+            exam,
+        });
         let choices = choices::judged(&[first].into_iter().chain(last).collect::<Vec<_>>(), results)?;
         let decided = |decision: &&Decision| Some((decision.name.clone(), decided(decision, &exam)?));
-        let mut verdict = Verdict {
+        let mut verdict = Assessment {
             decisive: String::new(),
             asking: asking(&brief, sitting, &exam),
             estimating: estimating(&brief, sitting),
@@ -81,7 +85,7 @@ impl Verdict {
     fn decisive(
         &self,
         question: &Question,
-        sitting: &Sitting,
+        sitting: &InterviewState,
         exam: &Exam,
         changed: Option<&Exam>,
     ) -> String {
@@ -145,8 +149,9 @@ fn count(points: &[Point], grade: Grade) -> usize {
     points.iter().filter(|point| point.grade == grade).count()
 }
 
-/// A question that was not asked is wrong only where the design then missed what it would have told.
-fn asking(brief: &Brief, sitting: &Sitting, exam: &Exam) -> Skill {
+/// Grades the candidate's clarifying questions. An omitted question is wrong only if the design then missed a
+/// requirement that it would have revealed.
+fn asking(brief: &Brief, sitting: &InterviewState, exam: &Exam) -> Skill {
     let question = brief.question;
     let mut points = Vec::new();
     for topic in question.useful_topics() {
@@ -154,7 +159,7 @@ fn asking(brief: &Brief, sitting: &Sitting, exam: &Exam) -> Skill {
             topic.tells.iter().filter(|name| !sitting.has_asked_for(question, name)).collect();
         let did_harm =
             untold.iter().any(|name| exam.find(name).is_some_and(|one| one.point.grade == Grade::Wrong));
-        // Another answer may have told the most of it.
+        // Another answer may have revealed some of these requirements.
         let is_in_part = untold.len() < topic.tells.len();
         if !is_in_part || did_harm {
             let said = text!(
@@ -167,7 +172,7 @@ fn asking(brief: &Brief, sitting: &Sitting, exam: &Exam) -> Skill {
             points.push(Point::new(Grade::of(false, !did_harm), &topic.ask, said));
         }
     }
-    let hearing = Hearing::new(question);
+    let hearing = TopicMatcher::new(question);
     let useless = sitting.exchanges.iter().filter(|exchange| exchange.is_useless(&hearing)).count();
     let all = question.useful_topics().count();
     let asked = all - points.len();
@@ -184,7 +189,7 @@ fn asking(brief: &Brief, sitting: &Sitting, exam: &Exam) -> Skill {
     }
 }
 
-fn estimating(brief: &Brief, sitting: &Sitting) -> Skill {
+fn estimating(brief: &Brief, sitting: &InterviewState) -> Skill {
     if !sitting.has_reached(Phase::Estimate) {
         return not_reached(text!("skill.estimating"));
     }
@@ -194,8 +199,9 @@ fn estimating(brief: &Brief, sitting: &Sitting) -> Skill {
     Skill { title: text!("skill.estimating"), grade: Some(Grade::together(&points)), said, points }
 }
 
-/// Judges one estimate. It is defensible within the square of its factor.
-pub fn estimated(brief: &Brief, sitting: &Sitting, estimate: &Estimate) -> Point {
+/// Grades a numeric estimate: full credit within its tolerance factor, and partial credit within the square
+/// of that factor.
+pub fn estimated(brief: &Brief, sitting: &InterviewState, estimate: &Estimate) -> Point {
     let right = brief.number(&estimate.formula).unwrap_or(f64::NAN);
     let given = sitting.estimates.get(&estimate.name).copied();
     let factor =
@@ -211,12 +217,13 @@ pub fn estimated(brief: &Brief, sitting: &Sitting, estimate: &Estimate) -> Point
     Point::new(grade, &estimate.label, said)
 }
 
-/// Whether the answer to an estimate would tell a requirement that the candidate has not asked for.
-pub fn gives_away(question: &Question, sitting: &Sitting, estimate: &Estimate) -> bool {
+/// Returns whether showing an estimate's solution would reveal a requirement that the candidate has not asked
+/// about.
+pub fn gives_away(question: &Question, sitting: &InterviewState, estimate: &Estimate) -> bool {
     named_in(&estimate.formula).chain(named_in(&estimate.working)).any(|name| !sitting.knows(question, name))
 }
 
-fn designing(question: &Question, sitting: &Sitting, exam: &Exam) -> Skill {
+fn designing(question: &Question, sitting: &InterviewState, exam: &Exam) -> Skill {
     if !sitting.has_reached(Phase::Draw) {
         return not_reached(text!("skill.designing"));
     }
@@ -237,24 +244,27 @@ fn of_design(title: &'static str, exam: &Exam, mut points: Vec<Point>) -> Skill 
         (_, 0) => text!("skill.designing.said", right, all),
         (_, count) => text!("skill.designing.defensible", right, all, count),
     };
-    // To lose data is no flaw among others. That holds without the question too, or not asking would pay.
+    // Data loss fails the design outright, even if the candidate never asked about it. Otherwise not asking
+    // would pay off.
     if let Some(lost) = exam.all().iter().find(|one| one.loses_data() && one.point.grade == Grade::Wrong) {
         let said = text!("skill.designing.grave", said, label = lost.point.title);
         return Skill { title, grade: Some(Grade::Wrong), said, points };
     }
-    // One miss among many is a flaw of a design, not its end.
+    // A single miss among many requirements is still defensible.
     let grade =
         Grade::of(all > 0 && right == all, count(&points, Grade::Wrong) <= 1 && right * 2 >= all.max(1));
     Skill { title, grade: Some(grade), said, points }
 }
 
-/// Whether a requirement was missed, and the changed design keeps it as it was.
+/// Returns whether the revised design meets a requirement that the first design missed, and that has not
+/// changed since.
 fn is_repaired(before: &Examined, after: &Exam) -> bool {
     let is_kept = |one: &Examined| one.requirement == before.requirement && one.point.grade == Grade::Right;
     before.point.grade != Grade::Right && after.all().iter().any(is_kept)
 }
 
-/// The change is the whole task here: a new miss is wrong. An old miss weighs as it did before.
+/// Grades how the candidate adapted the design to changed requirements. Missing a new or changed requirement,
+/// or doing worse on an unchanged one, caps the grade. An earlier miss counts as it did before.
 fn reacting(before: &Exam, after: &Exam) -> Skill {
     let is_new = |one: &&Examined| {
         let old = before.find(&one.requirement.name).filter(|old| old.requirement == one.requirement);
@@ -273,7 +283,12 @@ fn reacting(before: &Exam, after: &Exam) -> Skill {
     skill
 }
 
-fn defending(question: &Question, sitting: &Sitting, exam: &Exam, results: &Results) -> Result<Skill, Work> {
+fn defending(
+    question: &Question,
+    sitting: &InterviewState,
+    exam: &Exam,
+    results: &Results,
+) -> Result<Skill, Work> {
     let mut points = Vec::new();
     for follow_up in follow_ups(exam, results)? {
         let predicted = sitting.predictions.get(&follow_up.key);
@@ -296,12 +311,13 @@ fn defending(question: &Question, sitting: &Sitting, exam: &Exam, results: &Resu
         0 => text!("skill.defending.not-ticked", right, all),
         _ => text!("skill.defending.said", right, all, ticked, to_tick),
     };
-    // No program here reads the reasons: the candidate's own ticks count. In a mock interview they come after the verdict.
+    // Free-text reasons are not parsed, so the candidate's own ticks count. In a mock interview they come
+    // after the verdict.
     let grade = Grade::together(&points).min(Grade::of(ticked == 0 || ticked * 2 >= to_tick, true));
     Ok(Skill { title: text!("skill.defending"), grade: Some(grade), said, points })
 }
 
-/// A decision is as good as the worst requirement that rests on it.
+/// Grades a design decision by the worst result among the requirements that depend on it.
 fn decided(decision: &Decision, exam: &Exam) -> Option<Point> {
     decision
         .rests_on
@@ -311,7 +327,7 @@ fn decided(decision: &Decision, exam: &Exam) -> Option<Point> {
         .min_by_key(|point| point.grade)
 }
 
-fn time(sitting: &Sitting) -> Skill {
+fn time(sitting: &InterviewState) -> Skill {
     let written = |seconds: u32| {
         let rounded = if seconds < 60 { seconds } else { (seconds + 30) / 60 * 60 };
         Unit::Ms.written(f64::from(rounded) * 1e3)
@@ -342,3 +358,6 @@ fn time(sitting: &Sitting) -> Skill {
     };
     Skill { title: text!("skill.time"), grade: Some(grade), said, points }
 }
+
+#[doc(hidden)]
+pub use self::Assessment as Verdict;

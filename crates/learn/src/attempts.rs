@@ -1,11 +1,11 @@
-//! What a reader last did in each figure by hand. The page keeps it with the lesson's progress, shows it again after a
-//! reload, and hands it in for puzzles that are not reached.
+//! A reader's last attempt in each scripted figure. The page stores it with the lesson's progress, restores
+//! it after a reload, and submits it for unsolved puzzles.
 
 use super::task::Attempt;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The last attempt in each figure, by the figure's name.
+/// The reader's last attempt in each of a lesson's embedded simulations, keyed by figure ID.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Attempts(BTreeMap<String, Last>);
@@ -14,12 +14,13 @@ pub struct Attempts(BTreeMap<String, Last>);
 #[serde(default)]
 struct Last {
     attempt: Attempt,
-    /// Whether the reader has gone back to the figure as its author wrote it.
+    /// Whether the reader has reset the figure to its original state.
     is_taken_back: bool,
 }
 
 impl Attempts {
-    /// Notes how a figure stands now. An empty attempt takes the last one back, which can still be handed in.
+    /// Records the reader's current inputs to a lesson figure. Empty inputs mark the figure as reset, but the
+    /// previous attempt is kept for submission.
     pub fn note(&mut self, figure: &str, attempt: Attempt) {
         if attempt != Attempt::default() {
             self.0.insert(figure.to_string(), Last { attempt, is_taken_back: false });
@@ -28,12 +29,13 @@ impl Attempts {
         }
     }
 
-    /// The attempt that a figure opens with.
+    /// Returns the attempt to restore when a figure opens, or `None` if there is none or the figure was
+    /// reset.
     pub fn shown(&self, figure: &str) -> Option<&Attempt> {
         self.0.get(figure).filter(|last| !last.is_taken_back).map(|last| &last.attempt)
     }
 
-    /// The last attempt in a figure, even if it was taken back.
+    /// Returns the last attempt in a figure, even if the figure was reset since.
     pub fn last(&self, figure: &str) -> Option<&Attempt> {
         self.0.get(figure).map(|last| &last.attempt)
     }

@@ -1,4 +1,4 @@
-//! Something in a text that is true of a run: a number as it was measured there, or words that hold.
+//! Claims: numbers and statements in a lesson's text that are checked against a run.
 //!
 //! ```text
 //! [347](#cut "[Gossip ring].stale_reads")                   a number: the run of the figure `cut` has as many
@@ -7,85 +7,92 @@
 //! [no read is old](#cut "[Quorum].stale_reads == 0")         words: this holds
 //! ```
 //!
-//! In any editor it is a link with a tooltip. The text carries the number, so that a page shows it without running
-//! anything; that it is true, `faultline lesson check` and the project's tests see to.
+//! A claim is an ordinary Markdown link with a tooltip. The text carries the number, so a page can show it without
+//! running anything. `faultline lesson check` and the project's tests verify it.
 
 use super::notation::Notation;
 use faultline_report::expression::{Answer, Expression, ExpressionError};
 use serde::Serialize;
 use serde_json::Value;
 
-/// Words or a number, with what must be true of a run for them to stand there.
+/// A number or statement in a lesson's text, with the expression that verifies it against a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Claim {
-    /// As it stands in the text.
+    /// The claim's visible text.
     pub text: String,
-    /// A figure, and its run is the one that nobody touched; or a task, and its run is that of its solution.
+    /// The ID of the figure or task whose run verifies this claim. A figure runs unmodified, and a task with
+    /// its solution.
     pub of: String,
-    /// Over the report of that run.
+    /// The expression to evaluate on the run's report.
     pub expression: String,
-    /// Where it stands in its file.
+    /// The claim's line number in the lesson's file.
     pub line: usize,
-    /// How its lesson writes numbers.
+    /// The lesson's number format.
     pub notation: Notation,
 }
 
-/// What came of holding a claim against a run.
+/// The result of checking a claim against a run.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Verdict {
+pub enum ClaimResult {
     True,
-    /// The number that was measured, written as finely as the text has it.
+    /// The lesson's number differs from the run's. Holds the text with the measured number, at the same
+    /// precision.
     Other(String),
-    /// The words do not hold.
+    /// The lesson's statement is false for this run.
     DoesNotHold,
-    /// There was none of it in this run.
+    /// The expression has no value in this run.
     Nothing,
-    /// The expression is a number, and the text has none.
+    /// The expression yields a number, but the claim's text contains none.
     NoNumber,
 }
 
 impl Claim {
-    /// How many decimals the number in its text has.
+    /// Returns the number of decimal places of the number in the claim's text.
     pub(super) fn decimals(&self) -> Option<usize> {
         Some(Printed::of(&self.text, self.notation)?.decimals)
     }
 
-    /// The number in its text as it is written there, with its sign.
+    /// Returns the number in the claim's text as written, including its sign.
     pub(super) fn number(&self) -> Option<&str> {
         let printed = Printed::of(&self.text, self.notation)?;
         Some(&self.text[self.text[..printed.begin].trim_end_matches(['-', '−']).len()..printed.end])
     }
 
-    /// Holds it against the report of its run.
-    pub fn judge(&self, report: &Value) -> Result<Verdict, ExpressionError> {
+    /// Checks the claim against a run's report.
+    pub fn judge(&self, report: &Value) -> Result<ClaimResult, ExpressionError> {
         let measured = match Expression::parse(&self.expression)?.ask(report)? {
-            Answer::Truth(true) => return Ok(Verdict::True),
-            Answer::Truth(false) => return Ok(Verdict::DoesNotHold),
-            Answer::Nothing => return Ok(Verdict::Nothing),
+            Answer::Truth(true) => return Ok(ClaimResult::True),
+            Answer::Truth(false) => return Ok(ClaimResult::DoesNotHold),
+            Answer::Nothing => return Ok(ClaimResult::Nothing),
             Answer::Number(measured) => measured,
         };
-        let Some(printed) = Printed::of(&self.text, self.notation) else { return Ok(Verdict::NoNumber) };
-        Ok(if printed.fits(measured) { Verdict::True } else { Verdict::Other(printed.with(measured)) })
+        let Some(printed) = Printed::of(&self.text, self.notation) else { return Ok(ClaimResult::NoNumber) };
+        Ok(if printed.fits(measured) {
+            ClaimResult::True
+        } else {
+            ClaimResult::Other(printed.with(measured))
+        })
     }
 }
 
-/// The first number of a text, and how finely it is given.
+/// The first number in a text, with its position and precision.
 struct Printed<'a> {
     text: &'a str,
     begin: usize,
     end: usize,
     value: f64,
-    /// Digits behind the point.
+    /// The number of decimal places.
     decimals: usize,
-    /// The place of the last digit that counts: 1, or 1,000 for `~40,000` (0 is 1 too).
+    /// The place value of the last significant digit: 1 for `347` or `0`, 0.1 for `12.5`, and 10,000 for
+    /// `~40,000`.
     unit: f64,
     notation: Notation,
 }
 
-/// Signs that say that a number is rounded.
+/// Prefixes that mark a number as rounded.
 const ABOUT: [&str; 3] = ["~", "≈", "about"];
 
-/// The most decimals that a measured number is written with.
+/// Maximum number of decimal places when formatting a measured number.
 const DECIMALS_MAX: usize = 17;
 
 impl Printed<'_> {
@@ -114,7 +121,7 @@ impl Printed<'_> {
                 None if point || !rest.starts_with(|next: char| next.is_ascii_digit()) => break,
                 None if sign == notation.decimal => point = true,
                 None if value > 0.0 && notation.groups(sign, rest) => notation.thousands = sign,
-                // 25,5 has one reading in every language.
+                // 25,5 is unambiguous in every language.
                 None if matches!(sign, '.' | ',') => {
                     (point, notation) = (true, Notation { decimal: sign, thousands: '\u{a0}' })
                 }
@@ -133,12 +140,12 @@ impl Printed<'_> {
         Some(Printed { text, begin, end, value, decimals, unit: unit / scale, notation })
     }
 
-    /// Whether a value would be printed like this.
+    /// Returns whether `measured` rounds to the printed number.
     fn fits(&self, measured: f64) -> bool {
         (measured - self.value).abs() <= self.unit * 0.500_001
     }
 
-    /// The text with another number, as finely.
+    /// Returns the text with its number replaced by `measured`, at the same precision.
     fn with(&self, measured: f64) -> String {
         let rounded = if self.unit > 1.0 && measured.abs() >= self.unit {
             (measured / self.unit).round() * self.unit
@@ -151,3 +158,6 @@ impl Printed<'_> {
         format!("{before}{sign}{grouped}{}", &self.text[self.end..])
     }
 }
+
+#[doc(hidden)]
+pub use self::ClaimResult as Verdict;

@@ -1,20 +1,21 @@
-//! The fields of a block, or of the front matter: TOML, as a tree that values are read from with the line of what is wrong.
+//! Parses the TOML of a block or of the front matter into a JSON tree, and keeps line numbers for error
+//! messages.
 
 use super::mistake::{Mistake, Problem};
 use faultline_scenario::document::{Step, parse_tree, read};
 use faultline_scenario::parse::reworded;
-use faultline_scenario::{ScenarioError, slip};
+use faultline_scenario::{ScenarioError, typos};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 use toml::de::{DeTable, DeValue};
 
-/// Values within each other.
+/// Maximum nesting depth of TOML values.
 const DEPTH_MAX: usize = 16;
 
-/// As a change: without this part.
+/// The value in `changes` that disables a feature. It stands for JSON's `null`.
 const OFF: &str = "off";
 
-/// A tree, and on which line of the lesson each of its values stands.
+/// Parsed TOML fields as a JSON tree, with the lesson's line number for each value.
 pub(super) struct Fields {
     tree: Value,
     lines: Vec<(Vec<Step>, usize)>,
@@ -22,13 +23,13 @@ pub(super) struct Fields {
 }
 
 impl Fields {
-    /// Of a text whose first line is this one of the lesson.
+    /// Parses TOML that starts at line `first_line` of the lesson.
     pub fn parse(text: &str, first_line: usize) -> Result<Fields, Mistake> {
         let table = DeTable::parse(text).map_err(|error| {
             let at = error.span().map_or(0, |span| span.start);
-            let slip = text.lines().nth(line_at(text, at, 0)).and_then(|line| slip::in_line(line, false));
+            let slip = text.lines().nth(line_at(text, at, 0)).and_then(|line| typos::in_line(line, false));
             let is_tex = error.message().contains("escape") && text.contains('$');
-            let slip = is_tex.then_some(super::unread::BACKSLASH).or(slip);
+            let slip = is_tex.then_some(super::markup_lints::BACKSLASH).or(slip);
             Problem::Toml(slip.unwrap_or(error.message()).to_string()).at(line_at(text, at, first_line))
         })?;
         let mut fields = Fields { tree: Value::Null, lines: Vec::new(), first_line };
@@ -59,15 +60,15 @@ impl Fields {
         self.lines.push((path.clone(), line));
         let wrong = |problem: &str| Problem::Toml(problem.to_string()).at(line);
         if path.len() > DEPTH_MAX {
-            return Err(wrong("too many values within each other"));
+            return Err(wrong("values are nested too deeply"));
         }
         // Numbers are read as in JSON.
         let number = |digits: &str| {
             parse_tree(digits.trim_start_matches('+'))
-                .map_err(|_| wrong(&format!("`{digits}` is no number here")))
+                .map_err(|_| wrong(&format!("`{digits}` is not a valid number here")))
         };
         Ok(match value {
-            // TOML has no null, and what is off in a scenario is one.
+            // TOML has no null, which scenarios use to disable a feature.
             DeValue::String(text) if text == OFF && is_change(path) => Value::Null,
             DeValue::String(text) => Value::String(text.to_string()),
             DeValue::Boolean(truth) => Value::Bool(*truth),
@@ -88,7 +89,7 @@ impl Fields {
         })
     }
 
-    /// Takes a field out, if it is there.
+    /// Removes a field and returns its value, if present.
     pub fn take(&mut self, name: &str) -> Option<Value> {
         self.tree.as_object_mut().and_then(|fields| fields.remove(name))
     }
@@ -97,8 +98,8 @@ impl Fields {
         &self.tree
     }
 
-    /// Takes over every field of another tree that it does not have itself; of `merged`, which holds changes by their paths, each
-    /// one that its own changes leave standing.
+    /// Copies every field of `other` that is missing here. The field named `merged` is a table of scenario
+    /// overrides, and is merged entry by entry, with this side's entries taking precedence.
     pub fn inherit(&mut self, other: &Value, merged: &str) {
         let (Some(own), Some(other)) = (self.tree.as_object_mut(), other.as_object()) else { return };
         for (name, value) in other {
@@ -119,7 +120,7 @@ impl Fields {
         }
     }
 
-    /// Reads all that is left.
+    /// Deserialises the remaining fields.
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, Mistake> {
         read(&self.tree).map_err(|error| {
             let line = self.line(&error.path);
@@ -136,20 +137,21 @@ impl Fields {
         })
     }
 
-    /// The line of a value; of what is around it, if it is not there.
+    /// Returns the line number of the value at `path`, or of its nearest ancestor if the value is missing.
     pub fn line(&self, path: &[Step]) -> usize {
         let known = |path: &[Step]| self.lines.iter().find(|(known, _)| known == path).map(|(_, line)| *line);
         (1..=path.len()).rev().find_map(|length| known(&path[..length])).unwrap_or(self.first_line)
     }
 
-    /// The line of a field of its own.
+    /// Returns the line number of a top-level field.
     pub fn line_of(&self, name: &str) -> usize {
         self.line(&[Step::Field(name.to_string())])
     }
 }
 
-/// Whether a figure's own change takes the place of an inherited one. It does if it sets the same field, or one around it. It also does
-/// if it names an entry of a list that the inherited change emptied: then the scenario's list is meant.
+/// Returns whether a lesson figure's scenario override replaces one inherited from another figure. It does if
+/// it sets the same field or an enclosing field. It also does if it indexes a list that the inherited
+/// override emptied, since it must then mean the original list.
 fn replaces(own: &str, inherited: &str, value: &Value) -> bool {
     let is_within =
         |inner: &str, outer: &str| inner.strip_prefix(outer).is_some_and(|rest| rest.starts_with(['.', '[']));
@@ -158,12 +160,12 @@ fn replaces(own: &str, inherited: &str, value: &Value) -> bool {
         || (is_within(own, inherited) && value.as_array().is_some_and(Vec::is_empty))
 }
 
-/// Whether a value stands directly in `changes`.
+/// Returns whether `path` is a direct child of a `changes` table.
 fn is_change(path: &[Step]) -> bool {
     path.len() > 1 && matches!(&path[path.len() - 2], Step::Field(around) if around == "changes")
 }
 
-/// The line of the lesson on which a place of a text stands.
+/// Converts a byte offset in `text` to a line number of the lesson.
 fn line_at(text: &str, at: usize, first_line: usize) -> usize {
     first_line + text.as_bytes()[..at.min(text.len())].iter().filter(|byte| **byte == b'\n').count()
 }

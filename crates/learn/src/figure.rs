@@ -1,7 +1,7 @@
-//! A live figure: a run within a text (a lesson, an interview, somebody else's page), with what its reader sees of
-//! it and may do to it.
+//! Live figures: simulations embedded in a lesson, an interview or another site's page.
 //!
-//! One new idea per figure: what is not listed is neither shown nor offered. It is data, so that whoever writes a text writes no code.
+//! A figure is data, so authors write no code. It lists the views and controls that the reader gets, and
+//! everything unlisted is hidden, so that each figure introduces one idea.
 
 mod scripted;
 
@@ -23,10 +23,11 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use thiserror::Error;
 
-/// Fields that a figure changes at most.
+/// Maximum number of scenario fields that a figure may override.
 pub const CHANGES_MAX: usize = 50;
 
-/// The names of the figures above every design, above one without a counting service, and above one with it.
+/// Names of the metrics shown above a design: for every design, for designs without a counting service, and
+/// for designs with one.
 const OF_ALL: [&str; 2] = ["failed / unknown", "a month"];
 const OF_STORES: [&str; 16] = [
     "goodput",
@@ -49,132 +50,137 @@ const OF_STORES: [&str; 16] = [
 const OF_COUNTING: [&str; 6] =
     ["views taken", "not counted", "in the log", "readable p99", "counted twice", "dead letters"];
 
-/// A run, with what is shown of it and what can be done to it.
+/// A simulation embedded in a lesson: its scenario, what is displayed, and the controls that the reader gets.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Figure {
-    /// A scenario of the site, by name; empty if it has a `design`.
+    /// The name of one of the site's scenarios. Empty if the figure has its own `design`.
     #[serde(default)]
     pub scenario: String,
-    /// One drawn design, or a list of them, in place of a scenario.
+    /// An inline design, or a list of designs, used instead of a named scenario.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub design: Option<Value>,
-    /// With a `design`: the other fields of its scenario, such as `duration_ms` and `workload`.
+    /// The other scenario fields for an inline `design`, such as `duration_ms` and `workload`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub world: Option<serde_json::Map<String, Value>>,
-    /// Makes it a figure by hand: single requests in place of the scenario's traffic and faults.
+    /// A script of single requests that replaces the scenario's traffic and faults. The reader then steps
+    /// through the figure by hand.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub script: Option<Script>,
-    /// By hand: the verbs that are offered; `read` and `write` without it.
+    /// The request verbs offered in a scripted figure. Defaults to `read` and `write`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub requests: Option<Vec<String>>,
-    /// What is different here, by path as sweeps write them: `clusters.gossip_ring.r`.
+    /// Overrides of scenario fields, keyed by path in the syntax of sweeps: `clusters.gossip_ring.r`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub changes: BTreeMap<String, Value>,
-    /// In place of the scenario's.
+    /// Overrides the scenario's seed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seed: Option<u64>,
-    /// Where it pauses by itself, in simulated ms, to be played on from there; at its end without it.
+    /// The simulated time at which playback pauses, in ms; the reader can resume. Defaults to the end of the
+    /// run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<f64>,
-    /// The moment that a worksheet shows, in simulated ms.
+    /// The simulated time at which a printed worksheet shows the figure, in ms.
     #[serde(default, skip_serializing)]
     pub print_at_ms: Option<f64>,
     /// Simulated seconds per real second, 0.001 to 100.
     #[serde(default = "default_speed")]
     pub speed: f64,
-    /// Whether it plays as soon as it is seen; else it waits to be played.
+    /// Whether playback starts automatically when the figure becomes visible.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub plays: bool,
-    /// Names of the clusters that are shown; all without it.
+    /// Names of the clusters to show. Empty shows all clusters.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub clusters: Vec<String>,
     #[serde(default = "default_parts")]
     pub show: Vec<Part>,
-    /// Words under the figures that are shown above a cluster, such as `stale reads`; all without it.
+    /// Names of the metrics to show above a cluster, such as `stale reads`. Empty shows all metrics.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub figures: Vec<String>,
-    /// Further numbers that are shown: any that the run's report has.
+    /// Additional metrics to show, computed from the run's report.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub measures: Vec<Measured>,
-    /// Titles of the charts that are shown, if charts are.
+    /// Titles of the charts to show, if `show` includes charts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub charts: Vec<String>,
     #[serde(default = "default_controls")]
     pub controls: Vec<Control>,
-    /// Faults that are offered, by their names in scenarios: `crash`, `partition`. They act on what is most often
-    /// meant: one zone is cut off, one node of each cluster crashes.
+    /// Faults that the reader may inject, by their names in scenario files: `crash`, `partition`. Each has a
+    /// default target: one zone is cut off, or one node of each cluster crashes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<String>,
-    /// What else is offered to be done, to the letter.
+    /// Additional fault buttons, each with a fully specified fault.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<Action>,
-    /// Settings that are offered, by path; their words stand in `static/switches.json`.
+    /// Paths of the settings that the reader may change. Their labels are in `static/switches.json`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub switches: Vec<String>,
-    /// Settings that an earlier version of the lesson offered here. The page shows them no more, hand-ins may have them.
+    /// Paths of settings that an earlier version of the lesson offered. The page hides them, but submissions
+    /// may still set them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub formerly_offered: Vec<String>,
-    /// What to look at, in a sentence.
+    /// A one-sentence caption that tells the reader what to look at.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub caption: String,
 }
 
-/// A fault with words of its own: `{"label": "Crash the primary", "do": {"crash": {"nodes": {"nodes": ["mysql-1-1"]}}}}`.
+/// A button that injects a fault: `{"label": "Crash the primary", "do": {"crash": {"nodes": {"nodes":
+/// ["mysql-1-1"]}}}}`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Action {
-    /// What its button says.
+    /// The button's text.
     pub label: String,
     #[serde(rename = "do")]
     pub fault: FaultSpec,
-    /// Simulated; until it is lifted without it.
+    /// The fault's duration in simulated ms. `None` means that the fault lasts until it is lifted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub for_ms: Option<f64>,
 }
 
-/// A number of the report with its words: `{"label": "median read", "value": "[Ring].latency_ms.read.p50", "unit": "ms"}`.
+/// A labelled metric from the run's report: `{"label": "median read", "value": "[Ring].latency_ms.read.p50",
+/// "unit": "ms"}`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Measured {
     pub label: String,
-    /// An expression.
+    /// An expression that computes the metric from the run's report.
     pub value: String,
     #[serde(default)]
     pub unit: String,
 }
 
-/// A part of the picture of a run.
+/// A display element of a lesson's embedded simulation, such as the diagram or the narration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Part {
-    /// The nodes and what moves between them.
+    /// The diagram of nodes and the messages between them.
     Picture,
-    /// The figures above each cluster.
+    /// The metrics above each cluster.
     Figures,
-    /// What happens, in sentences.
+    /// The narration of the run's events.
     Story,
     Charts,
 }
 
-/// What its reader can do with time.
+/// A playback control that a figure can offer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Control {
-    /// Play, pause and begin anew.
+    /// Play, pause and restart.
     Play,
-    /// One event further.
+    /// Advances the run by one event.
     Step,
-    /// The timeline: back and forth.
+    /// The timeline, for seeking backward and forward.
     Time,
     Speed,
-    /// Another seed.
+    /// Restarts the run with another seed.
     Seed,
-    /// To the end, as fast as it goes.
+    /// Runs to the end at full speed.
     End,
 }
 
-/// Why a figure has no run.
+/// An error in a figure's definition.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum FigureError {
     #[error("the figure changes {0} fields; at most {CHANGES_MAX} are allowed")]
@@ -183,7 +189,7 @@ pub enum FigureError {
     Path { path: String, error: PathError },
     #[error("{0}")]
     Scenario(#[from] ScenarioError),
-    /// What is shown or offered does not exist.
+    /// The figure refers to a name that does not exist.
     #[error("{field}: {unknown}")]
     Unknown { field: &'static str, unknown: Box<UnknownName> },
     #[error("{field} is {value}; it must be from {least} to {most}")]
@@ -203,7 +209,7 @@ pub enum FigureError {
 }
 
 impl Figure {
-    /// A scenario as it is, with what is most often wanted of it.
+    /// Creates a figure of an unmodified scenario, with the default views and controls.
     pub fn of(scenario: &str) -> Figure {
         Figure {
             scenario: scenario.to_string(),
@@ -231,13 +237,13 @@ impl Figure {
         }
     }
 
-    /// Whether its reader may begin this fault.
+    /// Returns whether the reader may inject `fault`.
     pub fn offers_fault(&self, fault: &FaultSpec) -> bool {
         self.faults.iter().any(|offered| offered == fault.name())
             || self.actions.iter().any(|offered| offered.fault == *fault)
     }
 
-    /// The scenario that it runs, made from its [base](Figure::base).
+    /// Applies the figure's overrides to its [base scenario](Figure::base), and returns the scenario to run.
     pub fn applied_to(&self, scenario: &Scenario) -> Result<Scenario, FigureError> {
         if self.changes.len() > CHANGES_MAX {
             return Err(FigureError::TooManyChanges(self.changes.len()));
@@ -256,8 +262,9 @@ impl Figure {
         Ok(from_tree(&tree, None)?)
     }
 
-    /// All that it shows or offers and that does not exist, for whoever writes figures. The page shows what there is.
-    /// `scenario` is the result of [`Figure::applied_to`], and `switches` is what `static/switches.json` holds.
+    /// Validates a lesson figure for its author, and returns every unknown name and invalid value, which the
+    /// page would silently skip. `scenario` is the result of [`Figure::applied_to`], and `switches` is the
+    /// content of `static/switches.json`.
     pub fn errors(&self, scenario: &Scenario, switches: &Value) -> Vec<FigureError> {
         let mut errors = self.not_shown(scenario);
         for (field, value, least, most) in [
@@ -298,7 +305,8 @@ impl Figure {
         errors
     }
 
-    /// The clusters, figures and charts that it names, and that readers would not see.
+    /// Returns an error for each cluster, metric or chart that the figure names but that would not be
+    /// displayed.
     fn not_shown(&self, scenario: &Scenario) -> Vec<FigureError> {
         let names: Vec<&str> = scenario.clusters.iter().map(|cluster| cluster.name()).collect();
         let mut errors = unknown("clusters", "cluster", &self.clusters, &names);
@@ -336,7 +344,8 @@ impl Figure {
         errors
     }
 
-    /// A change that a later one undoes, because their paths are two spellings of one place.
+    /// Finds an override that a later override undoes, because their paths are two spellings of the same
+    /// field.
     fn undone_change(&self, tree: &Value) -> Option<FigureError> {
         let changes: Vec<_> = self
             .changes
@@ -352,12 +361,13 @@ impl Figure {
     }
 }
 
-/// The names of all figures that can stand above a design.
+/// Returns the names of all metrics that can be shown above a design.
 pub fn all_words() -> Vec<&'static str> {
     [words_of(&[true, false], true), vec!["lag"]].concat()
 }
 
-/// The names of the figures above some designs. `counts` says of each design whether it has a counting service.
+/// Returns the names of the metrics shown above some designs. `counts` says, for each design, whether it has
+/// a counting service.
 fn words_of(counts: &[bool], has_probes: bool) -> Vec<&'static str> {
     let mut words = Vec::new();
     if counts.contains(&false) {
@@ -371,7 +381,8 @@ fn words_of(counts: &[bool], has_probes: bool) -> Vec<&'static str> {
     words
 }
 
-/// The switches that there are, if the page has none for a path in full, such as `clusters[0].gossip_ring.r`.
+/// Returns an error that lists the editable settings, if the page has no control for a full path such as
+/// `clusters[0].gossip_ring.r`.
 fn no_switch(path: &str, switches: &Value) -> Option<Box<UnknownName>> {
     let (kind, field) = match path.strip_prefix("clusters[").and_then(|path| path.split_once("].")) {
         None => ("", path),
@@ -391,16 +402,16 @@ fn no_switch(path: &str, switches: &Value) -> Option<Box<UnknownName>> {
     paths.iter().all(|path| path != field).then(|| Box::new(UnknownName::new("switch", field, paths)))
 }
 
-/// Splits a path within a drawn design, such as `parts.db.database.replicas`, into the cluster kind under which the
-/// list of switches has the part's settings, and the field.
+/// Converts a component's setting path, such as `parts.db.database.replicas`, to the cluster kind and field
+/// under which `switches.json` lists that setting.
 fn setting_of_part(path: &str) -> Option<(&'static str, &str)> {
     let (_key, of_part) = path.strip_prefix("parts.")?.split_once('.')?;
     let (kind, field) = of_part.split_once('.')?;
-    // Those of workers are listed with a counting service's, below `workers`.
+    // Worker settings are listed with the counting service's, under `workers`.
     Some(if kind == "workers" { ("service", of_part) } else { (Kind::of(kind)?.settings(), field) })
 }
 
-/// An error for each name that is not among the possible ones.
+/// Returns an error for each name that is not in `possible`.
 fn unknown(
     field: &'static str,
     what: &'static str,
@@ -415,7 +426,7 @@ fn unknown(
     names.iter().filter(|name| !possible.contains(name)).map(error).collect()
 }
 
-/// Where a path of a figure leads in its scenario.
+/// Resolves a setting path, as written in a lesson figure, against the JSON tree of a scenario.
 pub(super) fn steps_to(scenario: &Value, path: &str) -> Result<Vec<Step>, FigureError> {
     resolve(scenario, path).map_err(|error| FigureError::Path { path: path.to_string(), error })
 }

@@ -1,4 +1,4 @@
-//! The files that a lesson needs beside its own: images and scenarios.
+//! The files that a lesson depends on: images and scenarios.
 
 use super::lesson::Lesson;
 use super::mistake::Problem;
@@ -6,26 +6,26 @@ use super::text::Inline;
 use serde::Serialize;
 use std::collections::BTreeSet;
 
-/// The endings of the images that browsers show.
+/// The file extensions of supported image formats.
 pub const IMAGE_ENDINGS: [&str; 7] = ["png", "jpg", "jpeg", "svg", "webp", "gif", "avif"];
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Image {
-    /// The path from the lesson's folder. It never leads out of that folder.
+    /// The image's path, relative to the lesson's folder. It never leaves that folder.
     pub file: String,
     /// The description for readers who cannot see the image.
     pub alt: String,
-    /// The words under the image; may be empty.
+    /// The caption under the image. May be empty.
     pub caption: String,
     pub line: usize,
 }
 
-/// All that has to go with a lesson to another site.
+/// The images and scenarios that must be copied with a lesson to another site.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Files<'a> {
-    /// Paths from the lesson's folder.
+    /// Image paths, relative to the lesson's folder.
     pub images: BTreeSet<&'a str>,
-    /// Names of scenarios, including those that come with the program.
+    /// Names of the scenarios that the lesson uses, including bundled scenarios.
     pub scenarios: BTreeSet<&'a str>,
 }
 
@@ -62,11 +62,11 @@ impl Image {
         } else {
             return Ok(Image { file, alt, caption: caption.to_string(), line });
         };
-        Err(Problem::Fields(format!("the image `{}` {problem}", super::unread::excerpt(address))))
+        Err(Problem::Fields(format!("the image `{}` {problem}", super::markup_lints::excerpt(address))))
     }
 }
 
-/// The name of a lesson, of that of its file: lower-case letters, digits, hyphens.
+/// Derives a lesson's name from its file name, using only lower-case letters, digits and hyphens.
 pub fn name_of(file: &str) -> String {
     let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem).to_ascii_lowercase();
     let letters = stem.chars().map(|letter| if letter.is_ascii_alphanumeric() { letter } else { ' ' });

@@ -1,7 +1,7 @@
-//! The first minute: a run that a newcomer breaks, and a few sentences about what came of it. All of it is data
-//! (`static/first-minute.json`), which a teacher can change.
+//! The introductory tour: a run that a newcomer breaks, and a few sentences about the result. It is defined
+//! in `static/first-minute.json`, which a teacher can edit.
 //!
-//! All designs meet the same traffic and the same faults, in one run. Each step shows what came of one of them.
+//! All designs get the same traffic and faults in one run. Each step shows the result for one design.
 
 use faultline_report::sentence::say;
 use faultline_scenario::ScenarioError;
@@ -16,28 +16,28 @@ use std::collections::BTreeMap;
 #[serde(deny_unknown_fields)]
 pub struct FirstMinute {
     pub version: u32,
-    /// By name.
+    /// The name of the scenario to run.
     pub scenario: String,
-    /// What nodes are called here, by name, if not as on the board of the scenario.
+    /// Display labels by node name, which override the labels in the scenario's diagram.
     #[serde(default)]
     pub nodes: BTreeMap<String, String>,
-    /// What the picture is, in a sentence.
+    /// A one-sentence description of the opening picture.
     pub say: String,
-    /// What somebody may ask themselves before they press.
+    /// A question for the newcomer to consider before injecting the faults.
     pub ask: String,
-    /// What the button says that breaks it.
+    /// The label of the button that injects the faults.
     pub press: String,
-    pub faults: Vec<Blow>,
-    /// From the first fault until it is told what came of it, in simulated time.
+    pub faults: Vec<TimedFault>,
+    /// The simulated time from the first fault until the result is shown, in ms.
     pub watch_ms: f64,
     pub steps: Vec<Step>,
 }
 
-/// One of the things that the first press does.
+/// A fault that the tour's first button injects.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Blow {
-    /// After the press, in simulated time.
+pub struct TimedFault {
+    /// The delay between the button press and the fault, in simulated ms.
     pub after_ms: f64,
     #[serde(rename = "do")]
     pub fault: FaultSpec,
@@ -45,26 +45,26 @@ pub struct Blow {
     pub for_ms: Option<f64>,
 }
 
-/// What came of one design.
+/// One step of the tour, which explains the result for one design.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Step {
     pub design: String,
-    /// While it happens.
+    /// The text shown while the faults play out.
     pub meanwhile: String,
-    /// With figures of the run, as in interviews: `{clusters.1.lost_acknowledged_writes}`.
+    /// The result text. It may embed values from the report: `{clusters.1.lost_acknowledged_writes}`.
     pub say: String,
     pub why: Vec<Reason>,
-    /// What leads to the next step.
+    /// The label of the button that leads to the next step.
     pub press: String,
     pub note: String,
 }
 
-/// Why it came so, and where that can be seen.
+/// An explanation of one cause of a design's result, shown at the node concerned.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Reason {
-    /// The name of a node.
+    /// The name of the node that the explanation points at.
     pub at: String,
     pub say: String,
 }
@@ -75,8 +75,12 @@ impl FirstMinute {
     }
 }
 
-/// A sentence with the figures of a report, which is JSON. The error is for whoever wrote the sentence.
+/// Fills the placeholders of a sentence with values from a JSON report. The error message is for the
+/// sentence's author.
 pub fn told(sentence: &str, report: &str) -> Result<String, String> {
     let report: Value = parse_tree(report).map_err(|error| error.to_string())?;
     say(sentence, &report).map_err(|error| error.to_string())
 }
+
+#[doc(hidden)]
+pub use self::TimedFault as Blow;

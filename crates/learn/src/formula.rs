@@ -6,27 +6,29 @@ use math_core::{LatexToMathML, MathDisplay};
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use serde::Serialize;
 
-/// The limits of one formula. The converter calls itself for every group and command, so they also bound its stack.
+/// Size limits of one formula. The converter recurses for every group and command, so the limits also bound
+/// its stack depth.
 const BYTES_MAX: usize = 2_000;
 const COMMANDS_MAX: usize = 100;
 const DEPTH_MAX: usize = 16;
-/// The most prices in one paragraph that are told from formulas. With more of them, the text has no formulas.
+/// Maximum number of dollar amounts per paragraph that are escaped so as not to parse as `$…$` formulas.
+/// Beyond it, formulas are disabled for the whole text.
 const PRICES_MAX: usize = 64;
 
-/// The elements that the converter makes.
+/// The MathML and HTML elements that the TeX converter emits.
 const ELEMENTS: &str = "math menclose merror mfrac mi mmultiscripts mn mo mover mpadded mphantom mprescripts mroot mrow mspace msqrt mstyle \
     msub msubsup msup mtable mtd mtext mtr munder munderover a b code em i s span u";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Formula {
     pub tex: String,
-    /// Whether it stands on a line of its own.
+    /// Whether the formula is displayed on its own line rather than inline.
     pub is_displayed: bool,
     pub line: usize,
 }
 
 impl Formula {
-    /// The formula as a `<math>` element, or what is wrong with it.
+    /// Converts the formula to a `<math>` element, or returns an error message.
     pub fn mathml(&self) -> Result<String, String> {
         let mut depth = 0_usize;
         let is_deep = self.tex.bytes().any(|byte| {
@@ -51,15 +53,16 @@ impl Formula {
         }
     }
 
-    /// The formula with its dollar signs.
+    /// Returns the formula's source, including its dollar signs.
     pub fn written(&self) -> String {
         let signs = if self.is_displayed { "$$" } else { "$" };
         format!("{signs}{}{signs}", self.tex)
     }
 }
 
-/// Whether the text behind a `<` is a tag of the converter's own. It does not escape what stands in `\operatorname`, so HTML could come
-/// in there. It does make quotes curly, so only its own attributes have straight ones.
+/// Returns whether the text after a `<` is a tag that the converter generated. The converter does not escape
+/// the argument of `\operatorname`, which allows HTML injection. It does make quotes curly, so only its own
+/// attributes have straight quotes.
 fn is_tag(text: &str) -> bool {
     let Some((tag, _)) = text.split_once('>') else { return false };
     let name = tag.trim_matches('/').split(' ').next().unwrap_or_default();
@@ -67,12 +70,14 @@ fn is_tag(text: &str) -> bool {
         && tag.split('=').skip(1).all(|value| value.starts_with('"'))
 }
 
-/// The text with a backslash before each price that Markdown would take for the start of a formula, and the options to read it with.
+/// Escapes each dollar amount, such as `$5`, that Markdown would parse as the start of a formula. Returns the
+/// text and the parser options to use.
 pub(super) fn with_prices_escaped(text: &str, options: Options) -> (String, Options) {
     let with_formulas = options | Options::ENABLE_MATH;
     let mut escaped = text.to_string();
     for _ in 0..PRICES_MAX {
-        // Behind a price, the dollar signs of a paragraph form other pairs. So each round takes only the first price of each.
+        // Escaping a price changes how the paragraph's later dollar signs pair up, so each round escapes only
+        // the first price of each paragraph.
         let (mut prices, mut is_first) = (Vec::new(), true);
         for (event, place) in Parser::new_ext(&escaped, with_formulas).into_offset_iter() {
             match event {
@@ -96,7 +101,7 @@ pub(super) fn with_prices_escaped(text: &str, options: Options) -> (String, Opti
     (text.to_string(), options)
 }
 
-/// Whether the first of two dollar signs means money, judged by the text before, between and behind them.
+/// Guesses from the surrounding text whether the first of two dollar signs is a currency sign.
 fn is_price(before: &str, inner: &str, after: &str) -> bool {
     let second_opens = inner.ends_with(['(', '[', '/', '-', '–', '*', '"'])
         && after.starts_with(|sign: char| sign.is_ascii_alphabetic() || sign == '\\');

@@ -1,4 +1,4 @@
-//! What a lesson says of itself, between two lines `+++` at its top.
+//! A lesson's front matter: TOML metadata between two `+++` lines at the top of the file.
 
 use super::fields::Fields;
 use super::lesson::Layout;
@@ -42,7 +42,8 @@ impl FrontMatter {
     }
 }
 
-/// Front matter and body of a text, each with its first line.
+/// Splits a lesson into front matter and body, each with its first line number. Returns `None` if there is no
+/// front matter.
 pub(super) fn split(text: &str) -> Option<(&str, usize, &str, usize)> {
     let start = text.len() - text.trim_start().len();
     let begun = text[start..].strip_prefix(FRONT_MATTER)?;

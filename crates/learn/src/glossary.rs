@@ -7,35 +7,43 @@ use faultline_scenario::document::{parse_tree, read};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// One word.
+/// One glossary term and its definition.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Entry {
     pub term: String,
-    /// Other forms under which it is found.
+    /// Alternative forms of the term, such as its plural.
     #[serde(default)]
     pub also: Vec<String>,
-    /// In plain words: a sentence or two.
+    /// The definition in plain words, in a sentence or two.
     pub means: String,
-    /// Product → what it is called there.
+    /// Each product's own name for the concept, keyed by product.
     #[serde(default)]
     pub products: BTreeMap<String, String>,
 }
 
-/// All words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Glossary {
     pub entries: Vec<Entry>,
 }
 
+impl Entry {
+    /// Returns the English term of an entry whose term was translated. A translation keeps it as the first synonym.
+    pub fn english_term(&self) -> Option<&str> {
+        let first = self.also.first()?;
+        (*first != self.term && faultline_texts::content("glossary", first) == self.term)
+            .then_some(first.as_str())
+    }
+}
+
 impl Glossary {
-    /// Reads the glossary's file. The error is for whoever wrote it.
+    /// Parses `glossary.json`. The error message is for the file's author.
     pub fn parse(json: &str) -> Result<Glossary, String> {
         let tree = parse_tree(json).map_err(|error| error.to_string())?;
         read(&tree).map(|entries| Glossary { entries }).map_err(|error| error.to_string())
     }
 
-    /// The entry of a word, in whatever form and case.
+    /// Looks up an entry by its term or an alternative form, ignoring ASCII case.
     pub fn find(&self, term: &str) -> Option<&Entry> {
         self.entries.iter().find(|entry| {
             entry.term.eq_ignore_ascii_case(term)
@@ -43,7 +51,8 @@ impl Glossary {
         })
     }
 
-    /// A text in pieces; those that are words of the glossary with their entry. An entry in `known` is left alone: it was met before.
+    /// Splits a text into plain pieces and glossary terms. Only a term's first occurrence is marked: `known`
+    /// holds the terms already seen, and is updated.
     pub fn pieces<'a, 'g>(&'g self, text: &'a str, known: &mut BTreeSet<&'g str>) -> Vec<Piece<'a, 'g>> {
         let mut pieces = Vec::new();
         let (mut plain, mut at) = (0, 0);
@@ -65,7 +74,8 @@ impl Glossary {
         pieces
     }
 
-    /// The longest word that a text begins with, and how many bytes of the text it takes. A single letter is no word there.
+    /// Returns the longest glossary term at the start of `text`, with its length in bytes. Single letters
+    /// never match.
     fn longest_at(&self, text: &str) -> Option<(usize, &Entry)> {
         let forms = |entry: &'_ Entry| -> Option<usize> {
             let begins = |form: &&String| {
@@ -80,15 +90,16 @@ impl Glossary {
     }
 }
 
-/// The scripts of East Asia have no spaces between words.
+/// Returns whether a character continues a word. East Asian characters do not, because those scripts have no
+/// spaces between words.
 fn is_of_word(letter: char) -> bool {
     letter.is_alphanumeric() && letter < '\u{2E80}'
 }
 
-/// A part of a text.
+/// A span of text that is either plain or a glossary term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Piece<'a, 'g> {
     pub text: &'a str,
-    /// What it means, if it is a word of the glossary.
+    /// The glossary entry, if this span is a glossary term.
     pub entry: Option<&'g Entry>,
 }

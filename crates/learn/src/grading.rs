@@ -1,15 +1,15 @@
-//! Grades hand-ins: runs again what was handed in, and believes nothing else.
+//! Grades a submission by replaying its runs. No stored result is trusted.
 //!
-//! A hand-in that was made with another [`behaviour`](faultline_session::behaviour) of the simulator is graded by its runs as
-//! they are now. Its seed still follows from its name, its checksum from its content, and its commands reach a task or do
-//! not. Only a trace hash proves nothing any more where it is another one now.
+//! A submission from another [simulator version](faultline_session::behaviour) is graded by replaying it on
+//! this version. The seed must still match the student's name, the checksum must match the content, and the
+//! commands must solve the task. Only a differing trace hash is no longer proof of forgery.
 
-use super::examination::Scenarios;
 use super::hand_in::{HandIn, TaskRun, seed_of};
 use super::lesson::Lesson;
 use super::prediction::{Ask, Predicted};
 use super::text::{Inline, words};
 use super::trial::{Trial, TrialError};
+use super::verification::Scenarios;
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::script::Action;
 use faultline_session::behaviour::BEHAVIOUR;
@@ -20,31 +20,31 @@ use std::collections::btree_map::{BTreeMap, Entry};
 use std::fmt;
 use thiserror::Error;
 
-/// What a hand-in is worth. What was not handed in is not right.
+/// The grade of one submission. Anything unanswered counts as wrong.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Grade {
-    /// Predictions, then tasks, then questions, each in the lesson's order.
+    /// The graded parts: predictions, then tasks, then questions, each in the lesson's order.
     pub parts: Vec<Part>,
-    /// None where it was made with the behaviour that it is graded with.
+    /// Details of a simulator version mismatch. `None` if the submission was made with this version.
     pub other_behaviour: Option<OtherBehaviour>,
 }
 
-/// One thing that the lesson asks, with the student's answer.
+/// One prediction, task, question or exercise, with the student's answer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Part {
     pub id: String,
     pub kind: PartKind,
-    /// The question or goal, in the lesson's words.
+    /// The question or goal, as the lesson words it.
     pub asked: String,
     pub weight: f64,
-    /// The verdict; none for a free-text question, which the teacher judges.
+    /// Whether the answer is correct. `None` for a free-text question, which the teacher grades.
     pub is_right: Option<bool>,
     pub answer: Option<Given>,
-    /// The right answer in the run that it was judged by, or the model answer.
+    /// The correct answer in the run used for grading, or the model answer.
     pub expected: Option<Given>,
-    /// The unit of both, if they are numbers.
+    /// The unit of the given and the expected answer, if they are numbers.
     pub unit: String,
-    /// The address of a task's run, from its `#` on.
+    /// The URL fragment, including `#`, that opens the student's run of a task.
     pub link: Option<String>,
 }
 
@@ -57,7 +57,8 @@ pub enum PartKind {
     Exercise,
 }
 
-/// An answer. Numbers stay numbers, because tables write them with different decimal marks.
+/// A student's answer or the correct one. Numbers are not stored as text, because tables format them with
+/// different decimal separators.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Given {
@@ -65,11 +66,12 @@ pub enum Given {
     Text(String),
 }
 
-/// What there is to know of a hand-in that was made with another behaviour of the simulator.
+/// Details of a submission that was made with another simulator version.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OtherBehaviour {
     pub made_with: u16,
-    /// Tasks whose runs have another trace hash now. Whether they were run as the hand-in says, nobody can tell here.
+    /// IDs of the tasks whose replay has a different trace hash, so this version cannot verify that they were
+    /// run as claimed.
     pub unproven: Vec<String>,
 }
 
@@ -78,20 +80,20 @@ impl fmt::Display for OtherBehaviour {
         let OtherBehaviour { made_with, unproven } = self;
         write!(
             out,
-            "made with behaviour {made_with} of the simulator, and graded by its runs as they are with behaviour {BEHAVIOUR}"
+            "made with simulator version {made_with}, and graded by running it again with simulator version {BEHAVIOUR}"
         )?;
         if unproven.is_empty() {
             return Ok(());
         }
         write!(
             out,
-            "; trace hashes changed with it, so only a program with behaviour {made_with} can tell whether {} was run as the file says",
+            "; trace hashes changed with it, so only simulator version {made_with} can tell whether {} was run as the file says",
             unproven.join(", ")
         )
     }
 }
 
-/// Why a hand-in is not graded.
+/// The reason why a submission cannot be graded.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum Refusal {
     #[error("there is no lesson `{0}` here")]
@@ -107,7 +109,7 @@ pub enum Refusal {
     #[error("forged: task {task} cannot have been run like this: {error}")]
     Impossible { task: String, error: TrialError },
     #[error(
-        "task {task} can no longer be run: {error}; it was made with behaviour {made_with} of the simulator, grade it with such a program"
+        "task {task} can no longer be run: {error}; it was made with simulator version {made_with}, so grade it with that version"
     )]
     Gone { task: String, error: TrialError, made_with: u16 },
     #[error(
@@ -119,7 +121,7 @@ pub enum Refusal {
 }
 
 impl Grade {
-    /// Whether every task was run as the hand-in says.
+    /// Returns whether the replay of every task matched the submitted trace hash.
     pub fn is_proven(&self) -> bool {
         self.other_behaviour.as_ref().is_none_or(|behaviour| behaviour.unproven.is_empty())
     }
@@ -134,7 +136,7 @@ impl Part {
 }
 
 impl Given {
-    /// The answer as people read it. A number has at most six decimals.
+    /// Formats the answer for display. A number has at most six decimals.
     pub fn with_unit(&self, unit: &str) -> String {
         match self {
             Given::Number(number) => {
@@ -154,7 +156,7 @@ impl Given {
         }
     }
 
-    /// The switches that were set, the faults that were begun, and every step that was taken by hand.
+    /// Summarises a task's run: the settings changed, the faults injected and the steps taken by hand.
     fn done(run: &TaskRun) -> Given {
         let changes = run.changes.iter().map(|(path, value)| match value.is_null() {
             true => format!("{path} = off"),
@@ -176,12 +178,13 @@ impl Given {
     }
 }
 
-/// Grades a hand-in by this lesson. The [shelf](super::grades::shelf) finds the version that it was made with.
+/// Grades a submission against `lesson`. The [catalog](super::grades::catalog) selects the matching version
+/// of the lesson.
 pub(super) fn grade(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> Result<Grade, Refusal> {
     if hand_in.seed != seed_of(&hand_in.student) {
         return Err(Refusal::Seed);
     }
-    all_there(hand_in, lesson)?;
+    check_ids_exist(hand_in, lesson)?;
     let mut parts = predictions(hand_in, lesson, scenarios)?;
     let (made_with, mut unproven) = (hand_in.behaviour, Vec::new());
     for task in lesson.tasks() {
@@ -199,7 +202,7 @@ pub(super) fn grade(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> 
             }
             let is_reached =
                 task.is_reached(&outcome.report).map_err(|error| Refusal::Lesson(error.to_string()))?;
-            // A design that cannot make the promise has not kept it.
+            // A design to which the promise does not apply has not kept it.
             part.is_right = Some(is_reached && task.is_survived(&outcome.scenario) == Ok(true));
             part.answer = Some(Given::done(run));
             let link = ShareLink { at: Some(run.at), ..trial.run().clone() }.encode_as_made(made_with);
@@ -235,7 +238,8 @@ fn predictions(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> Resul
                 };
                 asked.grade(*predicted, report).map_err(|error| Refusal::Lesson(error.to_string()))
             };
-            // The page shows the lesson's own run, or on request the student's. What it called right must be right here.
+            // The page shows the lesson's default run, or on request the student's. An answer that either run
+            // accepts must be accepted here.
             let mut graded = grade_with(None)?;
             if !graded.is_right {
                 graded = Some(grade_with(Some(hand_in.seed))?).filter(|own| own.is_right).unwrap_or(graded);
@@ -249,8 +253,8 @@ fn predictions(hand_in: &HandIn, lesson: &Lesson, scenarios: Scenarios) -> Resul
     Ok(parts)
 }
 
-/// Whether all that was handed in belongs to the lesson.
-fn all_there(hand_in: &HandIn, lesson: &Lesson) -> Result<(), Refusal> {
+/// Checks that every prediction, question and task in the submission exists in the lesson.
+fn check_ids_exist(hand_in: &HandIn, lesson: &Lesson) -> Result<(), Refusal> {
     let unknown = |what, name: &String| Refusal::Unknown { what, name: name.clone() };
     if let Some(name) =
         hand_in.predictions.keys().find(|name| lesson.predictions().all(|prediction| prediction.id != **name))
@@ -267,7 +271,8 @@ fn all_there(hand_in: &HandIn, lesson: &Lesson) -> Result<(), Refusal> {
     }
 }
 
-/// A figure's run, with its own seed or another: untouched, or as a task was handed in.
+/// Prepares a figure's run with the given seed: unmodified, or with the changes that were submitted for a
+/// task.
 fn trial(
     hand_in: &HandIn,
     lesson: &Lesson,
@@ -285,7 +290,8 @@ fn trial(
         .map_err(|error| {
             let Some((task, _)) = run else { return Refusal::Lesson(error.to_string()) };
             let task = task.to_string();
-            // What a figure offers, its lesson says, which is the same. Its scenario may have changed with the simulator.
+            // The lesson defines what a figure offers, and is unchanged. The scenario may have changed with
+            // the simulator.
             let is_of_lesson = matches!(
                 error,
                 TrialError::Switch(_) | TrialError::Fault(_) | TrialError::Step(_) | TrialError::NoScript

@@ -1,12 +1,12 @@
-//! What a student hands in: one file with what was predicted, and what was done to reach the tasks of a lesson.
+//! A student's submission for one lesson: a file with the predictions, and the inputs that solved each task.
 //!
-//! Nothing in it has to be believed. `faultline grade` runs every task again from its seed, switches and commands, and
-//! must come to the same trace hash; predictions are graded by runs of its own. The checksum tells a file that was
-//! changed or damaged from one that was not, no more: whoever can read this can compute it. That it was the student
-//! who did it, no file can prove; that two did not share one run, the seed can: it follows from the name.
+//! No result in the file is trusted. `faultline grade` replays every task from its seed, settings and
+//! commands, and must get the same trace hash. Predictions are graded by fresh runs. The checksum only
+//! detects edits and damage, since anybody can compute it. No file can prove who did the work, but the seed
+//! derives from the student's name, so two students cannot share one run.
 //!
-//! The behaviour of the simulator and the hash of what the lesson asks stand beside what the checksum is of, where older
-//! programs look past them. To change them wins nothing: every task is run again all the same.
+//! The simulator version and the hash of the graded content are stored outside the checksummed object, where
+//! older programs ignore them. Changing them gains nothing, because every task is replayed anyway.
 
 use super::lesson::Lesson;
 use super::prediction::Predicted;
@@ -24,73 +24,76 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use thiserror::Error;
 
-/// The version of the format that this program writes and reads.
+/// The submission format version that this program reads and writes.
 pub const HAND_IN_VERSION: u32 = 1;
-/// Largest file.
+/// Maximum size of a submission file, in bytes.
 pub const HAND_IN_BYTES_MAX: usize = 1 << 20;
-/// Longest name, number or e-mail address of a student, in characters.
+/// Maximum length of a student's name, number or e-mail address, in characters.
 pub const STUDENT_CHARS_MAX: usize = 100;
-/// Bytes of a file's name that tell who the student is. File systems allow 255 for the whole name.
+/// Maximum number of bytes of a file name that identify the student. File systems allow 255 for the whole
+/// name.
 const FILE_NAME_BYTES_MAX: usize = 100;
 
-/// What somebody hands in for one lesson.
+/// A student's submission for one lesson.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct HandIn {
     pub version: u32,
-    /// The lesson's name: that of its file, without `.md`.
+    /// The lesson's name, which is its file name without `.md`.
     pub lesson: String,
-    /// [`Lesson::hash`], 16 hexadecimal digits: the lesson as it then was.
+    /// The [`Lesson::hash`] of the version that the student used, as 16 hex digits.
     pub lesson_hash: String,
-    /// [`Lesson::asks`], 16 hexadecimal digits; none in older files. The file has it elsewhere.
+    /// The lesson's [`Lesson::asks`] hash as 16 hex digits, or `None` in older files. Stored outside the
+    /// checksummed object.
     #[serde(skip)]
     pub lesson_asks: Option<String>,
     pub student: String,
     /// The student's number or e-mail address; empty if none was given.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub student_id: String,
-    /// Of every run without a script: [`seed_of`] the student.
+    /// The seed of every unscripted run. It must equal [`seed_of`] the student's name.
     pub seed: u64,
-    /// By the prediction's name.
+    /// The student's predictions, keyed by prediction ID.
     #[serde(default)]
     pub predictions: BTreeMap<String, Predicted>,
-    /// By the task's name: the run that is to be graded. Of a puzzle that was not reached, it is the last attempt.
+    /// The run to grade for each task, keyed by task ID. For an unsolved task that is stepped through by
+    /// hand, it is the last attempt.
     #[serde(default)]
     pub tasks: BTreeMap<String, TaskRun>,
-    /// Free-text answers, by the question's name.
+    /// Free-text answers, keyed by question ID.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub answers: BTreeMap<String, String>,
-    /// How often the lesson was begun anew in the student's browser, if it was.
+    /// How often the lesson was restarted in the student's browser. `None` if never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restarts: Option<u32>,
-    /// The name under which this work was first saved as a hand-in, if that was another.
+    /// The student name under which this work was first exported, if it differs from the current name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_saved_as: Option<String>,
-    /// Of the simulator that its tasks were run with. The file has it elsewhere.
+    /// The simulator version that ran the tasks. Stored outside the checksummed object.
     #[serde(skip)]
     pub behaviour: u16,
 }
 
-/// How a task's figure was run.
+/// The inputs of a student's run of a task, which suffice to replay it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TaskRun {
-    /// Switches that were set, by path.
+    /// The settings that the student changed, keyed by path.
     #[serde(default)]
     pub changes: BTreeMap<String, Value>,
     #[serde(default)]
     pub commands: Vec<LoggedCommand>,
-    /// Of a figure by hand: the steps of its script.
+    /// The script's steps, for a figure that is stepped through by hand.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub steps: Option<Vec<Step>>,
-    /// How far it had run, and its trace hash there, 16 hexadecimal digits.
+    /// The simulated time that the run reached. `trace_hash` is the hash at that time, as 16 hex digits.
     pub at: SimTime,
     pub trace_hash: String,
 }
 
-/// The file.
+/// The top-level JSON object of a submission file: the submission, version information and the checksum.
 #[derive(Serialize)]
-struct Sealed<'a> {
+struct SubmissionFile<'a> {
     hand_in: &'a HandIn,
     behaviour: u16,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -98,12 +101,12 @@ struct Sealed<'a> {
     checksum: String,
 }
 
-/// Why a file is no hand-in.
+/// An error while reading or writing a submission file.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum HandInError {
-    #[error("it has {0} bytes; a hand-in has at most {HAND_IN_BYTES_MAX}")]
+    #[error("it has {0} bytes; a submission has at most {HAND_IN_BYTES_MAX}")]
     TooLarge(usize),
-    #[error("it is no hand-in: {0}")]
+    #[error("it is not a submission: {0}")]
     Unreadable(String),
     #[error("it is of version {0}; this program reads version {HAND_IN_VERSION}")]
     Version(String),
@@ -119,14 +122,14 @@ pub enum HandInError {
     TooManyCommands { task: String, commands: usize },
 }
 
-/// The seed of a student's runs. Case (of the letters a to z) and spaces do not matter: `Ada  lovelace` has that of
-/// `Ada Lovelace`. It is 32 bits of a hash of the name, so that two students hardly ever have the same.
+/// Returns the seed of a student's runs: 32 bits of a hash of the name, so collisions are rare. ASCII case
+/// and extra spaces are ignored, so `Ada  lovelace` and `Ada Lovelace` get the same seed.
 pub fn seed_of(student: &str) -> u64 {
     let words: Vec<String> = student.split_whitespace().map(str::to_ascii_lowercase).collect();
     mix(name_hash(&words.join(" "))) >> 32
 }
 
-/// A text field of a file that may be altered, cut short or no JSON any more.
+/// Extracts a string field from a file that may be edited, truncated or no longer valid JSON.
 pub fn field_in(text: &str, name: &str) -> Option<String> {
     let key = format!("\"{name}\"");
     let value = text.split(&key).skip(1).find_map(|rest| rest.trim_start().strip_prefix(':'))?;
@@ -134,20 +137,23 @@ pub fn field_in(text: &str, name: &str) -> Option<String> {
     Some(printable(&value).chars().take(STUDENT_CHARS_MAX).collect())
 }
 
-/// A student's text on one line, without the signs that steer a terminal or turn the direction of what follows.
+/// Sanitises a student's text for display on one line, by replacing control and bidirectional-override
+/// characters with spaces.
 pub fn printable(text: &str) -> String {
     let steers =
         |sign: char| sign.is_control() || matches!(sign, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     text.replace(steers, " ").trim().to_string()
 }
 
-/// A file name for a lesson or a plan that no other student has: `quorums-ada-lovelace-4711.json`, `quorums-李雷-5d1c07aa.json`.
+/// Returns a submission file name that is unique per student: `quorums-ada-lovelace-4711.json`,
+/// `quorums-李雷-5d1c07aa.json`.
 ///
-/// Digits of a hash follow where the name has more than a to z, digits and spaces, or is cut short. Signs are left out
-/// here, and upload forms and zip programs drop the letters of other scripts.
+/// Hash digits are appended if the name is truncated or has more than ASCII letters, digits and spaces. Such
+/// names could collide, because punctuation is dropped here, and upload forms and zip programs drop non-Latin
+/// letters.
 pub(crate) fn file_name(work: &str, student: &str, student_id: &str) -> String {
     let who = format!("{student} {student_id}").to_ascii_lowercase();
-    // Signs of other scripts are as good as letters, and telling them apart takes large tables.
+    // Non-ASCII punctuation is treated as letters, because telling them apart takes large tables.
     let is_gap = |letter: char| {
         letter.is_ascii_punctuation()
             || letter.is_whitespace()
@@ -165,7 +171,7 @@ pub(crate) fn file_name(work: &str, student: &str, student_id: &str) -> String {
 }
 
 impl HandIn {
-    /// With nothing in it yet.
+    /// Creates an empty submission.
     pub fn new(name: &str, lesson: &Lesson, student: &str) -> HandIn {
         HandIn {
             version: HAND_IN_VERSION,
@@ -184,15 +190,15 @@ impl HandIn {
         }
     }
 
-    /// The name of its file.
+    /// Returns the file name under which the submission is saved.
     pub fn file_name(&self) -> String {
         file_name(&self.lesson, &self.student, &self.student_id)
     }
 
-    /// The text of the file.
+    /// Validates the submission and serialises it, with its checksum.
     pub fn to_text(&self) -> Result<String, HandInError> {
         self.check()?;
-        let sealed = Sealed {
+        let sealed = SubmissionFile {
             hand_in: self,
             behaviour: self.behaviour,
             lesson_asks: self.lesson_asks.as_deref(),
@@ -203,7 +209,7 @@ impl HandIn {
         if text.len() > HAND_IN_BYTES_MAX { Err(HandInError::TooLarge(text.len())) } else { Ok(text) }
     }
 
-    /// Reads a file. Whether what it says is true, grading finds out.
+    /// Parses a submission file and verifies its checksum. The runs are verified later, by grading.
     pub fn parse(text: &str) -> Result<HandIn, HandInError> {
         if text.len() > HAND_IN_BYTES_MAX {
             return Err(HandInError::TooLarge(text.len()));
@@ -250,7 +256,7 @@ impl HandIn {
         }
     }
 
-    /// Of its content, however it is laid out.
+    /// Returns the checksum of the submission's content, independent of JSON formatting.
     pub(super) fn checksum(&self) -> String {
         let text = serde_json::to_string(self).unwrap_or_default();
         hash_digits(bytes_hash(text.as_bytes()))

@@ -1,7 +1,7 @@
-//! A lesson: a file that a teacher writes by hand, and that a site shows as it is.
+//! Lessons: hand-written files that a site shows without a build step.
 //!
-//! `static/lessons/*.md` is markdown behind a front matter in TOML. Several kinds of fenced blocks live in it, their
-//! fields in TOML too (a hint is markdown):
+//! `static/lessons/*.md` is Markdown after a front matter in TOML. Several kinds of fenced blocks have a special
+//! meaning. Their fields are TOML too, except that a hint is Markdown:
 //!
 //! ````text
 //! +++
@@ -41,22 +41,24 @@
 //! ```
 //! ````
 //!
-//! - A figure is a [`Figure`] with a name and what it takes for granted. Its run is the one that nobody touches, to
-//!   its `until_ms` or its end.
-//! - A figure that is `like` one before it has all its fields, but for those that it sets; changes are added.
-//! - A change to `"off"` takes a part away, such as retries: what is `null` in a scenario.
-//! - A prediction is about the next figure, a task about the last one before it, unless `figure` names another.
-//! - Several steps are several tasks.
+//! - A figure is a [`Figure`] with an ID and stated assumptions. Its reference run has no reader input, and lasts
+//!   until its `until_ms` or its end.
+//! - A figure that is `like` an earlier one inherits the fields that it does not set. Their `changes` are merged.
+//! - A change to `"off"` disables a feature, such as retries. It stands for `null` in a scenario.
+//! - A prediction refers to the next figure and a task to the previous one, unless `figure` names another.
+//! - A problem with several steps is written as several tasks.
 //! - A `worked-example` is a generated exercise that is shown with its solution.
 //! - A prediction, task or question is worth one point, or its `weight`.
-//! - A link to a figure or task is a [claim](super::claim): true of its run.
-//! - A link to `glossary` explains a word; one to `quorums.md` leads to another lesson.
+//! - A link to a figure or task is a [claim](super::claim), which is checked against that run.
+//! - A link to `glossary` explains a term, and a link to `quorums.md` leads to another lesson.
 //!
-//! **To add a kind of block to lessons.** What it says in this file, how it is read in `crates/learn/src/lesson/reading.rs`, how it looks in `crates/page/src/learn/lesson.rs` and
-//! on paper in `crates/page/src/learn/sheet.rs`, what is kept of it in `crates/page/src/learn/progress.rs`. Tests:
-//! `crates/learn/tests/suite/lesson_format.rs`, `tests/browser/learn.test.mjs`.
+//! **To add a kind of block to lessons.** Define it in this file, parse it in `crates/learn/src/lesson/parser.rs`,
+//! render it in `crates/page/src/learn/lesson.rs`, for print in `crates/page/src/learn/sheet.rs` and for its plain page in
+//! `crates/plain/src/lesson.rs`, and store its
+//! progress in `crates/page/src/learn/progress.rs`. Tests: `crates/learn/tests/suite/lesson_format.rs`,
+//! `tests/browser/learn.test.mjs`.
 
-mod reading;
+mod parser;
 
 use super::figure::Figure;
 use super::mistake::Mistake;
@@ -70,65 +72,66 @@ use faultline_exercise::Level;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
-/// Longest lesson.
+/// Maximum size of a lesson file, in bytes.
 pub const LESSON_BYTES_MAX: usize = 256 << 10;
-/// Paragraphs, figures and all else that stands in one.
+/// Maximum number of top-level blocks in a lesson, such as paragraphs and figures.
 pub const BLOCKS_MAX: usize = 500;
-/// Lists and quotes within each other.
+/// Maximum nesting depth of lists and quotes.
 pub const NESTING_MAX: usize = 6;
-/// Answers to choose from.
+/// Maximum number of options in a multiple-choice prediction.
 pub const CHOICES_MAX: usize = 8;
 
-/// The kinds of fenced blocks that mean something.
+/// The kinds of fenced blocks that have a special meaning in lessons.
 pub const BLOCK_KINDS: [&str; 6] = ["figure", "predict", "task", "question", "hint", "worked-example"];
 
-/// How a lesson's file is shown.
+/// The page layout of a lesson.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Layout {
-    /// As one long page.
+    /// One long page.
     #[default]
     Lesson,
-    /// [Step by step](super::walkthrough).
+    /// One step at a time, as a [walkthrough](super::walkthrough).
     Walkthrough,
 }
 
-/// A lesson as a view walks it.
+/// A parsed lesson.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Lesson {
     pub title: String,
-    /// What it answers, in a sentence.
+    /// The question that the lesson answers, in one sentence.
     pub about: String,
-    /// The textbook's term for its subject, which is shown before the title. It may be empty.
+    /// The textbook term for the lesson's subject, shown before the title. May be empty.
     pub topic: String,
-    /// The heading under which it is listed. It may be empty.
+    /// The chapter under which the lesson is listed. May be empty.
     pub chapter: String,
     /// The names of the lessons to read first.
     pub builds_on: Vec<String>,
-    /// How long it takes.
+    /// The estimated time to complete the lesson, in minutes.
     pub minutes: u32,
-    /// The tag of its language, such as `de`, if it names one.
+    /// The lesson's language tag, such as `de`, if it declares one.
     pub language: Option<String>,
     pub notation: Notation,
     pub layout: Layout,
-    /// Whether the page offers its answers for printing.
+    /// Whether the page offers a printable answer sheet.
     pub has_answer_sheet: bool,
-    /// Mistakes that do not keep it from opening.
+    /// Non-fatal mistakes in the lesson's file. The lesson opens despite them.
     #[serde(skip)]
     pub flaws: Vec<Mistake>,
     pub blocks: Vec<Block>,
-    /// Of its text: hand-ins name the lesson as it was.
+    /// The hash of the lesson's source text, by which a submission identifies the exact version.
     pub hash: u64,
-    /// The hash of what is graded in it, whatever its prose says.
+    /// The hash of the lesson's graded content, excluding prose.
     pub asks: u64,
-    /// Hashes of former texts that ask the same, 16 hexadecimal digits each: hand-ins that name them are graded all the same.
+    /// Hashes of former texts with the same graded content, as 16 hex digits each. Submissions made with
+    /// those texts are still graded.
     pub earlier: &'static [&'static str],
-    /// The lesson as it was while it asked something else: hand-ins of that time are graded by it. It may have a former
-    /// version of its own.
+    /// The previous version of the lesson with different graded content, which grades the submissions made
+    /// with it. It may have a former version itself.
     pub former: Option<Box<Lesson>>,
 }
 
-/// A part of a lesson.
+/// A top-level block of a lesson.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Block {
@@ -137,7 +140,7 @@ pub enum Block {
     Predict(Prediction),
     Task(Task),
     Question(Question),
-    /// Folded; belongs to the block before it.
+    /// A collapsed hint for the preceding block.
     Hint(Vec<Text>),
     Example(Example),
 }
@@ -151,20 +154,21 @@ pub struct Example {
     pub seed: u64,
 }
 
-/// A figure of a lesson.
+/// A live figure in a lesson, with its ID and stated assumptions.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct LiveFigure {
     pub id: String,
     pub figure: Figure,
-    /// What it takes for granted, to stand beside it.
+    /// The figure's assumptions, displayed beside it.
     pub assumes: Vec<Inline>,
-    /// In a walkthrough: the results of its run, as the file states them.
+    /// The run's results as recorded in the file. Only walkthroughs have them.
     pub results: Option<RunResults>,
     pub line: usize,
 }
 
 impl Lesson {
-    /// Its first line in lists and on its page: the topic, or else the title.
+    /// Returns the heading for lists and for the lesson's page: the topic if there is one, otherwise the
+    /// title.
     pub fn heading(&self) -> &str {
         if self.topic.is_empty() { &self.title } else { &self.topic }
     }
@@ -183,12 +187,12 @@ impl Lesson {
         })
     }
 
-    /// Those that are handed in and graded.
+    /// Returns the graded tasks, without practice tasks.
     pub fn tasks(&self) -> impl Iterator<Item = &Task> {
         self.all_tasks().filter(|task| !task.is_practice)
     }
 
-    /// The same, and those for practice.
+    /// Returns all tasks, including practice tasks.
     pub fn all_tasks(&self) -> impl Iterator<Item = &Task> {
         self.blocks.iter().filter_map(|block| match block {
             Block::Task(task) => Some(task),
@@ -207,13 +211,14 @@ impl Lesson {
         self.figures().find(|figure| figure.id == id)
     }
 
-    /// Whether a task is solved by hand, in a figure with a script.
+    /// Returns whether a task is solved by hand in a scripted figure.
     pub fn is_puzzle(&self, task: &Task) -> bool {
         self.figure(&task.figure).is_some_and(|live| live.figure.script.is_some())
     }
 
-    /// The places of the text that discusses the task at a place: all of it up to the next heading. Text that another exercise or
-    /// figure follows may introduce that one, and is no answer.
+    /// Returns the range of blocks that discuss the solution of the task at block index `task`: the text up
+    /// to the next heading. The range is empty if another exercise or figure follows in the section, because
+    /// the text may introduce that instead.
     pub fn answer_to(&self, task: usize) -> Range<usize> {
         let following = self.blocks[task + 1..].iter();
         let section: Vec<&Block> =
@@ -223,7 +228,7 @@ impl Lesson {
         task + 1 + hints..task + 1 + if ends_section { section.len() } else { hints }
     }
 
-    /// Shows every part of every line, those in blocks included.
+    /// Calls `see` for every inline element of the lesson, including those in tasks, predictions and figures.
     pub fn inlines<'a>(&'a self, see: &mut impl FnMut(&'a Inline)) {
         self.blocks.iter().for_each(|block| inlines(block, see));
     }

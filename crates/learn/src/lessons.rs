@@ -1,10 +1,10 @@
-//! The lessons that come with the program, for the command line, the grader and the tests, in the order of the path.
+//! The bundled lessons in course order, for the command line, the grader and the tests.
 
 use super::lesson::{Block, Lesson};
 use super::mistake::Mistake;
 use super::task::Task;
 
-/// A lesson by its name, as text.
+/// The name and source text of a bundled file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bundled {
     pub name: &'static str,
@@ -19,7 +19,7 @@ macro_rules! bundled {
 
 pub const LESSONS: &[Bundled] = faultline_content::lessons!(bundled);
 
-/// By lesson, the hashes of its earlier texts: see [`Lesson::earlier`].
+/// Hashes of earlier texts of each lesson, keyed by lesson name. See [`Lesson::earlier`].
 const EARLIER: &[(&str, &[&str])] = &[
     ("latency-and-queues", &["5bc917d04b1fe997", "00d4285f46eddc3a"]),
     ("replication-and-lag", &["0ee5be359c084979", "f70bfc949436e947", "701902cbd1957c40"]),
@@ -68,13 +68,13 @@ const EARLIER: &[(&str, &[&str])] = &[
     ("cost", &["20c6e441ad2bdaa5"]),
 ];
 
-/// The lesson with this name.
+/// Looks up a bundled lesson by name.
 pub fn find(name: &str) -> Option<Bundled> {
     LESSONS.iter().copied().find(|lesson| lesson.name == name)
 }
 
-/// Lessons as they were while they had other runs or tasks, oldest text first. The earlier hashes of a lesson belong to
-/// its oldest text.
+/// Former versions of lessons that had different runs or tasks, oldest first. A lesson's hashes in `EARLIER`
+/// belong to its oldest version.
 const FORMER: [(&str, &str); 12] = [
     ("latency-and-queues", include_str!("former/latency-and-queues.md")),
     ("replication-and-lag", include_str!("former/replication-and-lag.md")),
@@ -107,8 +107,8 @@ impl Bundled {
     }
 }
 
-/// A former text that does not name `single_faults` is older than that pass, and is graded without it. Hand-ins name a text by
-/// its hash, so it cannot be edited to say so.
+/// Makes an old version of a lesson grade as it used to, by disabling the fault search's newer pass over all
+/// single faults. Submissions identify the text by its hash, so the option cannot be added to the text.
 fn as_it_was_graded(mut former: Lesson, text: &str) -> Lesson {
     if !text.contains("single_faults") {
         for block in &mut former.blocks {

@@ -1,18 +1,17 @@
-//! What people learn with: live figures, and what stands around them.
+//! Lessons with live simulations, study plans, submissions and grading.
 //!
-//! A [`figure`] is a run within a text, with what its reader sees and may do. A [`lesson`] is a [`text`] with
-//! figures, [`prediction`]s and [`task`]s in it; what it says of a run is a [`claim`], and what is wrong with its file a
-//! [`mistake`]. The [`glossary`] explains its words. A student's answers and runs are a [`hand_in`].
-//! A [`walkthrough`] is a lesson that answers an interview question step by step. A `plan` is an ordered list of things
-//! to study, and `practice` keeps track of generated exercises.
+//! A [`figure`] is a simulation embedded in a text. A [`lesson`] is a [`text`] with figures, [`prediction`]s
+//! and [`task`]s. A statement about a run is a [`claim`], and an error in a lesson's file is a [`mistake`].
+//! The [`glossary`] explains terms. A student submits answers and runs as a [`hand_in`]. A [`walkthrough`] is
+//! a lesson that answers an interview question step by step. A `plan` is an ordered list of things to study,
+//! and `practice` tracks results in generated exercises.
 //!
-//! A [`trial`] runs a figure without a page: lessons are held against theirs (`examination`), hand-ins graded by
-//! them ([`grading`]). [`grades`] makes the tables of a whole course.
+//! A [`trial`] runs a figure without a page. [`verification`] uses trials to check a lesson's claims, and
+//! [`grading`] uses them to replay submissions. [`grades`] builds the grade tables of a whole course.
 
-mod asks;
 pub mod attempts;
+mod autofix;
 pub mod claim;
-pub mod examination;
 mod fields;
 pub mod figure;
 pub mod files;
@@ -20,13 +19,14 @@ pub mod first_minute;
 pub mod formula;
 mod front_matter;
 pub mod glossary;
+mod graded_hash;
 pub mod grades;
 pub mod grading;
 pub mod hand_in;
 pub mod lesson;
 pub mod lessons;
 mod markdown;
-mod mending;
+mod markup_lints;
 pub mod mistake;
 pub mod notation;
 #[doc(hidden)]
@@ -44,6 +44,9 @@ pub mod task;
 pub mod text;
 pub mod translation;
 pub mod trial;
-mod unread;
+pub mod verification;
 pub mod walkthrough;
 pub mod walkthroughs;
+
+#[doc(hidden)]
+pub use verification as examination;

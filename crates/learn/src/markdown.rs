@@ -1,28 +1,29 @@
-//! Reads markdown into a [`text`](super::text) tree: CommonMark with tables and formulas. What no view shows is a mistake, not silently dropped:
-//! raw HTML, rules, links to anywhere but https and this site.
+//! Parses Markdown into a [`text`](super::text) tree: CommonMark with tables and formulas. Unsupported markup
+//! is reported as a mistake rather than dropped: raw HTML, horizontal rules, and links to anything but https
+//! or this site.
 
 use super::claim::Claim;
 use super::files::Image;
 use super::formula::{Formula, with_prices_escaped};
 use super::lesson::{BLOCK_KINDS, NESTING_MAX};
+use super::markup_lints;
 use super::mistake::{Mistake, Problem};
 use super::notation::Notation;
 use super::text::{Address, Colour, Inline, Text, words};
-use super::unread;
 use faultline_report::expression::Expression;
 use faultline_scenario::error::UnknownName;
-use faultline_scenario::slip::CURLY_QUOTES;
+use faultline_scenario::typos::CURLY_QUOTES;
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, OffsetIter, Options, Parser, Tag, TagEnd};
 use std::iter::Peekable;
 use std::ops::Range;
 
-/// The most levels of emphasis, links and images within each other.
+/// Maximum nesting depth of emphasis, links and images.
 const MARKS_MAX: usize = 32;
 
-/// What stands at the top of a text.
+/// A top-level element of a Markdown document.
 pub(super) enum Piece {
     Text(Text),
-    /// Of a kind that a lesson gives a meaning to, with the line on which its content begins.
+    /// A fenced block of a kind that is special to lessons, with the line on which its content begins.
     Block {
         kind: &'static str,
         content: String,
@@ -30,7 +31,7 @@ pub(super) enum Piece {
     },
 }
 
-/// Reads a text whose first line is this one of the lesson.
+/// Parses Markdown that starts at line `first_line` of the lesson.
 pub(super) fn read(
     text: &str,
     first_line: usize,
@@ -58,14 +59,14 @@ pub(super) fn read(
     pieces
 }
 
-/// Reads text that stands in a field: one paragraph.
+/// Parses the Markdown in a TOML field, which must be a single paragraph.
 pub(super) fn read_line(
     text: &str,
     line: usize,
     notation: Notation,
     mistakes: &mut Vec<Mistake>,
 ) -> Vec<Inline> {
-    mistakes.extend(unread::in_field(text).map(|flaw| Problem::Flaw(flaw).at(line)));
+    mistakes.extend(markup_lints::in_field(text).map(|flaw| Problem::Flaw(flaw).at(line)));
     let mut pieces = read(text.trim(), line, notation, mistakes);
     match (pieces.pop(), pieces.is_empty()) {
         (Some(Piece::Text(Text::Paragraph(line))), true) => line,
@@ -84,10 +85,10 @@ struct Reader<'a, 'm> {
     notation: Notation,
     events: Peekable<OffsetIter<'a>>,
     mistakes: &'m mut Vec<Mistake>,
-    /// Of what was read last.
+    /// The line number of the last Markdown event read. The next field is that event's byte range.
     line: usize,
     place: Range<usize>,
-    /// The number of emphases, links and images that are open.
+    /// The current nesting depth of emphasis, links and images.
     marks: usize,
 }
 
@@ -103,7 +104,8 @@ impl<'a> Reader<'a, '_> {
         self.mistakes.push(problem.at(self.line));
     }
 
-    /// Notes a flaw, unless its line has a mistake already: one slip often looks like several.
+    /// Records a non-fatal problem in a lesson, unless its line already has a mistake of any kind: one typo
+    /// often causes several.
     fn flaw(&mut self, flaw: Option<String>) {
         if let Some(flaw) = flaw.filter(|_| self.mistakes.last().is_none_or(|last| last.line != self.line)) {
             self.wrong(Problem::Flaw(flaw));
@@ -118,10 +120,11 @@ impl<'a> Reader<'a, '_> {
         self.wrong(Problem::NotShown { what, instead });
     }
 
-    /// What begins here, `depth` levels deep in lists and quotes; nothing if it cannot be shown.
+    /// Parses the next block, nested `depth` levels deep in lists and quotes. Returns `None` for unsupported
+    /// markup.
     fn piece(&mut self, depth: usize) -> Option<Piece> {
         if matches!(self.events.peek(), Some((event, _)) if is_of_line(event)) {
-            // Entries of a list have their text without a paragraph around it.
+            // Items of a tight list have no paragraph around their text.
             return Some(Piece::Text(Text::Paragraph(self.line_of_text())));
         }
         let text = match self.next()? {
@@ -161,7 +164,7 @@ impl<'a> Reader<'a, '_> {
         Some(Piece::Text(text))
     }
 
-    /// All up to where what has begun ends.
+    /// Parses the blocks inside the current list item or quote, through its end tag.
     fn inner(&mut self, depth: usize) -> Vec<Text> {
         let mut inner = Vec::new();
         if depth >= NESTING_MAX {
@@ -181,7 +184,7 @@ impl<'a> Reader<'a, '_> {
         inner
     }
 
-    /// Passes over all up to where what has begun ends.
+    /// Skips all events through the end tag of the current element.
     fn skip(&mut self) {
         let mut open = 1;
         while open > 0 {
@@ -216,7 +219,7 @@ impl<'a> Reader<'a, '_> {
         if kind.is_fenced()
             && (!source.ends_with(opening) || content.lines().any(|line| line.starts_with(opening)))
         {
-            self.flaw(Some(format!("this block takes in all that follows it; end it with a line {opening}")));
+            self.flaw(Some(format!("this block is never closed; end it with a line {opening}")));
         }
         match BLOCK_KINDS.iter().find(|kind| **kind == named) {
             Some(kind) if depth == 0 => return Some(Piece::Block { kind, content, line: fence + 1 }),
@@ -224,13 +227,13 @@ impl<'a> Reader<'a, '_> {
             None if named == "math" => {
                 return Some(Piece::Text(Text::Paragraph(vec![self.formula(&content, true)])));
             }
-            None if unread::is_language(named) => {}
+            None if markup_lints::is_language(named) => {}
             None => {
                 let unknown = UnknownName::new("block", named, BLOCK_KINDS.map(String::from).to_vec());
                 if unknown.nearest.is_some() {
                     self.wrong(Problem::Unknown(Box::new(unknown)));
                 }
-                self.flaw(unread::in_code(named, &content));
+                self.flaw(markup_lints::in_code(named, &content));
             }
         }
         Some(Piece::Text(Text::Code(content)))
@@ -250,10 +253,10 @@ impl<'a> Reader<'a, '_> {
         Text::Table { head, rows }
     }
 
-    /// The parts of a line up to where what holds it ends, and past that.
+    /// Parses inline elements, and consumes the end tag of the enclosing element.
     fn line_until_end(&mut self) -> Vec<Inline> {
         if self.marks >= MARKS_MAX {
-            self.not_shown("so much emphasis within emphasis", "write fewer * and _");
+            self.not_shown("too much nested emphasis", "write fewer * and _");
             self.skip();
             return Vec::new();
         }
@@ -264,14 +267,14 @@ impl<'a> Reader<'a, '_> {
         line
     }
 
-    /// The parts of a line as far as it goes.
+    /// Parses inline elements until the next event that is not inline.
     fn line_of_text(&mut self) -> Vec<Inline> {
         let mut line = Vec::new();
         while matches!(self.events.peek(), Some((event, _)) if is_of_line(event)) {
             let Some(event) = self.next() else { break };
             let part = match event {
                 Event::Text(text) => {
-                    // What markdown does not take for a link comes as text, cut behind its bracket.
+                    // A malformed link arrives as text, split after its closing bracket.
                     let is_behind =
                         matches!(line.last(), Some(Inline::Plain(before)) if before.ends_with(']'));
                     let target = text
@@ -286,7 +289,7 @@ impl<'a> Reader<'a, '_> {
                         self.wrong(Problem::CurlyQuote(quote));
                     }
                     let (before, source) = self.text.split_at(self.place.start);
-                    self.flaw(unread::in_text(&text, source, before.ends_with('\\')));
+                    self.flaw(markup_lints::in_text(&text, source, before.ends_with('\\')));
                     Inline::Plain(text.to_string())
                 }
                 Event::SoftBreak => Inline::Plain(" ".to_string()),
@@ -320,7 +323,7 @@ impl<'a> Reader<'a, '_> {
                 }
             };
             match (line.last_mut(), part) {
-                // What reads on is one part.
+                // Merges adjacent plain text.
                 (Some(Inline::Plain(before)), Inline::Plain(text)) => before.push_str(&text),
                 (_, part) => line.push(part),
             }
@@ -371,7 +374,7 @@ impl<'a> Reader<'a, '_> {
     }
 }
 
-/// Whether it is a part of a line, in place of something that stands by itself.
+/// Returns whether an event is inline rather than block-level.
 fn is_of_line(event: &Event) -> bool {
     match event {
         Event::Start(tag) => {
@@ -383,7 +386,8 @@ fn is_of_line(event: &Event) -> bool {
     }
 }
 
-/// Lower-case letters, digits and hyphens, as names of lessons, figures and tasks are written.
+/// Returns whether `text` is a valid name for a lesson, figure or task: lower-case letters, digits and
+/// hyphens.
 pub(super) fn is_name(text: &str) -> bool {
     !text.is_empty()
         && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')

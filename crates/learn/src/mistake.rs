@@ -1,20 +1,20 @@
-//! What can be wrong with a lesson: where, what, and what would be right.
+//! Errors in a lesson's file. Each message gives the line, the problem and the fix.
 
 use super::lesson::{BLOCKS_MAX, LESSON_BYTES_MAX, NESTING_MAX};
 use faultline_report::expression::ExpressionError;
 use faultline_scenario::error::UnknownName;
 use thiserror::Error;
 
-/// Something wrong in a lesson.
+/// A problem in a lesson's file, with its line number.
 #[derive(Clone, Debug, PartialEq, Error)]
 #[error("line {line}: {problem}")]
 pub struct Mistake {
-    /// From 1.
+    /// The line number, starting at 1.
     pub line: usize,
     pub problem: Problem,
 }
 
-/// What is wrong.
+/// The kind of problem found in a lesson's file.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum Problem {
     #[error("the lesson has {0} bytes; at most {LESSON_BYTES_MAX} are allowed")]
@@ -27,13 +27,13 @@ pub enum Problem {
     TooManyBlocks,
     #[error("this stands more than {NESTING_MAX} levels deep in lists and quotes")]
     TooDeep,
-    /// What stands between `+++` or in a block is no TOML.
+    /// The front matter or a fenced block is not valid TOML.
     #[error("not readable as TOML: {0}")]
     Toml(String),
-    /// Of the front matter or of a block.
+    /// A problem with the front matter or a block as a whole.
     #[error("{0}")]
     Fields(String),
-    /// A field of the front matter or of a block.
+    /// A problem with one field of the front matter or a block.
     #[error("{field}: {problem}")]
     Field { field: String, problem: String },
     #[error("{0}")]
@@ -60,9 +60,10 @@ pub enum Problem {
     SameName(String),
     #[error("there is no figure {0} it that it could be about; name one: figure = \"…\"")]
     NoFigure(&'static str),
-    #[error("a hint belongs to what stands before it, and nothing does")]
+    #[error("a hint must follow the text or task that it helps with")]
     HintAlone,
-    /// Readers would not see what the author meant. The lesson opens all the same, and its check names this.
+    /// A non-fatal problem: readers would not see what the author meant. The lesson opens, and `lesson check`
+    /// reports it.
     #[error("{0}")]
     Flaw(String),
 }

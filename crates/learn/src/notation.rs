@@ -1,8 +1,9 @@
-//! How the language of a lesson writes numbers: 1,234.5 or 1.234,5 or 1 234,5. Digits are always 0 to 9, in groups of three.
+//! Number formats by language: 1,234.5 or 1.234,5 or 1 234,5. Digits are always 0 to 9, in groups of three.
 
 use serde::Serialize;
 
-/// Languages with a decimal comma, by what stands between their thousands. All others write as English does.
+/// Languages with a decimal comma, grouped by thousands separator. All other languages use the English
+/// format.
 const WITH_POINTS: &str = "az bs ca da de el es eu gl hr id is it lb mk nl pt ro sl sr tr vi";
 const WITH_SPACES: &str = "af be bg cs eo et fi fr hu hy ka kk ky lt lv nb nn no pl ru sk sq sv uk uz";
 /// Countries in which Spanish has a decimal point.
@@ -23,7 +24,8 @@ impl Default for Notation {
 impl Notation {
     pub const ENGLISH: Notation = Notation { decimal: '.', thousands: ',' };
 
-    /// The notation for a language tag such as `de` or `pt-BR`; none if it is no such tag.
+    /// Returns the number format for a language tag such as `de` or `pt-BR`, or `None` if the tag is
+    /// malformed.
     pub fn of(tag: &str) -> Option<Notation> {
         let tag = tag.to_ascii_lowercase();
         let (language, region) = (tag.split('-').next()?, tag.split('-').skip(1).last().unwrap_or_default());
@@ -42,7 +44,7 @@ impl Notation {
         Some(Notation { decimal, thousands })
     }
 
-    /// The size of a number, without its sign, with this many decimals.
+    /// Formats the absolute value of a number with `decimals` decimal places.
     pub fn write(self, number: f64, decimals: usize) -> String {
         let digits = format!("{:.decimals$}", number.abs());
         let whole = digits.find('.').unwrap_or(digits.len());
@@ -56,7 +58,8 @@ impl Notation {
         written
     }
 
-    /// Whether a mark behind a digit stands between thousands, given the text that follows it.
+    /// Returns whether `mark`, found after a digit, is a thousands separator. `rest` is the text after the
+    /// mark.
     pub(super) fn groups(self, mark: char, rest: &str) -> bool {
         let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
         let is_mark = mark == self.thousands

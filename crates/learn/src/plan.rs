@@ -1,7 +1,9 @@
-//! A plan: lessons, exercises, walkthroughs, challenges and interviews in an order, under headings.
+//! Study plans: ordered lists of lessons, exercises, walkthroughs, challenges and interviews, grouped into
+//! sections.
 //!
-//! A plan is a JSON file, or the same text packed into a link. It only names its items, so it stays small and follows
-//! corrections of them. `docs/plans.md` has the format. A student's work on a whole plan is one [`submission`].
+//! A plan is a JSON file, or the same text packed into a link. It refers to its items by name, so it stays
+//! small and picks up corrections to them. `docs/authoring/plans.md` has the format. A student's work on a whole plan
+//! is one [`submission`].
 
 pub mod draft;
 mod item;
@@ -16,20 +18,20 @@ use faultline_scenario::document::{parse_tree, read};
 use faultline_scenario::parse::reworded;
 use faultline_session::link::LinkError;
 use faultline_session::packed;
-pub use item::{COUNT_MAX, EXAM_MAX, Item, Work};
+pub use item::{COUNT_MAX, EXAM_MAX, Item, Work, duration};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use thiserror::Error;
 
-/// The version of the format that this program writes and reads.
+/// The plan format version that this program reads and writes.
 pub const PLAN_VERSION: u32 = 1;
 pub const PLAN_BYTES_MAX: usize = 256 << 10;
 pub const ITEMS_MAX: usize = 300;
 pub const SECTIONS_MAX: usize = 60;
-/// The longest title or heading.
+/// Maximum length of a plan's title or a section heading, in characters.
 pub const TITLE_CHARS_MAX: usize = 120;
 pub const ABOUT_CHARS_MAX: usize = 1_000;
-/// The longest name. It is part of file names.
+/// Maximum length of a plan's name, which becomes part of file names.
 pub const NAME_CHARS_MAX: usize = 60;
 
 macro_rules! bundled {
@@ -46,12 +48,13 @@ pub const PLANS: &[Bundled] = faultline_content::plans!(bundled);
 pub struct Plan {
     #[serde(rename = "faultline_plan")]
     pub version: u32,
-    /// Progress and submissions are filed under it, so it stays the same when the plan is edited.
+    /// The plan's identifier. Progress and submissions are stored under it, so it stays the same when the
+    /// plan is edited.
     pub name: String,
     pub title: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub about: String,
-    /// Whether the exercises' numbers follow from the student's name.
+    /// Whether the plan is homework, in which case the exercises are seeded from the student's name.
     #[serde(default, rename = "homework", skip_serializing_if = "std::ops::Not::not")]
     pub is_homework: bool,
     pub sections: Vec<Section>,
@@ -68,21 +71,22 @@ pub struct Section {
 /// One graded exercise of a plan.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Assigned {
-    /// The index of its item among [`Plan::items`].
+    /// The index in [`Plan::items`] of the item that assigns this exercise.
     pub item: usize,
-    /// `KIND-LEVEL-NUMBER`, where the number counts the plan's exercises of this kind and level. Adding other items keeps it.
+    /// The exercise's ID, `KIND-LEVEL-NUMBER`. The number counts the plan's exercises of this kind and level,
+    /// so adding other items does not change the ID.
     pub id: String,
     pub draw: Draw,
 }
 
-/// Why a text or a link is no plan.
+/// An error while reading or validating a study plan.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum PlanError {
     #[error("it has {0} bytes; a plan has at most {PLAN_BYTES_MAX}")]
     TooLarge(usize),
     #[error("{0}")]
     Unreadable(String),
-    #[error("it is no plan: it lacks \"faultline_plan\": {PLAN_VERSION}")]
+    #[error("it is not a plan: it lacks \"faultline_plan\": {PLAN_VERSION}")]
     NoPlan,
     #[error("it is a plan of version {0}; this program reads version {PLAN_VERSION}")]
     Version(String),
@@ -101,7 +105,7 @@ pub enum PlanError {
 }
 
 impl Plan {
-    /// A plan with one empty section.
+    /// Creates a plan with one empty section.
     pub fn new(name: &str, title: &str) -> Plan {
         Plan {
             version: PLAN_VERSION,
@@ -153,12 +157,12 @@ impl Plan {
         }
     }
 
-    /// The text of its file.
+    /// Serialises the plan as pretty-printed JSON.
     pub fn to_text(&self) -> String {
         serde_json::to_string_pretty(self).expect("a plan is JSON") + "\n"
     }
 
-    /// The part of its address after `#/plan/`.
+    /// Packs the plan into the part of its URL that follows `#/plan/`.
     pub fn to_link(&self) -> Result<String, PlanError> {
         self.check()?;
         Ok(packed::pack(&serde_json::to_string(self).expect("a plan is JSON"))?)
@@ -172,7 +176,7 @@ impl Plan {
         self.sections.iter().flat_map(|section| &section.items)
     }
 
-    /// The names of its lessons, each once.
+    /// Returns the names of the plan's lessons, without duplicates.
     pub fn lessons(&self) -> Vec<&str> {
         let mut names = Vec::new();
         for item in self.items() {
@@ -185,7 +189,7 @@ impl Plan {
         names
     }
 
-    /// Its graded exercises, for the student with this seed.
+    /// Returns the plan's graded exercises for the student with this seed.
     pub fn exercises(&self, seed: u64) -> Vec<Assigned> {
         let mut all: Vec<Assigned> = Vec::new();
         for (item, work) in self.items().map(|item| &item.work).enumerate() {
@@ -202,7 +206,8 @@ impl Plan {
         all
     }
 
-    /// The kinds of its exercises and of those below its lessons, in the order of the course.
+    /// Returns the kinds of exercise that a study plan assigns or that belong to its lessons, in course
+    /// order.
     pub fn kinds(&self) -> Vec<&'static Kind> {
         let covers = |kind: &Kind, item: &Item| match &item.work {
             Work::Lesson(name) => name == kind.lesson,
@@ -212,7 +217,8 @@ impl Plan {
         KINDS.iter().filter(|kind| self.items().any(|item| covers(kind, item))).collect()
     }
 
-    /// A mock exam. No kind comes twice before every kind has come once, and every third exercise is hard.
+    /// Selects the exercises of a mock exam. No kind repeats before every kind has appeared, and every third
+    /// exercise is hard.
     pub fn mock_exam(&self, count: u32, seed: u64) -> Vec<Draw> {
         let mut kinds = self.kinds();
         kinds.sort_by_key(|kind| mix(mix(seed) ^ name_hash(kind.name)));
@@ -223,19 +229,20 @@ impl Plan {
         (1..=count).zip(kinds.into_iter().cycle()).map(draw).collect()
     }
 
-    /// The names of its lessons and the ids of its exercises.
+    /// Returns the plan's lesson names and exercise IDs.
     pub(crate) fn graded_names(&self) -> BTreeSet<String> {
         let exercises = self.exercises(0).into_iter().map(|assigned| assigned.id);
         self.lessons().into_iter().map(str::to_string).chain(exercises).collect()
     }
 
-    /// A hash of what is graded. Titles, headings, the order of items and ungraded items do not count.
+    /// Returns a hash of the plan's graded content. Titles, headings, item order and ungraded items do not
+    /// affect it.
     pub fn asks(&self) -> u64 {
         let hashes = self.graded_names().into_iter().map(|name| bytes_hash(name.as_bytes()));
         hashes.fold(self.is_homework.into(), u64::wrapping_add)
     }
 
-    /// The section of the item with this index.
+    /// Returns the section that contains the item with this index.
     pub fn section_of(&self, item: usize) -> Option<&Section> {
         self.sections.iter().flat_map(|section| std::iter::repeat_n(section, section.items.len())).nth(item)
     }

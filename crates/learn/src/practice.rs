@@ -1,4 +1,5 @@
-//! A student's work on generated exercises: which ones were drawn, how they were answered, and which kinds to repeat.
+//! A student's practice history for generated exercises, with spaced repetition of the kinds that were
+//! answered wrongly.
 
 use faultline_engine::random::{mix, name_hash};
 use faultline_exercise::{Answers, Exercise, Kind, Level};
@@ -6,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 const MINUTE_S: u64 = 60;
-/// A missed kind is due again after the first wait. Each right answer that is due leads to the next wait, and the last one ends it.
+/// Spaced-repetition intervals in seconds. A wrong answer schedules a review after the first interval. Each
+/// passed review schedules the next interval, until none is left.
 const REPEAT_AFTER_S: [u64; 2] = [10 * MINUTE_S, 12 * 60 * MINUTE_S];
 
 /// Identifies one exercise.
@@ -24,7 +26,8 @@ impl PartialEq for Draw {
 }
 
 impl Draw {
-    /// An exercise whose seed is derived from a parent seed and a label. The seed has 32 bits, to keep addresses short.
+    /// Selects an exercise whose seed derives from a parent seed and a label. The seed has 32 bits, to keep
+    /// URLs short.
     pub fn derived(kind: &'static Kind, level: Level, parent: u64, label: &str) -> Draw {
         Draw { kind, level, seed: mix(mix(parent) ^ name_hash(label)) >> 32 }
     }
@@ -33,7 +36,7 @@ impl Draw {
         self.kind.draw(self.level, self.seed)
     }
 
-    /// `KIND/LEVEL/SEED`, as in its address.
+    /// Returns the exercise's URL path, `KIND/LEVEL/SEED`.
     pub fn path(&self) -> String {
         format!("{}/{}/{}", self.kind.name, u8::from(self.level), self.seed)
     }
@@ -44,15 +47,15 @@ impl Draw {
 #[serde(default)]
 pub struct Response {
     pub answers: Answers,
-    /// The verdict, once the answers are final.
+    /// Whether the answers are correct. `None` until they are final.
     pub is_right: Option<bool>,
 }
 
-/// A student's results so far, by the name of the kind.
+/// A student's practice results, keyed by exercise kind.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PracticeLog(BTreeMap<String, Record>);
 
-/// The results in one kind.
+/// A student's results for one kind of exercise.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Record {
@@ -63,14 +66,14 @@ pub struct Record {
     pub repeat: Option<Repeat>,
 }
 
-/// When a missed kind comes back.
+/// A scheduled repetition of an exercise kind that the student got wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Repeat {
-    /// The level at which it was missed.
+    /// The difficulty level of the wrongly answered exercise.
     pub level: Level,
-    /// In seconds since 1970.
+    /// The time at which the repetition is due, in seconds since the Unix epoch.
     pub due_s: u64,
-    /// The number of repetitions that were answered rightly since the miss.
+    /// The number of repetitions answered correctly since the wrong answer.
     pub passed: u32,
 }
 
@@ -79,7 +82,8 @@ impl PracticeLog {
         self.0.get(kind.name).cloned().unwrap_or_default()
     }
 
-    /// Notes a result. A right answer counts as a repetition only if that is due, and at least as hard as the miss.
+    /// Records a result. A correct answer counts as a repetition only if one is due, and the exercise is at
+    /// least as hard as the one that was missed.
     pub fn note(&mut self, draw: Draw, is_right: bool, now_s: u64) {
         let record = self.0.entry(draw.kind.name.to_string()).or_default();
         record.tried = record.tried.saturating_add(1);
@@ -98,7 +102,7 @@ impl PracticeLog {
         };
     }
 
-    /// The kinds that are to be repeated, the earliest first.
+    /// Returns the exercise kinds that are scheduled for repetition, earliest first.
     pub fn repeats(&self) -> Vec<(&'static Kind, Repeat)> {
         let all = self.0.iter().filter_map(|(name, record)| Some((Kind::find(name)?, record.repeat?)));
         let mut all: Vec<_> = all.collect();

@@ -1,4 +1,4 @@
-//! A prediction: a question that is answered before a figure runs, and graded by what then happened.
+//! Predictions: questions that the reader answers before a figure runs, and that the run's result grades.
 
 use super::notation::Notation;
 use super::text::Inline;
@@ -6,71 +6,72 @@ use faultline_report::expression::{Expression, ExpressionError};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// A question before a run.
+/// A question that the reader answers before a figure runs.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Prediction {
     pub id: String,
-    /// The figure that is run then, by name.
+    /// The ID of the figure whose run decides the answer.
     pub figure: String,
     pub question: Vec<Inline>,
     pub ask: Ask,
-    /// How its lesson writes numbers.
+    /// The lesson's number format.
     pub notation: Notation,
-    /// What is said to whoever was right, and to whoever was not; after the run.
+    /// The feedback shown after the run, for a correct and for a wrong prediction.
     pub right: Vec<Inline>,
     pub wrong: Vec<Inline>,
-    /// Points that it is worth.
+    /// The points that a correct prediction earns.
     pub weight: f64,
     pub line: usize,
 }
 
-/// What is asked for.
+/// The type of answer that a prediction asks for.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ask {
-    /// One of several.
+    /// A multiple-choice question.
     Choice(Vec<Choice>),
-    /// A number: what the expression comes to.
+    /// A numeric estimate of the value of `expression`.
     Number { expression: String, unit: String, tolerance: Tolerance },
 }
 
-/// A possible answer.
+/// One option of a multiple-choice prediction.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Choice {
     pub text: Vec<Inline>,
-    /// The first whose condition holds is right; one without a condition, if no other is.
+    /// The condition under which this option is correct. The first matching option wins, and an option
+    /// without a condition is the fallback.
     pub when: Option<String>,
 }
 
-/// How far a number may be off.
+/// The allowed error of a numeric prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Tolerance {
-    /// So many times too much or too little.
+    /// The answer may be too high or too low by at most this factor.
     Factor(f64),
-    /// So much too much or too little.
+    /// The answer may be too high or too low by at most this amount.
     Within(f64),
 }
 
-/// What somebody predicted.
+/// A reader's answer to a prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Predicted {
-    /// By its place, from 1.
+    /// The chosen option, numbered from 1.
     Choice(u32),
     Number(f64),
 }
 
-/// What a run says to a prediction.
+/// The result of grading a prediction against a run.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Graded {
     pub is_right: bool,
-    /// What would have been right; none if the run has none of it.
+    /// The correct answer, or `None` if the run gives no answer.
     pub truth: Option<Predicted>,
 }
 
 impl Prediction {
-    /// What the run of its figure answers; none if there was none of it.
+    /// Returns the correct answer according to a run's report, or `None` if the run gives no answer.
     pub fn truth(&self, report: &Value) -> Result<Option<Predicted>, ExpressionError> {
         match &self.ask {
             Ask::Number { expression, .. } => {
@@ -90,7 +91,7 @@ impl Prediction {
         }
     }
 
-    /// Grades what somebody predicted by the report of the run that followed.
+    /// Grades a reader's prediction against the report of the figure's run.
     pub fn grade(&self, predicted: Predicted, report: &Value) -> Result<Graded, ExpressionError> {
         let truth = self.truth(report)?;
         let is_right = match (&self.ask, predicted, truth) {
@@ -105,11 +106,11 @@ impl Prediction {
 }
 
 impl Tolerance {
-    /// Whether a number is near enough to the right one.
+    /// Returns whether `number` is within the tolerance of the correct value `right`.
     pub fn allows(self, number: f64, right: f64) -> bool {
         match self {
             Tolerance::Within(most) => (number - right).abs() <= most,
-            // Of nothing, no factor makes anything.
+            // A ratio is meaningless when either number is zero.
             Tolerance::Factor(_) if right == 0.0 || number == 0.0 => number == right,
             Tolerance::Factor(most) => {
                 let times = number / right;

@@ -1,18 +1,19 @@
-//! Somebody's progress as one file: for another computer, and for browsers that forget. Safari does after seven days without a visit.
+//! Exports and imports a learner's progress, for moving to another computer and for browsers that evict
+//! storage. Safari does so after seven days without a visit.
 //!
-//! The file has entries of the browser's storage as they are, by their keys. Opening it never takes progress away.
+//! The file holds raw entries of the browser's local storage. Importing it never removes progress.
 
 use faultline_scenario::document::parse_tree;
 use faultline_texts::text;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// The largest file. Browsers keep about as much for a site.
+/// Maximum size of a progress file, in bytes. It is about a browser's storage quota for one site.
 pub const PROGRESS_FILE_BYTES_MAX: usize = 5 << 20;
 const VERSION: u64 = 1;
 const LESSON: &str = "faultline-lesson-";
 const PLAN: &str = "faultline-plan-";
-/// The beginnings of the keys that a file holds. No other entry is saved, and no other is written.
+/// The prefixes of the storage keys that count as progress. No other entry is exported or imported.
 const KEYS: [&str; 11] = [
     LESSON,
     PLAN,
@@ -30,18 +31,19 @@ const KEYS: [&str; 11] = [
 /// The entries of a browser's storage, by their keys.
 pub type Entries = BTreeMap<String, String>;
 
-/// Whether an entry belongs into the file.
+/// Returns whether a storage key belongs in the progress file.
 fn is_progress(key: &str) -> bool {
     KEYS.iter().any(|beginning| key.starts_with(beginning))
 }
 
-/// The file's text.
+/// Serialises the progress entries of a browser's storage.
 pub fn write(mut here: Entries) -> String {
     here.retain(|key, _| is_progress(key));
     json!({ "faultline_progress": VERSION, "kept": here }).to_string()
 }
 
-/// The entries of a file that a browser lacks, and the lessons and plans in which the file has come further. The error is for users.
+/// Returns the entries to import from a progress file: those that the browser lacks, and lessons and plans in
+/// which the file is further along. The error message is for users.
 pub fn news(text: &str, here: &Entries) -> Result<Entries, String> {
     let wrong = || text!("progress.wrong-file").to_string();
     if text.len() > PROGRESS_FILE_BYTES_MAX {
@@ -64,7 +66,8 @@ pub fn news(text: &str, here: &Entries) -> Result<Entries, String> {
     Ok(news)
 }
 
-/// How many answers the entry of a lesson has, and then how many attempts, which outweigh no answer. It has a table for each kind.
+/// Measures the progress in a lesson's storage entry as (answers, attempts), so that answers outweigh
+/// attempts. The entry has one table for each kind of answer.
 fn answers(entry: &str) -> (usize, usize) {
     let Ok(Value::Object(fields)) = parse_tree(entry) else { return (0, 0) };
     let all: usize = fields.values().filter_map(Value::as_object).map(|table| table.len()).sum();

@@ -1,10 +1,10 @@
-//! A question that is answered in the reader's own words. No run can grade it: the reader compares with the model answer,
-//! and a teacher reads it in the hand-in.
+//! Free-text questions. They are not graded automatically: the reader compares with the model answer, and a
+//! teacher reads the answer in the submission.
 
 use super::text::Inline;
 use serde::Serialize;
 
-/// Longest answer, in characters.
+/// Maximum length of a free-text answer, in characters.
 pub const ANSWER_CHARS_MAX: usize = 4_000;
 
 /// A free-text question.
@@ -12,9 +12,9 @@ pub const ANSWER_CHARS_MAX: usize = 4_000;
 pub struct Question {
     pub id: String,
     pub question: Vec<Inline>,
-    /// The model answer, shown once the reader has given theirs.
+    /// The model answer, shown after the reader has answered.
     pub answer: Vec<Inline>,
-    /// Points that a teacher can give for it. They are in no score.
+    /// The points that a teacher can award for the answer. The automatic score excludes them.
     pub weight: f64,
     pub line: usize,
 }

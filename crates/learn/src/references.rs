@@ -1,12 +1,12 @@
-//! Checks all in a lesson's text that needs no run: images, formulas, words of the glossary, and where links lead.
+//! Static checks of a lesson's text, which need no run: images, formulas, glossary terms and link targets.
 
-use super::examination::{Finding, What};
 use super::glossary::Glossary;
 use super::lesson::Lesson;
 use super::markdown::read_line;
+use super::markup_lints::excerpt;
 use super::review::Reviewer;
 use super::text::{Address, Inline, parts};
-use super::unread::excerpt;
+use super::verification::{Finding, FindingKind};
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::error::UnknownName;
 
@@ -14,7 +14,7 @@ impl Reviewer<'_> {
     pub(super) fn references(&self, lesson: &Lesson) -> Vec<Finding> {
         let mut findings = Vec::new();
         let mut note = |line: usize, flaw: Option<String>| {
-            findings.extend(flaw.map(|flaw| Finding { line, what: What::Flaw(flaw) }))
+            findings.extend(flaw.map(|flaw| Finding { line, what: FindingKind::Flaw(flaw) }))
         };
         let glossary =
             Glossary::parse(self.glossary.unwrap_or(include_str!("../../../static/glossary.json")));

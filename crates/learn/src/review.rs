@@ -1,51 +1,53 @@
-//! All that can be said about a lesson's file, for its author. `faultline lesson check` and the page both show this.
+//! The complete check of a lesson's file, for its author. `faultline lesson check` and the page both show the
+//! result.
 //!
-//! **To let `lesson check` find more.** Stored lessons must go on opening, so a new finding is a `Problem::Flaw`: in
-//! `crates/learn/src/unread.rs` if it is about markup, in `crates/learn/src/references.rs` if something is missing. Test: a
-//! row in `crates/learn/tests/suite/lesson_review.rs`.
+//! **To add a check to `lesson check`.** Stored lessons must still open, so report the new finding as a
+//! `Problem::Flaw`: in `crates/learn/src/markup_lints.rs` if it concerns markup, or in
+//! `crates/learn/src/references.rs` if something is missing. Test: add a row to
+//! `crates/learn/tests/suite/lesson_review.rs`.
 
-use super::examination::{Finding, Scenarios, What, examine};
+use super::autofix::{fix_claim, fix_results};
 use super::hand_in::seed_of;
 use super::lesson::Lesson;
-use super::mending::{mend, mend_results};
+use super::verification::{Finding, FindingKind, Scenarios, examine};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// What a lesson is checked with.
+/// The environment and options for checking a lesson.
 pub struct Reviewer<'a> {
     pub scenarios: Scenarios<'a>,
-    /// Whether there is a file at this path, which begins at the lesson's folder: an image, or another lesson.
+    /// Returns whether an image or another lesson exists at a path relative to the lesson's folder.
     pub has_file: &'a dyn Fn(&str) -> bool,
-    /// The text of the site's `glossary.json`; none for the one that comes with the program.
+    /// The text of the site's `glossary.json`, or `None` for the bundled glossary.
     pub glossary: Option<&'a str>,
-    /// The number of runs at once. In a browser there is always one.
+    /// The number of parallel runs. Always 1 in a browser.
     pub jobs: usize,
-    /// The number of students with whose seeds the tasks are run as well.
+    /// The number of sample student seeds with which the tasks are also run.
     pub students: u64,
 }
 
-/// The result of checking a lesson. All that the lesson says holds if there are no remarks.
+/// The result of checking a lesson. The lesson passes if there are no remarks.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Review {
     pub remarks: Vec<Remark>,
-    /// The text with the measured numbers, if any number was another one. Nothing else in it is changed.
+    /// The lesson's text with outdated numbers replaced by measured values, or `None` if nothing changed.
     pub mended: Option<String>,
-    /// The lesson's line in `index.json`, if it can be read.
+    /// The lesson's entry for `index.json`, or `None` if the lesson does not parse.
     pub entry: Option<Entry>,
 }
 
-/// One thing that is wrong.
+/// One problem found in a lesson.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Remark {
     pub line: usize,
     pub text: String,
-    /// Whether the lesson cannot be read or run because of it.
+    /// Whether the problem prevents the lesson from being parsed or run.
     pub is_unusable: bool,
-    /// Whether it is right in [`Review::mended`].
+    /// Whether the problem is fixed in [`Review::mended`].
     pub is_mended: bool,
 }
 
-/// What lists a lesson on a site. It is displayed as one line of JSON.
+/// A lesson's entry in a site's `index.json`. It displays as one line of JSON.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Entry {
     pub about: String,
@@ -59,7 +61,7 @@ pub struct Entry {
 }
 
 impl Reviewer<'_> {
-    /// Checks the text of the file with this name. It runs every figure, so a page calls it in a worker.
+    /// Checks a lesson's text. This runs every figure, so the page calls it in a worker.
     pub fn review(&self, file: &str, text: &str) -> Review {
         let lesson = match Lesson::parse(text) {
             Ok(lesson) => lesson,
@@ -71,17 +73,17 @@ impl Reviewer<'_> {
         };
         let mut mended = text.to_string();
         let remark = |finding: &Finding| match &finding.what {
-            What::Number { claim, measured } => {
-                Remark::of(finding, mend(&mut mended, &lesson, claim, measured))
+            FindingKind::Number { claim, measured } => {
+                Remark::of(finding, fix_claim(&mut mended, &lesson, claim, measured))
             }
             _ => Remark::of(finding, false),
         };
         let findings = self.findings(&lesson);
         let mut remarks: Vec<Remark> = findings.iter().map(remark).collect();
-        // Results can add lines, so they come last, and from the end.
+        // Writing results can add lines, so it happens last, and from the bottom up.
         for (finding, remark) in findings.iter().zip(&mut remarks).rev() {
-            if let What::Results { measured, .. } = &finding.what {
-                remark.is_mended = mend_results(&mut mended, finding.line, measured);
+            if let FindingKind::Results { measured, .. } = &finding.what {
+                remark.is_mended = fix_results(&mut mended, finding.line, measured);
             }
         }
         Review { remarks, mended: (mended != text).then_some(mended), entry: Some(Entry::of(file, &lesson)) }
@@ -94,9 +96,9 @@ impl Reviewer<'_> {
         for student in 1..=self.students {
             let seed = seed_of(&format!("student {student}"));
             for found in examine(lesson, self.scenarios, self.jobs, Some(seed)) {
-                // What is wrong with the lesson's own seed too is said once.
+                // A problem that also occurs with the lesson's own seed is reported once.
                 if !findings.contains(&found) {
-                    let what = What::ForStudent { seed, what: Box::new(found.what) };
+                    let what = FindingKind::ForStudent { seed, what: Box::new(found.what) };
                     findings.push(Finding { what, line: found.line });
                 }
             }

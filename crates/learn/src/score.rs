@@ -1,11 +1,12 @@
-//! Points: each prediction and task is worth its `weight`. The page and the grader add them up alike.
+//! Scores. Each prediction and task is worth its `weight` in points. The page and the grader share this code,
+//! so their sums agree.
 
 use serde::{Deserialize, Serialize};
 
 /// Largest weight of one prediction, task or question.
 pub const WEIGHT_MAX: f64 = 1_000.0;
 
-/// How many parts are right, and what they are worth.
+/// The number of correct answers and the points earned, each with its maximum.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Score {
     pub right: u32,
@@ -15,7 +16,7 @@ pub struct Score {
 }
 
 impl Score {
-    /// The score of one part. Those of several are summed.
+    /// Returns the score of a single prediction, task or exercise. Sum these for a total.
     pub fn of_part(weight: f64, is_right: bool) -> Score {
         Score {
             right: is_right.into(),
@@ -25,7 +26,7 @@ impl Score {
         }
     }
 
-    /// The points from 0 to 100, with one decimal; none where there are no points to get.
+    /// Returns the score as a percentage with one decimal, or `None` if no points are available.
     pub fn percent(&self) -> Option<f64> {
         (self.points_max > 0.0).then(|| (self.points / self.points_max * 1e3).round() / 10.0)
     }
@@ -33,7 +34,7 @@ impl Score {
 
 impl std::iter::Sum for Score {
     fn sum<I: Iterator<Item = Score>>(scores: I) -> Score {
-        // Weights of 0.1 and 0.2 make 0.3, without what binary fractions add.
+        // Rounds away floating-point error, so that weights of 0.1 and 0.2 make 0.3.
         let add = |one: f64, other: f64| ((one + other) * 1e6).round() / 1e6;
         scores.fold(Score::default(), |sum, score| Score {
             right: sum.right + score.right,

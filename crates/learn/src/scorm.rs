@@ -19,21 +19,21 @@ use std::io::{Cursor, Write};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
-/// The content of files, by their paths in a site.
+/// File contents, keyed by path within a site.
 pub type Files = BTreeMap<String, Vec<u8>>;
 
-/// The file whose first line lists the site as it was built.
+/// The file whose first line lists all files of the built site.
 pub const LIST: &str = "service-worker.js";
-/// The largest package, before it is compressed.
+/// Maximum size of a SCORM package before compression, in bytes.
 pub const PACKAGE_BYTES_MAX: usize = 100 << 20;
 /// The longest title that SCORM 1.2 allows.
 const TITLE_CHARS_MAX: usize = 200;
 const FIRST_PAGE: &str = "lesson.html";
-/// The folders whose `index.json` lists what is in them. Teachers add and remove files there.
+/// The folders whose content is listed in an `index.json`. Teachers add and remove files there.
 const LISTING: [&str; 8] =
     ["lessons", "walkthroughs", "plans", "scenarios", "interviews", "challenges", "incidents", "texts"];
 
-/// Why there is no package.
+/// An error while building a SCORM package.
 #[derive(Debug, thiserror::Error)]
 pub enum PackError {
     #[error(
@@ -62,27 +62,27 @@ pub enum PackError {
     Zip(#[from] zip::result::ZipError),
 }
 
-/// The name that a lesson's package is saved under.
+/// Returns the file name of a lesson's SCORM package.
 pub fn file_name(lesson: &str) -> String {
     format!("{lesson}-scorm.zip")
 }
 
-/// The path of a lesson in a site.
+/// Returns the path of a lesson within a site.
 pub fn lesson_path(name: &str) -> String {
     format!("static/lessons/{name}.md")
 }
 
-/// The path of a lesson's image in a site.
+/// Returns the path of a lesson's image within a site.
 pub fn image_path(file: &str) -> String {
     format!("static/lessons/{file}")
 }
 
-/// The path of a scenario in a site.
+/// Returns the path of a scenario within a site.
 pub fn scenario_path(name: &str) -> String {
     format!("static/scenarios/{name}.json")
 }
 
-/// The paths of the files that a package takes from a site. `list` is the content of [`LIST`].
+/// Returns the paths of the site files that a package includes. `list` is the content of [`LIST`].
 pub fn site_files(list: &[u8]) -> Result<Vec<String>, PackError> {
     let read = || {
         let line = str::from_utf8(list).ok()?.lines().next()?;
@@ -94,12 +94,13 @@ pub fn site_files(list: &[u8]) -> Result<Vec<String>, PackError> {
     read().ok_or_else(|| PackError::Site(LIST.to_string()))
 }
 
-/// Makes the zip file. `site` has the lesson's file and all that it names, besides its own files.
+/// Builds a lesson's SCORM zip file. `site` must hold the built site, the lesson's file and every file that
+/// the lesson refers to.
 pub fn pack(name: &str, lesson: &Lesson, site: Files) -> Result<Vec<u8>, PackError> {
     pack_with_pass_mark(name, lesson, site, None)
 }
 
-/// The same, with the score from which on the lesson is passed, in per cent.
+/// Builds a lesson's SCORM zip file like [`pack`], with an optional pass mark in per cent.
 pub fn pack_with_pass_mark(
     name: &str,
     lesson: &Lesson,
@@ -129,7 +130,7 @@ pub fn pack_plan(plan: &Plan, site: Files, pass_mark: Option<u8>) -> Result<Vec<
     package(Activity { kind: "plan", name: &plan.name, title: &plan.title, pass_mark }, own, site)
 }
 
-/// The names of a plan's items that are files, each with its path in a site.
+/// Returns the name and site path of each plan item that is stored as a file.
 pub fn item_files(plan: &Plan) -> impl Iterator<Item = (&str, String)> {
     plan.items().filter_map(|item| item.work.file()).map(|(folder, name)| {
         let ending = if ["lessons", "walkthroughs"].contains(&folder) { "md" } else { "json" };
@@ -137,17 +138,17 @@ pub fn item_files(plan: &Plan) -> impl Iterator<Item = (&str, String)> {
     })
 }
 
-/// What the LMS shows and scores.
+/// The lesson or plan that the learning management system shows and scores.
 #[derive(Clone, Copy)]
 struct Activity<'a> {
-    /// `lesson` or `plan`.
+    /// The type of activity: `lesson` or `plan`.
     kind: &'static str,
     name: &'a str,
     title: &'a str,
     pass_mark: Option<u8>,
 }
 
-/// Adds the site as it was built to the activity's own files.
+/// Adds the built site and the manifest to the activity's own files, and zips them.
 fn package(activity: Activity, mut files: Files, mut site: Files) -> Result<Vec<u8>, PackError> {
     if let Some(mark) = activity.pass_mark.filter(|mark| *mark > 100) {
         return Err(PackError::PassMark(mark));
@@ -168,7 +169,7 @@ fn package(activity: Activity, mut files: Files, mut site: Files) -> Result<Vec<
     zipped(&files)
 }
 
-/// The lesson, its images and its scenarios.
+/// Collects a lesson's file, images and scenarios from the site.
 fn own_files(name: &str, lesson: &Lesson, site: &Files) -> Result<Files, PackError> {
     let take = |path: String, file: String| {
         let content = site.get(&path).cloned().ok_or(PackError::Missing(file))?;
@@ -194,11 +195,11 @@ fn write_pages(Activity { kind, name, .. }: Activity, files: &mut Files) -> Resu
         text.filter(|text| text.contains(part)).ok_or_else(|| PackError::Site(path.to_string()))
     };
     text("scorm.js", "LMSInitialize")?;
-    // Modules run in their order, and boot.js has to find scorm.js begun.
+    // Module scripts run in document order, and scorm.js must start before boot.js.
     let first = text("embed.html", "<script ")?
         .replacen("<html ", &format!("<html data-{kind}=\"{name}\" "), 1)
         .replacen("<script ", "<script type=\"module\" src=\"scorm.js\"></script><script ", 1);
-    // A package does not install itself on the host of an LMS.
+    // A package must not install its service worker on the host of an LMS.
     let installs = |line: &str| line.contains("afterwards.js") || line.contains("rel=\"manifest\"");
     let lines = text("index.html", "afterwards.js")?.split_inclusive('\n');
     let index: String = lines.filter(|line| !installs(line)).collect();
@@ -207,7 +208,8 @@ fn write_pages(Activity { kind, name, .. }: Activity, files: &mut Files) -> Resu
     Ok(())
 }
 
-/// Takes what the package lacks out of a folder's index. The lesson goes too: opened from the list, it would report nothing.
+/// Removes the files that the package lacks from a folder's index. Also removes the packaged lesson, which
+/// would report no score if opened from the list.
 fn shorten_index(folder: &str, lesson: &str, files: &mut Files) {
     let path = format!("static/{folder}/index.json");
     let index = files.get(&path).and_then(|bytes| parse_tree(str::from_utf8(bytes).ok()?).ok());
@@ -220,7 +222,8 @@ fn shorten_index(folder: &str, lesson: &str, files: &mut Files) {
     files.insert(path, Value::Array(entries).to_string().into_bytes());
 }
 
-/// Identifiers follow from the name alone: by them an LMS keeps students' attempts when a package is replaced.
+/// Returns the text of `imsmanifest.xml`. Identifiers depend only on the activity's name, so an LMS keeps
+/// students' attempts when a package is replaced.
 fn manifest(Activity { kind, name, title, pass_mark }: Activity, files: &Files) -> String {
     let mastery = pass_mark.map(|mark| format!("\n        <adlcp:masteryscore>{mark}</adlcp:masteryscore>"));
     let mastery = mastery.unwrap_or_default();

@@ -1,6 +1,6 @@
-//! A task: something to reach with what a figure offers.
+//! Tasks: goals that the reader achieves with a figure's controls.
 
-use super::claim::{Claim, Verdict};
+use super::claim::{Claim, ClaimResult};
 use super::text::{Inline, parts};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_report::coverage::why_undecided;
@@ -8,69 +8,70 @@ use faultline_report::expression::{Expression, ExpressionError};
 use faultline_scenario::Scenario;
 use faultline_scenario::fault::ScheduledFault;
 use faultline_scenario::script::Step;
-use faultline_search::{Attack, Quest, QuestError, find};
+use faultline_search::{Attack, SearchError, SearchRequest, find};
 use faultline_session::command::{Command, LoggedCommand};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// A condition, and how it is reached.
+/// A lesson's task: a success condition on a figure's run, with a reference solution.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Task {
     pub id: String,
-    /// The figure whose controls, switches and faults it is reached with, by name.
+    /// The ID of the figure whose controls, settings and faults the reader uses to solve the task.
     pub figure: String,
-    /// What is to be reached, in words.
+    /// The goal, as shown to the reader.
     pub goal: Vec<Inline>,
-    /// When it is: an expression over the report of the figure's run, at its end.
-    /// Empty if only the search counts.
+    /// The success condition: an expression over the final report of the figure's run. Empty if only the
+    /// fault search counts.
     pub reached: String,
-    /// The author's sentence for each condition of `reached`. An empty one joins its condition to the row before it.
+    /// The checklist text for each condition in `reached`. An empty text merges its condition into the
+    /// previous row.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub checklist: Vec<String>,
-    /// A search that the figure's first design must hold against, with the switches as they were set.
+    /// A fault search that the figure's first design must survive, with the reader's settings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub survives: Option<Box<Attack>>,
-    /// What is said when it is reached.
+    /// The success message.
     pub done: Vec<Inline>,
     pub solution: Attempt,
-    /// Other honest ways to reach it. What is said in the end must be true of them as well.
+    /// Alternative valid solutions. The success message must be true of their runs too.
     pub also: Vec<Attempt>,
-    /// What most try first, and which does not reach it.
+    /// The typical first attempt, which must not solve the task.
     pub naive: Option<Attempt>,
-    /// Points that it is worth.
+    /// The points that solving the task earns.
     pub weight: f64,
-    /// Whether it is left out of hand-ins and grades.
+    /// Whether the task is for practice only, and excluded from submissions and grades.
     pub is_practice: bool,
     pub line: usize,
 }
 
-/// What is done to a figure.
+/// A reader's inputs to a figure: settings, faults and script steps.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Attempt {
-    /// Its switches as they were set, by path.
+    /// The changed settings, keyed by path.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub changes: BTreeMap<String, Value>,
-    /// Faults that were begun.
+    /// The injected faults, with their times.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<ScheduledFault>,
-    /// Of a figure by hand: all steps, in place of its own.
+    /// For a scripted figure, the complete list of steps, which replaces the figure's own.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub steps: Option<Vec<Step>>,
 }
 
-/// A row of a task's checklist, as a run stands.
+/// One row of a task's checklist, evaluated against a run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ChecklistRow<'a> {
     pub sentence: &'a str,
-    /// The run's value for the row's first condition, with its unit.
+    /// The measured value, with its unit, for the first condition of this checklist row.
     pub measured: Option<(f64, &'static str)>,
     pub holds: bool,
 }
 
 impl Attempt {
-    /// The faults, as somebody begins them while the figure runs.
+    /// Converts the attempt's faults to session commands, in time order.
     pub fn commands(&self) -> Vec<LoggedCommand> {
         let mut faults: Vec<&ScheduledFault> = self.faults.iter().collect();
         faults.sort_by(|one, other| one.at_ms.total_cmp(&other.at_ms));
@@ -83,7 +84,8 @@ impl Attempt {
 }
 
 impl Task {
-    /// Its checklist for a run. There is none if the author wrote none.
+    /// Evaluates the task's checklist against a run's report. Returns no rows if the author wrote no
+    /// checklist.
     pub fn checklist_of(&self, report: &Value) -> Vec<ChecklistRow<'_>> {
         let conditions = Expression::parse(&self.reached).and_then(|reached| reached.conditions(report));
         let mut rows: Vec<ChecklistRow> = Vec::new();
@@ -100,17 +102,19 @@ impl Task {
         rows
     }
 
-    /// The numbers of a run that reached it, for those of the solution in what is then said: by their expression.
+    /// Returns the values from the reader's run that replace the solution's numbers in the success message,
+    /// keyed by expression.
     pub fn numbers_of(&self, report: &Value) -> BTreeMap<String, String> {
         let measured = |claim: &Claim| match claim.judge(report) {
-            Ok(Verdict::Other(measured)) => Some((claim.expression.clone(), measured)),
-            Ok(Verdict::Nothing) => Some((claim.expression.clone(), "–".to_string())),
+            Ok(ClaimResult::Other(measured)) => Some((claim.expression.clone(), measured)),
+            Ok(ClaimResult::Nothing) => Some((claim.expression.clone(), "–".to_string())),
             _ => None,
         };
         self.claims_when_done().into_iter().filter_map(measured).collect()
     }
 
-    /// What is said of its run to somebody who reached it.
+    /// Returns the numbers and statements in a task's success message that are verified against the task's
+    /// run.
     pub fn claims_when_done(&self) -> Vec<&Claim> {
         let mut claims = Vec::new();
         parts(&self.done, &mut |part| match part {
@@ -120,7 +124,8 @@ impl Task {
         claims
     }
 
-    /// Whether a run of its figure keeps `reached`, whatever became of operations that were not judged. Ask when the run has come to the figure's end.
+    /// Returns whether a finished run satisfies `reached`, even if all unchecked operations are assumed to be
+    /// violations.
     pub fn is_reached(&self, report: &Value) -> Result<bool, ExpressionError> {
         if self.reached.is_empty() {
             return Ok(true);
@@ -130,18 +135,21 @@ impl Task {
             && why_undecided(report, |worst| reached.holds(worst) == Ok(true)).is_none())
     }
 
-    /// The search that it asks for. Its seed is the same for every student, so that page and teacher grade alike.
-    pub fn quest(&self, scenario: &Scenario) -> Option<Quest> {
+    /// Returns the fault search that the task requires, if any. Its seed is fixed, so that the page and the
+    /// teacher grade alike.
+    pub fn quest(&self, scenario: &Scenario) -> Option<SearchRequest> {
         Some(self.survives.as_ref()?.on(Scenario { seed: 1, ..scenario.clone() }, 0))
     }
 
-    /// Whether the design of a run holds against that search, if there is one.
-    pub fn is_survived(&self, scenario: &Scenario) -> Result<bool, QuestError> {
+    /// Runs the task's fault search, and returns whether the design survives it. Returns `true` if the task
+    /// has no search.
+    pub fn is_survived(&self, scenario: &Scenario) -> Result<bool, SearchError> {
         let Some(quest) = self.quest(scenario) else { return Ok(true) };
-        Ok(find(Quest { shrinks: false, ..quest })?.has_held())
+        Ok(find(SearchRequest { shrinks: false, ..quest })?.has_held())
     }
 
-    /// All that it asks for, as its author wrote it.
+    /// Returns the task's success condition and its required guarantee under faults as text, for messages to
+    /// the author.
     pub fn asked(&self) -> String {
         match (&self.survives, self.reached.as_str()) {
             (None, reached) => reached.to_string(),

@@ -1,15 +1,15 @@
-//! The text of a lesson, as a tree that a view walks: no markup is left in it, and no HTML ever was.
+//! The syntax tree of a lesson's text, which views render. It contains no markup and no HTML.
 
 use super::claim::Claim;
 use super::files::Image;
 use super::formula::Formula;
 use serde::Serialize;
 
-/// A part of a text that stands by itself.
+/// A block-level element of a lesson's text.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Text {
-    /// Below the lesson's title: level 2 to 4.
+    /// A heading of level 2 to 4. Level 1 is the lesson's title.
     Heading {
         level: u8,
         text: Vec<Inline>,
@@ -21,14 +21,14 @@ pub enum Text {
     },
     Quote(Vec<Text>),
     Code(String),
-    /// Cells of its head, and of each row as many.
+    /// A table. Every row has as many cells as the header.
     Table {
         head: Vec<Vec<Inline>>,
         rows: Vec<Vec<Vec<Inline>>>,
     },
 }
 
-/// A part of a line.
+/// An inline element of a lesson's text.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Inline {
@@ -42,37 +42,38 @@ pub enum Inline {
         to: Address,
         line: usize,
     },
-    /// A word that the glossary explains; `term` is its entry.
+    /// A link to the glossary entry `term`.
     Term {
         text: Vec<Inline>,
         term: String,
         line: usize,
     },
-    /// Words in the colour of a thing of the figures.
+    /// Text in the colour that figures use for a client, a design or the initial values.
     Coloured {
         text: Vec<Inline>,
         colour: Colour,
     },
-    /// Something that is true of a run.
+    /// A statement that is checked against a run.
     Claim(Claim),
     Image(Image),
     Formula(Formula),
 }
 
-/// A thing that has a colour in figures.
+/// An entity that has its own colour in live figures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Colour {
-    /// A client of a script and the values that it writes, from 0.
+    /// A script's client, by zero-based index, and the values that it writes.
     Client(u8),
-    /// A design of a scenario, from 0.
+    /// A scenario's design, by zero-based index.
     Design(u8),
-    /// The values that the rows have at the start.
+    /// The initial values of the rows.
     Initial,
 }
 
 impl Colour {
-    /// Of what a link leads to: `client-1` to `client-4`, `design-1` to `design-4`, or `initial`.
+    /// Parses a link target that names a colour: `client-1` to `client-4`, `design-1` to `design-4`, or
+    /// `initial`.
     pub fn named(name: &str) -> Option<Colour> {
         let numbered = |thing: &str| {
             name.strip_prefix(thing)?.parse::<u8>().ok()?.checked_sub(1).filter(|index| *index < 4)
@@ -83,27 +84,27 @@ impl Colour {
     }
 }
 
-/// Where a link leads.
+/// The target of a link.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Address {
-    /// Begins with `https://`.
+    /// An external URL, starting with `https://`.
     Web(String),
-    /// A page of this site, from its `#/` on.
+    /// A page of this site, as a URL fragment starting with `#/`.
     Page(String),
     /// Another lesson, by name.
     Lesson(String),
 }
 
 impl Address {
-    /// The name of the scenario that it opens, if it opens one.
+    /// Returns the name of the scenario that the link opens, or `None` for any other link.
     pub fn scenario(&self) -> Option<&str> {
         let Address::Page(page) = self else { return None };
         page.strip_prefix("#/s/")
     }
 }
 
-/// The words of a line without what marks them.
+/// Returns the plain text of a line, without formatting.
 pub fn words(line: &[Inline]) -> String {
     let mut text = String::new();
     add_words(line, &mut text);
@@ -126,7 +127,7 @@ fn add_words(line: &[Inline], text: &mut String) {
     }
 }
 
-/// Shows every line of a text, in order.
+/// Calls `see` for every line of a text, in order.
 pub fn lines<'a>(text: &'a [Text], see: &mut impl FnMut(&'a [Inline])) {
     for part in text {
         match part {
@@ -141,7 +142,7 @@ pub fn lines<'a>(text: &'a [Text], see: &mut impl FnMut(&'a [Inline])) {
     }
 }
 
-/// Lets every claim of a line be changed.
+/// Calls `change` for every number or statement in a line that is verified against a run.
 pub fn change_claims(line: &mut [Inline], change: &mut impl FnMut(&mut Claim)) {
     for part in line {
         match part {
@@ -155,7 +156,7 @@ pub fn change_claims(line: &mut [Inline], change: &mut impl FnMut(&mut Claim)) {
     }
 }
 
-/// Shows every part of a line, with what it holds.
+/// Calls `see` for every inline element of a line, including nested elements.
 pub fn parts<'a>(line: &'a [Inline], see: &mut impl FnMut(&'a Inline)) {
     for part in line {
         see(part);

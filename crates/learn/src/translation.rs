@@ -1,25 +1,31 @@
-//! Which texts of a site can be translated, and how they get into its data files. `docs/translating.md` has the format.
+//! Finds a site's translatable texts, and applies translations to its data files. `docs/authoring/translating.md` has
+//! the format.
 
 use crate::lesson::Lesson;
+use crate::notation::Notation;
 use faultline_scenario::document::parse_tree;
-use faultline_texts::{content, stamp};
+use faultline_texts::{MARKS, TAG, content, stamp};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// Where a site has its translations.
+/// The folder that holds a site's translations.
 pub const FOLDER: &str = "static/texts";
-/// The area of the texts in `en.json`, which have keys of their own.
+/// The name of the group of translations for the user interface: the texts in `en.json`, which have their own
+/// keys.
 pub const INTERFACE: &str = "interface";
 pub const SETTINGS: &str = "settings";
 pub const SCENARIOS: &str = "scenarios";
+/// The area of [`faultline_texts::name`].
+const NAMES: &str = "names";
 const GLOSSARY: &str = "glossary";
 const FIRST_MINUTE: &str = "first-minute";
 const OF_SETTINGS: &str = "static/switches.json";
 const OF_GLOSSARY: &str = "static/glossary.json";
 const OF_FIRST_MINUTE: &str = "static/scenarios/first-minute.json";
 
-/// How the paths of data files begin, their area, and the fields whose texts people read. Names of designs and parts are
-/// not among them, because expressions and hand-ins refer to those.
+/// For each translatable data file: its path prefix, its translation area, and its human-readable fields.
+/// Names of designs and parts are excluded, because expressions and submissions refer to them. They are translated
+/// where they are shown.
 const FILES: [(&str, &str, &[&str]); 8] = [
     (OF_SETTINGS, SETTINGS, &["label", "help", "part"]),
     (OF_GLOSSARY, GLOSSARY, &["term", "means", "products"]),
@@ -31,11 +37,11 @@ const FILES: [(&str, &str, &[&str]); 8] = [
     ("static/remedies.json", "remedies", &["label"]),
 ];
 
-/// One English text.
+/// An English source text to translate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Source {
     pub area: &'static str,
-    /// Its key in a translation's file, with its stamp.
+    /// The text's key in a translation file, ending in a hash of the English text.
     pub key: String,
     pub english: String,
 }
@@ -45,28 +51,40 @@ impl Source {
         Source { area, key: format!("{key}#{:08x}", stamp(english)), english: english.to_string() }
     }
 
-    /// A lesson as a whole. Its translation is the path of a file below [`FOLDER`].
+    /// Creates the source entry for a whole lesson. Its translation is the path of a file under [`FOLDER`].
     pub fn of_lesson(name: &str, english: &str) -> Source {
         Source::new("lesson files", &lesson_key(name), english)
     }
 
-    /// The name of the lesson that it is.
+    /// Returns the lesson's name if this entry stands for a whole lesson.
     pub fn lesson(&self) -> Option<&str> {
         self.key.split('#').next()?.strip_prefix("lesson-file.")
     }
+}
+
+/// Parses the translation file for the language `tag` into pairs of key and text, including the tag itself
+/// and the number separators. Returns `None` if the file is not a JSON object.
+pub fn texts_of(tag: &str, file: &str) -> Option<Vec<(String, String)>> {
+    let (tree, notation) = (parse_tree(file).ok()?, Notation::of(tag).unwrap_or_default());
+    let texts =
+        tree.as_object()?.iter().filter_map(|(key, text)| Some((key.clone(), text.as_str()?.to_string())));
+    let marks = String::from_iter([notation.decimal, notation.thousands]);
+    Some(texts.chain([(TAG.to_string(), tag.to_string()), (MARKS.to_string(), marks)]).collect())
 }
 
 fn lesson_key(name: &str) -> String {
     format!("lesson-file.{name}")
 }
 
-/// The file with a lesson in the language that is spoken, if one was made of this English text.
+/// Returns the path of a lesson's translation into the current language, if one exists for this exact English
+/// text.
 pub fn lesson_file(name: &str, english: &str) -> Option<String> {
     let file = content(&lesson_key(name), english);
     (file != english).then(|| format!("{FOLDER}/{file}"))
 }
 
-/// Visits each text of a data file with its area.
+/// Calls `visit` with each translatable text of a data file, and the group of translations that it belongs
+/// to.
 fn each_text(path: &str, file: &mut Value, visit: &mut dyn FnMut(&'static str, &mut String)) {
     fn below(value: &mut Value, fields: &[&str], is_read: bool, visit: &mut dyn FnMut(&mut String)) {
         match value {
@@ -94,7 +112,8 @@ fn each_text(path: &str, file: &mut Value, visit: &mut dyn FnMut(&'static str, &
     }
 }
 
-/// A file of the site in the language that is spoken. Other files, and broken ones, stay as they are.
+/// Translates a site file into the current language. Files that are not translatable or not valid JSON are
+/// returned unchanged.
 pub fn localise(path: &str, text: String) -> String {
     let is_data = FILES.iter().any(|(begin, ..)| path.starts_with(begin));
     let Some(english) = is_data.then(|| parse_tree(&text).ok()).flatten() else { return text };
@@ -116,7 +135,36 @@ pub fn localise(path: &str, text: String) -> String {
     file.to_string()
 }
 
-/// Every text of a site, each once. `read` gives one of its files by its path.
+/// Collects the names of designs, parts, nodes and regions in `value`, which is the value of `field`.
+fn collect_names(field: &str, value: &Value, all: &mut Vec<Source>) {
+    match value {
+        Value::String(name) if field == "name" && !name.trim().is_empty() => {
+            all.push(Source::new(NAMES, NAMES, name));
+        }
+        Value::Array(items) => items.iter().for_each(|item| collect_names("", item, all)),
+        Value::Object(fields) => {
+            for (inner, value) in fields {
+                collect_names(if field == "names" { "name" } else { inner.as_str() }, value, all);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Collects the names that a lesson's figures introduce.
+fn collect_names_of_figures(lesson: &Lesson, all: &mut Vec<Source>) {
+    for live in lesson.figures() {
+        if let Some(design) = &live.figure.design {
+            collect_names("design", design, all);
+        }
+        for (_, value) in live.figure.changes.iter().filter(|(path, _)| path.ends_with(".name")) {
+            collect_names("name", value, all);
+        }
+    }
+}
+
+/// Returns every translatable text of a site, without duplicates. `read` returns a site file's content by
+/// path.
 pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
     let tree = |path: &str| read(path).and_then(|text| parse_tree(&text).ok()).unwrap_or_default();
     let listed = |folder: &str| -> Vec<String> {
@@ -145,22 +193,27 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
     let switches = tree(OF_SETTINGS);
     let units = switches.as_array().into_iter().flatten().filter_map(|switch| switch["unit"].as_str());
     all.extend(units.map(|unit| Source::new(SETTINGS, SETTINGS, unit)));
+    for file in listed("scenarios") {
+        collect_names("clusters", &tree(&format!("static/scenarios/{file}"))["clusters"], &mut all);
+    }
     for file in listed("lessons") {
-        let is_english = |text: &String| {
-            Lesson::parse(text)
-                .ok()
-                .and_then(|lesson| lesson.language)
-                .is_none_or(|tag| tag.starts_with("en"))
-        };
-        let english = read(&format!("static/lessons/{file}")).filter(is_english);
-        all.extend(english.map(|english| Source::of_lesson(file.trim_end_matches(".md"), &english)));
+        let Some(text) = read(&format!("static/lessons/{file}")) else { continue };
+        let lesson = Lesson::parse(&text).ok();
+        let language = lesson.as_ref().and_then(|lesson| lesson.language.as_deref());
+        if language.is_none_or(|tag| tag.starts_with("en")) {
+            all.push(Source::of_lesson(file.trim_end_matches(".md"), &text));
+            if let Some(lesson) = &lesson {
+                collect_names_of_figures(lesson, &mut all);
+            }
+        }
     }
     let mut seen = BTreeSet::new();
     all.retain(|source| seen.insert(source.key.clone()));
     all
 }
 
-/// Why a text cannot stand for an English one. A language may do without a choice of forms, but not without a value.
+/// Checks a translation's placeholders against the English text, and returns the problem, if any. A
+/// translation may omit a placeholder that selects a word form, but not one that inserts a value.
 pub fn problem(english: &str, translated: &str) -> Option<String> {
     fn places(text: &str) -> impl Iterator<Item = (&str, bool)> + Clone {
         let places = text.split('{').skip(1).filter_map(|rest| Some(rest.split_once('}')?.0));
@@ -175,7 +228,8 @@ pub fn problem(english: &str, translated: &str) -> Option<String> {
     places(english).find(lacks).map(|(name, _)| format!("it lacks {{{name}}}"))
 }
 
-/// Why a lesson cannot stand for an English one: hand-ins of both are graded against the English one.
+/// Checks a translated lesson, and returns the problem, if any. The graded content must match, because all
+/// submissions are graded against the English lesson.
 pub fn problem_of_lesson(english: &str, translated: &str, language: &str) -> Option<String> {
     let translated = match Lesson::parse(translated) {
         Ok(lesson) => lesson,

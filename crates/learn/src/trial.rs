@@ -1,4 +1,4 @@
-//! Runs a figure to its end without a page, with what somebody did to it.
+//! Runs a figure to its end without a page, with a reader's settings, faults and steps.
 
 use super::figure::{Figure, FigureError, steps_to};
 use super::task::Attempt;
@@ -15,13 +15,13 @@ use faultline_session::command::{Command, LoggedCommand};
 use faultline_session::frame::Figures;
 use faultline_session::frames::figures;
 use faultline_session::link::{LinkError, ShareLink};
-use faultline_session::unknown_names::warnings;
+use faultline_session::warnings::warnings;
 use faultline_sweep::path::tree_of;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use thiserror::Error;
 
-/// Why something cannot be done to a figure.
+/// The reason why a reader's inputs cannot be applied to a figure.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum TrialError {
     #[error("{0}")]
@@ -38,33 +38,33 @@ pub enum TrialError {
     NoScript,
 }
 
-/// What is run: all that makes a run, of a figure with what was done to it.
+/// A validated run of a figure with a reader's inputs, ready to execute.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Trial {
     run: ShareLink,
     end: SimTime,
 }
 
-/// What came of it.
+/// The results of running a figure to its end.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Outcome {
-    /// Of the run at the figure's end: [`RunReport`] as JSON.
+    /// The final [`RunReport`], as JSON.
     pub report: Value,
-    /// Where it was asked for.
+    /// The trace hash at the requested simulated time.
     pub trace_hash: u64,
-    /// What the page shows above each design at the end.
+    /// The final metrics that the page shows above each design.
     pub figures: Vec<Figures>,
-    /// What `faultline run` would warn of, such as a fault that names no node.
+    /// The warnings that `faultline run` would print, such as for a fault that matches no node.
     pub warnings: Vec<String>,
     /// The scenario that was run.
     pub scenario: Scenario,
-    /// Steps of its script that did not get what they expect.
+    /// The script steps whose expectations failed.
     pub unmet: Vec<Unmet>,
 }
 
 impl Trial {
-    /// Of a figure of this scenario, as it stands or with another seed; with its switches set to these values, and
-    /// these commands given. What the figure does not offer is refused.
+    /// Prepares a figure's run with an optional seed, changed settings and commands. Fails if the figure does
+    /// not offer one of the settings or faults.
     pub fn new(
         figure: &Figure,
         scenario: &Scenario,
@@ -89,7 +89,7 @@ impl Trial {
         Ok(Trial { run, end })
     }
 
-    /// Of an attempt, as lessons describe them.
+    /// Prepares a figure's run with the inputs of an [`Attempt`].
     pub fn of(
         figure: &Figure,
         scenario: &Scenario,
@@ -100,7 +100,8 @@ impl Trial {
             .with_steps(figure, attempt.steps.as_deref())
     }
 
-    /// The same with these steps in place of the figure's own, if there are any. What the figure does not offer is refused.
+    /// Replaces the script's steps with `steps`, if given. Fails if the figure does not offer one of the
+    /// steps.
     pub fn with_steps(
         mut self,
         figure: &Figure,
@@ -116,17 +117,18 @@ impl Trial {
         Ok(self)
     }
 
-    /// What is run, for whoever runs it elsewhere.
+    /// Returns the scenario, seed and commands, for running the trial elsewhere.
     pub fn run(&self) -> &ShareLink {
         &self.run
     }
 
-    /// Where it counts. A run with a script counts at its own end, which comes earlier than this.
+    /// Returns the simulated time at which the run is evaluated. A scripted run is evaluated earlier, when
+    /// its script ends.
     pub fn end(&self) -> SimTime {
         self.end
     }
 
-    /// Runs to the figure's end. The hash is that of the run at `hash_at`, or at its end.
+    /// Runs to the figure's end. The trace hash is taken at `hash_at`, or at the end if that is `None`.
     pub fn outcome(&self, hash_at: Option<SimTime>) -> Outcome {
         let ShareLink { scenario, seed, commands, .. } = self.run.clone();
         let session = Session::open(scenario, Some(seed), commands, None);
@@ -147,16 +149,17 @@ impl Trial {
     }
 }
 
-/// The scenario of a figure by hand, as its reader left it. `own` is the result of [`Figure::applied_to`].
+/// Restores the scenario of a scripted figure as the reader left it. `own` is the result of
+/// [`Figure::applied_to`].
 ///
 /// # Errors
-/// If the figure does not offer all of the attempt, as after a change of the lesson.
+/// Fails if the figure no longer offers everything in the attempt, for example after the lesson was edited.
 pub fn resumed(figure: &Figure, own: &Scenario, attempt: &Attempt) -> Result<Scenario, TrialError> {
     let applied = Figure { changes: BTreeMap::new(), ..figure.clone() };
     Ok(Trial::of(&applied, own, None, attempt)?.run.scenario)
 }
 
-/// Whether a figure lets its reader do all this.
+/// Checks that the figure offers all the changed settings and injected faults.
 fn offers(
     figure: &Figure,
     scenario: &Scenario,

@@ -19,7 +19,7 @@ use serde_json::Value;
 /// One screen of a walkthrough.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step<'a> {
-    /// The title in lower-case words joined by hyphens, as addresses have it.
+    /// The step's URL slug: its title in lower-case words joined by hyphens.
     pub id: String,
     pub title: &'a [Inline],
     /// The interviewer's question.
@@ -30,22 +30,23 @@ pub struct Step<'a> {
     pub figures: Vec<&'a LiveFigure>,
 }
 
-/// The four answers of a whole run, and the values of its figure's `measures`.
+/// The headline results of a run (availability, correctness, latency and cost), and the values of its
+/// figure's `measures`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RunResults {
     /// The share of the requests that got an answer, 0 to 1.
     pub answered: Option<f64>,
     pub right: Correctness,
-    /// Of reads or of writes, whichever are slower.
+    /// The 99th-percentile latency of reads or of writes, whichever is higher.
     pub p99_ms: Option<f64>,
     pub usd_per_month: f64,
-    /// By label. A measure of which the run had nothing is left out.
+    /// The label and value of each custom measure. Measures without a value in the run are omitted.
     #[serde(default)]
     pub measures: Vec<(String, f64)>,
 }
 
-/// The steps of a walkthrough. Text before the first heading is in none of them.
+/// Splits a walkthrough into steps. Text before the first heading belongs to no step.
 pub fn steps(lesson: &Lesson) -> Vec<Step<'_>> {
     let mut steps: Vec<Step> = Vec::new();
     for block in &lesson.blocks {
@@ -77,7 +78,7 @@ impl<'a> Step<'a> {
     }
 }
 
-/// What keeps a lesson from being shown as a walkthrough.
+/// Returns the problems that prevent a lesson from being shown as a walkthrough.
 pub(super) fn flaws(lesson: &Lesson) -> Vec<Mistake> {
     let (steps, mut found) = (steps(lesson), Vec::new());
     let mut note =
@@ -134,7 +135,7 @@ pub(super) fn flaws(lesson: &Lesson) -> Vec<Mistake> {
 }
 
 impl RunResults {
-    /// Of the first design of a figure's run.
+    /// Extracts the results of the first design from a figure's run.
     pub(super) fn of(figure: &Figure, outcome: &Outcome) -> RunResults {
         let figures = &outcome.figures[0];
         let rounded = |value: f64, scale: f64| (value * scale).round() / scale;
@@ -155,13 +156,14 @@ impl RunResults {
         self.measures.iter().find(|(own, _)| own == label).map(|(_, value)| *value)
     }
 
-    /// As a TOML table on one line.
+    /// Formats the results as an inline TOML table.
     pub(super) fn written(&self) -> String {
         toml_of(&serde_json::to_value(self).expect("it has text keys"))
     }
 }
 
-/// TOML writes strings and numbers as JSON does. It has no null.
+/// Formats JSON as inline TOML. Strings and numbers look alike in both, and null fields are omitted because
+/// TOML has no null.
 fn toml_of(value: &Value) -> String {
     match value {
         Value::Object(fields) => {

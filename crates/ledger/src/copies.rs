@@ -1,46 +1,51 @@
-//! The writes that each derived copy is owed: which wait, which are missing, and which came twice.
+//! Tracks the writes that each derived copy is owed: which are pending, which are missing, and which arrived
+//! twice.
 //!
-//! A write is owed to the copies that the wires lead to from the parts which it has passed, once its source of truth has it or its
-//! client was told so. It is missing at a copy when no place on the way there holds it. It stops being missing if it arrives after
-//! all, or if the source of truth loses it too.
+//! A write becomes owed once its source of truth has it or its client has the acknowledgement. It is owed to
+//! every copy that is wired to a part through which it has passed. It is missing at a copy when no holder on
+//! the route to that copy has it. It stops being missing if it arrives after all, or if the source of truth
+//! loses it too.
 
 use crate::id_set::IdSet;
-use crate::plan::{Copies, Places, Plan, each_of};
+use crate::plan::{Copies, HolderSet, Plan, each_of};
 use crate::survey::Survey;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::holding::Custody;
 use faultline_workload::operation::KeyId;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How a derived copy stands.
+/// Counts of the writes that one derived copy has applied, still awaits, or lacks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CopyCounts {
-    /// Writes that have taken effect there.
+    /// Number of writes that have taken effect at the derived copy.
     pub applied: u64,
-    /// Writes that are on their way.
+    /// Number of writes that are still on the way to the derived copy.
     pub waiting: u64,
-    /// Writes that will never arrive, or that the copy has lost again.
+    /// Number of writes that will never reach the derived copy, or that the copy has lost again.
     pub missing: u64,
-    /// Writes that took effect more than once, and their effects after the first.
+    /// Number of writes that took effect more than once. `extra_effects` counts their effects after the
+    /// first.
     pub repeated: u64,
     pub extra_effects: u64,
-    /// Writes that took effect there, and that the source of truth has lost.
+    /// Number of writes that took effect at the derived copy, but that the source of truth has lost.
     pub orphaned: u64,
 }
 
-/// One write on its way to the copies.
+/// The progress of one write towards the derived copies.
 #[derive(Clone)]
 struct Delivery {
     key: KeyId,
-    /// When it became owed. Before that, when the ledger first heard of it.
+    /// The time from which the derived stores have been due to receive the write. Before that, when the write
+    /// was first seen.
     since: SimTime,
     is_committed: bool,
-    /// The copies that its wires lead to; those of them that wait for it; those that lack it.
+    /// The derived stores that the write can reach. `due` are those still waiting for it, and `missing` those
+    /// that lack it.
     reach: Copies,
     due: Copies,
     missing: Copies,
-    held_by: Places,
+    held_by: HolderSet,
 }
 
 #[derive(Clone, Default)]
@@ -52,20 +57,20 @@ struct Account {
 
 #[derive(Clone)]
 pub(crate) struct Deliveries {
-    /// By write.
+    /// The progress of each tracked write towards the derived stores, by write id.
     open: BTreeMap<u64, Delivery>,
-    /// By copy.
+    /// The counts and applied write ids of each derived copy.
     accounts: Vec<Account>,
-    /// The writes that each service works on, by its node and the request.
+    /// The ids of the writes that services are handling, by node and request.
     handled: BTreeMap<(NodeId, u64), Vec<u64>>,
-    /// Writes that are due at a copy, and not known to be on the way there.
+    /// The ids of writes that a derived store awaits, but that no node is known to be delivering.
     doubted: BTreeSet<u64>,
     pub has_new_doubt: bool,
-    /// By row, write, origin and destination: writes of a primary that another primary has not got yet.
+    /// Writes that one primary has not yet replicated to another, as (row, write id, origin, destination).
     unreplicated: BTreeSet<(KeyId, u64, usize, usize)>,
-    /// Writes that arrived at a primary which had a write of its own to the row that the sender did not know of.
+    /// Number of writes that reached a primary which had a concurrent write of its own to the same row.
     pub conflicts: u64,
-    /// Deliveries added since the last compaction.
+    /// Number of writes added to the delivery tracking since its last compaction.
     pub added: usize,
 }
 
@@ -95,7 +100,8 @@ impl Deliveries {
         self.open.len() + self.handled.len() + self.unreplicated.len()
     }
 
-    /// When the write became owed that has waited longest for a copy.
+    /// Returns since when a derived store has awaited its oldest outstanding write, or `None` if it awaits
+    /// none.
     pub fn oldest_waiting(&self, copy: usize) -> Option<SimTime> {
         self.open
             .values()
@@ -104,25 +110,26 @@ impl Deliveries {
             .min()
     }
 
-    /// The rows with a write that a copy waits for.
+    /// Returns the rows with a write that a derived store still awaits.
     pub fn waiting_rows(&self) -> impl Iterator<Item = KeyId> + '_ {
         self.open.values().filter(|open| open.is_committed && open.due != 0).map(|open| open.key)
     }
 
-    /// The copies at which a write has taken effect.
+    /// Returns the derived copies at which a write has taken effect.
     pub fn applied_at(&self, id: u64) -> Copies {
         (0..self.accounts.len())
             .filter(|copy| self.accounts[*copy].applied.contains(id))
             .fold(0, |all, copy| all | 1 << copy)
     }
 
-    /// The copies that the wires lead to from where a write has been.
+    /// Returns the derived stores that are reachable from the components that a write has passed through.
     pub fn reach_of(&self, id: u64) -> Copies {
         self.open.get(&id).map_or(0, |open| open.reach)
     }
 
-    /// Some places hold a write, from which the wires lead to these copies.
-    pub fn hold(&mut self, (key, id): (KeyId, u64), places: Places, reach: Copies, now: SimTime) {
+    /// Records that the components in `places` hold a write, and can deliver it to the derived stores in
+    /// `reach`.
+    pub fn hold(&mut self, (key, id): (KeyId, u64), places: HolderSet, reach: Copies, now: SimTime) {
         let new = reach & !self.reach_of(id);
         let due = if new == 0 { 0 } else { new & !self.applied_at(id) };
         if new != 0 {
@@ -138,7 +145,7 @@ impl Deliveries {
         }
     }
 
-    /// A service works on a write as a part of a request.
+    /// Records that a service is handling a write as part of a request.
     pub fn handle(&mut self, node: NodeId, request: u64, id: u64) {
         let writes = self.handled.entry((node, request)).or_default();
         if !writes.contains(&id) {
@@ -146,7 +153,8 @@ impl Deliveries {
         }
     }
 
-    /// A service is done with a request. If that surely had no effect, another service may still take it.
+    /// Records that a service has answered a request. If the request certainly had no effect, another service
+    /// may still take its writes.
     pub fn answer(&mut self, plan: &Plan, node: NodeId, request: u64, is_refused: bool) {
         for id in self.handled.remove(&(node, request)).unwrap_or_default() {
             if is_refused && self.open.get(&id).is_some_and(|open| !open.is_committed) {
@@ -156,7 +164,8 @@ impl Deliveries {
         }
     }
 
-    /// The source of truth has a write, or its client was told that it is done.
+    /// Starts expecting a write at the derived stores, because its source of truth has stored it or its
+    /// client has the acknowledgement.
     pub fn commit(&mut self, plan: &Plan, id: u64, now: SimTime) {
         let Some(open) = self.open.get_mut(&id).filter(|open| !open.is_committed) else { return };
         (open.is_committed, open.since) = (true, now);
@@ -164,7 +173,7 @@ impl Deliveries {
         self.release(plan, id, 0);
     }
 
-    /// The source of truth has lost a write, so no copy is owed it.
+    /// Stops expecting a write at the derived stores, because the source of truth has lost it.
     pub fn cancel(&mut self, id: u64) {
         let Some(open) = self.open.get_mut(&id).filter(|open| open.is_committed) else { return };
         each_of(open.due).for_each(|copy| self.accounts[copy].counts.waiting -= 1);
@@ -172,8 +181,8 @@ impl Deliveries {
         (open.is_committed, open.due, open.missing) = (false, open.due | open.missing, 0);
     }
 
-    /// Some places no longer hold a write.
-    pub fn release(&mut self, plan: &Plan, id: u64, places: Places) {
+    /// Records that the components in `places` no longer hold a write.
+    pub fn release(&mut self, plan: &Plan, id: u64, places: HolderSet) {
         let Some(open) = self.open.get_mut(&id) else { return };
         open.held_by &= !places;
         if open.is_astray(plan) {
@@ -182,8 +191,9 @@ impl Deliveries {
         }
     }
 
-    /// Some places may have lost any write. If a process has ended, it works on no request any more.
-    pub fn discard(&mut self, plan: &Plan, places: Places, ended: Option<NodeId>) {
+    /// Records that the components in `places` may have lost any write. If the process `ended` has stopped,
+    /// its requests are dropped too.
+    pub fn discard(&mut self, plan: &Plan, places: HolderSet, ended: Option<NodeId>) {
         self.handled.retain(|(node, _), _| Some(*node) != ended);
         for (id, open) in self.open.iter_mut().filter(|(_, open)| open.held_by & places != 0) {
             open.held_by &= !places;
@@ -194,7 +204,8 @@ impl Deliveries {
         }
     }
 
-    /// A write has taken effect at a copy. If that is its first effect there, returns how long it was owed.
+    /// Records that a write took effect at a derived store. Returns the delivery delay, or `None` for a
+    /// duplicate.
     pub fn apply(&mut self, copy: usize, id: u64, now: SimTime) -> Option<SimDuration> {
         let Account { counts, applied, repeated } = &mut self.accounts[copy];
         if !applied.insert(id) {
@@ -219,14 +230,15 @@ impl Deliveries {
         self.doubted.iter().filter_map(|id| self.open.get(id)).map(|open| open.key)
     }
 
-    /// Decides the doubts. `is_stored` says whether a copy has a write although its writer has not heard so.
+    /// Decides from a search of all nodes and messages which writes will never reach their derived stores.
+    /// `is_stored` tells whether such a store has a write that its writer has not seen confirmed.
     pub fn conclude(&mut self, plan: &Plan, survey: &Survey, is_stored: &dyn Fn(usize, KeyId, u64) -> bool) {
         self.has_new_doubt = false;
         if self.doubted.is_empty() {
             return;
         }
-        // By write: where it rests, and where it is under way.
-        let mut found: BTreeMap<u64, (Places, Places)> =
+        // For each write: the holders that store it, and those to which a message carries it.
+        let mut found: BTreeMap<u64, (HolderSet, HolderSet)> =
             self.doubted.iter().map(|id| (*id, (0, 0))).collect();
         for item in survey.all() {
             if let Some((resting, moving)) = found.get_mut(&item.id()) {
@@ -266,12 +278,13 @@ impl Deliveries {
         }
     }
 
-    /// A primary has taken a write that it sends to other primaries.
+    /// Records that a primary has accepted a write that it replicates to the primaries in `peers`.
     pub fn originate(&mut self, (key, id): (KeyId, u64), origin: usize, peers: impl Iterator<Item = usize>) {
         self.unreplicated.extend(peers.map(|peer| (key, id, origin, peer)));
     }
 
-    /// A primary has applied the write of another one.
+    /// Records that the primary `at` has applied another primary's write, and counts a conflict if it has a
+    /// concurrent write.
     pub fn replicate(&mut self, (key, id): (KeyId, u64), at: usize) {
         let of_write = self.unreplicated.range((key, id, 0, 0)..=(key, id, usize::MAX, usize::MAX));
         let Some(sent) = of_write.copied().find(|(.., to)| *to == at) else { return };
@@ -282,7 +295,7 @@ impl Deliveries {
             u64::from(of_row.any(|(_, other, from, to)| (*from, *to) == (at, sent.2) && is_due(other)));
     }
 
-    /// Forgets the writes that no copy waits for and that nobody holds. `held` is sorted.
+    /// Forgets the writes that no derived store awaits and that no node holds. `held` is sorted.
     pub fn compact(&mut self, held: &[u64], oldest_request: SimTime) {
         self.added = 0;
         let mut missing = 0;
@@ -297,11 +310,13 @@ impl Deliveries {
     }
 }
 
-/// Missing writes that are remembered in case that they arrive after all. Further ones are only counted.
+/// Maximum number of writes missing from derived stores that are tracked in case they still arrive. Further
+/// ones are only counted.
 const MISSING_MAX: usize = 65_536;
 
 impl Delivery {
-    /// Whether a copy waits for it that no known holder leads to.
+    /// Returns whether some derived store awaits this write, although no node known to hold it has a route to
+    /// that store.
     fn is_astray(&self, plan: &Plan) -> bool {
         self.is_committed && each_of(self.due).any(|copy| self.held_by & plan.copies[copy].route == 0)
     }

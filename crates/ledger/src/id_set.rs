@@ -1,17 +1,18 @@
-//! A set of the identities of recent writes, in bounded memory.
+//! A set of recent write ids, in bounded memory.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Words of one generation. A word has 64 successive operations of one client, so the set spans about a million operations at
-/// least. That is more than a binlog keeps, which is the longest replay.
+/// Maximum number of 64-bit words in one generation of the id set. A word covers 64 successive operations of
+/// one client, so the set spans at least about a million operations. That exceeds the longest replay, which
+/// is a whole binlog.
 const WORDS_MAX: usize = 16_384;
 
 #[derive(Clone, Default)]
 pub(crate) struct IdSet {
     newer: Rc<BTreeMap<u64, u64>>,
     older: Rc<BTreeMap<u64, u64>>,
-    /// Whether a generation was dropped, so that `contains` can miss an old identity.
+    /// Whether a generation was dropped, so that `contains` can miss an old id.
     pub has_dropped: bool,
 }
 
@@ -22,7 +23,7 @@ impl IdSet {
         has(&self.newer) || has(&self.older)
     }
 
-    /// Returns false if the identity was there.
+    /// Adds an id to the set. Returns false if it was already present.
     pub fn insert(&mut self, id: u64) -> bool {
         if self.contains(id) {
             return false;

@@ -1,5 +1,8 @@
 //! The write ledger: follows every write from its first holder to its source of truth and its derived copies.
 //!
+//! This crate decides which acknowledged writes a run has lost. `faultline_check::ledger` only holds the resulting counts.
+//! The command `faultline ledger` lists the writes of one healed partition, and classifies them with `faultline_check::split`.
+//!
 //! A loss is an event. Looking at the stores now and then cannot find it, because the next write erases the evidence. So
 //! roles [report](faultline_engine::custody) when they begin and cease to hold a write, and the ledger decides at that moment.
 //!

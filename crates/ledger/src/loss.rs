@@ -5,7 +5,7 @@ use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::operation::KeyId;
 use serde::{Deserialize, Serialize};
 
-/// Why the last holder of a write gave it up.
+/// The reason why an acknowledged write was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LossCause {
@@ -20,30 +20,31 @@ pub enum LossCause {
     /// The write was only in the memory of a process that ended.
     Crash,
     DiskLost,
-    /// A log or a backup store dropped it as too old.
+    /// A log or a backup store deleted the write as too old.
     Retention,
-    /// A consumer moved past it without storing it.
+    /// A consumer moved past the write without storing it.
     Skipped,
     DeadLetter,
-    /// Its prepared transaction was rolled back.
+    /// The write's prepared transaction was rolled back.
     RolledBack,
-    /// The row went to other nodes, which do not have the write.
+    /// The row moved to other nodes, which do not have the write.
     Moved,
     HintExpired,
     /// A tombstone was dropped while a replica still had an older value, so the row came back.
     Resurrected,
     /// An earlier write won, by its timestamp or by arriving later.
     Overtaken,
-    /// An earlier delete won in the same way.
+    /// An earlier delete won over the write, by its timestamp or by arriving later.
     Tombstone,
-    /// A client replaced it that had not seen it: a lost update.
+    /// A client overwrote the write without having read it: a lost update.
     Overwritten,
 }
 
 impl LossCause {
     pub const COUNT: usize = LossCause::Overwritten as usize + 1;
 
-    /// Whether the store had the write and preferred another one. Otherwise a holder has failed.
+    /// Returns whether the store had the write but preferred another one. Otherwise the loss is due to a
+    /// failure of a node that held it.
     pub fn is_by_another_write(self) -> bool {
         matches!(self, LossCause::Overtaken | LossCause::Tombstone | LossCause::Overwritten)
     }
@@ -60,7 +61,7 @@ impl LossCause {
     }
 }
 
-/// An event that took writes away from a holder.
+/// An event that removed writes from a node: its time, node and cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Incident {
     pub at: SimTime,
@@ -68,7 +69,7 @@ pub struct Incident {
     pub cause: LossCause,
 }
 
-/// An acknowledged write, as evidence.
+/// An acknowledged write's identity and times, given as evidence of a loss.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Evidence {
     pub key: KeyId,
@@ -81,24 +82,25 @@ pub struct Evidence {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Loss {
-    /// When the first and the last of them were lost.
+    /// When the first of the writes was lost. `until` is the time of the last.
     pub at: SimTime,
     pub until: SimTime,
     pub node: NodeId,
     pub cause: LossCause,
     pub writes: u64,
-    /// The one that was acknowledged last.
+    /// The lost write that was acknowledged last, as an example.
     pub example: Option<Evidence>,
-    /// The write that took its place, if one did.
+    /// The write that replaced the example write, if any.
     pub rival: Option<Evidence>,
 }
 
-/// Losses that are no further apart are listed as one.
+/// Losses with the same node and cause that are at most this far apart are listed as one.
 const SUCCESSION: SimDuration = SimDuration::from_ms(2_000);
-/// In a longer list, a loss joins the last one of its node and cause, however long ago that was.
+/// Number of listed write losses from which a new loss is always merged into the last one with the same node
+/// and cause.
 const LISTED_MAX: usize = 256;
 
-/// Losses in the order in which they were decided.
+/// Losses of acknowledged writes, in the order in which they were confirmed.
 #[derive(Clone, Default)]
 pub(crate) struct Losses(pub Vec<Loss>);
 
@@ -114,7 +116,7 @@ impl Losses {
 }
 
 impl Loss {
-    /// Two losses as one, with the node and the cause of the first.
+    /// Merges two losses, keeping the node and cause of `self`.
     pub fn joined(self, other: Loss) -> Loss {
         let acknowledged = |loss: &Loss| loss.example.map(|example| example.acknowledged);
         let Loss { example, rival, .. } =

@@ -1,4 +1,4 @@
-//! Asks the nodes of a store what they have of a row, and knows which of them count.
+//! Reads a row from the nodes of a store, and tracks which of those nodes are authoritative.
 
 use crate::plan::{Home, Plan};
 use faultline_engine::{NodeId, SimTime, World};
@@ -8,7 +8,8 @@ use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit};
 use faultline_workload::operation::{KeyId, Versioned};
 use std::collections::BTreeMap;
 
-/// What the ledger may look at.
+/// The lost-write checker's read-only access to the simulation: the world, and messages that a script holds
+/// back.
 #[derive(Clone, Copy)]
 pub struct Observed<'w> {
     pub world: &'w World<Role>,
@@ -25,7 +26,7 @@ impl<'w> Observed<'w> {
         Medium::Disk(self.world.body(node).disk().image())
     }
 
-    /// A node's memory while its process runs, and otherwise its disk.
+    /// Returns the medium to inspect for a node: its memory while its process runs, and otherwise its disk.
     pub(crate) fn medium(self, node: NodeId) -> Medium<'w, Image> {
         if self.world.body(node).is_running() { Medium::Memory } else { self.disk(node) }
     }
@@ -37,23 +38,26 @@ struct Leader {
     epoch: u64,
     since: SimTime,
     is_in_office: bool,
-    /// A node that has taken office in the same epoch. Then neither has replaced the other.
+    /// Another node that became leader in the same epoch. Neither of the two then counts as deposed.
     rival: Option<NodeId>,
 }
 
-/// Who decides what a replicated part has: the leader of each shard, or the newest assignment of rows to nodes.
+/// Tracks which nodes are authoritative in each replicated store: each shard's leader, or the newest
+/// placement of rows on nodes.
 #[derive(Clone, Default)]
 pub(crate) struct Authorities {
-    /// By part and shard.
+    /// The latest leader of each shard, by store and shard.
     leaders: BTreeMap<(usize, u16), Leader>,
-    /// By part: the newest version of the assignment, and the node that learned of it first.
+    /// For each store, the newest version of its row-to-node placement, and the first node that learned of
+    /// it.
     placements: BTreeMap<usize, (u32, NodeId)>,
-    /// By part, shard and former leader: the version up to which all its successors have its writes.
+    /// By store, shard and former leader: the version up to which all its successors have its writes.
     inherited: BTreeMap<(usize, u16, NodeId), u64>,
 }
 
 impl Authorities {
-    /// Takes in that a node leads a shard, with the writes up to a version. Returns whether that changes who counts.
+    /// Records that a node leads a shard and has its writes up to version `has_upto`. Returns whether this
+    /// changes the authoritative leader.
     pub fn elect(
         &mut self,
         part: usize,
@@ -78,17 +82,18 @@ impl Authorities {
         true
     }
 
-    /// Whether a node was the last leader of a shard, in the same epoch.
+    /// Returns whether a node was the last leader of a shard, in the same epoch.
     pub fn was_leader(&self, part: usize, shard: u16, (node, epoch): (NodeId, u64)) -> bool {
         self.leaders.get(&(part, shard)).is_some_and(|leader| (leader.node, leader.epoch) == (node, epoch))
     }
 
-    /// Whether the successors of a replaced leader had received a write that it commits only now.
+    /// Returns whether a deposed leader's successors had already received the write that it commits at
+    /// `version`.
     pub fn is_inherited(&self, part: usize, shard: u16, node: NodeId, version: u64) -> bool {
         self.inherited.get(&(part, shard, node)).is_some_and(|upto| (1..=*upto).contains(&version))
     }
 
-    /// Takes in that a node no longer leads one shard, or any.
+    /// Records that a node no longer leads `shard`, or any shard if `None`.
     pub fn depose(&mut self, node: NodeId, shard: Option<u16>) {
         for ((_, own), leader) in &mut self.leaders {
             leader.is_in_office &=
@@ -96,7 +101,8 @@ impl Authorities {
         }
     }
 
-    /// Returns whether the version is new.
+    /// Records that a node has adopted a version of its store's row-to-node placement. Returns whether the
+    /// version is the newest so far.
     pub fn place(&mut self, part: usize, version: u32, node: NodeId) -> bool {
         let is_new = self.placements.get(&part).is_none_or(|(newest, _)| version > *newest);
         if is_new {
@@ -105,7 +111,7 @@ impl Authorities {
         is_new
     }
 
-    /// The node that leads a shard now.
+    /// Returns a shard's current leader, or `None` if it has none or two.
     pub fn leader(&self, part: usize, shard: u16) -> Option<NodeId> {
         self.leaders
             .get(&(part, shard))
@@ -113,12 +119,12 @@ impl Authorities {
             .map(|leader| leader.node)
     }
 
-    /// When the latest leader of a shard took office.
+    /// Returns when a shard's latest leader was elected.
     pub fn led_since(&self, part: usize, shard: u16) -> SimTime {
         self.leaders.get(&(part, shard)).map_or(SimTime::ZERO, |leader| leader.since)
     }
 
-    /// Whether what a node writes to a shard is written for the shard. That is not so for a leader that was replaced.
+    /// Returns whether a node's writes count for its shard, which those of a deposed leader do not.
     #[inline]
     pub fn speaks_for(&self, part: usize, shard: u16, node: NodeId) -> bool {
         self.leaders
@@ -126,12 +132,14 @@ impl Authorities {
             .is_none_or(|leader| leader.node == node || leader.rival == Some(node))
     }
 
-    /// Whether what a node holds of a shard counts. Without a leader, any node may be the next one.
+    /// Returns whether a node's data counts for its shard. Without a leader, every node counts, because any
+    /// may be elected.
     pub fn counts(&self, part: usize, shard: Option<u16>, node: NodeId) -> bool {
         shard.and_then(|shard| self.leader(part, shard)).is_none_or(|leader| leader == node)
     }
 
-    /// A node that knows the newest assignment of a part's rows. None if the part has none, or if all who knew it are down.
+    /// Returns a node that knows the newest placement of a store's rows. Returns `None` if the store has no
+    /// placement, or if all such nodes are down.
     pub fn placer<'w>(&self, plan: &Plan, seen: Observed<'w>, part: usize) -> Option<&'w Role> {
         let (newest, first) =
             self.placements.get(&part).map_or((0, None), |(version, node)| (*version, Some(*node)));
@@ -139,7 +147,7 @@ impl Authorities {
         roles.find(|role| role.placement() == Some(newest))
     }
 
-    /// Visits the nodes of a part that can have a row.
+    /// Visits the nodes of a store that may be replicas of a row.
     pub fn visit_replicas(
         &self,
         plan: &Plan,
@@ -154,7 +162,8 @@ impl Authorities {
         }
     }
 
-    /// Whether a node is no replica of a row any more, as after a change of a ring that a coordinator has not heard of.
+    /// Returns whether a node is no longer a replica of a row, as after a ring change that the coordinator
+    /// has missed.
     #[inline]
     pub fn is_misplaced(
         &self,
@@ -170,7 +179,7 @@ impl Authorities {
         !is_replica
     }
 
-    /// Visits what the nodes of a part that count have of a row.
+    /// Visits a row's states on the authoritative nodes of a store.
     pub fn visit_row(&self, plan: &Plan, seen: Observed, part: usize, key: KeyId, visit: Visit) {
         self.visit_replicas(plan, seen, part, key, &mut |node| {
             let role = seen.role(node);
@@ -180,7 +189,7 @@ impl Authorities {
         });
     }
 
-    /// The states of a row in the tables of its stores.
+    /// Returns the distinct states of a row in its stores' tables.
     pub fn tables(&self, plan: &Plan, seen: Observed, home: &Home, key: KeyId) -> Vec<Versioned> {
         let mut tables = Vec::new();
         for store in &home.stores {

@@ -1,117 +1,132 @@
-//! What the ledger has to know of a design: where each kind of data belongs, and which holders can bring it there.
+//! The ledger's description of a design: where each kind of data is stored, and which holders can deliver it
+//! there.
 
 use faultline_engine::{NodeId, SimDuration};
 use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::sampling::Sample;
 
-/// A set of places where a write can wait. Bit `n` is part `n`, and bit `32 + n` is the [`Feed`] that part `n` reads.
-pub type Places = u64;
+/// A bit set of the places at which a write can wait. Bit `n` is component `n` of the design, and bit `32 +
+/// n` is the [`Feed`] of log events that component `n` reads.
+pub type HolderSet = u64;
+
+#[doc(hidden)]
+pub use self::HolderSet as Places;
 /// A set of derived copies, by their index in [`Plan::copies`].
 pub type Copies = u128;
 
 const FEEDS_FROM: usize = 32;
 
-/// The place of everything that the nodes of a part hold.
-pub fn place_of_part(part: usize) -> Places {
+/// Returns the bit that stands for a component's nodes in a set of places that hold a write.
+pub fn place_of_part(part: usize) -> HolderSet {
     1 << part
 }
 
-/// The place of the events that a part has yet to read.
-pub fn place_of_feed(reader: usize) -> Places {
+/// Returns the bit that stands for the unread log events of component `reader` in a set of places that hold a
+/// write.
+pub fn place_of_feed(reader: usize) -> HolderSet {
     1 << (FEEDS_FROM + reader)
 }
 
-/// How a store decides what a write replaces.
+/// How a store decides which earlier writes a new write replaces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Order {
-    /// One node applies the writes in turn.
+    /// One node applies the writes in sequence, and each replaces the previous one.
     Applied,
-    /// The highest timestamp wins, whichever replica has it.
+    /// The write with the highest timestamp wins, whichever replica has it.
     Timestamp,
-    /// As [`Order::Timestamp`], and a write includes only the value that its client had read.
+    /// A client reads the row, changes the value and writes it back. The highest timestamp wins, but the winner
+    /// supersedes only the value that its client had read, so it can lose a concurrent update.
     ReadModifyWrite,
-    /// A write includes the siblings that its client had read, and stands beside the others.
+    /// A write replaces the siblings that its client had read, and becomes a sibling of the others.
     Siblings,
-    /// Replicas merge what each actor has added.
+    /// Rows are counters, and replicas merge each actor's additions.
     Counter,
 }
 
 impl Order {
-    /// Whether the writes of a row are in a total order, in which each replaces the one before.
+    /// Returns whether the writes of a row are in a total order, in which each replaces the one before.
     pub(crate) fn is_total(self) -> bool {
         matches!(self, Order::Applied | Order::Timestamp)
     }
 
-    /// Whether a write includes only what its client had read.
+    /// Returns whether a write supersedes only the values that its client had read.
     pub(crate) fn builds_upon_reads(self) -> bool {
         matches!(self, Order::ReadModifyWrite | Order::Siblings)
     }
 }
 
-/// Where rows of one kind are kept.
+/// The source of truth for one kind of data: its stores, the routes to them, and how they order writes.
 #[derive(Clone, Debug)]
 pub struct Home {
-    /// The parts that keep them. There are several where primaries replicate to each other, and none if nobody stores them.
+    /// The components that store these rows: several if primaries replicate to each other, and none if the
+    /// rows are never stored.
     pub stores: Vec<usize>,
-    /// The places from which the design would bring a write to one of these.
-    pub route: Places,
+    /// The components and logs from which a write would still be delivered to one of its stores.
+    pub route: HolderSet,
     pub order: Order,
     /// A row expires this long after its last write.
     pub expiry: Option<SimDuration>,
 }
 
 impl Home {
-    /// The places of its stores.
-    pub(crate) fn places(&self) -> Places {
+    /// Returns the stores of this source of truth, as a bit set of places that can hold a write.
+    pub(crate) fn places(&self) -> HolderSet {
         self.stores.iter().fold(0, |places, store| places | place_of_part(*store))
     }
 }
 
-/// A consumer group's view of an event log, or a connector's view of a binlog.
+/// The events that one consumer group reads from a log, or that one change-data-capture connector reads from
+/// a binlog.
 #[derive(Clone, Debug)]
 pub struct Feed {
-    /// The part that has the log, and the part that reads it. For a connector, both are its database.
+    /// The index of the component that has the log. `reader` is the component that reads it; for change data
+    /// capture, both are the database.
     pub log: usize,
     pub reader: usize,
     pub members: Vec<NodeId>,
-    /// The number of the consumer group. A connector has none.
+    /// The index of the consumer group, or `None` for a connector.
     pub group: Option<u8>,
 }
 
-/// How writes reach a copy.
+/// How writes reach a derived copy, and what the copy keeps of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Copying {
-    /// It keeps the same rows: a search index, or a store that workers or a connector write to.
+    /// The copy keeps the same rows as the source: a search index, or a store that workers or a connector
+    /// write to.
     Rows,
-    /// It keeps other rows, which workers make of each write.
+    /// The copy keeps different rows, which workers derive from each write.
     DerivedRows,
-    /// It acts on each write, and keeps nothing that the ledger can see.
+    /// The copy acts on each write, and keeps nothing that the ledger can see.
     Effects,
-    /// It keeps the same rows, and a caller writes to it as well as to the source of truth.
+    /// The copy keeps the same rows, and callers write to it as well as to the source of truth.
     DualWrite,
 }
 
-/// A derived copy.
+/// A component, such as a search index, whose data or effects are derived from the writes to a source of
+/// truth.
 #[derive(Clone, Debug)]
 pub struct DerivedCopy {
     pub part: usize,
-    /// The part that reports what it writes there. None if the copy reports that itself.
+    /// The component that reports the writes that it delivers to this derived store, or `None` if the store
+    /// reports them itself.
     pub via: Option<usize>,
     pub copying: Copying,
     pub kinds: Carried,
-    /// The places from which the design would bring a write to it.
-    pub route: Places,
-    /// How it keeps rows, unless it keeps none or is a source of truth too.
+    /// The components and logs from which a write would still be delivered to this derived store.
+    pub route: HolderSet,
+    /// How the copy stores rows, or `None` if it keeps none or is also a source of truth.
     pub home: Option<Home>,
-    /// Whether it also gets events about reads, so that its rows are not those of the source of truth.
+    /// Whether the copy also gets events about reads, so that its rows differ from those of the source of
+    /// truth.
     pub has_read_events: bool,
 }
 
-/// The copies that are owed a write from some part on.
+/// The derived stores that must receive a write once it has reached a given component.
 #[derive(Clone, Debug, Default)]
 pub struct Owed {
     pub always: Copies,
-    /// Behind wires that carry only a share: the samples of those wires, and the copies that are owed a write which is in all.
+    /// The derived stores that receive only a sample of the writes. Each entry lists the sampling filters on
+    /// a route, and the stores that get a write which passes them all.
     pub sampled: Vec<(Vec<Sample>, Copies)>,
 }
 
@@ -123,49 +138,55 @@ impl Owed {
         taken.fold(self.always, |all, (_, copies)| all | copies)
     }
 
-    /// The copies that are owed at least some writes.
+    /// Returns the derived stores that must receive at least some of the writes.
     pub fn of_any(&self) -> Copies {
         self.sampled.iter().fold(self.always, |all, (_, copies)| all | copies)
     }
 }
 
-/// What a node belongs to.
+/// The component that a node belongs to, and the bit that stands for it in a set of places that hold a write.
 #[derive(Clone, Copy, Debug)]
-pub struct Seat {
+pub struct NodeLocation {
     pub part: usize,
-    /// Where it holds writes: in its part, or for a connector in its feed.
-    pub place: Places,
+    /// The node's bit in a set of places that hold a write: that of its component or, for a
+    /// change-data-capture connector, of the binlog that it reads.
+    pub place: HolderSet,
 }
 
-/// The design, as the ledger sees it.
+#[doc(hidden)]
+pub use self::NodeLocation as Seat;
+
+/// A design as the lost-write checker sees it: stores, routes, log consumers and derived stores.
 #[derive(Clone)]
 pub struct Plan {
-    /// The number of rows that it follows. Rows of sums come after them.
+    /// Number of rows that are checked for lost writes. Rows of aggregated counts have higher keys.
     pub keys: usize,
     pub data: Kinds,
-    /// By kind of data.
+    /// The source of truth of each kind of data.
     pub homes: Vec<Home>,
-    /// By node.
-    pub seats: Vec<Seat>,
-    /// By part.
+    /// The component of each node and its bit in a set of places that hold a write, by node index.
+    pub seats: Vec<NodeLocation>,
+    /// The nodes of each component of the design.
     pub nodes: Vec<Vec<NodeId>>,
     pub feeds: Vec<Feed>,
     pub copies: Vec<DerivedCopy>,
-    /// By part and kind of data: the copies that are owed a write once the part has it.
+    /// By component and kind of data: the derived stores that must receive a write once that component has
+    /// it.
     pub owed: Vec<Vec<Owed>>,
     /// The nodes that cache rows, if requests read a row before they write it.
     pub caches: Vec<NodeId>,
-    /// The parts whose rows are counters.
+    /// The stores whose rows are replicated counters.
     pub counters: Vec<usize>,
 }
 
 impl Plan {
-    /// Whether any write has a row or a copy to go to. None has if all are events that workers add up.
+    /// Returns whether any write has a store or a copy to reach. False if all writes are events that workers
+    /// aggregate.
     pub fn has_destinations(&self) -> bool {
         self.homes.iter().any(|home| !home.stores.is_empty()) || !self.copies.is_empty()
     }
 
-    /// The index of a row's kind in [`Plan::homes`].
+    /// Returns the index of a row's kind of data in [`Plan::homes`].
     #[inline]
     pub(crate) fn kind_of(&self, key: u32) -> usize {
         if self.homes.len() == 1 { 0 } else { self.data.of(key).min(self.homes.len() - 1) }
@@ -176,7 +197,8 @@ impl Plan {
         &self.homes[self.kind_of(key)]
     }
 
-    /// The copies that are sources of truth of a row too. What they have of it is not lost.
+    /// Returns the derived stores that are also sources of truth for a row. A write that they have is not
+    /// lost.
     pub(crate) fn peers_of(&self, key: u32) -> Copies {
         let is_peer = |copy: &DerivedCopy| {
             copy.copying == Copying::Rows && self.home_of(key).stores.contains(&copy.part)
@@ -188,21 +210,21 @@ impl Plan {
             .fold(0, |all, (index, _)| all | 1 << index)
     }
 
-    /// The feeds whose log or reader a part is.
-    pub(crate) fn feeds_of(&self, part: usize) -> Places {
+    /// Returns the bit set of the log subscriptions in which a component is the log or the reader.
+    pub(crate) fn feeds_of(&self, part: usize) -> HolderSet {
         let own = self.feeds.iter().filter(|feed| feed.log == part || feed.reader == part);
         own.fold(0, |places, feed| places | place_of_feed(feed.reader))
     }
 
-    /// The feeds of a part's log, or that of one consumer group.
-    pub(crate) fn feeds_from(&self, log: usize, group: Option<u8>) -> Places {
+    /// Returns the bit set of all subscriptions to a log, or only that of consumer group `group`.
+    pub(crate) fn feeds_from(&self, log: usize, group: Option<u8>) -> HolderSet {
         let own =
             self.feeds.iter().filter(|feed| feed.log == log && (group.is_none() || feed.group == group));
         own.fold(0, |places, feed| places | place_of_feed(feed.reader))
     }
 }
 
-/// The indices of the copies in a set.
+/// Returns the indices in a bit set of derived stores.
 pub(crate) fn each_of(mut copies: Copies) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let index = (copies != 0).then(|| copies.trailing_zeros() as usize)?;

@@ -1,41 +1,44 @@
 //! Asks every node and every message which writes it holds outside the stores' tables.
 
 use crate::nodes::{Authorities, Observed};
-use crate::plan::{Places, Plan, place_of_feed};
+use crate::plan::{HolderSet, Plan, place_of_feed};
 use faultline_engine::{NodeId, SimTime};
 use faultline_node::message::{Image, Message};
 use faultline_workload::holding::{Custody, Held, Holder, Medium, Reader};
 use faultline_workload::operation::{DERIVED, KeyId, Versioned};
 
-/// A write that a node holds or a message carries.
+/// A write that the search for lost writes found at a node or in a message.
 #[derive(Clone, Copy)]
 pub(crate) struct Found {
     pub key: KeyId,
     pub content: Versioned,
     pub custody: Custody,
-    /// Where it is, or where its message goes. Empty if its holder does not count.
-    pub place: Places,
+    /// The component that has the write, or that its message goes to. Empty if the node there is not
+    /// authoritative.
+    pub place: HolderSet,
 }
 
 impl Found {
-    /// The write, whichever store has sent it on.
+    /// Returns the id of the original write, even if another store has forwarded it.
     pub fn id(&self) -> u64 {
         self.content.value & !DERIVED
     }
 
-    /// Whether it stays where it is until somebody reports otherwise.
+    /// Returns whether the write is stored at a node, instead of in transit, so that the node would report
+    /// dropping it.
     pub fn is_at_rest(&self) -> bool {
         matches!(self.custody, Custody::Unapplied | Custody::Backup | Custody::Buffered | Custody::Merged)
     }
 }
 
-/// What was found of the rows that were asked for.
+/// A snapshot of the writes that all nodes and messages hold for selected rows.
 pub(crate) struct Survey {
-    /// By row.
+    /// The writes that were found, sorted by row.
     found: Vec<Found>,
-    /// When the oldest operation began that a client still waits for.
+    /// The start time of the oldest operation that a client still waits for.
     pub oldest_request: SimTime,
-    /// How many events and writes were looked at.
+    /// Number of events and writes that this search for lost writes inspected, which sets the pause before
+    /// the next one.
     pub cost: usize,
 }
 
@@ -75,7 +78,7 @@ impl Survey {
         survey
     }
 
-    fn note(&mut self, held: Held, place: Places, wants: &dyn Fn(KeyId) -> bool) {
+    fn note(&mut self, held: Held, place: HolderSet, wants: &dyn Fn(KeyId) -> bool) {
         self.cost += 1;
         if held.custody == Custody::Requested {
             self.oldest_request = self.oldest_request.min(SimTime(held.content.version));
@@ -96,7 +99,8 @@ impl Survey {
     }
 }
 
-/// The writes that the logs' disks have for their readers, sorted. A crash undoes a deletion that has not been synced.
+/// Returns the sorted ids of the unread writes on the logs' disks. A crash undoes a deletion that has not
+/// been synced.
 pub(crate) fn unread_on_disks(plan: &Plan, authorities: &Authorities, seen: Observed) -> Vec<u64> {
     let mut ids = Vec::new();
     visit_unread(plan, authorities, seen, &|node| seen.disk(node), &mut |held, _| {
@@ -106,13 +110,13 @@ pub(crate) fn unread_on_disks(plan: &Plan, authorities: &Authorities, seen: Obse
     ids
 }
 
-/// Visits what each reader of a log has still to read.
+/// Visits the events that each reader of a log has yet to read.
 fn visit_unread<'w>(
     plan: &Plan,
     authorities: &Authorities,
     seen: Observed<'w>,
     medium: &dyn Fn(NodeId) -> Medium<'w, Image>,
-    visit: &mut dyn FnMut(Held, Places),
+    visit: &mut dyn FnMut(Held, HolderSet),
 ) {
     for feed in &plan.feeds {
         let positions = |member: &NodeId| seen.role(*member).positions(seen.medium(*member));

@@ -1,9 +1,9 @@
-//! Why operations failed, as reports say it.
+//! Human-readable names for the causes of failed operations.
 
 use faultline_texts::text;
 use faultline_workload::operation::Cause;
 
-/// In words, as reports show it.
+/// Returns the text that reports show for a failure cause.
 pub fn describe(cause: Cause) -> &'static str {
     match cause {
         Cause::TimedOut => text!("said.cause.timed_out"),
@@ -49,7 +49,8 @@ pub fn describe(cause: Cause) -> &'static str {
     }
 }
 
-/// Whether these are the words for a rejection, which is an answer and no failure.
+/// Returns whether a failure cause's text denotes a deliberate rejection, which counts as a valid response
+/// and not as an outage.
 pub fn is_rejection(words: &str) -> bool {
     Cause::ALL.into_iter().any(|cause| cause.is_rejection() && describe(cause) == words)
 }

@@ -1,8 +1,8 @@
-//! How long replicas take to agree again once a fault is lifted.
+//! Measures how long replicas take to converge after a fault ends.
 //!
-//! When a fault is lifted, each replica gets goals: what was acknowledged or logged by then, and what it has
-//! to have at least. The cluster has converged when all goals are reached, whatever was written meanwhile.
-//! Another fault that is lifted before begins it anew.
+//! When a fault ends, each replica gets goals: the writes acknowledged or logged by then, which it must catch
+//! up to. The cluster has converged once all goals are reached, regardless of later writes. If another fault
+//! ends first, the measurement restarts.
 //!
 //! ```text
 //! partition ├──────────────┤ lifted: every replica is to have x=7, y=3
@@ -11,49 +11,50 @@
 //!                          ├──── time until replicas agree ───┤
 //! ```
 //!
-//! A replica that is down is waited for when it is back. It is looked at once in each bucket of the series:
-//! times are rounded up to its length.
+//! A replica that is down is waited for once it is back. Goals are polled once per time-series bucket, so
+//! times are rounded up to the bucket length.
 
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_sql::binlog::Position;
 use faultline_workload::operation::{KeyId, Versioned};
 use std::rc::Rc;
 
-/// Rows of a ring that are looked at, spread over all that were written.
+/// Maximum number of rows of a leaderless store that are checked for convergence, sampled across all written
+/// rows.
 pub const ROWS_MAX: usize = 256;
 
-/// What a replica has to have.
+/// The state that one replica must reach for the cluster to count as converged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Goal {
     pub replica: NodeId,
     pub mark: Mark,
 }
 
-/// How far a replica has to be.
+/// A catch-up target for a replica: a row version or a log position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mark {
-    /// This version of a row, or a later one.
+    /// The replica must hold this version of a row, or a later one.
     Row { key: KeyId, content: Versioned },
-    /// All transactions up to here.
+    /// The replica must hold all transactions up to this log position.
     Log(Position),
 }
 
-/// Times until replicas agreed.
+/// Measures the time from the end of a fault until the replicas converge.
 #[derive(Clone, Debug, Default)]
 pub struct Convergence {
     lifted: SimTime,
-    /// Not reached yet.
+    /// The catch-up goals that replicas have not yet reached.
     goals: Rc<Vec<Goal>>,
     longest: Option<SimDuration>,
 }
 
 impl Convergence {
-    /// A fault was lifted.
+    /// Starts a convergence measurement when a fault ends.
     pub fn begins(&mut self, now: SimTime, goals: Vec<Goal>) {
         (self.lifted, self.goals) = (now, Rc::new(goals));
     }
 
-    /// Looks which goals are still open.
+    /// Polls the outstanding goals, and records the convergence time once none remain.
     pub fn look(&mut self, now: SimTime, is_reached: impl Fn(&Goal) -> bool) {
         if self.goals.is_empty() {
             return;
@@ -65,12 +66,12 @@ impl Convergence {
         }
     }
 
-    /// The longest time that it took; none if replicas never had to agree again, or never did.
+    /// Returns the longest convergence time, or `None` if no measurement completed.
     pub fn longest(&self) -> Option<SimDuration> {
         self.longest
     }
 
-    /// Goals that are not reached yet.
+    /// Returns the number of catch-up goals not yet reached.
     pub fn open(&self) -> usize {
         self.goals.len()
     }

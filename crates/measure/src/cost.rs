@@ -1,14 +1,15 @@
-//! Cost: what a cluster's machines, their volumes, its backups and its traffic cost, role by role.
+//! The cost of a cluster's machines, volumes, backups and traffic, by role.
 //!
-//! Machines, storage and provisioned I/O cost by the hour whether or not they are used. Traffic between zones
-//! costs by the gigabyte at both ends, and traffic to another region where it leaves, as the price sheet
-//! says: each role pays for its own ends. Backups and objects cost what their stores hold now; of the run's few
-//! seconds, that is little. Objects that are rows also cost something each time that they are put and got. A month has the price sheet's number of hours.
+//! Machines, storage and provisioned I/O are billed by the hour, used or not. Cross-zone traffic is billed
+//! per gigabyte at both ends, and cross-region traffic at the sender; each role pays for its own ends.
+//! Backups and objects are billed by their current size, which is small in a run of a few seconds. Rows
+//! stored as objects also cost per put and get. The price sheet defines the hours in a month.
 //!
-//! A CDN costs by the gigabyte that it sends and by the request, a provider by the call, and a machine that an autoscaler starts by the time that it runs.
+//! A CDN is billed per gigabyte sent and per request, a provider per call, and an autoscaled machine by its
+//! running time.
 //!
-//! Workers of a counting service are switched off while they stand by, and between two jobs. Their machines cost
-//! nothing then, but for their volumes, unless the sheet has them paid beforehand (`pays_while_off`).
+//! A counting service's workers are switched off while on standby and between jobs. They then pay only for
+//! their volumes, unless the price sheet has them prepaid (`pays_while_off`).
 //!
 //! ```text
 //! role x kind        compute  storage  provisioned I/O  backups  traffic
@@ -20,10 +21,11 @@
 //! backup-store                                          counted  counted
 //! ```
 //!
-//! A scenario's `scale` multiplies all of this by the copies of the design, and adds [stored data](crate::stored_data).
+//! A scenario's `scale` multiplies all of this by the copies of the design, and adds [stored
+//! data](crate::stored_data).
 //!
-//! Simplified: clients have no machine that is paid for, and the backup store is paid by what it holds. Left
-//! out: what [`prices`](faultline_scenario::prices) leaves out.
+//! Simplified: client machines are free, and the backup store is billed only by size. Left out: everything
+//! that [`prices`](faultline_scenario::prices) leaves out.
 
 use crate::stored_data::{STORED_DATA, StoredCost};
 use faultline_engine::network::{NodeTraffic, Traffic};
@@ -34,19 +36,19 @@ use faultline_scenario::schema::MachineSection;
 use faultline_texts::text;
 use serde::Serialize;
 
-/// USD, by what it is paid for.
+/// A cost in USD, broken down by category.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct CostKinds {
     pub compute: f64,
     pub storage: f64,
     pub provisioned_io: f64,
-    /// And what an object store keeps.
+    /// The cost of backups and object storage.
     pub backups: f64,
     pub traffic: f64,
 }
 
 impl CostKinds {
-    /// What the kinds are called, in the order of [`CostKinds::all`].
+    /// Returns the display names of the cost categories, in the order of [`CostKinds::all`].
     pub fn words() -> [&'static str; 5] {
         [
             text!("bill.compute"),
@@ -79,21 +81,22 @@ impl CostKinds {
     }
 }
 
-/// What the nodes of one role cost.
+/// The cost of all nodes that have one role, such as proxy or database server.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RoleCost {
     pub role: &'static str,
-    /// That are paid for.
+    /// Number of billed machines.
     pub machines: u32,
-    /// Of the time, as machines that are switched off now and then are: 0 to 1. Those of other roles always are.
+    /// The fraction of time for which the role's machines are billed, from 0 to 1. Below 1 only for machines
+    /// that get switched off.
     pub paid_share: f64,
     pub usd_per_hour: CostKinds,
 }
 
-/// What a cluster costs, by time and by what it does.
+/// A cluster's prices: fixed hourly costs and usage-based rates.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tariff {
-    /// What each role costs whether or not it is used, in the order in which roles are built.
+    /// The fixed cost of each role, in the order in which roles are built.
     roles: Vec<RoleCost>,
     pub hours_per_month: f64,
     usd_per_cross_zone_byte: f64,
@@ -101,42 +104,43 @@ pub struct Tariff {
     usd_per_backup_byte_hour: f64,
     usd_per_put: f64,
     usd_per_get: f64,
-    /// What a worker's machine saves by the hour while it is off.
+    /// The hourly saving while one worker's machine is switched off.
     usd_per_hour_off: f64,
-    /// The copies of the design that the whole system has. The other fields are those of one copy.
+    /// Number of identical instances of the simulated design that the whole system consists of. The other
+    /// fields describe one instance.
     copies: f64,
-    /// Stored data, beyond what the machines' own volumes hold.
+    /// Hourly cost of stored data beyond the machines' own volumes.
     stored_usd_per_hour: f64,
 }
 
-/// What one role has used of what is paid by the byte.
+/// The billable usage of one role.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct RoleUse {
-    /// USD that it has run up otherwise: machines that an autoscaler started, a CDN's traffic, a provider's fees.
+    /// Other metered charges in USD: autoscaled machines, CDN traffic and provider fees.
     pub metered: CostKinds,
     pub traffic: NodeTraffic,
-    /// Bytes of backups and objects that it keeps now.
+    /// Bytes of backups and objects that the role currently stores.
     pub backup_bytes: u64,
     pub requests: ObjectRequests,
-    /// For how long its machines were switched off, all together.
+    /// Total time for which the role's machines were switched off.
     pub off: SimDuration,
 }
 
-/// Requests to an object store that are paid for.
+/// Counts of billable requests to an object store.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ObjectRequests {
     pub puts: u64,
     pub gets: u64,
 }
 
-/// What a whole cluster pays for by use.
+/// The billable usage of a whole cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct PaidUse {
-    /// See [`RoleUse::metered`].
+    /// Metered charges in USD; see [`RoleUse::metered`].
     pub metered_usd: f64,
-    /// Each end of what goes between zones.
+    /// Billable traffic in bytes, with cross-zone traffic counted at both ends.
     traffic: NodeTraffic,
-    /// Workers that were switched off, all together.
+    /// Total time for which workers were switched off.
     off: SimDuration,
     requests: ObjectRequests,
 }
@@ -166,12 +170,12 @@ impl PaidUse {
     }
 }
 
-/// Money, by time and by work done.
+/// A cluster's cost per hour, per month and per million operations.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Cost {
     pub usd_per_hour: f64,
     pub usd_per_month: f64,
-    /// Of operations that succeeded; none if there were none.
+    /// USD per million successful operations, or `None` if none succeeded.
     pub usd_per_million_operations: Option<f64>,
 }
 
@@ -179,8 +183,8 @@ const BYTES_PER_GB: f64 = 1e9;
 const NANOS_PER_HOUR: f64 = 3.6e12;
 
 impl Tariff {
-    /// Of nodes given by role and machine, of which some have none that is paid for. A type that the sheet
-    /// does not price costs nothing here; the scenario was checked to have none.
+    /// Builds a cluster's prices from each node's role and billed machine, if any. A machine type without a
+    /// price is free here; scenario validation rules that case out.
     pub fn of<'a>(
         sheet: &PriceSheet,
         nodes: impl Iterator<Item = (&'static str, Option<&'a MachineSection>)>,
@@ -217,7 +221,8 @@ impl Tariff {
         tariff
     }
 
-    /// The same for a system of so many copies, which together keep some data.
+    /// Returns the prices for a system of `copies` instances of the simulated design, plus the given stored
+    /// data.
     pub fn scaled(self, copies: f64, stored: StoredCost) -> Tariff {
         let servers = self.roles.iter().filter(|cost| [MYSQL, RING_NODE].contains(&cost.role));
         let volumes: f64 = servers.map(|cost| cost.usd_per_hour.storage).sum();
@@ -226,17 +231,17 @@ impl Tariff {
         Tariff { copies, stored_usd_per_hour, ..self }
     }
 
-    /// The place of a role among [`Tariff::roles`].
+    /// Returns a role's index in [`Tariff::roles`].
     pub fn place_of(&self, role: &str) -> Option<usize> {
         self.roles.iter().position(|place| place.role == role)
     }
 
-    /// What each role costs whether or not it is used.
+    /// Returns the fixed cost of each role, which does not depend on usage.
     pub fn roles(&self) -> &[RoleCost] {
         &self.roles
     }
 
-    /// What each role costs over a stretch of time, with what it used in it.
+    /// Returns each role's hourly cost over a time interval, given its usage in that interval.
     pub fn split(&self, stretch_ns: u64, used: &[RoleUse]) -> Vec<RoleCost> {
         let mut split = self.roles.clone();
         for (place, used) in split.iter_mut().zip(used) {
@@ -259,7 +264,7 @@ impl Tariff {
         split
     }
 
-    /// By machines that were off for so long, all together.
+    /// Returns the hourly saving from machines that were off for a total of `off` within the interval.
     fn saved_usd_per_hour(&self, stretch_ns: u64, off: SimDuration) -> f64 {
         if stretch_ns == 0 { 0.0 } else { off.0 as f64 / stretch_ns as f64 * self.usd_per_hour_off }
     }
@@ -278,8 +283,8 @@ impl Tariff {
         usd / (stretch_ns as f64 / NANOS_PER_HOUR)
     }
 
-    /// All roles together over a stretch of time, with what was used in it, its successes and the backups that are
-    /// kept.
+    /// Returns the cluster's total cost over a time interval, given its usage, backup size and successful
+    /// operations.
     pub fn over(&self, stretch_ns: u64, used: PaidUse, backup_bytes: u64, succeeded: u64) -> Cost {
         let hours = stretch_ns as f64 / NANOS_PER_HOUR;
         let of_copy = self.standing_of_copy() - self.saved_usd_per_hour(stretch_ns, used.off)
@@ -296,7 +301,7 @@ impl Tariff {
         }
     }
 
-    /// What machines and volumes cost whether or not they are used.
+    /// Returns the fixed hourly cost of machines and volumes.
     pub fn standing_usd_per_hour(&self) -> f64 {
         self.standing_of_copy() * self.copies
     }
@@ -305,7 +310,7 @@ impl Tariff {
         self.roles.iter().map(|place| place.usd_per_hour.total()).sum::<f64>() + self.stored_usd_per_hour
     }
 
-    /// Since the start of the run.
+    /// Returns the cluster's cost since the start of the run.
     pub fn since_start(&self, now: SimTime, used: PaidUse, backup_bytes: u64, succeeded: u64) -> Cost {
         self.over(now.0, used, backup_bytes, succeeded)
     }
@@ -315,7 +320,7 @@ fn per_hour(usd: f64, stretch_ns: u64) -> f64 {
     if stretch_ns == 0 { 0.0 } else { usd / (stretch_ns as f64 / NANOS_PER_HOUR) }
 }
 
-/// A machine with its volume.
+/// Returns the hourly cost of a machine and its volume.
 pub fn machine_usd_per_hour(sheet: &PriceSheet, machine: &MachineSection) -> CostKinds {
     let (storage, io) = sheet.volume_usd_per_month(machine);
     CostKinds {

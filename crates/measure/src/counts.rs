@@ -1,24 +1,24 @@
-//! How many operations ended in which way.
+//! Counts of operations by outcome.
 
 use faultline_workload::operation::Outcome;
 
-/// Counts since the start, or of a stretch.
+/// Counts of operations by outcome, since the start of the run or within an interval.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
     pub invoked: u64,
     pub ok: u64,
     pub failed: u64,
     pub unknown: u64,
-    /// Of the failed ones: those that were rejected on purpose.
+    /// Number of failed operations that were deliberate rejections.
     pub rejected: u64,
     pub stale_reads: u64,
     pub lost_writes: u64,
-    /// Of the stale reads: those that a cache answered, and those that a replica did.
+    /// Number of stale reads served by a cache, and by a replica.
     pub stale_from_cache: u64,
     pub stale_from_replica: u64,
-    /// And those of rows that had been deleted.
+    /// Number of stale reads that returned a deleted row.
     pub came_back: u64,
-    /// Of the lost writes: those that a primary acknowledged after another had been promoted.
+    /// Number of lost writes that a primary acknowledged after it had been replaced.
     pub split_brain_writes: u64,
 }
 
@@ -34,12 +34,12 @@ impl Counts {
         }
     }
 
-    /// Operations that failed or of which nobody knows.
+    /// Returns the number of operations that failed or have an unknown outcome.
     pub fn errors(&self) -> u64 {
         self.failed + self.unknown
     }
 
-    /// The same without rejections, which are answers.
+    /// Returns the number of failed or unknown operations, excluding deliberate rejections.
     pub fn failures(&self) -> u64 {
         self.errors() - self.rejected
     }
@@ -52,7 +52,7 @@ impl Counts {
             unknown: self.unknown - earlier.unknown,
             rejected: self.rejected - earlier.rejected,
             stale_reads: self.stale_reads - earlier.stale_reads,
-            // What seemed lost can come back with the node that has it.
+            // A write that seemed lost can reappear when its node returns.
             lost_writes: self.lost_writes.saturating_sub(earlier.lost_writes),
             stale_from_cache: self.stale_from_cache - earlier.stale_from_cache,
             stale_from_replica: self.stale_from_replica - earlier.stale_from_replica,

@@ -1,22 +1,21 @@
-//! Which transactions of a SQL cluster are no longer part of their shard's history, from acknowledgements and promotions.
+//! Determines which transactions a SQL shard lost in failovers, from acknowledgements and promotions.
 //!
-//! An acknowledged write has the position of its transaction. When a node is
-//! promoted, its history ends at a base: transactions of older epochs beyond it
-//! are not part of the shard's history any more. Acknowledged ones among them
-//! are lost, and so are those that an old primary goes on acknowledging. What was
-//! acknowledged of keys that moved to another shard is not looked for there.
+//! Each acknowledged write has a log position. A promotion starts a new epoch at a *base* position, and
+//! transactions of older epochs beyond the base drop out of the shard's history. The acknowledged ones are
+//! lost, as are any that the old primary still acknowledges. Keys that moved to another shard are no longer
+//! tracked on the old one.
 
 use faultline_engine::{NodeId, PagedLog, PagedVec};
 use faultline_sql::binlog::Position;
 use faultline_workload::operation::KeyId;
 
-/// Acknowledged positions remembered per shard, newest; older ones are taken to be replicated.
+/// Maximum number of acknowledged log positions tracked per shard. Older ones are assumed to be replicated.
 const POSITIONS_MAX: usize = 1 << 20;
 
 #[derive(Clone)]
 struct ShardLedger {
     acknowledged: PagedLog<(u64, KeyId)>,
-    /// Epochs in the order in which they began, with the base of each.
+    /// The shard's epochs in start order, each with the sequence number after which it began.
     epochs: Vec<(u32, u64)>,
 }
 
@@ -26,25 +25,25 @@ impl ShardLedger {
     }
 }
 
-/// A transaction that a returning server alone had, and dropped for a copy of another history.
+/// An errant transaction: one that only a returning server had, and discarded when it resynchronized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Errant {
     pub node: NodeId,
     pub shard: u8,
     pub position: Position,
     pub key: KeyId,
-    /// Whether a client had been told that it was done: then it is a lost write too.
+    /// Whether the transaction was acknowledged to a client, which makes it a lost write too.
     pub acknowledged: bool,
 }
 
-/// Errant transactions kept aside, the first ones.
+/// Maximum number of errant transactions listed. Later ones are dropped from the list.
 const ERRANT_MAX: usize = 10_000;
 
-/// What every shard has promised and where its epochs begin.
+/// Tracks each shard's acknowledged writes and epoch boundaries, to find writes lost in failovers.
 #[derive(Clone, Default)]
 pub struct PromotionLedger {
     shards: Vec<ShardLedger>,
-    /// Who dropped it, of which shard, its version, its key.
+    /// The errant transactions, each as (node, shard, version, key).
     errant: PagedVec<(NodeId, u8, u64, KeyId)>,
 }
 
@@ -53,14 +52,14 @@ impl PromotionLedger {
         PromotionLedger { shards: vec![ShardLedger::new(); shards], errant: PagedVec::default() }
     }
 
-    /// Keeps an errant transaction aside.
+    /// Records an errant transaction.
     pub fn errant(&mut self, node: NodeId, shard: u8, version: u64, key: KeyId) {
         if self.errant.len() < ERRANT_MAX {
             self.errant.push((node, shard, version, key));
         }
     }
 
-    /// The errant transactions that were kept aside, as they were found.
+    /// Returns the recorded errant transactions, in order of discovery.
     pub fn errant_transactions(&self) -> impl Iterator<Item = Errant> + '_ {
         self.errant.iter().map(|(node, shard, version, key)| {
             let mut told = self.shards[usize::from(*shard)].acknowledged.iter();
@@ -74,14 +73,15 @@ impl PromotionLedger {
         })
     }
 
-    /// An acknowledged write; returns true if it is lost already: its epoch has
-    /// ended, and it lies beyond where the next one began.
+    /// Records an acknowledged write. Returns `true` if it is already lost, because a newer epoch began at an
+    /// earlier position.
     pub fn acknowledged(&mut self, shard: usize, version: u64, key: KeyId) -> bool {
         self.shards[shard].acknowledged.push((version, key));
         self.is_lost(shard, version)
     }
 
-    /// Whether a transaction is no part of its shard's history any more: it lies beyond where the next epoch began.
+    /// Returns whether a failover removed a transaction from its shard's history: it lies beyond the start of
+    /// the next epoch.
     pub fn is_lost(&self, shard: usize, version: u64) -> bool {
         let position = Position::of_version(version);
         let epochs = self.shards.get(shard).map_or(&[][..], |ledger| &ledger.epochs);
@@ -89,8 +89,8 @@ impl PromotionLedger {
         next.is_some_and(|(_, base)| position.sequence > *base)
     }
 
-    /// Some keys are another shard's from now on, with all that was acknowledged of them: a failover of the
-    /// shard that had them loses nothing of theirs any more.
+    /// Forgets the acknowledged writes of keys that moved to another shard, since a failover of the source
+    /// shard can no longer lose them.
     pub fn moved(&mut self, source: usize, moves: impl Fn(KeyId) -> bool) {
         let ledger = &mut self.shards[source];
         let mut kept = PagedLog::starting_at(0, POSITIONS_MAX);
@@ -102,14 +102,15 @@ impl PromotionLedger {
 
     pub(crate) fn began_epoch(&mut self, shard: usize, epoch: u32, base: u64) {
         let epochs = &mut self.shards[shard].epochs;
-        // Raft's terms begin anew when every disk is lost.
+        // Raft terms restart when every disk is lost.
         if base == 0 && epochs.last().is_some_and(|(last, _)| *last >= epoch) {
             epochs.clear();
         }
         epochs.push((epoch, base));
     }
 
-    /// No server of a shard has any of its history now. Returns what [`Self::promoted`] does, and begins anew: Raft's terms do too.
+    /// Records that all servers of a shard lost their data. Returns the lost writes like [`Self::promoted`],
+    /// and resets the shard's epochs, since Raft terms restart too.
     pub fn wiped(&mut self, shard: usize) -> (u64, Option<(u64, KeyId)>) {
         let (lost, last) = self.promoted(shard, u32::MAX, 0);
         self.shards[shard].epochs.pop();
@@ -119,7 +120,8 @@ impl PromotionLedger {
         (lost, last)
     }
 
-    /// A promotion; returns how many acknowledged writes it loses, with the version and the key of the last.
+    /// Records a promotion. Returns the number of acknowledged writes that it loses, and the version and key
+    /// of the last one.
     pub fn promoted(&mut self, shard: usize, epoch: u32, base: u64) -> (u64, Option<(u64, KeyId)>) {
         let ledger = &mut self.shards[shard];
         let is_lost = |(version, _): &&(u64, KeyId)| {
@@ -127,7 +129,7 @@ impl PromotionLedger {
             let next = ledger.epochs.iter().find(|(later, _)| *later > position.epoch);
             position.epoch < epoch
                 && position.sequence > base
-                // Those beyond an earlier epoch's base were counted then.
+                // Writes beyond an earlier epoch's base were counted at that promotion.
                 && next.is_none_or(|(_, earlier_base)| position.sequence <= *earlier_base)
         };
         let lost = ledger.acknowledged.iter().filter(is_lost);

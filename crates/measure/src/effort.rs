@@ -1,8 +1,8 @@
-//! Effort: what people have to do to build a cluster and to keep it running.
+//! Estimates the human effort of building and operating a cluster.
 //!
-//! Counted: the processes of each role, how many technologies they are, and what in the run needed somebody's hands,
-//! with the steps that each takes. Which technology a role is and which steps an incident takes stands in
-//! `static/effort.json`; the weights stand there too, and in the scenario's `effort`, where they can be changed:
+//! The estimate counts each role's processes, the distinct technologies, and the incidents in the run that
+//! needed manual steps. `static/effort.json` maps roles to technologies and incidents to steps. It also has
+//! the weights, which a scenario's `effort` can override:
 //!
 //! ```text
 //! development, hours         = technologies * technology_hours + kinds of parts * part_hours
@@ -11,15 +11,19 @@
 //!                            + steps in the run * step_hours * such_runs_per_month
 //! ```
 //!
-//! What came back by itself needs nobody: a machine whose fault the scenario ends, a failover that the cluster does.
-//! What was lifted by hand, or still lasts, does. Simplified: an hour is an hour, however rare the skill; the hours of
-//! unknown roles count as those of a technology of their own. Who looks after hardware of one's own is in its price.
-//! Left out: the clients, the network's faults (somebody else mends them), on-call duty, the software's own
-//! development.
+//! Automatic recovery needs no effort, such as a failover or a fault that the scenario ends. A fault that was
+//! lifted by hand, or still lasts, does.
 //!
-//! **To add work that people have to do.** Its kind in this file, its words and steps in `static/effort.json`, counted in
-//! `crates/cluster/src/measuring/incidents.rs` from events or in `crates/session/src/bill.rs` from faults. A new role gets its
-//! technology there too; what it costs needs nothing but its machine in `crates/cluster/src/building/blueprint.rs`. Test:
+//! Simplified: all hours cost the same, however rare the skill. An unknown role counts as a technology of its
+//! own. The upkeep of owned hardware is included in its price.
+//!
+//! Left out: clients, network faults (someone else fixes them), on-call duty, and development of the software
+//! itself.
+//!
+//! **To add work that people have to do.** Add an `Incident` variant here, and its description and steps in
+//! `static/effort.json`. Count it from events in `crates/cluster/src/measuring/incidents.rs`, or from faults
+//! in `crates/session/src/bill.rs`. A new role also needs a technology in that JSON file; for its cost it
+//! only needs a machine in `crates/cluster/src/building/blueprint.rs`. Test it in
 //! `crates/report/tests/suite/cost.rs`.
 
 use faultline_scenario::document::parse_tree;
@@ -28,7 +32,7 @@ use serde::Serialize;
 use serde_json::Value;
 use std::sync::OnceLock;
 
-/// Something that needs somebody's hands.
+/// A type of event that needs manual work by an operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Incident {
     MachineDown,
@@ -56,10 +60,10 @@ pub enum Incident {
     WorkersChanged,
 }
 
-/// How many kinds there are.
+/// Number of [`Incident`] variants.
 const KINDS: usize = 23;
 
-/// Their names in `static/effort.json`, in order.
+/// The names of the incident types in `static/effort.json`, in variant order.
 pub const NAMES: [&str; KINDS] = [
     "machine_down",
     "disk_lost",
@@ -86,7 +90,7 @@ pub const NAMES: [&str; KINDS] = [
     "workers_changed",
 ];
 
-/// How often each happened.
+/// The number of occurrences of each incident type.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Incidents([u32; KINDS]);
 
@@ -100,12 +104,12 @@ impl Incidents {
     }
 }
 
-/// The processes of one role.
+/// The processes that have one role in a cluster, as input to the estimate of operating effort.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Part {
     pub role: &'static str,
     pub processes: u32,
-    /// Of these, those that a vendor runs.
+    /// Number of the role's processes that a vendor operates.
     pub run_by_vendor: u32,
 }
 
@@ -115,16 +119,16 @@ impl Part {
     }
 }
 
-/// What people have to do.
+/// The estimated human effort of building and operating a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Effort {
     pub processes: u32,
-    /// Each once, in the order of the roles.
+    /// The distinct technologies in use, in role order.
     pub technologies: Vec<String>,
     pub parts: Vec<PartReport>,
-    /// What needed somebody's hands in the run.
+    /// The incidents in the run that needed manual work.
     pub incidents: Vec<IncidentReport>,
-    /// Of all of them.
+    /// Total number of manual steps over all incidents.
     pub manual_steps: u32,
     pub development_hours: f64,
     pub development_usd: f64,
@@ -139,7 +143,7 @@ pub struct PartReport {
     pub processes: u32,
     pub run_by_vendor: u32,
     pub technology: String,
-    /// That are such a thing.
+    /// Example products that implement the technology.
     pub products: Vec<String>,
 }
 
@@ -148,7 +152,7 @@ pub struct IncidentReport {
     pub incident: &'static str,
     pub words: String,
     pub times: u32,
-    /// That each takes.
+    /// The manual steps that each occurrence of the incident takes.
     pub steps: Vec<String>,
 }
 
@@ -170,7 +174,7 @@ fn texts(list: &Value) -> Vec<String> {
 }
 
 impl Effort {
-    /// Of a cluster of such parts, in which so much needed somebody's hands.
+    /// Estimates the effort for a cluster with the given parts and incidents.
     pub fn of(parts: &[Part], incidents: &Incidents, weights: &EffortSection) -> Effort {
         let parts: Vec<PartReport> = parts.iter().filter_map(part).collect();
         let mut technologies: Vec<String> = Vec::new();
@@ -206,7 +210,7 @@ impl Effort {
     }
 }
 
-/// What is said of a role; nothing of one that is somebody else's.
+/// Returns a role's entry in the effort report, or `None` for a role that a third party owns.
 fn part(part: &Part) -> Option<PartReport> {
     let entry = entry("technologies", "role", part.role);
     let technology = entry["technology"].as_str().unwrap_or(part.role);

@@ -1,20 +1,21 @@
-//! Forecast: what a cluster would need under ten and a hundred times the load of the run.
+//! Forecasts a cluster's needs at 10 and 100 times the load of the run.
 //!
-//! It is arithmetic over what the run measured, not a simulation: the [`load`](super::load) of each node, times the factor.
-//! What it takes for granted it says itself ([`Forecast::assumptions`]). Its advice is tested by following it and running ten times
-//! the load (`crates/sweep/tests/suite/forecast.rs`).
+//! The forecast is arithmetic, not simulation: it multiplies each node's measured [`load`](super::load) by
+//! the factor, and states its [`Forecast::assumptions`]. `crates/sweep/tests/suite/forecast.rs` tests the
+//! advice by applying it and running ten times the load.
 //!
 //! ```text
-//! first to saturate    at factor 1 / (highest share of anything that a node can run out of)
+//! first to saturate    at factor 1 / (highest utilization of any resource)
 //! machines of a role   as its part has to grow, never fewer than now
 //! cost                 machines, volumes and provisioned I/O with the machines; traffic and
 //!                      backups with the factor; machines that are switched on for jobs only
 //!                      are on for longer by the factor, at most always
 //! ```
 //!
-//! Left out: waiting (a machine that is half busy answers later, and time-outs and retries add load), shares that
-//! change with load (cache hits, group commit, batches), answers that get longer as more rows have been written.
-//! A node that restarted has forgotten its locks and keys from before. Fsyncs are no part of a disk's share: what waits together shares one.
+//! Left out: queueing (a half-busy machine answers later, and time-outs and retries add load), load-dependent
+//! effects (cache hits, group commit, batching), and responses that grow with the data. A restarted node
+//! forgets its earlier lock and key statistics. Fsyncs do not count towards disk utilization, because waiting
+//! writes share one.
 
 use super::cost::{CostKinds, RoleCost};
 use super::growth::{Change, Growth, TARGET};
@@ -26,56 +27,56 @@ use std::collections::BTreeMap;
 
 pub const FACTORS: [f64; 2] = [10.0, 100.0];
 
-/// One role.
+/// The measured load and forecast machine count of one role.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RoleForecast {
     pub role: &'static str,
     pub machines: u32,
-    /// Mean over its machines of how busy their tightest resource was, 0 to 1.
+    /// Mean utilization of each machine's busiest resource, from 0 to 1.
     pub share_mean: f64,
     pub hottest: Hottest,
-    /// Core time per operation that succeeded, over all its machines; none if none did.
+    /// CPU time per successful operation over all the role's machines, or `None` if no operation succeeded.
     pub core_ms_per_operation: Option<f64>,
-    /// Of the machine whose disk had most to do.
+    /// Disk requests per second on the role's busiest disk.
     pub disk_requests_per_s_max: f64,
-    /// Machines needed at each of [`FACTORS`].
+    /// Number of machines needed at each of the load multiples in [`FACTORS`].
     pub machines_at: [u64; 2],
 }
 
-/// The whole cluster at a factor.
+/// The forecast for a whole cluster at one multiple of the load.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ForecastAt {
     pub factor: f64,
     pub operations_per_s: f64,
     pub machines: u64,
-    /// The settings that give the design these machines.
+    /// The setting changes that give the design the forecast number of machines.
     pub changes: Vec<Change>,
-    /// Reasons why these machines will not do all the same, in sentences.
+    /// Sentences describing bottlenecks that more machines will not remove.
     pub obstacles: Vec<String>,
     pub usd_per_hour: CostKinds,
     pub usd_per_month: f64,
     pub usd_per_million_operations: Option<f64>,
 }
 
-/// What a cluster would need under more load.
+/// A forecast of a cluster's machines and cost under higher load.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Forecast {
-    /// What is taken for granted, in words.
+    /// A description of the forecast's assumptions.
     pub assumptions: &'static str,
     pub target_share: f64,
-    /// That succeeded in the run.
+    /// Successful operations per second in the run.
     pub operations_per_s: f64,
-    /// The machine that saturates first; none in a cluster without machines.
+    /// The machine that saturates first, or `None` in a cluster without machines.
     pub first: Option<Hottest>,
     pub roles: Vec<RoleForecast>,
     pub at: Vec<ForecastAt>,
-    /// The settings for the load of the run, and for three times that.
+    /// The setting changes needed for the run's own load, and for three times that load.
     pub sooner: Vec<Growth>,
 }
 
 impl Forecast {
-    /// From how busy the nodes were over `seconds` in which so many operations were asked for and succeeded, and what the
-    /// cluster cost.
+    /// Computes a forecast from the node loads, the cost per role, and the run's duration and operation
+    /// counts.
     pub fn of(
         design: &Design,
         loads: &[NodeLoad],
@@ -85,7 +86,7 @@ impl Forecast {
     ) -> Forecast {
         let first = Hottest::of(loads.iter());
         let full = first.as_ref().filter(|first| first.is_full);
-        // A design that is full has not done all the work that there was.
+        // A saturated design has not served all of the offered load.
         let unserved =
             if full.is_some() { invoked as f64 / succeeded.max(invoked / 10).max(1) as f64 } else { 1.0 };
         let pools_count =
@@ -134,7 +135,8 @@ impl Forecast {
     }
 }
 
-/// A key that fills its partition is no longer given room, so a greater load can seem to need fewer partitions than a smaller one.
+/// Makes the advised log partition counts non-decreasing with load. A partition saturated by one hot key gets
+/// no extra headroom, so a higher load could otherwise seem to need fewer partitions.
 fn keep_partitions<'a>(steps: impl Iterator<Item = &'a mut Growth>) {
     let mut most: BTreeMap<String, u64> = BTreeMap::new();
     for change in steps.flat_map(|step| &mut step.changes).filter(|change| change.setting == "partitions") {
@@ -144,11 +146,11 @@ fn keep_partitions<'a>(steps: impl Iterator<Item = &'a mut Growth>) {
     }
 }
 
-/// What a role costs with so many machines, under so much more load.
+/// Returns a role's hourly cost with `machines` machines at `factor` times the load.
 fn grown(cost: &RoleCost, machines: u64, factor: f64) -> CostKinds {
     let CostKinds { compute, storage, provisioned_io, backups, traffic } = cost.usd_per_hour;
     let more = machines as f64 / f64::from(cost.machines.max(1));
-    // What has no machines is paid by the call.
+    // A role without machines is billed per call.
     let compute = if cost.machines == 0 { compute * factor } else { compute * more };
     let longer =
         if cost.paid_share > 0.0 { (cost.paid_share * factor).min(1.0) / cost.paid_share } else { 1.0 };

@@ -1,54 +1,57 @@
-//! How a design has to grow for more load: the settings to change, and what no setting helps against.
+//! Works out how a design must scale for more load: the settings to raise, and the bottlenecks that no
+//! setting removes.
 //!
-//! A part grows by units that share its work. A unit is one node, but for a database it is a shard with all its replicas and
-//! proxies, and as busy as the busiest of them: an idle replica takes no write off its primary.
+//! A part scales by *units* that share its work. A unit is normally one node. For a database it is a shard
+//! with its replicas and proxies, and it is as busy as its busiest node, because an idle replica takes no
+//! writes off the primary.
 //!
 //! ```text
-//! units   enough that they are busy to TARGET on average, and the busiest to CEILING;
-//!         the work for its most popular key stays on one unit, however many there are
+//! units   enough to keep mean utilization at TARGET, and the busiest unit at CEILING;
+//!         the work for the hottest key stays on one unit, however many there are
 //! ```
 
 use super::load::{NodeLoad, Resource};
 use super::written::decimals;
 use faultline_scenario::design::{Content, Design};
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_texts::text;
 use serde::Serialize;
 
-/// The share to which machines are to be busy on average, so that queues stay short.
+/// Target mean utilization of machines, low enough to keep queues short.
 pub const TARGET: f64 = 0.6;
-/// The share to which the busiest one may be.
+/// Maximum utilization allowed for the busiest machine.
 const CEILING: f64 = 0.85;
-/// A key that takes more than this of a machine leaves no room that other keys could be fitted into.
+/// If one hot key alone uses more than this fraction of a machine, no other keys fit on that machine.
 const HOT_KEY_MAX: f64 = 0.75;
-/// A row's lock has one holder at a time, so writes queue for it long before it is always held. It is also held for longer
-/// under more load, as commits wait for each other's fsyncs.
+/// Maximum utilization of a row lock. A lock has one holder at a time, so writes queue long before it is
+/// always held. Hold times also grow with load, as commits wait for each other's fsyncs.
 const ROW_LOCK_MAX: f64 = 0.5;
 
-/// A setting of a part that has to be raised.
+/// A component setting that has to be raised to handle more load.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Change {
-    /// The part's key, as `faultline show --as-design` has it.
+    /// The part's key, as printed by `faultline show --as-design`.
     pub part: String,
     pub setting: &'static str,
     pub from: u64,
     pub to: u64,
 }
 
-/// What a design needs at some factor of the load.
+/// The changes that a design needs at some multiple of the load.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Growth {
     pub factor: f64,
     pub changes: Vec<Change>,
-    /// Limits that more machines do not move, in sentences.
+    /// Sentences describing bottlenecks that more machines will not remove.
     pub obstacles: Vec<String>,
-    /// For each node, the number of such nodes that take its place.
+    /// For each current node, the number of nodes that replace it after scaling.
     #[serde(skip)]
     pub machines: Vec<f64>,
 }
 
 impl Growth {
-    /// `pools_count` is false where pools are taken by requests that wait for something else.
+    /// Computes the changes needed at `factor` times the load. `pools_count` is `false` if connection pools
+    /// are only full because requests wait for another resource.
     pub fn of(design: &Design, loads: &[NodeLoad], factor: f64, pools_count: bool) -> Growth {
         let mut growth = Growth::default();
         let is_alike = |one: &NodeLoad, other: &NodeLoad| {
@@ -84,7 +87,8 @@ impl Growth {
                 let busiest =
                     most(nodes, |node| node.share(|resource| resource == Resource::LogPartition)) * factor;
                 growth.partitions(design, nodes[0].seat.part.into(), |now| {
-                    // Partitions cost nothing, and are the less even the fewer keys each has: every worker gets four at least.
+                    // Partitions are free, and are less balanced the fewer keys each has, so every worker
+                    // gets at least four.
                     let least = for_busiest(now, busiest, hot);
                     if least > now || to > from { (2 * least).max(4 * to).next_multiple_of(to) } else { now }
                 });
@@ -101,7 +105,8 @@ impl Growth {
         }
     }
 
-    /// Of the log that some workers read: a worker without a partition has nothing to do.
+    /// Raises the partition count of the logs that the given workers read, since a worker without a partition
+    /// is idle.
     fn partitions(&mut self, design: &Design, workers: usize, needed: impl Fn(u64) -> u64) {
         for wired in design.callers_of(workers).chain(design.called_by(workers).map(|wire| wire.to)) {
             if let Content::EventLog(log) = &design.parts[wired].content {
@@ -112,13 +117,14 @@ impl Growth {
     }
 }
 
-/// The setting that says how many units there are; none for nodes whose work does not grow with the load.
+/// Returns the name of the setting that scales out a node's component, or `None` if the node's work does not
+/// grow with load.
 fn setting(node: &NodeLoad) -> Option<&'static str> {
     match node.seat.post {
-        Post::Config(_) => None,
-        Post::QueryProxy(_) => Some("query_proxies"),
-        Post::ShardProxy { .. } | Post::Mysql { .. } => Some("hash_shards"),
-        Post::Broker(_) => Some("brokers"),
+        NodeRole::Config(_) => None,
+        NodeRole::QueryProxy(_) => Some("query_proxies"),
+        NodeRole::ShardProxy { .. } | NodeRole::Mysql { .. } => Some("hash_shards"),
+        NodeRole::Broker(_) => Some("brokers"),
         _ => Some("nodes"),
     }
 }
@@ -128,13 +134,14 @@ fn unit(node: &NodeLoad) -> u32 {
     shard.unwrap_or(number)
 }
 
-/// Units that the busiest of so many has to be spread over; `hot` of its share belongs to one key.
+/// Returns the number of machines or shards needed to keep the busiest one's utilization below [`CEILING`].
+/// `hot` is the utilization that one key causes.
 fn for_busiest(units: u64, share: f64, hot: f64) -> u64 {
     let room = if hot > HOT_KEY_MAX { CEILING } else { CEILING - hot };
     whole(units as f64 * (share - hot) / room)
 }
 
-/// The single key that fills a lock or a machine below this factor of the load.
+/// Describes the hot key, if any, that saturates a lock or a machine below `factor` times the load.
 fn obstacle(nodes: &[NodeLoad], factor: f64) -> Option<String> {
     let locked = |node: &NodeLoad| node.share(|resource| resource == Resource::RowLock);
     let of_one_key = |node: &NodeLoad| locked(node).max(node.hot_key_share);
@@ -145,7 +152,7 @@ fn obstacle(nodes: &[NodeLoad], factor: f64) -> Option<String> {
     let (node, factor) = (&load.name, decimals(1.0 / share, 1));
     Some(match load.seat.post {
         _ if locked(load) == share => text!("bill.obstacle.row", node, factor),
-        Post::Worker(_) => text!("bill.obstacle.partition", node, factor),
+        NodeRole::Worker(_) => text!("bill.obstacle.partition", node, factor),
         _ => text!("bill.obstacle.key", node, factor),
     })
 }

@@ -4,21 +4,21 @@ use faultline_engine::SimDuration;
 use hdrhistogram::Histogram;
 use std::rc::Rc;
 
-/// Shortest and longest latency told apart: one microsecond and ten minutes, in ns.
+/// The lowest and highest latency that a histogram resolves, in ns: one microsecond and ten minutes.
 const LOWEST_NS: u64 = 1_000;
 const HIGHEST_NS: u64 = 600_000_000_000;
-/// The longest delay told apart: as long as a run can be.
+/// The longest delay that a histogram resolves, in ns: the maximum length of a run.
 const DELAY_NS_MAX: u64 = 14_400_000_000_000;
 
 /// Latencies of one kind of operation, to three significant digits.
 #[derive(Clone)]
 pub struct Latencies {
-    /// Shared with checkpoints until one of them records.
+    /// The latency histogram, shared copy-on-write with checkpoints.
     histogram: Rc<Histogram<u32>>,
     sum_ns: u128,
 }
 
-/// What is said of latencies. All zero if there were none.
+/// Count, mean and percentiles of a set of latencies. All zero if there were no samples.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct LatencySummary {
     pub count: u64,
@@ -35,12 +35,12 @@ impl Default for Latencies {
 }
 
 impl Latencies {
-    /// Two significant digits are enough for one bucket of a chart.
+    /// Creates a histogram with the given significant digits. Two are enough for one bucket of a chart.
     pub fn with_digits(digits: u8) -> Latencies {
         Latencies::up_to(HIGHEST_NS, digits)
     }
 
-    /// Of what can take hours, such as counting in jobs.
+    /// Creates a histogram for delays of up to hours, such as those of batch jobs.
     pub fn of_delays() -> Latencies {
         Latencies::up_to(DELAY_NS_MAX, 3)
     }
@@ -67,7 +67,7 @@ impl Latencies {
         self.histogram.len()
     }
 
-    /// The quantile in ms; none if nothing was recorded.
+    /// Returns a latency quantile in ms, or `None` if nothing was recorded.
     pub fn quantile_ms(&self, quantile: f64) -> Option<f64> {
         (!self.histogram.is_empty()).then(|| self.histogram.value_at_quantile(quantile) as f64 / 1e6)
     }

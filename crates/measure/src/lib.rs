@@ -1,9 +1,11 @@
-//! What a run is measured by: [`recorder`] counts, [`latency`] keeps histograms,
-//! [`cost`] applies a sheet of [`prices`](faultline_scenario::prices), [`forecast`] says what more load would need, [`effort`] what
-//! people have to do, [`summary`] is what comes of it.
+//! Measurements of a run: outcomes, latency, load, cost and effort.
 //!
-//! [`durability`] knows where the epochs of a SQL shard begin, and [`convergence`] times replicas that have to agree again.
-//! [`load`] says how full a node is, and [`growth`] what would help. [`transactions`] keeps their counts and their history.
+//! [`recorder`] counts operations, [`latency`] keeps histograms, and [`summary`] holds the totals. [`cost`]
+//! applies a sheet of [`prices`](faultline_scenario::prices), and [`effort`] estimates human work. [`load`]
+//! has each node's utilization, from which [`growth`] and [`forecast`] derive scaling advice.
+//!
+//! [`durability`] tracks the epochs of SQL shards, [`convergence`] times how long replicas take to catch up,
+//! and [`transactions`] keeps transaction counts and history.
 
 pub mod cause;
 mod compat;

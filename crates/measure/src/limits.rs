@@ -1,4 +1,4 @@
-//! How far a rate limit has let a client go, whatever its nodes believed.
+//! Measures how many requests a rate limiter really admitted per client, across all of its nodes.
 
 use faultline_engine::{SimDuration, SimTime};
 use std::collections::{BTreeMap, VecDeque};
@@ -8,9 +8,9 @@ pub struct LimitLedger {
     pub part: usize,
     pub limit: u32,
     pub window: SimDuration,
-    /// By client: when its requests of the last window were let through.
+    /// For each client, the admission times of its requests within the last window.
     passed: BTreeMap<u32, VecDeque<SimTime>>,
-    /// The most requests of one client that passed in any span as long as a window.
+    /// The most requests admitted for one client within any sliding window.
     pub most: u32,
 }
 
@@ -26,7 +26,7 @@ impl LimitLedger {
         self.most = self.most.max(passed.len() as u32);
     }
 
-    /// By what share of the limit that was too much.
+    /// Returns how far the peak admission count exceeded the limit, as a fraction of the limit.
     pub fn excess(&self) -> f64 {
         f64::from(self.most.saturating_sub(self.limit)) / f64::from(self.limit)
     }

@@ -1,16 +1,17 @@
-//! What a node can run out of, and how much of it a run has used.
+//! The resources that a node can exhaust, and their utilization during a run.
 //!
-//! **To add something that can be full.** Its `Resource` in this file, its share in `crates/cluster/src/measuring/capacity.rs`. Test:
-//! `crates/sweep/tests/suite/forecast.rs`.
+//! **To add something that can be full.** Add a `Resource` variant here, and compute its utilization in
+//! `crates/cluster/src/measuring/capacity.rs`. Test it in `crates/sweep/tests/suite/forecast.rs`.
 
-use faultline_scenario::names::Seat;
+use faultline_scenario::names::NodeSlot;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// From this share on something is full: a run needs a moment to fill it.
+/// The utilization at which a resource counts as saturated. It is below 1 because a run takes a moment to
+/// fill the resource.
 pub const FULL: f64 = 0.9;
 
-/// What a node can run out of.
+/// A resource that a node can exhaust.
 #[derive(Default, Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Resource {
@@ -18,17 +19,17 @@ pub enum Resource {
     Cores,
     Disk,
     ProvisionedIops,
-    /// Its busiest link, where bandwidth has a limit.
+    /// The node's busiest network link, if bandwidth is limited.
     Network,
     /// The lock of the row that is locked longest.
     RowLock,
-    /// The threads by which a replica follows its primary.
+    /// The threads with which a replica applies its primary's log.
     Appliers,
-    /// The one thread of a worker that does its busiest partition.
+    /// The worker thread that processes the busiest log partition.
     LogPartition,
-    /// Connections, or room for requests under way.
+    /// A connection pool, or the limit on in-flight requests.
     Pool,
-    /// Room for work that waits for a core.
+    /// The queue of work that waits for a core.
     Queue,
 }
 
@@ -47,18 +48,20 @@ impl Resource {
         }
     }
 
-    /// Whether it is a place to wait in, which also fills when something else is full.
+    /// Returns whether the resource is a pool or queue, which also fills up when another resource is
+    /// saturated.
     pub fn is_waiting(self) -> bool {
         matches!(self, Resource::Pool | Resource::Queue)
     }
 
-    /// Whether twice the machines have twice as much of it.
+    /// Returns whether the resource's capacity scales linearly with the number of machines.
     pub fn comes_with_machines(self) -> bool {
         !self.is_waiting() && !matches!(self, Resource::RowLock | Resource::LogPartition)
     }
 }
 
-/// The largest loss whose work the remaining nodes have room for, in every part that has several which share their work.
+/// The largest failure (none, a machine or a zone) whose load the remaining nodes can absorb, in every
+/// component with several nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Spare {
     #[default]
@@ -71,7 +74,7 @@ impl Spare {
     pub fn of(loads: &[NodeLoad]) -> Spare {
         let group = |load: &NodeLoad| (load.seat.part, load.role, load.seat.post.numbers().0);
         let of_group = |nodes: &[NodeLoad]| {
-            // The work of following a primary ends with the replica that did it.
+            // A lost replica's replication work does not move to other nodes.
             let work = |node: &NodeLoad| node.share(|resource| resource == Resource::Cores);
             let all: f64 = nodes.iter().map(work).sum();
             let follows = nodes.iter().fold(0.0, |most, node| node.following_share.max(most));
@@ -91,24 +94,24 @@ impl Spare {
 /// How busy one node was.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NodeLoad {
-    /// The place of its role among those of the cluster.
+    /// The index of the node's role among the cluster's roles.
     pub role: usize,
-    pub seat: Seat,
+    pub seat: NodeSlot,
     pub zone: u8,
     pub name: String,
-    /// The used share of what it could have done over the run, 0 to 1.
+    /// The utilization of each of the node's resources over the run, from 0 to 1.
     pub shares: Vec<(Resource, f64)>,
-    /// The share of its cores (of a worker: of one thread) that went to its most popular key.
+    /// The fraction of the node's CPU (for a worker, of one thread) spent on its hottest key.
     pub hot_key_share: f64,
-    /// The share of a replica's cores that went to following its primary.
+    /// The fraction of a replica's CPU spent on replication.
     pub following_share: f64,
-    /// Reads, transfers and fsyncs of its disk a second.
+    /// Disk reads, transfers and fsyncs per second.
     pub disk_requests_per_s: f64,
     pub core_ms: f64,
 }
 
 impl NodeLoad {
-    /// The highest share among some resources.
+    /// Returns the highest utilization among the resources that match a predicate.
     pub fn share(&self, is_meant: impl Fn(Resource) -> bool) -> f64 {
         self.shares
             .iter()
@@ -117,21 +120,22 @@ impl NodeLoad {
     }
 }
 
-/// A node that is busiest: of its role, or of all.
+/// The busiest node of a role or a cluster, with its bottleneck resource.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Hottest {
     pub node: String,
     pub resource: Resource,
-    /// 0 to 1.
+    /// Utilization of the bottleneck resource, from 0 to 1.
     pub share: f64,
-    /// Times the load of the run at which that is all of it; none if it did nothing.
+    /// The multiple of the run's load at which the resource saturates, or `None` if it was idle.
     pub saturates_at: Option<f64>,
-    /// Whether it is full under the load of the run.
+    /// Whether the resource is already saturated at the run's load.
     pub is_full: bool,
 }
 
 impl Hottest {
-    /// Where several things are full, the cause goes before the places in which requests wait for it.
+    /// Returns the busiest node and resource. A saturated resource ranks above the pools and queues that fill
+    /// up behind it.
     pub fn of<'a>(loads: impl Iterator<Item = &'a NodeLoad>) -> Option<Hottest> {
         let weight = |(resource, share): &(Resource, f64)| {
             if resource.is_waiting() { share.min(FULL) } else { *share }

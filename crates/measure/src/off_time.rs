@@ -1,5 +1,5 @@
-//! For how long the workers of a counting service were switched off: those that stand by, and all of them between
-//! two jobs. Taken from what they report.
+//! Tracks how long a counting service's workers were switched off, on standby or between jobs, from the
+//! events that they report.
 
 use faultline_engine::table::Table;
 use faultline_engine::{NodeId, SimDuration, SimTime};
@@ -8,21 +8,21 @@ use faultline_service::settings::{ServiceSettings, Trigger};
 
 #[derive(Clone, Default)]
 pub struct OffTime {
-    /// Who is off now, and since when.
+    /// The workers that are currently off, each with the time at which it was switched off.
     off: Table<SimTime>,
-    /// Of all times that are over, of all workers together.
+    /// Total length of all finished off periods, over all workers.
     ended: SimDuration,
 }
 
 impl OffTime {
-    /// As it is at the start.
+    /// Creates a tracker with a service's workers in their initial on or off state.
     pub fn new(service: &ServiceSettings) -> OffTime {
         let mut time = OffTime::default();
         time.include(service);
         time
     }
 
-    /// Follows these workers too, from the start.
+    /// Adds another service's workers, tracked from the start of the run.
     pub fn include(&mut self, service: &ServiceSettings) {
         let is_job = service.processing.trigger != Trigger::Stream;
         let on = if is_job { 0 } else { service.processing.workers };
@@ -31,7 +31,7 @@ impl OffTime {
         }
     }
 
-    /// Takes in what a worker reports.
+    /// Updates a worker's on or off state from an event that it reported.
     pub fn hear(&mut self, event: &ServiceEvent, now: SimTime) {
         match *event {
             ServiceEvent::Job { node, begins: is_on }
@@ -42,7 +42,7 @@ impl OffTime {
         }
     }
 
-    /// What it was already, it stays.
+    /// Records that a worker was switched on or off. Does nothing if it was already in that state.
     pub fn switched(&mut self, worker: NodeId, is_on: bool, now: SimTime) {
         let key = u64::from(worker.0);
         if !is_on {
@@ -52,7 +52,7 @@ impl OffTime {
         }
     }
 
-    /// Of all workers together, until now.
+    /// Returns the total off time of all workers up to `now`.
     pub fn until(&self, now: SimTime) -> SimDuration {
         self.off.iter().fold(self.ended, |sum, (_, since)| sum + now.since(*since))
     }

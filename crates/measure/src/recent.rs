@@ -5,11 +5,11 @@ use faultline_engine::{SimDuration, SimTime};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Latencies remembered for the figures of the last second, per kind.
+/// Maximum latency samples kept for the last second's percentiles, per operation type.
 const RECENT_MAX: usize = 4_096;
 const RECENT_SPAN: SimDuration = SimDuration::from_ms(1_000);
 
-/// In the order of completion, the newest last.
+/// A bounded buffer of recent latencies, in completion order.
 #[derive(Clone, Default)]
 pub struct Recent(Rc<VecDeque<(SimTime, u32)>>);
 
@@ -22,7 +22,8 @@ impl Recent {
         recent.push_back((now, u32::try_from(latency.0 / 1_000).unwrap_or(u32::MAX)));
     }
 
-    /// Quantiles in ms of those completed in the last second; zero if there were none.
+    /// Returns latency quantiles in ms for operations completed in the last second, or zeros if there were
+    /// none.
     pub fn quantiles_ms<const N: usize>(&self, now: SimTime, quantiles: [f64; N]) -> [f64; N] {
         let recent = self.0.iter().rev().take_while(|(at, _)| now.since(*at) < RECENT_SPAN);
         let micros = ascending(recent.map(|(_, micros)| u64::from(*micros)));

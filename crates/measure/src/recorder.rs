@@ -1,4 +1,4 @@
-//! What is counted of one cluster, from what its clients report.
+//! Counts and checks the operations that one cluster's clients report.
 
 mod compat;
 
@@ -23,7 +23,7 @@ use faultline_service::settings::ServiceSettings;
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Outcome, ServedBy, Versioned};
 
-/// What a finished operation turned out to be, beyond its outcome.
+/// A consistency violation detected when an operation completes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Finding {
     StaleRead(Stale),
@@ -31,40 +31,41 @@ pub enum Finding {
     LostWrite,
 }
 
-/// What becomes of writes to one row that did not know of each other, as far as the recorder has to know.
+/// How a store resolves concurrent writes to a row, which determines the checks that the recorder applies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Rows {
-    /// In so many shards, each of which orders them.
+    /// Rows live in this many shards, each of which serializes its writes.
     OfShards(usize),
-    /// Some are, and others are in rings, where one of them stays.
+    /// Some rows live in this many shards, and the others in last-write-wins rings.
     OfShardsAndRings(usize),
-    /// One of them stays.
+    /// Last write wins: one of the concurrent writes survives.
     Overwritten,
-    /// Writes build upon what they have read: whatever is not built upon is lost.
+    /// Writes are read-modify-write updates. An update on which no later write is based is lost.
     BuiltUpon,
-    /// The same, and writes that did not know of each other stand side by side.
+    /// Writes are read-modify-write updates, and concurrent writes are kept as siblings.
     Siblings,
-    /// All of them count.
+    /// Rows are counters, which keep every concurrent change.
     Counters,
-    /// They are views for a service: what it has of them is told by its own ledger.
+    /// Writes are video views for a counting service, and a separate ledger checks them.
     Views,
 }
 
-/// Everything counted of one cluster.
+/// Collects the counts, latencies and consistency checks of one cluster.
 #[derive(Clone)]
 pub struct Recorder {
     pub counts: Counts,
-    /// The outcomes alone of requests that read, and of those that write.
+    /// Outcome counts for read requests (index 0) and write requests (index 1).
     pub outcomes_by_kind: [Counts; 2],
     causes: [u64; Cause::ALL.len()],
     pub reads: Latencies,
     pub writes: Latencies,
-    /// Whether any read has ended, well or not; and any write.
+    /// Whether any read, and any write, has finished with any outcome.
     pub has_reads: bool,
     pub has_writes: bool,
-    /// Acknowledged writes that were steps of a request, and not the last.
+    /// Number of acknowledged writes that were intermediate steps of a request.
     pub writes_between: u64,
-    /// Requests among the `writes` whose rows were all reported as steps.
+    /// Number of write requests whose individual row writes were each recorded separately, and so must not be
+    /// counted again.
     writes_concluded: u64,
     pub scans: Latencies,
     pub tops: Latencies,
@@ -78,42 +79,45 @@ pub struct Recorder {
     pub errant_transactions: u64,
     pub restores: Restores,
     pub visibility: Visibility,
-    /// What clients could not rely on from one operation to the next.
+    /// The checker for session guarantees.
     pub sessions: Sessions,
     /// Ages of stale reads.
     pub stale_ages: Latencies,
-    /// Lost writes by rule. In a run these are the write ledger's, as are those in `counts`.
+    /// Counts of lost writes by cause. A simulation fills these, and the losses in `counts`, from its ledger
+    /// of acknowledged writes.
     pub lost_at_birth: Lost,
     acknowledged: AcknowledgedWrites,
     former: compat::Former,
-    /// Further siblings that the read saw which is about to complete.
+    /// The additional sibling values returned by the read that is about to complete.
     siblings: Vec<u64>,
-    /// What is preferred to the write that completed last.
+    /// The earlier write that wins over the most recently completed write, if any.
     overtaken_by: Option<Witness>,
-    /// SQL clusters only.
+    /// The tracker of writes lost in failovers; `Some` for SQL clusters only.
     promotions: Option<PromotionLedger>,
-    /// Where a cache writes behind.
+    /// The order of writes accepted by a write-behind cache or an event log, if the design has one.
     behind: Option<WritesBehind>,
-    /// Some rows are a ring's nevertheless.
+    /// Whether some rows live in a leaderless store although the cluster has SQL shards.
     has_rings_too: bool,
     history: Option<PagedVec<Operation>>,
-    /// The events that a counting service, or a part of workers, adds up.
+    /// Metrics for the events that a counting service or a group of workers aggregates.
     pub service: Option<ServiceRecorder>,
-    /// Whether all writes are views for a counting service.
+    /// Whether all writes are video views sent to a service that counts them.
     has_only_views: bool,
-    /// Of the workers that add up and that `service` does not follow.
+    /// How long aggregating workers were switched off, for those that `service` does not track.
     pub further_off_time: OffTime,
-    /// Where a run has transactions, or a promise about them.
+    /// The record of transactions for isolation checks, if the run has transactions or checks a guarantee
+    /// about them.
     pub transactions: Option<Box<TransactionLedger>>,
-    /// Always `None` in a run, whose write ledger follows derived copies.
+    /// A deprecated tracker of derived stores. Always `None` in a simulation, whose ledger of writes tracks
+    /// them instead.
     #[allow(deprecated)]
     pub copies: Option<Box<crate::copies::CopyLedger>>,
     pub limits: Vec<LimitLedger>,
-    /// Successful operations that no checker has judged.
+    /// Number of successful operations that no checker examined.
     pub unchecked: u64,
 }
 
-/// Quantiles of one bucket of the series.
+/// Latency percentiles for one bucket of the time series.
 #[derive(Clone, Copy, Debug)]
 pub struct BucketLatency {
     pub read_ms_p50: f32,
@@ -123,12 +127,13 @@ pub struct BucketLatency {
 }
 
 impl Recorder {
-    /// For a cluster behind a service.
+    /// Creates a recorder for a service that counts video views.
     pub fn of_service(service: &ServiceSettings) -> Recorder {
         Recorder { service: Some(ServiceRecorder::new(service)), ..Recorder::of_rows(0, Rows::Views, None) }
     }
 
-    /// For a cluster over so many keys, some of which may be written later than their writes are taken.
+    /// Creates a recorder for a cluster with `keys` keys. `behind` tracks rows whose writes are acknowledged
+    /// before the store has them.
     #[doc(hidden)]
     pub fn of_rows(keys: usize, rows: Rows, behind: Option<WritesBehind>) -> Recorder {
         let shards = match rows {
@@ -198,26 +203,27 @@ impl Recorder {
         &self.acknowledged
     }
 
-    /// Whether writes to a row are taken before its store has them: by a cache that writes behind, or by an event log.
+    /// Returns whether a write-behind cache or an event log acknowledges writes to a row before its store has
+    /// them.
     pub fn is_behind(&self, key: KeyId) -> bool {
         self.behind.as_ref().is_some_and(|behind| behind.has(key))
     }
 
-    /// An event log has a write.
+    /// Records that an event log holds a write.
     pub fn logged(&mut self, key: KeyId, content: Versioned) {
         if let Some(behind) = &mut self.behind {
             behind.logged(key, content);
         }
     }
 
-    /// A cache that writes behind has taken a write.
+    /// Records that a write-behind cache accepted a write.
     pub fn taken(&mut self, key: KeyId, content: Versioned) {
         if let Some(behind) = &mut self.behind {
             behind.taken(key, content);
         }
     }
 
-    /// What somebody has of a row, with the version by which it is judged.
+    /// Returns a row's content with the version that the checkers use to order it.
     pub fn in_order(&self, key: KeyId, content: Versioned) -> Versioned {
         self.behind.as_ref().map_or(content, |behind| behind.in_order(key, content))
     }
@@ -230,7 +236,8 @@ impl Recorder {
         }
     }
 
-    /// Takes in a step of a request that is not all of it: it is judged, and not counted.
+    /// Records an intermediate step of a request. The step is checked for consistency, but not counted as a
+    /// request.
     pub fn stepped(&mut self, done: &Completed, now: SimTime) -> Option<Finding> {
         self.overtaken_by = None;
         let ordered = self.is_behind(done.key).then(|| self.ordered(done));
@@ -247,13 +254,15 @@ impl Recorder {
         }
     }
 
-    /// What was not done, or nobody knows of, is held against nobody.
+    /// Stops tracking an operation that failed or has an unknown outcome. Such operations are never
+    /// violations.
     fn ended(&mut self, done: &Completed) -> Option<Finding> {
         self.former.ended(done.id);
         None
     }
 
-    /// Takes in a finished operation. What it contradicts, [`violation`](Self::violation) says.
+    /// Records and checks a finished operation. [`violation`](Self::violation) gives the evidence for a
+    /// returned finding.
     pub fn completed(&mut self, done: &Completed, now: SimTime) -> Option<Finding> {
         self.overtaken_by = None;
         let ordered = self.is_behind(done.key).then(|| self.ordered(done));
@@ -283,7 +292,8 @@ impl Recorder {
         }
     }
 
-    /// Takes in an operation that says nothing of a row with one source of truth. It is counted if it is all of its request.
+    /// Records an operation that cannot be checked, because its row has no single source of truth. It is
+    /// counted only if it is a whole request.
     pub fn unjudged(&mut self, done: &Completed, is_whole: bool, now: SimTime) {
         self.unchecked += u64::from(done.outcome.is_ok());
         self.ended(done);
@@ -292,7 +302,7 @@ impl Recorder {
         }
     }
 
-    /// Takes in a program or a transaction that is over: it is counted, and its steps have been judged.
+    /// Counts a finished multi-step request or transaction, whose steps were already checked.
     pub fn concluded(&mut self, done: &Completed, has_writes: bool, now: SimTime) {
         self.has_reads |= !has_writes;
         self.count(done.outcome, has_writes);
@@ -323,7 +333,7 @@ impl Recorder {
         recent.push(now, latency);
     }
 
-    /// Acknowledged writes of single rows.
+    /// Returns the number of acknowledged single-row writes.
     pub fn acknowledged_writes(&self) -> u64 {
         self.writes.count() + self.writes_between - self.writes_concluded
     }
@@ -335,21 +345,22 @@ impl Recorder {
         }
     }
 
-    /// How often a write of a program took effect again.
+    /// Returns how many times a write of a multi-step request took effect again after the first time.
     pub fn repeated_effects(&self) -> u64 {
         self.transactions
             .as_ref()
             .map_or(0, |ledger| ledger.repeated_effects(&|shard, version| self.is_lost(shard, version)))
     }
 
-    /// An operation as its row's writes are taken, whatever shard the row is from.
+    /// Returns a copy of an operation for the checkers, with its shard set to 0 and its version taken from
+    /// the order in which a write-behind cache or log accepted writes.
     fn ordered(&self, done: &Completed) -> Completed {
         let is_of_a_row = done.kind == OperationKind::Read || done.kind.is_write();
         let result = if is_of_a_row { self.in_order(done.key, done.result) } else { done.result };
         Completed { result, shard: 0, ..*done }
     }
 
-    /// A query over many rows, of which nobody says whether it was stale.
+    /// Records the latency of a multi-row query. Such queries are not checked for staleness.
     fn query(
         &mut self,
         of: impl Fn(&mut Recorder) -> &mut Latencies,
@@ -363,7 +374,7 @@ impl Recorder {
         let Some(history) = &mut self.history else {
             return;
         };
-        // Who writes it says how many of all operations it holds.
+        // The history writer reports how many operations were left out.
         if history.len() < HISTORY_MAX && done.kind.is_of_rows() {
             history.push(operation(done, Some(now)));
         }
@@ -401,11 +412,11 @@ impl Recorder {
         }
         let is_of_shards = self.is_of_shards(write);
         if self.is_behind(write.key) || is_of_shards {
-            // Whoever takes a write for later does not say which shard the row is for.
+            // A write-behind cache or log does not report the row's shard.
             let shard = is_of_shards.then_some(usize::from(write.shard));
             self.restores.acknowledged(shard, now);
         }
-        // Workers write what a log has in its order, whatever versions the log gave before it lost its end.
+        // Workers apply a log's writes in log order, whatever versions it assigned before a truncation.
         let shadowed = self.acknowledged.write(write, now).filter(|_| !self.is_behind(write.key));
         let is_behind_own = shadowed.is_some_and(|shadowed| shadowed.by_own);
         self.overtaken_by = shadowed.map(|shadowed| shadowed.by);
@@ -417,13 +428,14 @@ impl Recorder {
             .then_some(Finding::LostWrite)
     }
 
-    /// Whether a shard ordered an acknowledged write. Nodes of a ring answer as equals.
+    /// Returns whether a SQL shard ordered an acknowledged write, as opposed to a leaderless store, a cache
+    /// or a log.
     pub fn is_of_shards(&self, write: &Completed) -> bool {
         let is_of_ring = self.has_rings_too && write.served_by == ServedBy::Nodes;
         self.promotions.is_some() && !is_of_ring && !self.is_behind(write.key)
     }
 
-    /// The evidence of what was found of the operation that was taken in last.
+    /// Returns the evidence for a finding about the most recently recorded operation.
     pub fn violation(&self, done: &Completed, finding: &Finding, now: SimTime) -> Violation {
         let own = Witness { operation: done.id, invoked: done.invoked, completed: now };
         let (broken, against) = match finding {
@@ -439,42 +451,42 @@ impl Recorder {
         Violation { broken, key: done.key, witnesses }
     }
 
-    /// The read that completes next saw this sibling as well.
+    /// Records an additional sibling value returned by the read that completes next.
     pub fn saw(&mut self, value: u64) {
         self.siblings.push(value);
     }
 
-    /// A server of a SQL shard has begun an epoch after the transaction with the number `base`.
+    /// Records that a SQL shard began a new epoch after the transaction with sequence number `base`.
     #[doc(hidden)]
     pub fn began_epoch(&mut self, shard: usize, epoch: u32, base: u64) {
         self.promotions.iter_mut().for_each(|promotions| promotions.began_epoch(shard, epoch, base));
     }
 
-    /// Whether a write of a SQL cluster is no part of its shard's history any more.
+    /// Returns whether a failover removed a write from its SQL shard's history.
     pub fn is_lost(&self, shard: usize, version: u64) -> bool {
         self.promotions.as_ref().is_some_and(|promotions| promotions.is_lost(shard, version))
     }
 
-    /// A server of a SQL cluster dropped a transaction that nobody else had.
+    /// Records that a SQL server discarded a transaction which no other server had.
     pub fn errant(&mut self, node: NodeId, shard: u8, version: u64, key: KeyId) {
         if let Some(promotions) = &mut self.promotions {
             promotions.errant(node, shard, version, key);
         }
     }
 
-    /// Errant transactions, kept aside one by one.
+    /// Returns the recorded errant transactions.
     pub fn errant_list(&self) -> impl Iterator<Item = Errant> + '_ {
         self.promotions.iter().flat_map(PromotionLedger::errant_transactions)
     }
 
-    /// Keys of one shard of a SQL cluster are another's now.
+    /// Records that keys moved from the SQL shard `source` to another shard.
     pub fn moved(&mut self, source: usize, moves: impl Fn(KeyId) -> bool) {
         if let Some(promotions) = &mut self.promotions {
             promotions.moved(source, moves);
         }
     }
 
-    /// Failed and unknown operations by cause, most frequent first.
+    /// Returns the counts of failed and unknown operations by cause, most frequent first.
     pub fn causes(&self) -> Vec<(String, u64)> {
         let mut causes: Vec<(String, u64)> = Vec::new();
         for cause in Cause::ALL {
@@ -487,19 +499,19 @@ impl Recorder {
         causes
     }
 
-    /// Failed and unknown operations by the number of their cause.
+    /// Returns the counts of failed and unknown operations, indexed by cause.
     pub fn causes_so_far(&self) -> &[u64; Cause::ALL.len()] {
         &self.causes
     }
 
-    /// Median and p99 of reads, then of writes, over the last second, in ms.
+    /// Returns the p50 and p99 latency of reads, then of writes, over the last second, in ms.
     pub fn recent_quantiles_ms(&self, now: SimTime) -> [f64; 4] {
         let [read_p50, read_p99] = self.recent_reads.quantiles_ms(now, [0.5, 0.99]);
         let [write_p50, write_p99] = self.recent_writes.quantiles_ms(now, [0.5, 0.99]);
         [read_p50, read_p99, write_p50, write_p99]
     }
 
-    /// Ends a bucket of the series.
+    /// Ends the current time-series bucket, and returns its latency percentiles.
     pub fn close_bucket(&mut self) -> BucketLatency {
         let quantile = |latencies: &Latencies, q| latencies.quantile_ms(q).map_or(f32::NAN, |ms| ms as f32);
         let closed = BucketLatency {
@@ -514,7 +526,7 @@ impl Recorder {
     }
 }
 
-/// A finished operation as the history has it.
+/// Converts a finished operation to a history entry.
 pub fn operation(done: &Completed, completed: Option<SimTime>) -> Operation {
     Operation {
         id: done.id,

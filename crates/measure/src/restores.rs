@@ -3,30 +3,30 @@
 use faultline_engine::process::LOCAL_EPOCH_NS;
 use faultline_engine::{SimDuration, SimTime};
 
-/// One restore.
+/// The recovery point and recovery time of one restore from backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Restore {
-    /// How much older what was restored is than the last write that had been acknowledged.
+    /// Recovery point: how much older the restored data is than the last acknowledged write.
     pub point: SimDuration,
-    /// From when it was asked for until the shard served again.
+    /// Recovery time: from the restore request until the shard serves again.
     pub time: SimDuration,
 }
 
 #[derive(Clone, Copy, Default)]
 struct Shard {
-    /// When the last write was acknowledged: at any time, and before the restore that is under way.
+    /// The time of the last acknowledged write overall, and of the last one before the current restore.
     acknowledged: SimTime,
     before: SimTime,
     reached: SimTime,
 }
 
-/// All restores of a cluster.
+/// Statistics over all of a cluster's restores from backup.
 #[derive(Clone, Default)]
 pub struct Restores {
     shards: Vec<Shard>,
-    /// How many were done.
+    /// Number of completed restores.
     pub count: u64,
-    /// The worst of each.
+    /// The worst recovery point and the worst recovery time of any restore.
     pub point_max: SimDuration,
     pub time_max: SimDuration,
 }
@@ -36,10 +36,10 @@ impl Restores {
         Restores { shards: vec![Shard::default(); shards], ..Restores::default() }
     }
 
-    /// A write was acknowledged, of a shard or, if nobody knows of which, of any.
+    /// Records the time of an acknowledged write for its shard, or for all shards if `shard` is `None`.
     pub fn acknowledged(&mut self, shard: Option<usize>, now: SimTime) {
-        let is_meant = |place: usize| shard.is_none_or(|shard| shard == place);
-        let shards = self.shards.iter_mut().enumerate().filter(|(place, _)| is_meant(*place));
+        let is_meant = |index: usize| shard.is_none_or(|shard| shard == index);
+        let shards = self.shards.iter_mut().enumerate().filter(|(index, _)| is_meant(*index));
         shards.for_each(|(_, shard)| shard.acknowledged = now);
     }
 
@@ -47,12 +47,13 @@ impl Restores {
         self.shards[shard].before = self.shards[shard].acknowledged;
     }
 
-    /// What is restored was committed until then, on a wall clock, in nanoseconds.
+    /// Records the commit time that the restored data reaches, in wall-clock nanoseconds.
     pub fn reached(&mut self, shard: usize, reached: u64) {
         self.shards[shard].reached = SimTime(reached.saturating_sub(LOCAL_EPOCH_NS as u64));
     }
 
-    /// The shard serves what was restored, as had been asked for at a time.
+    /// Records that a shard is serving restored data, and returns the recovery point and time. `asked` is
+    /// when the restore was requested.
     pub fn done(&mut self, shard: usize, asked: SimTime, now: SimTime) -> Restore {
         let Shard { before, reached, .. } = self.shards[shard];
         let restore = Restore { point: before.since(reached), time: now.since(asked) };

@@ -1,4 +1,4 @@
-//! What is counted of a counting service, from what its parts and viewers report.
+//! Metrics of a counting service, from the events that its parts and viewers report.
 
 use super::latency::{Latencies, LatencySummary};
 use super::off_time::OffTime;
@@ -10,34 +10,35 @@ use faultline_service::settings::ServiceSettings;
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::KeyId;
 
-/// Channels whose names are watched.
+/// Maximum number of video channels whose renames are tracked.
 const CHANNELS_MAX: usize = 1_024;
 
-/// The names that pages show of one channel.
+/// Tracks how long web pages keep showing a video channel's old name after a rename.
 #[derive(Clone, Copy, Debug)]
 struct Name {
     channel: u32,
     newest: u64,
-    /// When a page first showed the newest name, and when one last showed an older one after that.
+    /// When a web page first showed a video channel's newest name, and when one last showed an older name
+    /// after that.
     since: SimTime,
     old_until: Option<SimTime>,
 }
 
-/// Everything counted of one service.
+/// Collects the metrics of one service that counts video views.
 #[derive(Clone)]
 pub struct ServiceRecorder {
     pub views: ViewLedger,
-    /// From when a view happened to when it is stored, and to when a reader shows it: of those that are followed.
+    /// Delay from a sampled video view until it is stored, and until a read includes it.
     stored: Latencies,
     shown: Latencies,
     names: Vec<Name>,
     pub off_time: OffTime,
     pub counts: ServiceCounts,
-    /// What is counted, as of when it was last looked.
+    /// The most recent comparison of stored counts with acknowledged video views.
     pub compared: Compared,
 }
 
-/// Events, counted.
+/// Event counters of a service that counts video views.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ServiceCounts {
     pub row_writes: u64,
@@ -47,28 +48,28 @@ pub struct ServiceCounts {
     pub resumes: u64,
     pub fenced_checkpoints: u64,
     pub leader_changes: u64,
-    /// Views that had been dropped from the log before they were read.
+    /// Number of video views that the event log dropped before they were consumed.
     pub views_overtaken: u64,
     pub batches_given_up: u64,
     pub times_held_back: u64,
     pub times_spilled: u64,
     pub jobs: u64,
     pub rows_renamed: u64,
-    /// Pages that were shown, of these the ones that readers remembered, and for the others: queries to the database,
-    /// and those of them for what stands in another table than the views.
+    /// Counts of web pages served, of those served from a cache, of database queries for the rest, and of
+    /// those queries that join another table.
     pub pages: u64,
     pub pages_remembered: u64,
     pub page_queries: u64,
     pub page_queries_joined: u64,
 }
 
-/// What is said of one service.
+/// The final metrics of one service that counts video views.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct ServiceSummary {
     pub compared: Compared,
     pub stored: LatencySummary,
     pub shown: LatencySummary,
-    /// For how long pages of one channel showed different names, at most.
+    /// The longest time for which web pages showed different names for one video channel, in ms.
     pub names_disagreed_ms: f64,
     pub counts: ServiceCounts,
 }
@@ -99,7 +100,7 @@ impl ServiceRecorder {
         self.shown.record(after);
     }
 
-    /// Takes in what a part of the service reports.
+    /// Records an event reported by a part of the counting service.
     pub fn event(&mut self, event: &ServiceEvent, now: SimTime) {
         self.off_time.hear(event, now);
         let counts = &mut self.counts;

@@ -7,15 +7,15 @@ use faultline_scenario::design::{Content, Design};
 use faultline_scenario::prices::{PriceSheet, is_managed};
 use faultline_scenario::schema::StoredData;
 
-/// The role under which the bill lists it.
+/// The label of the cost breakdown's line for stored data.
 pub const STORED_DATA: &str = "stored data";
 
-/// USD a month for stored data.
+/// The monthly cost of stored data, in USD.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct StoredCost {
-    /// On the volumes of database servers and ring nodes.
+    /// The cost of data on the volumes of database servers and ring nodes.
     pub on_volumes: f64,
-    /// In object stores and in memory.
+    /// The cost of data in object stores and in memory.
     pub elsewhere: f64,
 }
 
@@ -46,14 +46,14 @@ impl StoredCost {
     }
 }
 
-/// A store in memory needs as many machines as its data fills.
+/// Returns the monthly price per GB of an in-memory store, which needs as many machines as its data fills.
 pub fn memory_usd_per_gb_month(prices: &PriceSheet, machine_type: &str) -> f64 {
     let gigabytes = prices.items_of(machine_type).next().and_then(|machine| machine.ram_gib);
     let usd = prices.usd_per_hour(machine_type).unwrap_or(0.0) * prices.hours_per_month;
     gigabytes.map_or(0.0, |gigabytes| usd / f64::from(gigabytes))
 }
 
-/// Whether a part keeps a kind of data for good.
+/// Returns whether a part stores a kind of data permanently.
 fn holds(design: &Design, part: usize, data: &str) -> bool {
     match data {
         "events" if design.counts_events() => design.keeps_events(part),

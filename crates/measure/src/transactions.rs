@@ -1,8 +1,9 @@
-//! What became of the transactions of one cluster: counts, their history for the checker of cycles, and effects that happened twice.
+//! Tracks one cluster's transactions: outcome counts, the history for the isolation checker, and duplicate
+//! effects.
 //!
 //! The history is checked in windows, so that memory is bounded. A cycle that spans two windows is missed.
 
-use faultline_check::dependencies::{self, Fate, Findings, Transaction, check_versioned};
+use faultline_check::dependencies::{self, Findings, Transaction, TransactionOutcome, check_versioned};
 use faultline_engine::order::places_by;
 use faultline_engine::{PagedVec, SimDuration};
 use faultline_workload::client_event::Completed;
@@ -11,23 +12,25 @@ use faultline_workload::transaction::{Access, TransactionEvent};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// Transactions in one window of the history, and effects in one window of those.
+/// Number of transactions checked together for isolation anomalies, and of applied writes checked together
+/// for duplicates.
 const WINDOW: usize = 65_536;
 
-/// Counts since the start. Each attempt at a transaction counts.
+/// Transaction counters since the start of the run. Each attempt counts separately.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TransactionCounts {
     pub committed: u64,
     pub aborted: u64,
     pub unknown: u64,
-    /// Of the aborted ones.
+    /// Number of transactions aborted by a deadlock.
     pub deadlocks: u64,
     pub serialization_failures: u64,
     pub retries: u64,
     pub lock_waits: u64,
     pub lock_wait: SimDuration,
     pub lock_wait_max: SimDuration,
-    /// Prepared parts that asked for their decision or waited more than a second for it, and the longest such wait.
+    /// Number of prepared participants that asked for the commit decision or waited over a second for it, and
+    /// the longest such wait.
     pub in_doubt: u64,
     pub in_doubt_max: SimDuration,
     pub compensations: u64,
@@ -37,34 +40,36 @@ pub struct TransactionCounts {
 /// A write that has taken effect.
 #[derive(Clone, Copy)]
 pub struct Effect {
-    /// The same in all attempts.
+    /// The write's id, which is the same in all attempts.
     pub write: OperationId,
-    /// The shard and the version of a database's write, which a failover can take back.
+    /// The shard and version of a database write, which a failover can roll back.
     pub position: Option<(usize, u64)>,
 }
 
 #[derive(Clone)]
 pub struct TransactionLedger {
     pub counts: TransactionCounts,
-    /// The lowest value that a row was given, and that row.
+    /// The lowest value that any row has held, and that row's key.
     pub lowest: Option<(Number, KeyId)>,
     has_versions: bool,
-    /// Accesses of the transaction whose end is reported next.
+    /// The accesses of the transaction whose end is reported next.
     reported: Vec<dependencies::Access>,
-    /// Steps of the request whose end is reported next.
+    /// The reads and writes so far of the non-transactional request that is about to complete.
     steps: Vec<dependencies::Access>,
     history: PagedVec<Rc<Transaction>>,
-    /// What earlier windows had.
+    /// The isolation anomalies found in earlier batches of transactions.
     earlier: Rc<Findings>,
-    /// By key. A database forgets a deleted row, so that it reads like one that was never written.
+    /// For each key, whether it was ever deleted. A deleted row reads like one that was never written.
     was_deleted: PagedVec<bool>,
     effects: PagedVec<Effect>,
-    /// The repeats among the effects that were dropped. `None` until some are.
+    /// Number of duplicate applications among the writes that are no longer tracked; `None` until the first
+    /// is evicted.
     earlier_repeats: Option<u64>,
 }
 
 impl TransactionLedger {
-    /// Counters have no versions, so that their history cannot be checked.
+    /// Creates a ledger for `keys` keys. `has_versions` is `false` for counters, whose history cannot be
+    /// checked.
     pub fn new(keys: usize, has_versions: bool) -> TransactionLedger {
         TransactionLedger {
             has_versions,
@@ -80,7 +85,7 @@ impl TransactionLedger {
         }
     }
 
-    /// Takes in what a service or a script's client reports.
+    /// Records a transaction event reported by a service or a script's client.
     pub fn hear(&mut self, event: TransactionEvent) {
         match event {
             TransactionEvent::Access(access) => {
@@ -118,12 +123,13 @@ impl TransactionLedger {
         self.counts.lock_wait_max = self.counts.lock_wait_max.max(waited);
     }
 
-    /// A row holds this value, or has held it.
+    /// Records a value that a row has held, to track the lowest one.
     pub fn saw_value(&mut self, key: KeyId, number: Option<Number>) {
         self.lowest = self.lowest.into_iter().chain(number.map(|number| (number, key))).min();
     }
 
-    /// An operation of a request that is no program. Its last one ends a transaction of all of them.
+    /// Records one operation of a non-transactional request. After the last operation, the request is checked
+    /// as a single transaction.
     pub fn step(&mut self, done: &Completed, is_last: bool) {
         let (key, is_ok) = (done.key, done.outcome.is_ok());
         let access = match done.outcome {
@@ -150,12 +156,13 @@ impl TransactionLedger {
                 [] | [dependencies::Access::Read { version: 1.., .. }
                     | dependencies::Access::Read { write: 0, .. }]
             ) {
-                self.keep(Transaction { id: done.id.0, fate: Fate::Committed, accesses });
+                self.keep(Transaction { id: done.id.0, fate: TransactionOutcome::Committed, accesses });
             }
         }
     }
 
-    /// The steps so far were those of a program or a transaction, which reports for itself.
+    /// Discards the buffered operations, because they belong to a multi-step request or transaction that
+    /// reports its own reads and writes.
     pub fn forget_steps(&mut self) {
         self.steps.clear();
     }
@@ -197,17 +204,18 @@ impl TransactionLedger {
         self.history.push(Rc::new(transaction));
     }
 
-    /// Transactions in the history so far.
+    /// Returns the number of transactions recorded so far.
     pub fn recorded(&self) -> usize {
         self.earlier.transactions + self.history.len()
     }
 
-    /// Those of them that [`findings`](Self::findings) has to check.
+    /// Returns the number of transactions in the current batch, which [`findings`](Self::findings) has to
+    /// check.
     pub fn in_window(&self) -> usize {
         self.history.len()
     }
 
-    /// The anomalies so far.
+    /// Checks the current batch of transactions, and returns all isolation anomalies found so far.
     pub fn findings(&self) -> Findings {
         let window: Vec<Transaction> =
             self.history.iter().map(|transaction| Transaction::clone(transaction)).collect();
@@ -228,12 +236,13 @@ impl TransactionLedger {
         self.effects.push(effect);
     }
 
-    /// Whether old effects were dropped, so that a late repeat of one would be missed.
+    /// Returns whether old applied writes were forgotten, in which case a late duplicate could be missed.
     pub fn has_dropped_effects(&self) -> bool {
         self.earlier_repeats.is_some()
     }
 
-    /// How often a write took effect again. One that its shard has lost does not count.
+    /// Returns how many times a write took effect again after the first time. Effects lost in a failover do
+    /// not count.
     pub fn repeated_effects(&self, is_lost: &dyn Fn(usize, u64) -> bool) -> u64 {
         let kept = self
             .effects
@@ -250,10 +259,10 @@ impl TransactionLedger {
     }
 }
 
-fn fate(outcome: Outcome) -> Fate {
+fn fate(outcome: Outcome) -> TransactionOutcome {
     match outcome {
-        Outcome::Ok => Fate::Committed,
-        Outcome::Failed(_) => Fate::Aborted,
-        Outcome::Unknown(_) => Fate::Unknown,
+        Outcome::Ok => TransactionOutcome::Committed,
+        Outcome::Failed(_) => TransactionOutcome::Aborted,
+        Outcome::Unknown(_) => TransactionOutcome::Unknown,
     }
 }

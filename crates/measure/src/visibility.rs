@@ -1,49 +1,48 @@
-//! When writes become visible, counted from the reads that follow them.
+//! Measures how soon writes become visible, from the reads that follow them.
 //!
-//! PBS (Bailis et al., "Probabilistically Bounded Staleness for Practical Partial
-//! Quorums", PVLDB 5(8), 2012) asks three things of a cluster, and so does this:
-//! how likely a read that is sent some time after a write's acknowledgement
-//! returns that write or a newer one; after which time that is so for 99.9 % of
-//! the reads (t-visibility); and how likely a read returns one of the k latest
-//! versions (k-staleness).
+//! The metrics are those of PBS (Bailis et al., "Probabilistically Bounded Staleness for Practical Partial
+//! Quorums", PVLDB 5(8), 2012):
 //!
-//! The first is a share of reads at one delay each. The second is the delay at
-//! which the share of stale reads, as it falls with the delay, crosses one in a
-//! thousand. It is estimated in two steps: the best falling fit to all shares
-//! (isotonic regression; Ayer et al. 1955) says where about, and a local fit of
-//! the logarithm of the share against the logarithm of the delay, by maximum
-//! likelihood, over the delays within a seventh of there, says where exactly. The
-//! paper takes the first delay of a sweep at which at most 50 of 50,000 reads are
-//! stale, which comes out early by 2.5 to 12.5 %.
+//! - The probability that a read, sent a given delay after a write's acknowledgement, returns that write or a
+//!   newer one.
+//! - t-visibility: the delay at which that probability reaches 99.9 %.
+//! - k-staleness: the probability that a read returns one of the k latest versions.
 //!
-//! Only counts are kept, by delays two to three percent apart. The history has
-//! all that they are made of: a read that follows a write is its client's next
-//! one of the key, sent exactly the delay after the write's completion.
+//! t-visibility is estimated in two steps. Isotonic regression (Ayer et al. 1955) over all delays locates the
+//! crossing roughly. A local maximum-likelihood fit of log stale fraction against log delay, over delays
+//! within a seventh of that point, then refines it. The paper instead takes the first delay of a sweep with
+//! at most 50 stale reads in 50,000, which is 2.5 to 12.5 % too early.
+//!
+//! Only counts are kept, in delay buckets two to three percent wide. They can be recomputed from the history:
+//! the read that follows a write is the same client's next read of the key, sent exactly the delay after the
+//! write completed.
 
 use faultline_engine::SimDuration;
 use faultline_workload::operation::Versioned;
 use faultline_workload::probe::{Probe, STALE_SHARE_SOUGHT};
 use std::rc::Rc;
 
-/// Versions back up to which reads are told apart.
+/// The staleness histogram's last bucket: reads that missed this many versions or more.
 pub const VERSIONS_BACK_MAX: usize = 16;
-/// Delays that are told apart within a factor of two, as a power of two.
+/// Base-2 logarithm of the number of delay buckets per doubling of the delay.
 const STEPS_PER_OCTAVE_LOG2: u32 = 5;
-/// A delay below this counts as none.
+/// Write-to-read delays below this threshold count as zero.
 const NO_DELAY: SimDuration = SimDuration(10_000);
-/// How far around the crossing the local fit looks, as a logarithm.
+/// Half-width, in log delay, of the range of reads used to refine the estimate of how soon writes become
+/// visible (t-visibility).
 const WINDOW: f64 = 0.15;
-/// Times that the local fit moves to where it found the crossing.
+/// Number of regression passes that refine the estimate of how soon writes become visible, each centred on
+/// the previous estimate.
 const FITS: usize = 5;
-/// Stale reads in the window below which a local fit says nothing.
+/// Minimum number of stale reads needed to refine the write-visibility delay by regression.
 const STALE_FITTED_MIN: f64 = 20.0;
 
-/// Reads at about one delay.
+/// Counts of all reads and of stale reads for one range of write-to-read delays.
 #[derive(Clone, Copy, Debug, Default)]
 struct Shares {
     reads: u64,
     stale: u64,
-    /// Of all delays, in ns.
+    /// The sum of the reads' delays, in ns.
     delays_ns: u64,
 }
 
@@ -53,51 +52,56 @@ impl Shares {
     }
 }
 
-/// What is counted of reads that follow writes, and of how old reads are.
+/// Statistics on how soon writes become visible, and on how many versions behind reads are.
 #[derive(Clone, Default)]
 pub struct Visibility {
-    /// By listed delay: reads, and those of them that were stale.
+    /// For each write-to-read delay that the scenario asks to measure, the number of reads and of stale
+    /// reads.
     listed: Vec<[u64; 2]>,
-    /// By delay, listed ones included; shared with checkpoints until one of them counts.
+    /// Read counts per range of write-to-read delays, including the delays that the scenario lists. Shared
+    /// copy-on-write with checkpoints.
     by_delay: Rc<Vec<Shares>>,
-    /// Reads by how many acknowledged versions they were behind, the last entry for all above.
+    /// Histogram of reads by the number of acknowledged versions missed. The last entry includes all higher
+    /// counts.
     versions_behind: [u64; VERSIONS_BACK_MAX + 1],
 }
 
 impl Visibility {
-    /// A read of one row that missed so many acknowledged versions.
+    /// Records a single-row read that missed `versions_behind` acknowledged versions.
     pub fn read(&mut self, versions_behind: u32) {
         self.versions_behind[(versions_behind as usize).min(VERSIONS_BACK_MAX)] += 1;
     }
 
-    /// A read that followed a write.
+    /// Records a probe read that was sent a known delay after a write.
     pub fn followed(&mut self, probe: &Probe, read: &Versioned) {
         let is_stale = probe.is_stale(read);
-        if let Some(place) = probe.listed {
-            let place = usize::from(place);
-            if self.listed.len() <= place {
-                self.listed.resize(place + 1, [0; 2]);
+        if let Some(index) = probe.listed {
+            let index = usize::from(index);
+            if self.listed.len() <= index {
+                self.listed.resize(index + 1, [0; 2]);
             }
-            self.listed[place][0] += 1;
-            self.listed[place][1] += u64::from(is_stale);
+            self.listed[index][0] += 1;
+            self.listed[index][1] += u64::from(is_stale);
         }
         let by_delay = Rc::make_mut(&mut self.by_delay);
-        let place = place_of(probe.after);
-        if by_delay.len() <= place {
-            by_delay.resize(place + 1, Shares::default());
+        let index = place_of(probe.after);
+        if by_delay.len() <= index {
+            by_delay.resize(index + 1, Shares::default());
         }
-        by_delay[place].reads += 1;
-        by_delay[place].stale += u64::from(is_stale);
-        by_delay[place].delays_ns += if place == 0 { 0 } else { probe.after.0 };
+        by_delay[index].reads += 1;
+        by_delay[index].stale += u64::from(is_stale);
+        by_delay[index].delays_ns += if index == 0 { 0 } else { probe.after.0 };
     }
 
-    /// Share of the reads at the listed delay that returned the write or a newer one; none if there were none.
+    /// Returns the fraction of reads that saw the preceding write or a newer one, at the scenario's
+    /// write-to-read delay with index `listed`. Returns `None` if there were no such reads.
     pub fn consistent_share(&self, listed: usize) -> Option<f64> {
         let [reads, stale] = *self.listed.get(listed)?;
         (reads > 0).then(|| 1.0 - stale as f64 / reads as f64)
     }
 
-    /// Share of all reads of one row that returned one of the `k` latest acknowledged versions, or a newer one.
+    /// Returns the fraction of single-row reads that saw one of the `k` latest acknowledged versions, or a
+    /// newer one.
     pub fn within_versions_share(&self, k: usize) -> Option<f64> {
         assert!((1..=VERSIONS_BACK_MAX).contains(&k), "reads further back are not told apart");
         let all: u64 = self.versions_behind.iter().sum();
@@ -105,8 +109,8 @@ impl Visibility {
         (all > 0).then(|| within as f64 / all as f64)
     }
 
-    /// The delay in ms from which on 99.9 % of the reads return the write or a newer one; none if the reads
-    /// do not show it.
+    /// Returns the delay in ms after which 99.9 % of reads see a write or a newer one, or `None` if the data
+    /// does not show such a delay.
     pub fn t_visibility_ms(&self) -> Option<f64> {
         let shares: Vec<Shares> = self.by_delay.iter().copied().filter(|shares| shares.reads > 0).collect();
         let crossing_ms = isotonic_crossing_ms(&shares)?;
@@ -114,7 +118,7 @@ impl Visibility {
     }
 }
 
-/// None at all first, then steps of equal length within each factor of two.
+/// Returns the bucket index of a delay: 0 for no delay, then equal steps within each doubling.
 fn place_of(delay: SimDuration) -> usize {
     if delay < NO_DELAY {
         return 0;
@@ -124,19 +128,19 @@ fn place_of(delay: SimDuration) -> usize {
     u64::from(octave) as usize * steps + (delay.0 >> octave) as usize
 }
 
-/// A stretch of delays with one share of stale reads.
+/// A range of delays that the isotonic regression assigns one stale-read fraction.
 struct Level {
     from_ms: f64,
     reads: u64,
     stale: u64,
 }
 
-/// Where the falling fit first lies at or below the share that is sought.
+/// Returns the first delay at which the isotonic fit of the stale-read fraction is at or below the target.
 fn isotonic_crossing_ms(shares: &[Shares]) -> Option<f64> {
     let mut levels: Vec<Level> = Vec::new();
     for shares in shares {
         let mut level = Level { from_ms: shares.delay_ms(), reads: shares.reads, stale: shares.stale };
-        // A level that rises above the one before it is one with it.
+        // Pool adjacent violators: merge a level that is higher than its predecessor.
         while let Some(before) =
             levels.pop_if(|before| level.stale * before.reads > before.stale * level.reads)
         {
@@ -153,7 +157,8 @@ fn isotonic_crossing_ms(shares: &[Shares]) -> Option<f64> {
     (reads as f64 * STALE_SHARE_SOUGHT >= 1.0).then(|| levels[first].from_ms)
 }
 
-/// The crossing by local fits around it, where there are enough stale reads for one.
+/// Refines a rough estimate of how soon writes become visible (t-visibility) by local regression, if there
+/// are enough stale reads.
 fn refined_crossing_ms(shares: &[Shares], rough_ms: f64) -> f64 {
     let mut crossing_ms = rough_ms;
     for _ in 0..FITS {
@@ -165,8 +170,9 @@ fn refined_crossing_ms(shares: &[Shares], rough_ms: f64) -> f64 {
     crossing_ms
 }
 
-/// Fits `share = exp(a + b x)`, x the logarithm of delay over centre, to the reads in the window (a Poisson
-/// regression, by Newton's method); returns where it crosses the share that is sought.
+/// Fits `fraction = exp(a + b x)` to the stale-read fractions near `centre_ms`, by Poisson regression
+/// (Newton's method). `x` is `ln(delay / centre_ms)`. Returns the `x` at which the fraction falls to its
+/// target.
 fn local_fit(shares: &[Shares], centre_ms: f64) -> Option<f64> {
     let points: Vec<(f64, f64, f64)> = shares
         .iter()

@@ -1,8 +1,8 @@
-//! Numbers as reports write them: thousands apart, so many digits as matter.
+//! Number formatting for reports.
 
 use faultline_texts::localised;
 
-/// A number with so many digits after the point.
+/// Formats a number with thousands separators and `places` decimal places.
 pub fn decimals(value: f64, places: usize) -> String {
     let text = format!("{value:.places$}");
     localised(match text.split_once('.') {
@@ -11,7 +11,7 @@ pub fn decimals(value: f64, places: usize) -> String {
     })
 }
 
-/// A whole number with its thousands apart.
+/// Formats an integer with thousands separators.
 pub fn whole(value: u64) -> String {
     localised(grouped(&value.to_string()))
 }

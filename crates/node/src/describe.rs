@@ -1,9 +1,9 @@
-//! Passes the questions of [`Describe`] and [`DescribeMessage`] on to each role and protocol.
+//! Dispatches the queries of [`Describe`] and [`DescribeMessage`] to each role and protocol.
 
 use crate::message::{Image, Message};
 use crate::role::{Role, any_server};
 use faultline_describe::message::{Ends, Label};
-use faultline_describe::payload::{Cargo, Purpose, Reading, Series};
+use faultline_describe::payload::{Purpose, Reading, RowPayload, Series};
 use faultline_describe::status::DiskGauges;
 use faultline_describe::trace::Tracer;
 use faultline_describe::{Describe, DescribeMessage};
@@ -40,7 +40,7 @@ pub fn node(role: &Role) -> &dyn Describe {
     }
 }
 
-/// The content of a disk, for the role that wrote it.
+/// Returns a disk's role-specific content, for downcasting by the role that wrote it.
 pub fn disk_content(image: &Image) -> &dyn Any {
     match image {
         Image::Empty => &(),
@@ -72,7 +72,7 @@ pub fn disk_gauges(image: &Image) -> DiskGauges {
     }
 }
 
-/// The ends of a message in a world.
+/// Looks up the sender's and receiver's roles for a message.
 pub fn ends(world: &World<Role>, from: NodeId, to: NodeId) -> Ends<'_, Role> {
     Ends { from, to, sender: Some(world.process(from)), receiver: Some(world.process(to)) }
 }
@@ -123,7 +123,7 @@ impl DescribeMessage for Message {
         }
     }
 
-    fn payload(&self, ends: Ends<Role>, reading: Reading) -> Option<Cargo> {
+    fn payload(&self, ends: Ends<Role>, reading: Reading) -> Option<RowPayload> {
         let from = ends.from;
         match self {
             Message::Request(request) => reading.request(request),
@@ -145,7 +145,7 @@ impl DescribeMessage for Message {
             }
             Message::Got(got) => {
                 let values = got.siblings.iter().filter_map(|sibling| Value::of(sibling, false)).collect();
-                Some(Cargo { values, ..reading.response(from, &got.response)? })
+                Some(RowPayload { values, ..reading.response(from, &got.response)? })
             }
             Message::Selected(selected) => reading.rows(
                 from,
@@ -159,7 +159,7 @@ impl DescribeMessage for Message {
             Message::Feed(message) => message.payload(ends.narrow(Role::as_queue), reading),
             Message::Refused(refused) => {
                 let refused = reading.read(&**refused, ends.reversed())?;
-                Some(Cargo { purpose: Purpose::ConnectionRefused, ..refused.without_values() })
+                Some(RowPayload { purpose: Purpose::ConnectionRefused, ..refused.without_values() })
             }
             Message::Topology(_) | Message::Heartbeat(_) | Message::Service(_) | Message::Reset => None,
         }
@@ -188,8 +188,8 @@ impl DescribeMessage for Message {
     }
 }
 
-/// The writes in the messages that a queue will deliver again: those that wait for a worker again, and those that it still hides although their
-/// worker has dropped them or has died. Empty for any other node.
+/// Returns the ids of the writes that a queue will redeliver: requeued messages, and invisible messages whose
+/// worker has dropped them or died. Empty for any other role.
 pub fn pending_redeliveries(world: &World<Role>, node: NodeId) -> Vec<u64> {
     let Role::Queue(queue) = world.process(node) else { return Vec::new() };
     let mut on_their_way = BTreeSet::new();

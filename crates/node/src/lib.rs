@@ -1,8 +1,8 @@
-//! Every protocol behind one type of node: [`role`] is what a node can be, and [`message`] what it can say.
-//! Observers ask a node or a message through [`describe`], and all nodes of a store through [`part`].
+//! Combines all protocols into one node type: [`role`] has the enum of roles, and [`message`] the enum of
+//! messages. Observers query a node or a message through [`describe`], and a whole store through [`part`].
 //!
-//! The protocols' handlers are generic, and get their machine code here. This crate knows neither scenarios nor texts, so a
-//! change of either compiles no protocol again.
+//! The protocols' generic handlers are monomorphised here. This crate depends on neither scenarios nor texts,
+//! so changing those recompiles no protocol.
 
 pub mod describe;
 pub mod message;

@@ -1,4 +1,4 @@
-//! The one enum of messages, and the other sums over all parts of a cluster.
+//! The enums that combine every protocol's messages, timers, controls, outputs and disk records.
 
 use faultline_engine::{
     DiskImage, Message as EngineMessage, NodeId, Output as EngineOutput, SimDuration, Tally, Transport,
@@ -12,7 +12,7 @@ use faultline_front::message::{FrontEvent, FrontMessage, FrontTimer, FrontToken}
 use faultline_ring::commit_log::{RingDisk, RingRecord};
 use faultline_ring::event::RingEvent;
 use faultline_ring::message::RingMessage;
-use faultline_ring::place::RingAdmin;
+use faultline_ring::ring_status::RingAdmin;
 use faultline_ring::timer::{RingTimer, RingToken};
 use faultline_service::message::{ServiceEvent, ServiceMessage, ServiceTimer, ServiceToken};
 use faultline_service::reader::ReaderControl;
@@ -29,24 +29,24 @@ use faultline_workload::route::Topology;
 use faultline_workload::steps::{Stepped, Steps};
 use std::rc::Rc;
 
-/// Anything that travels in a cluster.
+/// Any message that can be sent within a cluster.
 #[derive(Clone, Debug)]
 pub enum Message {
-    /// From a client.
+    /// A client's or service's request for one operation.
     Request(Request),
-    /// To a client.
+    /// The response to a request for one operation.
     Response(Response),
-    /// From a client to a ring that keeps siblings, and back.
+    /// A write to a Dynamo-style store that keeps concurrent values as siblings. `Got` is its read response.
     Put(Put),
     Got(Got),
-    /// To the clients of a ring that has changed.
+    /// A topology update, pushed to clients when the cluster changes.
     Topology(Rc<Topology>),
-    /// From the driver of a ring to a node that it has marked down, and back.
+    /// A driver's heartbeat to a node that it has marked down, or the reply.
     Heartbeat(Heartbeat),
-    /// From a client to a service, and back: a request of several steps.
+    /// A multi-step request from a client to a service. `Stepped` is its response.
     Steps(Steps),
     Stepped(Stepped),
-    /// To a service or a client that asked for rows.
+    /// The rows returned for a select or range query.
     Selected(Selected),
     Sql(SqlMessage),
     Ring(RingMessage),
@@ -54,13 +54,13 @@ pub enum Message {
     Service(ServiceMessage),
     Front(FrontMessage),
     Feed(FeedMessage),
-    /// From a machine: no process listens for this message.
+    /// "Connection refused", sent by a machine whose process is down. It wraps the refused message.
     Refused(Rc<Message>),
-    /// From a machine: all connections to its last process are gone.
+    /// "Connection reset", sent by a machine when all connections to its previous process are gone.
     Reset,
 }
 
-/// Classes of messages to and from clients; the others are with their clusters.
+/// The message classes of client requests and responses. Each protocol defines its other classes itself.
 pub const CLASS_REQUEST: u8 = 1;
 pub const CLASS_RESPONSE: u8 = 2;
 
@@ -170,7 +170,8 @@ impl EngineMessage for Message {
         }
     }
 
-    /// Only of what its sender reacts to. Servers that talk to each other go by their time-outs and failure detectors.
+    /// Refuses only messages whose senders handle a refusal. Servers detect each other's failures by timeouts
+    /// and failure detectors.
     fn refusal(self) -> Option<Message> {
         use FrontMessage::{Check, Connect, Count, Get, Query, Remove};
         use LogMessage::{Fetch, MemberAlive, Produce};
@@ -214,7 +215,7 @@ impl EngineMessage for Message {
     }
 }
 
-/// Any timer.
+/// A timer of any role.
 #[derive(Clone, Copy, Debug)]
 pub enum Timer {
     Client(ClientTimer),
@@ -225,13 +226,13 @@ pub enum Timer {
     Front(FrontTimer),
 }
 
-/// What a node can be told from outside.
+/// An external command to a node, from a fault, a script or an operator.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Control {
     Client(ClientControl),
-    /// A script has a client send a request.
+    /// Makes a client send a script's request.
     Scripted(ScriptedRequest),
-    /// A store has this row when the run begins.
+    /// Preloads a row into a store at the start of the run.
     Load {
         key: KeyId,
         number: Number,
@@ -240,34 +241,35 @@ pub enum Control {
     Ring(RingAdmin),
     Workers(WorkerControl),
     Readers(ReaderControl),
-    /// Workers and readers: a version goes out that leaves the views of a device out where it counts, or one that
-    /// leaves none out.
+    /// Deploys a buggy version to workers and readers that omits one device's video views from the counts.
+    /// `None` deploys the fix.
     Bug(Option<u8>),
-    /// Workers and readers: rows get a field more, which readers know from then on.
+    /// A schema change: workers add a field to their rows, and readers understand it once `after` has passed.
     AddField {
         after: SimDuration,
     },
-    /// The coordinator of the group of workers deals all partitions out anew.
+    /// Makes the consumer group's coordinator reassign all partitions.
     Rebalance,
-    /// A person has made a server the primary of its shard, whose servers have numbers from the first to the last.
+    /// A manual failover: an operator has promoted `primary`. `servers` is the inclusive range of the shard's
+    /// node ids.
     Arranged {
         primary: NodeId,
         servers: (NodeId, NodeId),
     },
-    /// A service or a provider answers this share of its requests with an error.
+    /// Makes a service or provider answer this fraction of its requests with an error.
     Errors(f64),
-    /// Nothing: what was begun is not taken back.
+    /// A no-op, sent at the end of a fault whose effect is not undone.
     Nothing,
-    /// The election timers of a server of Raft groups run out.
+    /// Expires a server's election timers in all its Raft groups.
     ElectionTimeout,
-    /// An operator wants this server of a Raft shard to vote, or not to.
+    /// An operator's request to add or remove a voter of a Raft shard.
     Vote {
         server: NodeId,
         is_voter: bool,
     },
 }
 
-/// Any completion.
+/// The completion token of a disk operation or CPU job, for any role.
 #[derive(Clone, Copy, Debug)]
 pub enum Token {
     Sql(SqlToken),
@@ -277,7 +279,7 @@ pub enum Token {
     Front(FrontToken),
 }
 
-/// Anything reported to whoever watches.
+/// An event that any role emits to observers.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Output {
     Client(ClientEvent),
@@ -299,7 +301,7 @@ impl EngineOutput for Output {
     }
 }
 
-/// The content of any disk; which one it is is decided by the first record.
+/// The durable disk state of any role. The first record written determines the variant.
 #[derive(Clone, Default)]
 pub enum Image {
     #[default]
@@ -314,7 +316,7 @@ pub enum Image {
     Journal(Journal),
 }
 
-/// A record of any disk.
+/// A disk record of any role.
 #[derive(Clone)]
 pub enum Record {
     Sql(SqlRecord),
@@ -325,7 +327,7 @@ pub enum Record {
 }
 
 impl Image {
-    /// An empty one, if the disk has something else or nothing.
+    /// Returns the disk's journal, or an empty journal if the disk holds none.
     pub fn journal(&self) -> &Journal {
         static EMPTY: Journal = Journal::EMPTY;
         if let Image::Journal(journal) = self { journal } else { &EMPTY }
@@ -461,27 +463,27 @@ impl From<LogEvent> for Output {
     }
 }
 
-/// Bytes of a request on the wire.
+/// Returns the wire size of a request in bytes.
 fn request_bytes(request: &Request) -> u32 {
     HEADER_BYTES + 20 + request.bytes
 }
 
-/// Bytes of a write with its context on the wire.
+/// Returns the wire size in bytes of a write with its causal context.
 fn put_bytes(put: &Put) -> u32 {
     request_bytes(&put.request) + put.context.bytes()
 }
 
-/// Bytes of an answer with siblings on the wire.
+/// Returns the wire size in bytes of a read response with siblings.
 fn got_bytes(got: &Got) -> u32 {
     response_bytes(&got.response) + got.context.bytes()
 }
 
-/// Bytes of what a client is told of a changed cluster: a name and an address for each endpoint.
+/// Returns the wire size in bytes of a topology update, which has a name and an address per endpoint.
 fn topology_bytes(topology: &Topology) -> u32 {
     HEADER_BYTES + 40 * topology.asked.len() as u32
 }
 
-/// Bytes of a response on the wire.
+/// Returns the wire size of a response in bytes.
 fn response_bytes(response: &Response) -> u32 {
     HEADER_BYTES + 20 + response.bytes
 }

@@ -1,4 +1,5 @@
-//! Questions that only all nodes of a part can answer together: which server leads, who is a member, and what a row's value is.
+//! Queries that span all nodes of a part: which server leads, which nodes are members, and what a row's value
+//! is.
 
 use crate::message::Image;
 use crate::role::Role;
@@ -13,7 +14,7 @@ use faultline_sql::record::MySqlDisk;
 use faultline_sql::shard_map::{ShardEntry, ShardMap};
 use faultline_workload::operation::{Cell, KeyId};
 
-/// The nodes of one part of a design.
+/// The nodes of one component of a design, such as a database or a cache.
 pub struct Part<'w> {
     pub world: &'w World<Role>,
     pub nodes: Vec<NodeId>,
@@ -23,11 +24,12 @@ pub struct Part<'w> {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct StoredRow {
     pub cell: Cell,
-    /// Whether it is a replicated counter. Its `value` is then the count, and not the identity of a write.
+    /// Whether the row is a replicated counter, whose `value` is the count rather than a write id.
     pub is_counter: bool,
 }
 
-/// Reads the rows of a store. It returns `None` while a row's value depends on which node comes back or takes over.
+/// A function that reads a store's rows. It returns `None` while a row's value depends on which node recovers
+/// or takes over.
 pub type RowReader<'w> = Box<dyn Fn(KeyId) -> Option<StoredRow> + 'w>;
 
 impl<'w> Part<'w> {
@@ -39,14 +41,16 @@ impl<'w> Part<'w> {
         self.roles().find_map(Role::as_mysql)
     }
 
-    /// The newest shard map that a database's configuration service has committed, or else its initial map.
+    /// Returns the newest shard map that a database's configuration service has committed, or else its
+    /// initial map.
     pub fn shard_map(&self) -> Option<&'w ShardMap> {
         let newest =
             self.roles().filter_map(Role::as_config).map(ConfigService::map).max_by_key(|map| map.version);
         newest.or_else(|| Some(&*self.any_server()?.settings().first_map))
     }
 
-    /// The authoritative server of each shard of a database: its primary if that is up, or else the most advanced replica.
+    /// Returns the authoritative server of each shard: its primary if that is up, or else the most advanced
+    /// replica.
     pub fn leaders(&self) -> Vec<Option<NodeId>> {
         let Some(map) = self.any_server().map(|server| &server.settings().first_map) else {
             return Vec::new();
@@ -62,7 +66,8 @@ impl<'w> Part<'w> {
         map.shards.iter().map(leader).collect()
     }
 
-    /// The server that leads a row's shard in the latest epoch, or else the primary that the map names, even if that is down.
+    /// Returns the primary of a row's shard in the latest epoch, or else the primary in the shard map, even
+    /// if it is down.
     pub fn primary_of(&self, key: KeyId) -> Option<NodeId> {
         let map = self.shard_map()?;
         let shard = &map.shards[map.shard_of(self.any_server()?.settings().point(key))];
@@ -77,12 +82,12 @@ impl<'w> Part<'w> {
         Some(leading.max_by_key(|node| epoch(node)).copied().unwrap_or(shard.primary))
     }
 
-    /// The newest membership that any node of a ring knows.
+    /// Returns the newest membership view that any node of a ring has.
     pub fn ring_view(&self) -> Option<&'w View> {
         self.roles().filter_map(Role::as_ring).map(RingNode::view).max_by_key(|view| view.number)
     }
 
-    /// The current members of a ring. Data on its other nodes is lost to it.
+    /// Returns the current members of a ring. Data on non-members is unreachable for the ring.
     pub fn ring_members(&self) -> Vec<NodeId> {
         let Some(view) = self.ring_view() else { return Vec::new() };
         let is_member = |node: &NodeId| {
@@ -91,13 +96,13 @@ impl<'w> Part<'w> {
         self.nodes.iter().copied().filter(is_member).collect()
     }
 
-    /// A row of a ring, merged over the tables, hints and proposals of all members.
+    /// Returns a ring's row, merged from the tables, hints and Paxos proposals of all members.
     pub fn merged_row(&self, key: KeyId) -> Option<Row> {
         let members = self.ring_members();
         (!members.is_empty()).then(|| merged_row(self.world, &members, key))
     }
 
-    /// For each shard of a database, the disk that has come furthest.
+    /// Returns, for each shard of a database, the disk with the most advanced log position.
     fn newest_disks(&self) -> Vec<Option<&'w MySqlDisk>> {
         let world = self.world;
         let disk = |node: &NodeId| match world.body(*node).disk().image() {
@@ -110,7 +115,8 @@ impl<'w> Part<'w> {
             .collect()
     }
 
-    /// `None` if the part stores no rows. A store that is down has what its disks have.
+    /// Returns a function that reads the component's rows, or `None` if it is not a store. A store that is
+    /// down is read from its disks.
     pub fn rows(&self) -> Option<RowReader<'w>> {
         let world = self.world;
         let plain = |cell: Cell| StoredRow { cell, is_counter: false };
@@ -148,7 +154,7 @@ impl<'w> Part<'w> {
     }
 }
 
-/// A row merged over some ring nodes: from memory, or from disk where a node is down.
+/// Merges a row across the given ring nodes, reading from memory, or from disk for a node that is down.
 fn merged_row(world: &World<Role>, members: &[NodeId], key: KeyId) -> Row {
     let mut merged = Row::default();
     for (ring, body) in
@@ -164,7 +170,8 @@ fn merged_row(world: &World<Role>, members: &[NodeId], key: KeyId) -> Row {
     merged
 }
 
-/// A row at the newest primary of a memory store. If all its nodes are down, the newest one on their disks.
+/// Reads a row from a memory store's newest primary. If all its nodes are down, returns the newest version on
+/// their disks.
 fn row_in_memory(world: &World<Role>, nodes: &[NodeId], key: KeyId) -> Option<Cell> {
     let stores = nodes.iter().filter_map(|node| Some((*node, world.process(*node).as_memory_store()?)));
     let own: Vec<_> = stores.filter(|(node, store)| store.is_for(*node, key)).collect();
@@ -181,8 +188,8 @@ fn row_in_memory(world: &World<Role>, nodes: &[NodeId], key: KeyId) -> Option<Ce
     }
 }
 
-/// The age in ms of the oldest transaction that a replica has not executed. `None` for a primary or a node that is down, and while
-/// no primary is up.
+/// Returns a replica's lag: the age in ms of the oldest transaction that it has not executed. `None` for a
+/// primary, for a node that is down, and while no primary is up.
 pub fn replication_lag_ms(world: &World<Role>, node: NodeId) -> Option<f64> {
     let server = |node: NodeId| {
         let up = !world.body(node).is_down();
@@ -193,7 +200,7 @@ pub fn replication_lag_ms(world: &World<Role>, node: NodeId) -> Option<f64> {
     let primaries = shard.nodes.iter().filter_map(|node| server(*node).map(|server| (*node, server)));
     let (primary_node, primary) =
         primaries.filter(|(_, server)| server.is_primary()).max_by_key(|(_, server)| server.epoch())?;
-    // Commits are stamped by the primary's wall clock: they are compared with the same.
+    // Commit timestamps come from the primary's wall clock, so compare them with that clock.
     let clock =
         world.now().0 as i64 + LOCAL_EPOCH_NS + world.body(primary_node).wall_clock_error_ns(world.now());
     let next = replica.executed().sequence + 1;

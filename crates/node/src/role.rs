@@ -1,6 +1,7 @@
-//! The one enum of roles: what a node can be.
+//! The enum of all node roles, and its `Process` implementation.
 //!
-//! Dispatch is static. `dispatch` names the receivers of every message. A timer or a job that its own node cannot take is a bug.
+//! Dispatch is static. The `dispatch` module lists the receivers of every message. A timer or completion that
+//! its own node cannot handle is a bug.
 
 mod aggregator;
 mod connection;
@@ -44,10 +45,10 @@ use faultline_workload::client::Client;
 use faultline_workload::heartbeat::Heartbeat;
 use faultline_workload::operation::{Cause, Put, Response};
 
-/// Core time of the configuration service for any message.
+/// The CPU time that the configuration service spends on each message.
 const CONTROL_SERVICE: SimDuration = SimDuration(20_000);
 
-/// What a node is.
+/// A node's role, such as client, proxy or database server, with that role's state.
 #[derive(Clone)]
 pub enum Role {
     Client(Box<Client>),
@@ -65,7 +66,7 @@ pub enum Role {
     LoadBalancer(Box<Balancer>),
     Service(Box<Application>),
     Cache(Box<CacheNode>),
-    /// A worker, or the connector of a database.
+    /// A log or queue consumer: a worker, or a database's change-data-capture connector.
     Consumer(Box<Consumer>),
     Edge(Box<Edge>),
     Queue(Box<Queue>),
@@ -73,21 +74,21 @@ pub enum Role {
     ThirdParty(Box<ThirdParty>),
     MemoryStore(Box<MemoryStore>),
     Autoscaler(Box<Autoscaler>),
-    /// A worker that adds events up, outside of a counting service.
+    /// A worker that aggregates events into sums, outside a counting service.
     Aggregator(Box<Aggregator>),
 }
 
-/// Lists the roles that are a [`Server`]. No other code of this crate has to name them.
+/// Declares the roles that implement [`Server`], so that no other code in this crate has to list them.
 macro_rules! servers {
     ($($variant:ident),*) => {
-        /// A pattern for any of them.
+        /// A pattern that matches every role that implements `Server`.
         macro_rules! any_server {
             () => { $(Role::$variant(_))|* };
         }
         pub(crate) use any_server;
 
         impl Role {
-            /// Panics unless the role matches `any_server!()`.
+            /// Returns the role as a `Server`. Panics unless the role matches `any_server!()`.
             pub(crate) fn server(&self) -> &dyn Server<Role> {
                 match self {
                     $(Role::$variant(server) => &**server,)*
@@ -108,7 +109,8 @@ macro_rules! servers {
 servers!(Queue, Index, ThirdParty, MemoryStore);
 
 impl Role {
-    /// For each user's request that waits at this node, the node that it waits for. Workers keep no user waiting.
+    /// Returns, for each user request pending at this node, the node that it is waiting for. Empty for
+    /// workers, which no user waits for.
     pub fn awaited(&self, own: NodeId) -> Vec<NodeId> {
         crate::describe::node(self).awaited(own)
     }
@@ -365,17 +367,19 @@ impl Process for Role {
                     broker.on_shed(from, message, ctx);
                 }
             }
-            // A coordinator waits for the others; health checks and gossip are missed.
+            // Other messages are dropped silently: a coordinator waits for other replicas, and health checks
+            // and gossip are missed.
             _ => {}
         }
     }
 
     fn on_broken(&mut self, _peer: NodeId, _ctx: &mut Context<Self>) {
-        // Every request has a time-out of its own, and a replica asks anew when
-        // its source has been silent: nothing more is to be done.
+        // Nothing to do: every request has its own timeout, and a replica reconnects when its source goes
+        // silent.
     }
 
-    /// A person who promotes a server also rewrites every configuration file. A shard is named by its first server.
+    /// Makes a manual failover persistent, as if the operator had updated every configuration file. The
+    /// setting's id is the shard's first server.
     fn setting_of(control: &Control) -> Option<u32> {
         match control {
             Control::Arranged { servers: (first, _), .. } => Some(first.0.into()),
@@ -416,7 +420,9 @@ impl Process for Role {
             (Role::Broker(broker), Control::ElectionTimeout) => broker.expire_election_timers(ctx),
             (Role::Broker(broker), Control::Rebalance) => broker.rebalance(),
             (Role::Aggregator(node), control) => aggregator::on_control(node, control, ctx),
-            (role, Control::Arranged { primary, servers }) => role.arrange(primary, servers, ctx),
+            (role, Control::Arranged { primary, servers }) => {
+                role.apply_manual_failover(primary, servers, ctx)
+            }
             _ => {}
         }
     }
@@ -483,8 +489,8 @@ impl Process for Role {
 }
 
 impl Role {
-    /// A person has made a server the primary of its shard, whose servers have numbers from the first to the last.
-    fn arrange(&mut self, primary: NodeId, servers: (NodeId, NodeId), ctx: &mut Context<Role>) {
+    /// Applies a manual failover to `primary`. `servers` is the inclusive range of the shard's node ids.
+    fn apply_manual_failover(&mut self, primary: NodeId, servers: (NodeId, NodeId), ctx: &mut Context<Role>) {
         match self {
             Role::MySql(server) if (servers.0..=servers.1).contains(&ctx.id()) => {
                 server.on_arranged(primary, ctx);
@@ -500,7 +506,7 @@ impl Role {
     }
 }
 
-/// Core time for TLS.
+/// Returns the CPU time that TLS costs for a message.
 fn encryption(settings: &SqlSettings, message: &Message) -> SimDuration {
     settings.encryption.of_message(|| message.bytes())
 }
@@ -536,14 +542,15 @@ fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut S
         Message::Ring(RingMessage::Gossip { .. }) => settings.gossip_service.sample(stream),
         _ => SimDuration::ZERO,
     };
-    // What a coordinator asks of itself crosses no network.
+    // A coordinator's messages to itself do not cross the network, and need no TLS.
     if settings.nodes[usize::from(node.index())] == from {
         return service;
     }
     service + encryption.of_message(|| message.bytes())
 }
 
-/// A process that starts again knows only who was primary when the run began.
+/// Requests the current shard map after a restart, because a restarted process knows only the initial
+/// primaries.
 fn ask_for_primaries<'a>(callees: impl IntoIterator<Item = &'a Callee>, ctx: &mut Context<Role>) {
     if ctx.is_first_start() {
         return;

@@ -6,10 +6,10 @@ macro_rules! pair {
     };
 }
 
-/// Name and text of each.
+/// The name and JSON text of each bundled incident.
 pub const INCIDENTS: &[(&str, &str)] = faultline_content::incidents!(pair);
 
-/// The text of the incident with this name.
+/// Returns the JSON text of the bundled incident with this name.
 pub fn find(name: &str) -> Option<&'static str> {
     INCIDENTS.iter().find(|(own, _)| *own == name).map(|(_, text)| *text)
 }

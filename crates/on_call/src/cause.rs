@@ -1,93 +1,103 @@
-//! A cause as a player names it: a place and a kind of fault. Faults of a run become causes, and causes become faults again.
+//! Causes as a player names them: a location and a kind of fault. Converts between causes and a scenario's
+//! faults.
 
 use faultline_cluster::resolve::Directory;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// Strengths of faults that a wrong answer is run with, where the real fault is of another kind.
+/// Default fault magnitudes, such as a slowdown factor, for simulating a wrong diagnosis of another kind than
+/// the real fault.
 const SLOW_FACTOR: f64 = 20.0;
 const CLOCK_OFFSET_MS: f64 = 2_000.0;
 const SPIKE_FACTOR: f64 = 3.0;
 
-/// Where something went wrong.
+/// The location of a fault: a machine, a zone or the users.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Place {
+pub enum Location {
     Machine(String),
     Zone(String),
     Users,
 }
 
-/// What went wrong there.
+/// The kind of fault that a player can diagnose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Kind {
-    /// The machine, with its disk or without.
+pub enum CauseKind {
+    /// The machine crashed, with or without losing its disk.
     Crash,
-    /// The process alone.
+    /// The process was killed, and its machine stayed up.
     Kill,
     Pause,
     Slow,
-    /// In one direction or in both.
+    /// The network was cut, in one direction or both.
     Cut,
     Clock,
     Spike,
 }
 
-/// An answer.
+/// A player's diagnosis of one fault: its location and kind.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
-    pub place: Place,
-    pub kind: Kind,
+    pub place: Location,
+    pub kind: CauseKind,
 }
 
-/// A fault that happened, and the answers that name it.
+/// An injected fault, described by the diagnoses that count as correct.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hidden {
-    /// Right places, at least one. A cut between two machines has two, and so has a machine that is alone in its zone.
-    pub places: Vec<Place>,
-    pub kind: Kind,
+    /// The locations accepted as correct, at least one. A network partition between two machines has two, as
+    /// does a machine that is alone in its zone.
+    pub places: Vec<Location>,
+    pub kind: CauseKind,
 }
 
-impl Place {
-    /// All that can be named in a design.
-    pub fn all(directory: &Directory) -> Vec<Place> {
+impl Location {
+    /// Returns all locations of a design that a diagnosis can name.
+    pub fn all(directory: &Directory) -> Vec<Location> {
         let machines = directory.machines(&Selector::all());
-        let machines = machines.iter().map(|node| Place::Machine(directory.names[node.index()].clone()));
+        let machines = machines.iter().map(|node| Location::Machine(directory.names[node.index()].clone()));
         let zones =
             directory.zone_names.iter().filter(|zone| !directory.machines(&Selector::zone(zone)).is_empty());
-        machines.chain(zones.cloned().map(Place::Zone)).chain([Place::Users]).collect()
+        machines.chain(zones.cloned().map(Location::Zone)).chain([Location::Users]).collect()
     }
 
     pub fn label(&self) -> String {
         match self {
-            Place::Machine(name) => name.clone(),
-            Place::Zone(zone) => text!("on_call.place.zone", zone),
-            Place::Users => text!("on_call.place.users").to_string(),
+            Location::Machine(name) => name.clone(),
+            Location::Zone(zone) => text!("on_call.place.zone", zone),
+            Location::Users => text!("on_call.place.users").to_string(),
         }
     }
 
     fn selector(&self) -> Selector {
         match self {
-            Place::Machine(name) => Selector::node(name),
-            Place::Zone(name) => Selector::zone(name),
-            Place::Users => Selector::default(),
+            Location::Machine(name) => Selector::node(name),
+            Location::Zone(name) => Selector::zone(name),
+            Location::Users => Selector::default(),
         }
     }
 }
 
-impl Kind {
-    pub const ALL: [Kind; 7] =
-        [Kind::Crash, Kind::Kill, Kind::Pause, Kind::Slow, Kind::Cut, Kind::Clock, Kind::Spike];
+impl CauseKind {
+    pub const ALL: [CauseKind; 7] = [
+        CauseKind::Crash,
+        CauseKind::Kill,
+        CauseKind::Pause,
+        CauseKind::Slow,
+        CauseKind::Cut,
+        CauseKind::Clock,
+        CauseKind::Spike,
+    ];
 
     pub fn label(self) -> &'static str {
         match self {
-            Kind::Crash => text!("on_call.kind.crash"),
-            Kind::Kill => text!("on_call.kind.kill"),
-            Kind::Pause => text!("on_call.kind.pause"),
-            Kind::Slow => text!("on_call.kind.slow"),
-            Kind::Cut => text!("on_call.kind.cut"),
-            Kind::Clock => text!("on_call.kind.clock"),
-            Kind::Spike => text!("on_call.kind.spike"),
+            CauseKind::Crash => text!("on_call.kind.crash"),
+            CauseKind::Kill => text!("on_call.kind.kill"),
+            CauseKind::Pause => text!("on_call.kind.pause"),
+            CauseKind::Slow => text!("on_call.kind.slow"),
+            CauseKind::Cut => text!("on_call.kind.cut"),
+            CauseKind::Clock => text!("on_call.kind.clock"),
+            CauseKind::Spike => text!("on_call.kind.spike"),
         }
     }
 }
@@ -97,24 +107,27 @@ impl Cause {
         text!("on_call.cause", place = self.place.label(), kind = self.kind.label())
     }
 
-    /// The fault that this answer means. It is as strong as the `real` one, if that is of its kind.
+    /// Converts the diagnosis to a fault. It copies the strength of the `real` fault if that is of the same
+    /// kind.
     pub fn fault(&self, real: &FaultSpec, directory: &Directory) -> FaultSpec {
         let nodes = self.place.selector();
         match (self.kind, real) {
-            (Kind::Crash, _) => FaultSpec::Crash {
+            (CauseKind::Crash, _) => FaultSpec::Crash {
                 nodes,
                 disk_lost: matches!(real, FaultSpec::Crash { disk_lost: true, .. }),
             },
-            (Kind::Kill, _) => FaultSpec::Kill { nodes },
-            (Kind::Pause, _) => FaultSpec::Pause { nodes },
-            (Kind::Slow, &FaultSpec::SlowMachine { factor, .. }) => FaultSpec::SlowMachine { nodes, factor },
-            (Kind::Slow, _) => FaultSpec::SlowMachine { nodes, factor: SLOW_FACTOR },
-            (Kind::Clock, &FaultSpec::ClockSkew { offset_ms, .. }) => {
+            (CauseKind::Kill, _) => FaultSpec::Kill { nodes },
+            (CauseKind::Pause, _) => FaultSpec::Pause { nodes },
+            (CauseKind::Slow, &FaultSpec::SlowMachine { factor, .. }) => {
+                FaultSpec::SlowMachine { nodes, factor }
+            }
+            (CauseKind::Slow, _) => FaultSpec::SlowMachine { nodes, factor: SLOW_FACTOR },
+            (CauseKind::Clock, &FaultSpec::ClockSkew { offset_ms, .. }) => {
                 FaultSpec::ClockSkew { nodes, offset_ms }
             }
-            (Kind::Clock, _) => FaultSpec::ClockSkew { nodes, offset_ms: CLOCK_OFFSET_MS },
-            (Kind::Spike, _) => FaultSpec::LoadSpike { factor: SPIKE_FACTOR },
-            (Kind::Cut, _) => {
+            (CauseKind::Clock, _) => FaultSpec::ClockSkew { nodes, offset_ms: CLOCK_OFFSET_MS },
+            (CauseKind::Spike, _) => FaultSpec::LoadSpike { factor: SPIKE_FACTOR },
+            (CauseKind::Cut, _) => {
                 let (inside, all) = (directory.select(&nodes), directory.select(&Selector::all()));
                 let others = all.iter().filter(|node| !inside.contains(*node));
                 let others = others.map(|node| directory.names[node.index()].clone()).collect();
@@ -127,17 +140,17 @@ impl Cause {
 }
 
 impl Hidden {
-    /// None if no answer names the fault.
+    /// Describes a scenario's fault, or returns `None` if no diagnosis can name it.
     pub fn of(fault: &FaultSpec, directory: &Directory) -> Option<Hidden> {
         let kind = match fault {
-            FaultSpec::Crash { .. } => Kind::Crash,
-            FaultSpec::Kill { .. } | FaultSpec::Restart { .. } => Kind::Kill,
-            FaultSpec::Pause { .. } => Kind::Pause,
-            FaultSpec::SlowMachine { .. } => Kind::Slow,
-            FaultSpec::Partition { .. } | FaultSpec::OneWayCut { .. } => Kind::Cut,
-            FaultSpec::ClockSkew { .. } => Kind::Clock,
+            FaultSpec::Crash { .. } => CauseKind::Crash,
+            FaultSpec::Kill { .. } | FaultSpec::Restart { .. } => CauseKind::Kill,
+            FaultSpec::Pause { .. } => CauseKind::Pause,
+            FaultSpec::SlowMachine { .. } => CauseKind::Slow,
+            FaultSpec::Partition { .. } | FaultSpec::OneWayCut { .. } => CauseKind::Cut,
+            FaultSpec::ClockSkew { .. } => CauseKind::Clock,
             FaultSpec::LoadSpike { .. } => {
-                return Some(Hidden { places: vec![Place::Users], kind: Kind::Spike });
+                return Some(Hidden { places: vec![Location::Users], kind: CauseKind::Spike });
             }
             _ => return None,
         };
@@ -145,7 +158,7 @@ impl Hidden {
         let mut places = Vec::new();
         for side in sides.filter(|side| !side.is_empty()) {
             places.extend(
-                Place::all(directory)
+                Location::all(directory)
                     .into_iter()
                     .filter(|place| directory.machines(&place.selector()) == side),
             );
@@ -153,21 +166,31 @@ impl Hidden {
         (!places.is_empty()).then_some(Hidden { places, kind })
     }
 
-    /// The first of its right answers.
+    /// Returns the first correct diagnosis of this fault.
     pub fn cause(&self) -> Cause {
         Cause { place: self.places[0].clone(), kind: self.kind }
     }
 
-    /// The wrong answers next to it: another kind in its place, its kind in another place, and too many requests.
-    pub fn neighbours(&self, places: &[Place]) -> Vec<Cause> {
-        let elsewhere = places.iter().filter(|place| !self.places.contains(place) && **place != Place::Users);
-        // Only users send too much. At a machine, that looks most like being slow.
-        let kind = if self.kind == Kind::Spike { Kind::Slow } else { self.kind };
+    /// Returns the closest wrong diagnoses: another kind at this location, this kind at another location, and
+    /// a load spike.
+    pub fn neighbours(&self, places: &[Location]) -> Vec<Cause> {
+        let elsewhere =
+            places.iter().filter(|place| !self.places.contains(place) && **place != Location::Users);
+        // Only users cause load spikes. At a machine, the closest lookalike is slowness.
+        let kind = if self.kind == CauseKind::Spike { CauseKind::Slow } else { self.kind };
         let mut causes: Vec<Cause> = elsewhere.map(|place| Cause { place: place.clone(), kind }).collect();
-        for kind in Kind::ALL.into_iter().filter(|kind| *kind != self.kind && self.kind != Kind::Spike) {
-            let place = if kind == Kind::Spike { Place::Users } else { self.places[0].clone() };
+        for kind in
+            CauseKind::ALL.into_iter().filter(|kind| *kind != self.kind && self.kind != CauseKind::Spike)
+        {
+            let place = if kind == CauseKind::Spike { Location::Users } else { self.places[0].clone() };
             causes.push(Cause { place, kind });
         }
         causes
     }
 }
+
+#[doc(hidden)]
+pub use self::Location as Place;
+
+#[doc(hidden)]
+pub use self::CauseKind as Kind;

@@ -1,40 +1,45 @@
-//! How hard a night is: the fewer signals tell the right answer from a wrong one, the harder.
+//! Rates an incident variant: the fewer signals distinguish the right diagnosis from a wrong one, the harder
+//! it is.
 //!
-//! Each wrong answer next to the right one is run: same design, same traffic, and its fault at the time of the real one. Then the
-//! signals of the two runs are compared. The wrong answer with the fewest differences gives the difficulty.
+//! Each wrong diagnosis that is close to the right one is run with the same design and traffic, and with its
+//! fault at the time of the real one. The signals of the two runs are then compared. The wrong diagnosis with
+//! the fewest differences sets the difficulty.
 //!
-//! Left out: wrong answers with both another place and another kind, other times and strengths, and what logs say.
+//! Left out: diagnoses that are wrong in both location and kind, other fault times and strengths, and log
+//! messages.
 
 use super::cause::Cause;
 use super::monitoring::{Look, Monitoring};
-use super::night::Night;
 use super::signal::{Dashboard, Signal};
+use super::variant::Variant;
 use faultline_scenario::ScenarioError;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// Telling signals of a hard night, and of a medium one.
+/// An incident is rated hard if at most this many charts tell the real fault from the closest wrong
+/// diagnosis. `MEDIUM_SIGNALS_MAX` is the limit for medium.
 const HARD_SIGNALS_MAX: usize = 3;
 const MEDIUM_SIGNALS_MAX: usize = 7;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Difficulty {
-    /// Signals that are offered.
+    /// The total number of monitoring charts available to the player.
     pub signals: usize,
-    /// Wrong answers that were run, at least one.
+    /// The wrong diagnoses that were simulated. Never empty.
     pub neighbours: Vec<Neighbour>,
 }
 
-/// A wrong answer that was run.
+/// A wrong diagnosis that was simulated for comparison with the real fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Neighbour {
     pub cause: Cause,
-    /// Signals that would have looked different, as they would have looked, each with the look that shows it; none for what users see.
+    /// The charts in which this wrong diagnosis's run differs from the real run, each with its dashboard.
+    /// `None` stands for the users' dashboard.
     pub telling: Vec<(Option<Look>, Signal)>,
 }
 
 impl Difficulty {
-    pub fn measure(night: &Night) -> Result<Difficulty, ScenarioError> {
+    pub fn measure(night: &Variant) -> Result<Difficulty, ScenarioError> {
         let real = &night.case.monitoring;
         let mut neighbours = Vec::new();
         for (at, hidden) in night.case.hidden.iter().enumerate() {
@@ -51,7 +56,7 @@ impl Difficulty {
         })
     }
 
-    /// The wrong answer that looks most like the right one.
+    /// Returns the wrong diagnosis that is hardest to tell from the right one.
     pub fn nearest(&self) -> &Neighbour {
         self.neighbours
             .iter()
@@ -67,7 +72,7 @@ impl Difficulty {
         }
     }
 
-    /// In words. They name a wrong answer.
+    /// Explains the difficulty in words. The text names a wrong diagnosis, so it is a spoiler.
     pub fn told(&self) -> String {
         let nearest = self.nearest();
         let (answers, cause, telling) = (self.neighbours.len(), nearest.cause.label(), nearest.telling.len());
@@ -75,7 +80,8 @@ impl Difficulty {
     }
 }
 
-/// The signals that differ between two runs of one design.
+/// Returns the monitoring charts of `other` that differ noticeably from those of `real`, a run of the same
+/// design.
 pub fn telling(real: &Monitoring, other: &Monitoring) -> Vec<(Option<Look>, Signal)> {
     let pairs = dashboards(real).zip(dashboards(other)).flat_map(|((look, real), (_, other))| {
         let differing =

@@ -1,4 +1,4 @@
-//! An incident as a data file: `static/incidents/<name>.json`. `docs/on-call.md` says how to write one.
+//! An incident as a data file: `static/incidents/<name>.json`. `docs/authoring/incidents.md` says how to write one.
 
 use faultline_challenge::rules::merged;
 use faultline_scenario::fault_model::{FaultModel, Kind};
@@ -9,57 +9,60 @@ use faultline_scenario::{Scenario, ScenarioError};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-/// The version of the format that this program reads.
+/// The incident format version that this program reads.
 pub const INCIDENT_VERSION: u32 = 1;
-/// Shortest and longest run, in simulated milliseconds. People wait for dozens of runs.
+/// Minimum and maximum run duration, in simulated ms. Users wait for dozens of runs.
 const DURATION_MS: (f64, f64) = (5_000.0, 60_000.0);
 const RATE_PER_S_MAX: f64 = 1_000.0;
 const KEYS_MAX: f64 = 10_000.0;
 const FAULT_MODELS_MAX: usize = 12;
-/// Faults that a player is asked to name, and the longest of them in milliseconds.
+/// Maximum number of faults that a player must identify. `FAULT_MS_MAX` limits the duration of each.
 const FAULTS_MAX: u32 = 2;
 const FAULT_MS_MAX: f64 = 15_000.0;
 const MENDS_MAX: usize = 6;
 const TEXT_CHARS_MAX: usize = 600;
-/// Fields of a scenario that a file can set.
+/// The scenario fields that an incident's `world` may set.
 const WORLD: [&str; 5] = ["duration_ms", "zones", "regions", "network", "workload"];
 
-/// A design, its promise, and what may happen to it.
+/// An on-call incident: a design, the guarantee that it should keep, the faults that may occur, and the fixes
+/// on offer.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Incident {
-    /// Version of this format: 1.
+    /// The file's format version, which must be 1.
     pub version: u32,
-    /// Lower-case words joined by hyphens, as its file is called. Players see it: it must not tell the fault.
+    /// The incident's identifier and file name: lower-case words joined by hyphens. Players see it, so it
+    /// must not reveal the fault.
     pub name: String,
     pub title: String,
     /// The situation in one sentence, for lists.
     pub about: String,
-    /// The note that the owners of the design have left for the night.
+    /// The handover note that the system's owners have left for the on-call engineer.
     pub brief: String,
-    /// The lesson, said at the end. It must be true for every seed.
+    /// The takeaway shown at the end. It must be true for every seed.
     pub idea: String,
-    /// Fields of a scenario: length, traffic, zones, network.
+    /// The incident's scenario fields: duration, traffic, zones and network.
     pub world: Map<String, Value>,
     pub design: Value,
     pub promise: Promise,
-    /// Fault models. The seed picks one, and the search finds the faults within it.
+    /// Alternative sets of allowed faults. The seed picks one, and a fault search picks the incident's faults
+    /// from it.
     pub faults: Vec<FaultModel>,
-    /// Changes to choose from. Only a run says which of them help.
+    /// The fixes that the player can choose from. Runs decide which of them help.
     pub mends: Vec<Mend>,
 }
 
-/// A change of the design.
+/// A proposed fix to the design.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Mend {
     pub label: String,
-    /// Its difference from the incident's design, as a JSON Merge Patch.
+    /// The fix as a JSON Merge Patch on the incident's design.
     pub design: Value,
 }
 
 impl Incident {
-    /// Reads a file and checks all that can be seen without a run.
+    /// Parses an incident file, and performs all checks that need no run.
     pub fn parse(text: &str) -> Result<Incident, ScenarioError> {
         let checker = FileChecker::new(text);
         checker.version(INCIDENT_VERSION)?;
@@ -79,14 +82,14 @@ impl Incident {
         Ok(incident)
     }
 
-    /// The design in its world, without faults.
+    /// Builds the incident's scenario without faults, optionally with a fix applied.
     pub fn scenario(&self, seed: u32, mend: Option<&Mend>) -> Result<Scenario, ScenarioError> {
         let design = mend.map_or_else(|| self.design.clone(), |mend| merged(&self.design, &mend.design));
         let own = json!({
             "version": 1, "name": self.name, "title": self.title, "seed": seed, "clusters": [{"design": design}],
         });
         from_tree(&merged(&self.world.clone().into(), &own), None).map_err(|mut error| {
-            // The message names the place in the incident's file, not in the scenario that is made of it.
+            // Report the field's path in the incident file, not in the generated scenario.
             if let ScenarioError::WrongField { field, .. } | ScenarioError::UnknownName { field, .. } =
                 &mut error
             {

@@ -1,4 +1,5 @@
-//! What a night did to the data. It is read from the signals that the player is offered, so it can always be found out.
+//! The harm that an incident did to the data. It is computed from the player's own signals, so the player can
+//! always find it.
 
 use super::monitoring::Monitoring;
 use super::signal::{Metric, READING_MS};
@@ -16,7 +17,7 @@ pub enum Harm {
     TotalWrong,
 }
 
-/// The damage of one run, counted.
+/// Counts of the damage in one run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Damage {
     pub failed: u64,
@@ -24,10 +25,11 @@ pub struct Damage {
     pub lost: u64,
     pub counted_twice: u64,
     pub rows_differ: u64,
-    /// Writes of requests that took effect a second time, and by how much a total that has to stay is wrong.
+    /// The number of writes that took effect twice. `total_off` is the error of a total that must stay
+    /// constant.
     pub done_twice: u64,
     pub total_off: u64,
-    /// The p99 of the worst second.
+    /// The highest p99 latency of any second, in ms.
     pub latency_ms: f32,
 }
 
@@ -77,7 +79,7 @@ impl Damage {
         }
     }
 
-    /// Whether an answer is true of it.
+    /// Returns whether `harm` correctly describes this damage.
     pub fn is(&self, harm: Harm) -> bool {
         let is_whole =
             self.lost + self.counted_twice + self.rows_differ + self.done_twice + self.total_off == 0;
@@ -91,7 +93,7 @@ impl Damage {
         }
     }
 
-    /// In a few sentences, the worst first.
+    /// Describes the damage in a few sentences, the worst first.
     pub fn told(&self) -> String {
         let Damage {
             failed,

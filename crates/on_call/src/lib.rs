@@ -1,9 +1,10 @@
-//! On call: somebody else's design is failing, and nobody says why.
+//! On-call practice: somebody else's design is failing, and the player must find out why.
 //!
-//! A [`file`](mod@file) holds a design, its promise, and what may happen to it. The search finds faults that break the promise:
-//! that is a [`night`], another one for every seed. [`monitoring`] watches its run and keeps [`signal`]s, which never name a
-//! fault. A [`case`] is all that a player can get to see. In a [`shift`], the player names each [`cause`] and the [`harm`], and mends.
-//! [`difficulty`] runs the wrong answers too, and counts the signals that tell them from the right one.
+//! A [`file`](mod@file) holds a design, its promise, and the faults that may occur. For each seed, a search
+//! finds faults that break the promise, which gives a [`variant`]. [`monitoring`] records its run as
+//! [`signal`]s, which never name a fault. A [`case`] is everything that the player can see. In a [`shift`],
+//! the player names each [`cause`] and the [`harm`], and picks a fix. [`difficulty`] also runs the wrong
+//! diagnoses, and counts the signals that distinguish them from the right one.
 
 #[cfg(not(target_arch = "wasm32"))]
 pub mod bundled;
@@ -13,8 +14,11 @@ pub mod difficulty;
 pub mod file;
 pub mod harm;
 pub mod monitoring;
-pub mod night;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod proof;
 pub mod shift;
 pub mod signal;
+pub mod variant;
+
+#[doc(hidden)]
+pub use variant as night;

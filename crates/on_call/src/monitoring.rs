@@ -1,12 +1,13 @@
-//! Watches a run as monitoring would: twice a second it asks every process for its numbers.
+//! Monitors a run by polling every process for its metrics twice a second.
 //!
-//! A process that has crashed gives no numbers, and neither does one that stands still. Only its age afterwards, and the pings of
-//! other machines, tell the two apart.
+//! Neither a crashed nor a paused process reports metrics. Only its uptime afterwards, and pings from other
+//! machines, tell the two apart.
 //!
 //! Simplified:
-//! - Monitoring has a network of its own, which is never cut, and it costs the machines nothing.
-//! - Pings are no messages of the run. A ping is answered if the other machine is on, and the way there and back is open.
-//! - A complaint stands for what the checkers found at that moment. Real users notice later, or never.
+//! - Monitoring has its own network, which is never cut, and it puts no load on the machines.
+//! - Pings are not simulated messages. A ping succeeds if the other machine is on, and the network is open in
+//!   both directions.
+//! - A complaint reflects what the checkers found at that moment. Real users notice later, or never.
 
 use super::signal::{Dashboard, Metric, READING_MS};
 use faultline_cluster::run::ClusterRun;
@@ -20,31 +21,31 @@ use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
 const READINGS_PER_S: f64 = 1_000.0 / READING_MS as f64;
-/// Users complain of answers that take this many milliseconds, and of old data once some has been this old.
+/// The latency, and the age of stale data, at which users begin to complain, in ms.
 const PATIENCE_MS: f64 = 500.0;
 
-/// All signals of one run.
+/// All monitoring dashboards of one run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Monitoring {
-    /// What users see and say. It costs nothing.
+    /// The metrics and complaints that users see. Viewing them costs the player no time.
     pub users: Dashboard,
     pub traffic: Dashboard,
-    /// What was confirmed, held against what is stored.
+    /// The audit dashboard, which compares acknowledged writes with stored data.
     pub audit: Dashboard,
-    /// Machines by name.
+    /// The name and dashboard of each machine.
     pub machines: Vec<(String, Dashboard)>,
 }
 
-/// Something to look into.
+/// A dashboard that the player can open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Look {
     Traffic,
     Audit,
-    /// A machine, by its place in [`Monitoring::machines`].
+    /// A machine's dashboard, by index in [`Monitoring::machines`].
     Machine(usize),
 }
 
-/// Counters of a machine at its last reading.
+/// A machine's counters at its previous reading.
 #[derive(Clone, Copy, Default)]
 struct Counters {
     incarnation: u32,
@@ -55,7 +56,7 @@ struct Counters {
 }
 
 impl Monitoring {
-    /// Runs a scenario to its end.
+    /// Runs a scenario to its end, and records all monitoring metrics.
     pub fn watch(scenario: Scenario) -> Result<(Monitoring, Session), ScenarioError> {
         let mut session = Session::open(scenario, None, Vec::new(), None)?;
         let directory = &session.clusters()[0].blueprint().directory;
@@ -83,7 +84,7 @@ impl Monitoring {
         (0..self.machines.len()).map(Look::Machine).chain([Look::Traffic, Look::Audit])
     }
 
-    /// The name of a look, and what it shows.
+    /// Returns the title and content of a dashboard.
     pub fn shown(&self, look: Look) -> (&str, &Dashboard) {
         match look {
             Look::Traffic => (text!("on_call.traffic"), &self.traffic),
@@ -106,7 +107,7 @@ impl Monitoring {
         let latency_ms = read_ms_p99.max(write_ms_p99);
         self.users.read(Metric::Failed, rate(since.failures()));
         self.users.read(Metric::Latency, (latency_ms > 0.0).then_some(latency_ms));
-        // Counts of views are always a little late, and no checker calls that old.
+        // View counts always lag a little, and no checker reports that as stale.
         if run.blueprint().service.is_none() {
             self.users.read(Metric::OldAnswers, rate(since.stale_reads));
         }
@@ -136,7 +137,7 @@ impl Monitoring {
             self.complain(run, views.overdue > lost, text!("on_call.complaint.count"));
             return;
         }
-        // Users cannot know whether a write is lost or late: they say the same.
+        // Users cannot tell a lost write from a late one, so the complaint is the same.
         audit(Metric::WritesMissing, run.lost_acknowledged_writes(), text!("on_call.complaint.not_there"));
         if run.recorder().transactions.is_some() {
             let found = run.last_audit();
@@ -146,7 +147,7 @@ impl Monitoring {
             }
         }
         if let Some(differing) = run.diverged_rows() {
-            // A write on its way from one store to the other is there at the next reading.
+            // A write in flight between two stores arrives by the next reading.
             let lasting = differing.min(std::mem::replace(differing_before, differing));
             audit(Metric::RowsDiffer, lasting, text!("on_call.complaint.differ"));
             self.complain(run, lasting > 0, text!("on_call.complaint.differ"));
@@ -158,7 +159,7 @@ fn now_ms(run: &ClusterRun) -> u64 {
     run.world().now().0 / 1_000_000
 }
 
-/// How much a counter has grown. A crash may have set it back.
+/// Returns a counter's increase since `before`, and updates `before`. Returns 0 if a crash reset the counter.
 fn grown(before: &mut u64, now: u64) -> f64 {
     now.saturating_sub(std::mem::replace(before, now)) as f64
 }
@@ -201,14 +202,14 @@ fn read_machine(
     }
 }
 
-/// The system of a machine answers pings even while its process stands still or is gone.
+/// Returns whether a ping succeeds. The operating system answers even if the process is paused or dead.
 fn answers_ping(run: &ClusterRun, from: NodeId, to: NodeId) -> bool {
     let mut faults = run.world().active_faults().iter();
     let is_cut = from != to && faults.any(|fault| fault.kind.cuts(from, to) || fault.kind.cuts(to, from));
     !is_cut && !run.world().body(to).is_machine_dead()
 }
 
-/// The same metrics at every reading of a node.
+/// Returns the role-specific metrics of a node. A node reports the same set of metrics at every reading.
 fn readings_of_role(run: &ClusterRun, node: NodeId, retries: &mut u64) -> Vec<(Metric, f64)> {
     let described = run.node(node);
     let mut readings = Vec::new();
@@ -240,7 +241,7 @@ fn readings_of_role(run: &ClusterRun, node: NodeId, retries: &mut u64) -> Vec<(M
     readings
 }
 
-/// What a process believes, as it would write it to its log.
+/// Returns a log line with a process's own view of the cluster, if its role has one.
 fn note_of_role(run: &ClusterRun, node: NodeId) -> Option<String> {
     if let Some(server) = run.node(node).server() {
         return Some(match server.raft {
@@ -264,7 +265,7 @@ fn note_of_role(run: &ClusterRun, node: NodeId) -> Option<String> {
     }
 }
 
-/// The names of some nodes, if there are any.
+/// Joins the names of nodes with commas. Returns `None` if there are no nodes.
 fn listed(run: &ClusterRun, nodes: impl IntoIterator<Item = NodeId>) -> Option<String> {
     let names: Vec<&str> = nodes.into_iter().map(|node| run.world().body(node).name()).collect();
     (!names.is_empty()).then(|| names.join(", "))

@@ -1,6 +1,6 @@
-//! What a player does in one night, what it costs in minutes, and how the diagnosis is judged.
+//! The player's actions during an incident, their cost in minutes, and the grading of the diagnosis.
 //!
-//! The minutes are rules of the game, not simulated time: the run is over when the player wakes up.
+//! The minutes are a rule of the game, not simulated time: the run is over before the player starts.
 
 use super::case::Case;
 use super::cause::{Cause, Hidden};
@@ -8,22 +8,22 @@ use super::harm::{Damage, Harm};
 use super::monitoring::Look;
 use serde::{Deserialize, Serialize};
 
-/// Something that takes the player time.
+/// A player action that costs time: opening a dashboard or trying a fix.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Deed {
+pub enum PlayerAction {
     Look(Look),
-    /// A try of a mend, by its place in [`Case::mends`].
+    /// Tries a fix, by index in [`Case::mends`].
     Mend(usize),
 }
 
-/// The player's deeds, in order, each once.
+/// The player's actions in order, without duplicates.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Shift(Vec<Deed>);
+pub struct Shift(Vec<PlayerAction>);
 
-/// A judged diagnosis.
+/// The grading of a player's diagnosis.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Verdict {
-    /// For each hidden fault, the answer that was taken to mean it.
+pub struct GradedDiagnosis {
+    /// For each hidden fault, the player's answer that was matched to it, with its grade.
     pub causes: Vec<Judged>,
     pub harm: Harm,
     pub is_harm_right: bool,
@@ -36,28 +36,28 @@ pub struct Judged {
     pub is_kind_right: bool,
 }
 
-impl Deed {
+impl PlayerAction {
     pub fn minutes(self) -> u32 {
         match self {
-            Deed::Look(Look::Traffic | Look::Machine(_)) => 3,
-            Deed::Look(Look::Audit) | Deed::Mend(_) => 10,
+            PlayerAction::Look(Look::Traffic | Look::Machine(_)) => 3,
+            PlayerAction::Look(Look::Audit) | PlayerAction::Mend(_) => 10,
         }
     }
 }
 
 impl Shift {
-    /// A second look at the same thing is free.
-    pub fn add(&mut self, deed: Deed) {
+    /// Records an action. Repeating an action is free.
+    pub fn add(&mut self, deed: PlayerAction) {
         if !self.has(deed) {
             self.0.push(deed);
         }
     }
 
-    pub fn has(&self, deed: Deed) -> bool {
+    pub fn has(&self, deed: PlayerAction) -> bool {
         self.0.contains(&deed)
     }
 
-    pub fn deeds(&self) -> &[Deed] {
+    pub fn deeds(&self) -> &[PlayerAction] {
         &self.0
     }
 
@@ -66,9 +66,10 @@ impl Shift {
     }
 }
 
-impl Verdict {
-    /// Judges one cause for each hidden fault, in any order. None if there are more or fewer.
-    pub fn of(case: &Case, causes: &[Cause], harm: Harm) -> Option<Verdict> {
+impl GradedDiagnosis {
+    /// Grades one cause for each hidden fault, given in any order. Returns `None` if the number of causes is
+    /// wrong.
+    pub fn of(case: &Case, causes: &[Cause], harm: Harm) -> Option<GradedDiagnosis> {
         if causes.len() != case.hidden.len() {
             return None;
         }
@@ -77,18 +78,24 @@ impl Verdict {
             is_place_right: hidden.places.contains(&said.place),
             is_kind_right: hidden.kind == said.kind,
         };
-        // There are two faults at most, so that turning the list gives every order.
-        let orders = (0..causes.len()).map(|first| Verdict {
+        // There are at most two faults, so rotating the list gives every permutation.
+        let orders = (0..causes.len()).map(|first| GradedDiagnosis {
             causes: case.hidden.iter().zip(causes.iter().cycle().skip(first)).map(judged).collect(),
             harm,
             is_harm_right: Damage::of(&case.monitoring).is(harm),
         });
-        orders.max_by_key(Verdict::score)
+        orders.max_by_key(GradedDiagnosis::score)
     }
 
-    /// Right answers, and all answers.
+    /// Returns the number of correct answers, and the total number of answers.
     pub fn score(&self) -> (usize, usize) {
         let marks = self.causes.iter().flat_map(|cause| [cause.is_place_right, cause.is_kind_right]);
         (marks.chain([self.is_harm_right]).filter(|is_right| *is_right).count(), 2 * self.causes.len() + 1)
     }
 }
+
+#[doc(hidden)]
+pub use self::GradedDiagnosis as Verdict;
+
+#[doc(hidden)]
+pub use self::PlayerAction as Deed;

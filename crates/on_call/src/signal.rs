@@ -1,4 +1,4 @@
-//! A signal: one number over time, as a dashboard draws it.
+//! Signals: time series of one metric each, as a dashboard plots them.
 
 use faultline_quantity::Unit;
 use faultline_texts::text;
@@ -7,12 +7,13 @@ use std::cmp::Ordering;
 
 /// Time between two readings, in simulated milliseconds.
 pub const READING_MS: u64 = 500;
-/// Readings in a row in which one signal must be above the other. Fewer are easily taken for chance.
+/// The number of consecutive readings in which one time series must exceed another to count as different.
+/// Fewer look like noise.
 const READINGS_NOTICED: usize = 3;
-/// Share of a chart's height by which two readings must differ.
+/// The fraction of a chart's height by which two readings must differ to be noticeable.
 const HEIGHT_NOTICED: f32 = 0.25;
 
-/// What is measured. [`Metric::label`] says it in words.
+/// A metric that monitoring records. [`Metric::label`] gives its display name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Metric {
     Failed,
@@ -45,15 +46,15 @@ pub enum Metric {
     Prepared,
 }
 
-/// The readings of one metric in one place.
+/// The time series of one metric on one dashboard.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Signal {
     pub metric: Metric,
-    /// One for every [`READING_MS`]; none where there was nothing to read.
+    /// One reading per [`READING_MS`], with `None` where no value was available.
     pub readings: Vec<Option<f32>>,
 }
 
-/// Something that a log or a user says, and for which time.
+/// A log message or user complaint, with the time range in which it applied.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Note {
     pub from_ms: u64,
@@ -61,7 +62,7 @@ pub struct Note {
     pub text: String,
 }
 
-/// All that one look shows.
+/// The charts and log messages of one monitoring dashboard, such as a machine's.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Dashboard {
     pub signals: Vec<Signal>,
@@ -73,12 +74,12 @@ impl Metric {
         self.described().0
     }
 
-    /// A reading with its unit.
+    /// Formats a reading with the metric's unit.
     pub fn written(self, reading: f32) -> String {
         self.described().1.written(f64::from(reading))
     }
 
-    /// Label, unit, and the smallest difference that means something.
+    /// Returns the metric's label, unit and smallest meaningful difference.
     fn described(self) -> (&'static str, Unit, f32) {
         match self {
             Metric::Failed => (text!("on_call.metric.failed"), Unit::PerSecond, 2.0),
@@ -118,12 +119,12 @@ impl Signal {
         self.readings.iter().flatten().copied().fold(0.0, f32::max)
     }
 
-    /// The reading at the top of its chart. Differences that mean nothing stay small there.
+    /// Returns the top of the chart's y-axis, high enough that meaningless differences look small.
     pub fn height(&self) -> f32 {
         self.peak().max(self.metric.described().2 / HEIGHT_NOTICED)
     }
 
-    /// Whether somebody who saw both charts would see that they differ.
+    /// Returns whether a person would notice a difference between the charts of two signals.
     pub fn differs_from(&self, other: &Signal) -> bool {
         let noticed = self.height().max(other.height()) * HEIGHT_NOTICED;
         let sides = self.readings.iter().zip(&other.readings).map(|pair| match pair {
@@ -141,7 +142,7 @@ impl Dashboard {
         self.signals.iter().find(|signal| signal.metric == metric)
     }
 
-    /// Adds the next reading of a metric.
+    /// Appends the next reading of a metric.
     pub(super) fn read(&mut self, metric: Metric, reading: Option<f64>) {
         let reading = reading.map(|reading| reading as f32);
         match self.signals.iter_mut().find(|signal| signal.metric == metric) {
@@ -150,7 +151,8 @@ impl Dashboard {
         }
     }
 
-    /// Notes what holds now. If it held within `joins_ms` before, that note goes on.
+    /// Adds a log message or complaint at `now_ms`, or extends an identical one that ended at most `joins_ms`
+    /// ago.
     pub(super) fn note(&mut self, now_ms: u64, joins_ms: u64, text: String) {
         match self.notes.iter_mut().find(|note| note.text == text && now_ms - note.to_ms <= joins_ms) {
             Some(note) => note.to_ms = now_ms,
@@ -159,7 +161,7 @@ impl Dashboard {
     }
 }
 
-/// A time of the run as the clock on the wall shows it. Every run begins at three in the morning.
+/// Formats a simulated time as a time of day. Every run begins at 03:00.
 pub fn wall_clock(ms: u64) -> String {
     format!("03:{:02}:{:02}.{}", ms / 60_000, ms / 1_000 % 60, ms / 100 % 10)
 }

@@ -1,9 +1,11 @@
-//! Texts for somewhere else: put on the clipboard, or shown to be copied by hand where there is none.
+//! Writes text to the clipboard, or shows it for manual copying if there is no clipboard.
 //!
-//! Browsers have a clipboard for pages over https and of the own computer, not for a host in a classroom that is reached over http.
+//! Browsers offer the clipboard only over https and on localhost, so not to a classroom server reached over
+//! http.
 //!
-//! Safari lets a page write only within a press. A link comes later, from the worker: so the press [`reserve`]s the clipboard with a
-//! promise, and [`write`] keeps it (<https://webkit.org/blog/10855/async-clipboard-api/>).
+//! Safari allows a write only during a user gesture, but a share link arrives later from the worker. So the
+//! gesture [`reserve`]s the clipboard with a promise, and [`write`] resolves it
+//! (<https://webkit.org/blog/10855/async-clipboard-api/>).
 
 use super::app::{Clip, Message};
 use super::dialog::Dialog;
@@ -20,7 +22,7 @@ use yew::prelude::*;
 extern "C" {
     type ClipboardItem;
 
-    /// Fails where the browser has no such class, as over plain http.
+    /// Creates a `ClipboardItem`. Fails if the browser lacks the class, as over plain http.
     #[wasm_bindgen(constructor, catch)]
     fn new(contents: &Object) -> Result<ClipboardItem, JsValue>;
 
@@ -29,11 +31,12 @@ extern "C" {
 }
 
 thread_local! {
-    /// The function that takes the promised text, and the clipboard's answer.
+    /// The pending clipboard write: the function that resolves its text, and the future of its result.
     static RESERVED: Cell<Option<(Function, JsFuture)>> = const { Cell::new(None) };
 }
 
-/// Begins to write the text that [`write`] is given next. Has to be called within a press. None where the browser cannot.
+/// Starts a clipboard write whose text comes from the next [`write`]. Must be called during a user gesture.
+/// Returns `None` if unsupported.
 pub fn reserve() -> Option<()> {
     let mut give = None;
     let text = Promise::new(&mut |resolve, _| give = Some(resolve));
@@ -45,7 +48,7 @@ pub fn reserve() -> Option<()> {
     Some(())
 }
 
-/// Puts a text on the clipboard. False where there is none, or where it refuses.
+/// Writes text to the clipboard. Returns `false` if there is no clipboard or the write is refused.
 pub async fn write(text: &str) -> bool {
     if let Some((give, written)) = RESERVED.take()
         && give.call1(&JsValue::NULL, &text.into()).is_ok()
@@ -87,19 +90,19 @@ impl View for ByHand {
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// What it is.
+    /// The accessible name of the text to copy.
     pub label: &'static str,
     pub text: AttrValue,
 }
 
-/// A text to be copied by hand: it has the focus, and whenever it has it, all of it is selected.
+/// A read-only field for manual copying. It takes the focus, and selects all its text whenever focused.
 #[component]
 pub fn ToCopy(props: &Props) -> Html {
     let field = use_node_ref();
     {
         let field = field.clone();
         use_effect_with(props.text.clone(), move |_| {
-            // In a dialog that is not open yet it can't have the focus: the dialog gives it to it then.
+            // Focusing fails in a dialog that is not open yet. `autofocus` covers that case.
             if let Some(field) = field.cast::<HtmlTextAreaElement>() {
                 let _ = field.focus();
                 field.select();

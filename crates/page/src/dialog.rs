@@ -1,11 +1,11 @@
-//! What opens above the page: a form, a menu, a list. Escape and a click beside it close it.
+//! A modal dialog for forms, menus and lists. Escape or a click outside closes it.
 
 use faultline_texts::text;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlDialogElement, HtmlElement, MouseEvent};
 use yew::prelude::*;
 
-/// Where it opens, in CSS pixels of the window; in the middle if there is no such place.
+/// A dialog's position in the window, in CSS pixels. `None` centres the dialog.
 pub type Anchor = Option<(f64, f64)>;
 
 #[derive(Properties, PartialEq)]
@@ -19,7 +19,7 @@ pub struct Props {
     pub children: Html,
 }
 
-/// A modal dialog: the browser keeps the focus inside and gives it back.
+/// A modal dialog. The browser traps the focus inside, and restores it on close.
 #[component]
 pub fn Dialog(props: &Props) -> Html {
     let element = use_node_ref();
@@ -30,7 +30,7 @@ pub fn Dialog(props: &Props) -> Html {
             let dialog = element.cast::<HtmlDialogElement>();
             if let Some(dialog) = &dialog {
                 place(dialog, anchor);
-                // Fails only where it is open already.
+                // Fails only if the dialog is already open.
                 let _ = dialog.show_modal();
                 if dialog.matches(".menu:not(:has([autofocus]))").unwrap_or(false) {
                     super::focus::go_to("dialog[open] .menu-list button");
@@ -75,7 +75,8 @@ pub fn Dialog(props: &Props) -> Html {
     }
 }
 
-/// Beside what was pressed: to its left if it stands at the right of the window, else below it.
+/// Returns a dialog position near the clicked element: to its left at the window's right edge, and otherwise
+/// below it.
 pub fn beside(event: &MouseEvent) -> Anchor {
     let pressed = event.target()?.dyn_into::<web_sys::Element>().ok()?;
     let place = pressed.closest("button").ok().flatten().unwrap_or(pressed).get_bounding_client_rect();
@@ -87,14 +88,14 @@ pub fn beside(event: &MouseEvent) -> Anchor {
     }
 }
 
-/// Below what was pressed.
+/// Returns a dialog position below the clicked element.
 pub fn below(event: &MouseEvent) -> Anchor {
     let pressed = event.target()?.dyn_into::<web_sys::Element>().ok()?;
     let place = pressed.closest("button").ok().flatten().unwrap_or(pressed).get_bounding_client_rect();
     Some((place.left(), place.bottom() + 6.0))
 }
 
-/// The style sheet keeps it inside the window.
+/// Positions an anchored dialog. The style sheet keeps the dialog inside the window.
 fn place(dialog: &HtmlDialogElement, anchor: Anchor) {
     if let Some((x, y)) = anchor {
         let style = dialog.unchecked_ref::<HtmlElement>().style();

@@ -1,15 +1,15 @@
-//! Files that go from the page to where the browser puts downloads.
+//! Saves files through the browser's download mechanism.
 
 use gloo::timers::callback::Timeout;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
 
-/// Saves a text under a name. None where the browser refuses.
+/// Downloads text as a file called `name`. Returns `None` if the browser refuses.
 pub fn download(name: &str, text: &str) -> Option<()> {
     save(name, &JsValue::from_str(text), "text/plain;charset=utf-8")
 }
 
-/// The same for a file that is no text.
+/// Downloads bytes as a file called `name`. Returns `None` if the browser refuses.
 pub fn download_bytes(name: &str, bytes: &[u8]) -> Option<()> {
     save(name, &js_sys::Uint8Array::from(bytes), "application/octet-stream")
 }
@@ -24,7 +24,7 @@ fn save(name: &str, content: &JsValue, media_type: &str) -> Option<()> {
     link.set_href(&address);
     link.set_download(name);
     link.click();
-    // The browser takes it a little later.
+    // The browser reads the blob asynchronously, so revoke its URL later.
     Timeout::new(60_000, move || drop(Url::revoke_object_url(&address))).forget();
     Some(())
 }

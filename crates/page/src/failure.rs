@@ -1,14 +1,13 @@
-//! What is shown when the page itself breaks.
+//! The error screen for crashes of the page itself.
 //!
-//! The words round it stand in `index.html`, so that they can be shown whatever is left
-//! of the interface.
+//! Its surrounding text is in `index.html`, so it can be shown even if the UI is broken.
 
 use faultline_texts::text;
 use std::panic::PanicHookInfo;
 use wasm_bindgen::JsValue;
 
-/// Shows panics on the page, and their words in the console.
-pub fn tell_panics() {
+/// Installs a panic hook that shows the panic on the page and logs it to the console.
+pub fn install_panic_hook() {
     yew::set_custom_panic_hook(Box::new(|panic: &PanicHookInfo<'_>| {
         let words = panic.to_string();
         web_sys::console::error_1(&JsValue::from_str(&words));
@@ -16,7 +15,7 @@ pub fn tell_panics() {
     }));
 }
 
-/// Shows that Faultline can't go on. `details` are for whoever mends it.
+/// Shows the fatal error screen. `details` are for a developer.
 pub fn show(what: &str, details: &str) {
     let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
     let fill = |id: &str, text: &str| {

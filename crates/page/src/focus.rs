@@ -1,7 +1,7 @@
-//! Keeps the focus from falling to the page's body, from where the keyboard would have to begin again.
+//! Keeps the keyboard focus from falling back to `<body>`, where tabbing would start over.
 //!
-//! Browsers drop the focus when its element is removed, hidden or disabled. It then goes to the nearest thing that is left of what
-//! stood round that element.
+//! Browsers drop the focus when its element is removed, hidden or disabled. This module moves it to the
+//! nearest remaining ancestor.
 
 use gloo::events::EventListener;
 use std::cell::RefCell;
@@ -10,7 +10,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, HtmlElement, MutationObserver, MutationObserverInit};
 
-/// Watches for as long as it is kept.
+/// Watches for lost keyboard focus and restores it, until dropped.
 pub struct FocusKeeper {
     observer: MutationObserver,
     _on_change: Closure<dyn FnMut()>,
@@ -20,12 +20,12 @@ pub struct FocusKeeper {
 impl FocusKeeper {
     pub fn begin() -> Option<FocusKeeper> {
         let document = web_sys::window()?.document()?;
-        // The element that had the focus last, then all round it.
+        // The last focused element, followed by its ancestors.
         let around = Rc::new(RefCell::new(Vec::<Element>::new()));
         let remembered = around.clone();
         let on_focus = EventListener::new(&document, "focusin", move |event| {
             let focused = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-            // A dialog gives the focus back to where it came from, so that place is what has to be remembered.
+            // A dialog returns the focus to its opener, so keep remembering the opener.
             if !crate::keys::is_within(event, "dialog") {
                 remembered
                     .replace(std::iter::successors(focused, |element| element.parent_element()).collect());
@@ -61,7 +61,7 @@ fn is_usable(element: &Element) -> bool {
     element.is_connected() && matches!(element.closest(":disabled, [hidden]"), Ok(None))
 }
 
-/// None if the element cannot take it, because it is not shown.
+/// Focuses an element without scrolling. Returns `None` if it cannot be focused because it is not shown.
 fn take_focus(element: &Element) -> Option<()> {
     let element = element.dyn_ref::<HtmlElement>()?;
     if element.tab_index() < 0 {

@@ -1,8 +1,9 @@
-//! Small pictures, drawn with the colour of the text beside them.
+//! SVG icons, drawn in the current text colour.
 
 use yew::prelude::*;
 
-/// By name; decorative, so that words must say the same.
+/// Renders the icon with this name. Icons are hidden from screen readers, so callers must supply a text
+/// label.
 pub fn icon(name: &str) -> Html {
     let path = match name {
         "close" => "M5 5L17 17M17 5L5 17",
@@ -83,7 +84,7 @@ pub fn icon(name: &str) -> Html {
     }
 }
 
-/// The mark of the project.
+/// Renders the Faultline logo.
 pub fn brand() -> Html {
     html! {
         <svg class="brand-mark" width="26" height="26" viewBox="0 0 26 26" aria-hidden="true">

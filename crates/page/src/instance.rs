@@ -1,4 +1,4 @@
-//! Numbers that tell the parts of a page apart that stand on it several times: elements need ids of their own.
+//! Unique numbers for the element ids of components that appear several times on a page.
 
 use std::cell::Cell;
 
@@ -6,7 +6,7 @@ thread_local! {
     static LAST: Cell<u32> = const { Cell::new(0) };
 }
 
-/// One that no other part has.
+/// Returns a number that is unique on this page.
 pub fn next() -> u32 {
     LAST.set(LAST.get() + 1);
     LAST.get()

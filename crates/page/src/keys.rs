@@ -1,4 +1,4 @@
-//! Who a key belongs to.
+//! Helpers that decide which component handles a key event.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, KeyboardEvent};
@@ -9,7 +9,7 @@ pub fn is_within(event: &Event, selector: &str) -> bool {
     target.is_some_and(|element| matches!(element.closest(selector), Ok(Some(_))))
 }
 
-/// Whether a key is typed into a field, is pressed in a dialog, or has been used already.
+/// Returns whether a key event belongs to a text field or dialog, or was already handled.
 pub fn is_taken(event: &KeyboardEvent) -> bool {
     event.default_prevented()
         || is_within(event, "input:not([type=range], [type=checkbox]), select, textarea, dialog")

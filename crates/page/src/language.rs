@@ -1,58 +1,66 @@
-//! In which language the page speaks: that of the open lesson, else the one in the address (`?lang=de`), the one that was chosen, or the
-//! first of the browser's that the site has.
+//! Chooses the UI language: the open lesson's, else the URL's (`?lang=de`), else the saved choice, else the
+//! first browser language that the site has.
 //!
-//! English is in the program; every other language is a file of the site, which is read when it is first spoken.
+//! English is compiled in. Every other language is a file on the site, loaded on first use.
 
 use super::{site, theme};
-use faultline_learn::notation::Notation;
-use faultline_learn::translation::{FOLDER, localise};
+use faultline_learn::translation::{FOLDER, localise, texts_of};
 use faultline_scenario::document::parse_tree;
-use faultline_texts::{MARKS, TAG, Translation, language, text};
+use faultline_texts::{Translation, language, text};
 use serde_json::Value;
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast, JsValue};
+use yew::{Html, html};
 
-/// Always there.
+/// The tag of the built-in language.
 const ENGLISH: &str = "en";
-/// The entry of the browser's storage with the language that was chosen.
+/// Storage key of the user's chosen language.
 const CHOSEN: &str = "faultline-language";
 const PARAMETER: &str = "lang=";
-/// The event of the window after which the page is drawn anew.
+/// Name of the window event that triggers a re-render after a language change.
 pub const CHANGED: &str = "faultline-language";
 
-/// Pairs of key and text.
+/// A translation, as pairs of text key and text.
 type Texts = Vec<(String, String)>;
 
-/// A language that was read. The default is English.
+/// A loaded language. The default is English.
 #[derive(Clone, Default)]
-struct Spoken {
+struct LoadedLanguage {
     translation: Translation,
     texts: Option<Rc<Texts>>,
-    /// Only a page that has read a language has the code of this.
+    /// The function that translates data files. It is a pointer so that its code is loaded only with a
+    /// translation.
     localise: Option<fn(&str, String) -> String>,
 }
 
 thread_local! {
-    static SPOKEN: RefCell<Spoken> = RefCell::default();
-    static READ: RefCell<Vec<(String, Spoken)>> = const { RefCell::new(Vec::new()) };
-    /// What is spoken again when the lesson is left.
-    static BEFORE_LESSON: RefCell<Option<Spoken>> = const { RefCell::new(None) };
+    static SPOKEN: RefCell<LoadedLanguage> = RefCell::default();
+    static READ: RefCell<Vec<(String, LoadedLanguage)>> = const { RefCell::new(Vec::new()) };
+    /// The language to restore when the lesson is left.
+    static BEFORE_LESSON: RefCell<Option<LoadedLanguage>> = const { RefCell::new(None) };
 }
 
-/// Whether there may be something to [`load`].
+/// Returns whether the preferred language is not English, so that [`load`] is needed.
 pub fn wants_translation() -> bool {
     wanted().first().is_some_and(|first| primary(first) != ENGLISH)
 }
 
-/// Reads the wanted language before anything is said. Where that fails, English is spoken.
+/// Renders a note that the content is not translated. Empty if the page is in English anyway.
+pub fn english_note() -> Html {
+    html! {
+        if language() != ENGLISH { <p class="in-english" lang={language()}>{ text!("language.in-english") }</p> }
+    }
+}
+
+/// Loads the preferred language before the first render. Falls back to English on failure.
 pub async fn load() {
     if let Some(spoken) = first_of(&wanted()).await {
         speak(spoken);
     }
 }
 
-/// Speaks the language of a lesson until it is left, if the site has that language.
+/// Switches to a lesson's language until the lesson is left, if the site has that language.
 pub async fn follow_lesson(tag: String) {
     let address = super::route::hash();
     let Some(spoken) = first_of(&[tag]).await.filter(|_| address == super::route::hash()) else { return };
@@ -70,14 +78,14 @@ pub fn leave_lesson() {
     BEFORE_LESSON.take().into_iter().for_each(speak);
 }
 
-fn speak(spoken: Spoken) {
+fn speak(spoken: LoadedLanguage) {
     spoken.translation.speak();
     SPOKEN.set(spoken);
     let root = web_sys::window().and_then(|window| window.document()?.document_element());
     let _ = root.map(|root| root.set_attribute("lang", language()));
 }
 
-/// The site's languages: the tag of each, and what it calls itself.
+/// Loads the site's languages, as pairs of tag and native name.
 pub async fn listed() -> Vec<(String, String)> {
     let index = site::read(&format!("{FOLDER}/index.json")).await.unwrap_or_default();
     let entry = |entry: &Value| {
@@ -89,8 +97,8 @@ pub async fn listed() -> Vec<(String, String)> {
     parse_tree(&index).unwrap_or_default().as_array().into_iter().flatten().filter_map(entry).collect()
 }
 
-/// The first of some languages that the site has. `de` stands in for `de-CH`.
-async fn first_of(wanted: &[String]) -> Option<Spoken> {
+/// Loads the first of the `wanted` languages that the site has. `de` matches `de-CH`.
+async fn first_of(wanted: &[String]) -> Option<LoadedLanguage> {
     let listed = listed().await;
     let find = |tag: &str| {
         listed
@@ -101,29 +109,19 @@ async fn first_of(wanted: &[String]) -> Option<Spoken> {
     };
     let tag = wanted.iter().find_map(|tag| find(tag).or_else(|| find(primary(tag))))?;
     if tag == ENGLISH {
-        return Some(Spoken::default());
+        return Some(LoadedLanguage::default());
     }
     if let Some(read) = READ.with_borrow(|read| read.iter().find(|(other, _)| other == tag).cloned()) {
         return Some(read.1);
     }
-    let Ok(Value::Object(texts)) = parse_tree(&site::read(&format!("{FOLDER}/{tag}.json")).await.ok()?)
-    else {
-        return None;
-    };
-    let mut texts: Texts =
-        texts.iter().filter_map(|(key, text)| Some((key.clone(), text.as_str()?.to_string()))).collect();
-    let notation = Notation::of(tag).unwrap_or_default();
-    texts.extend([
-        (TAG.to_string(), tag.to_string()),
-        (MARKS.to_string(), String::from_iter([notation.decimal, notation.thousands])),
-    ]);
+    let texts = texts_of(tag, &site::read(&format!("{FOLDER}/{tag}.json")).await.ok()?)?;
     let translation = Translation::new(texts.iter().map(|(key, text)| (key.as_str(), text.as_str())));
-    let spoken = Spoken { translation, texts: Some(Rc::new(texts)), localise: Some(localise) };
+    let spoken = LoadedLanguage { translation, texts: Some(Rc::new(texts)), localise: Some(localise) };
     READ.with_borrow_mut(|read| read.push((tag.to_string(), spoken.clone())));
     Some(spoken)
 }
 
-/// A file of the site in the language that is spoken.
+/// Translates the text of a site file into the current language.
 pub fn in_language(path: &str, text: String) -> String {
     match SPOKEN.with_borrow(|spoken| spoken.localise) {
         Some(localise) => localise(path, text),
@@ -131,7 +129,7 @@ pub fn in_language(path: &str, text: String) -> String {
     }
 }
 
-/// Loads the page again, in another language. Where the browser keeps nothing, the address says which.
+/// Reloads the page in another language. Without storage, the choice goes into the URL.
 pub fn choose(tag: &str) {
     let is_kept = theme::storage().is_some_and(|storage| storage.set_item(CHOSEN, tag).is_ok());
     let Some(location) = web_sys::window().map(|window| window.location()) else { return };
@@ -142,13 +140,13 @@ pub fn choose(tag: &str) {
     };
 }
 
-/// The mark that begins decimals in the browser's language: a point or a comma.
+/// Returns the decimal separator of the browser's locale: a point or a comma.
 pub fn decimal_mark() -> char {
     let half = JsValue::from(0.5).unchecked_into::<js_sys::Object>().to_locale_string();
     if String::from(half).contains(',') { ',' } else { '.' }
 }
 
-/// What a worker has to be told to speak the same language.
+/// Returns the current translation, to send to a worker. `None` for English.
 pub fn translation() -> Option<Texts> {
     SPOKEN.with_borrow(|spoken| spoken.texts.as_deref().cloned())
 }
@@ -162,7 +160,7 @@ fn in_address() -> Option<String> {
     search.split(['?', '&']).find_map(|pair| pair.strip_prefix(PARAMETER)).map(str::to_string)
 }
 
-/// The most wanted first.
+/// Returns the user's language tags, most preferred first.
 fn wanted() -> Vec<String> {
     let chosen = theme::storage().and_then(|storage| storage.get_item(CHOSEN).ok()?);
     let of_browser = web_sys::window().map(|window| window.navigator().languages()).unwrap_or_default();

@@ -1,20 +1,21 @@
-//! Views whose code is loaded when they are first shown.
+//! Lazy loading: views whose code is fetched when they are first shown.
 //!
-//! The first page is a small download because what is opened by a press is not in it. [`later!`] draws a
-//! [`View`] as [`draw`](super::view::draw) does, by code of a later part of the site's WebAssembly, which is loaded
-//! once. What goes there is found out when the site is built (`xtask/src/parts.rs`): all that nothing else calls.
-//! The view itself, a plain value, is made at once; so its type should not be costly to make, to compare or to drop.
+//! This keeps the initial download small. [`later!`] renders a [`View`] as [`draw`](super::view::draw) does,
+//! but with code from a separate part of the site's WebAssembly, which is loaded once. The build
+//! (`xtask/src/parts.rs`) moves into that part all code that nothing else calls. The view value itself is
+//! created at once, so its type should be cheap to create, compare and drop.
 //!
-//! **To load code later.** What is seen after a press is drawn by `later!(panels, BillPanel { … })` in place of
-//! `draw(BillPanel { … })`: that one line puts its code, and all that only it needs, into the part `panels`, which is loaded
-//! when it is first drawn. A new name makes a new part; what two parts share is a file of its own. A part can have a style
-//! sheet (`STYLED` below), and asks its worker by `crates/session/src/question.rs`, which the first page carries as bytes. A
-//! component with a state of its own is a view too: `crates/page/src/faults/form.rs`. What is no view begins with a function
-//! inside `in_later_part!`, which its callers await: `crates/page/src/sizing/mod.rs` in the page, `worker/reports.rs` in
-//! the worker. What the first page mentions anywhere else stays in it: `cargo xtask build` prints the size of every part.
+//! **To load code later.** Replace `draw(BillPanel { … })` with `later!(panels, BillPanel { … })`. That moves
+//! the view's code, and everything that only it needs, into the part `panels`. A new name creates a new part,
+//! and code shared by two parts gets its own file. A part can have a style sheet (`STYLED` below). It queries
+//! its worker through `crates/session/src/question.rs`, whose messages the initial module forwards as bytes.
+//! A stateful component can be wrapped in a view: see `crates/page/src/faults/form.rs`. For code that is not
+//! a view, put the entry function in `in_later_part!` and await it: see `crates/page/src/sizing/mod.rs` in
+//! the page and `worker/reports.rs` in the worker. Anything that the initial module references elsewhere
+//! stays in it; `cargo xtask build` prints the size of every part.
 
-use super::first_words;
 use super::icon::icon;
+use super::placeholder;
 use super::site;
 use super::view::{View, draw_shared};
 use faultline_texts::text;
@@ -26,7 +27,8 @@ use wasm_bindgen_futures::JsFuture;
 use wasm_split_helpers::SplitLoaderError;
 use yew::prelude::*;
 
-/// Makes a function `async`, and puts it into the named part of the site's WebAssembly, with all that only it needs.
+/// Makes a function `async` and moves it, with all code that only it needs, into the named lazily loaded
+/// WebAssembly part.
 #[cfg(feature = "split")]
 #[macro_export]
 macro_rules! in_later_part {
@@ -47,12 +49,13 @@ macro_rules! in_later_part {
     };
 }
 
-/// Draws a view by code of the part that is named first: `later!(panels, Shortcuts { send })`.
+/// Renders a view with code from the named lazily loaded part: `later!(panels, Shortcuts { send })`.
 macro_rules! later {
     ($part:ident, $view:ident { $($field:tt)* }) => {{
         #[allow(non_snake_case)]
         fn load() -> $crate::later::Loading {
-            // What only this function needs is in the later part. Its name stands in the module, and must be its own.
+            // Code that only this function needs goes into the lazy part. The function's name is exported, so
+            // it must be unique.
             $crate::in_later_part! {
                 $part,
                 fn $view() -> Result<$crate::later::Draw, wasm_split_helpers::SplitLoaderError> {
@@ -66,18 +69,18 @@ macro_rules! later {
 }
 pub(crate) use later;
 
-/// Draws a view of one type.
+/// A function that renders a type-erased view.
 pub type Draw = fn(Rc<dyn Any>) -> Html;
-/// Ends when what draws a view is there. It can be asked for again where it failed.
+/// A future that resolves when a view's rendering code has loaded. A failed load can be retried.
 pub type Loading = Pin<Box<dyn Future<Output = Result<Draw, SplitLoaderError>>>>;
 
-/// For [`later!`].
+/// Renders a view once `load` has fetched its code. Used by [`later!`].
 pub fn draw_later(part: &'static str, name: &'static str, load: fn() -> Loading, view: impl Any) -> Html {
-    // By the key, one kind of view is told from another in its place.
+    // The key separates different view types at the same position.
     html! { <Later key={name} {part} {load} view={Rc::new(view) as Rc<dyn Any>} /> }
 }
 
-/// Parts with a style sheet of their own, `static/<part>.css`.
+/// The lazily loaded WebAssembly modules that have their own style sheet, `static/<part>.css`.
 const STYLED: &[&str] = &[
     "board",
     "breaking",
@@ -93,8 +96,8 @@ const STYLED: &[&str] = &[
     "teach",
 ];
 
-/// Asks for the style sheet of a part, if it has one that was not asked for yet. What it returns ends when that is there, or could
-/// not be loaded.
+/// Starts loading the style sheet of a lazily loaded module, and returns a future that resolves on success or
+/// failure. Returns `None` if there is no sheet or it was already requested.
 pub fn begin_to_load_styles(part: &str) -> Option<JsFuture> {
     let name = format!("{part}.css");
     let document = web_sys::window()?.document()?;
@@ -114,7 +117,7 @@ pub fn begin_to_load_styles(part: &str) -> Option<JsFuture> {
     Some(JsFuture::from(loaded))
 }
 
-/// For [`later!`]: what is loaded.
+/// Downcasts and renders a view. This is the function that [`later!`] loads lazily.
 pub fn draw_as<V: View>(view: Rc<dyn Any>) -> Html {
     draw_shared(view.downcast::<V>().expect("a view is drawn as what it was made as"))
 }
@@ -126,7 +129,7 @@ struct Props {
     view: Rc<dyn Any>,
 }
 
-/// Whether two views are the same is known to the code that draws them.
+/// Compares by pointer, since only the lazily loaded code can compare the views themselves.
 impl PartialEq for Props {
     fn eq(&self, other: &Props) -> bool {
         Rc::ptr_eq(&self.view, &other.view)
@@ -138,7 +141,7 @@ enum Act {
     Loaded(Result<Draw, SplitLoaderError>),
 }
 
-/// Nothing while it is loaded, which takes a moment at most where the connection is good.
+/// The component that shows a placeholder until a view's code has loaded, and then the view.
 struct Later {
     draw: Option<Result<Draw, SplitLoaderError>>,
 }
@@ -182,7 +185,7 @@ impl Component for Later {
                     <button onclick={context.link().callback(|_| Act::Load)}>{ text!("page.try-again") }</button>
                 </div>
             },
-            None => first_words::of(context.props().part).unwrap_or_else(
+            None => placeholder::of(context.props().part).unwrap_or_else(
                 || html! { <p class="notice loads" role="status">{ text!("page.loading") }</p> },
             ),
         }

@@ -1,21 +1,26 @@
-//! The page. Compiled for wasm32 only.
+//! The web UI. Compiled for wasm32 only.
 //!
-//! It sees layouts, frames, scenarios and commands, never a node: what is
-//! simulated lives in a worker, behind [`worker_link`].
+//! The UI sees layouts, frames, scenarios and commands, never a simulated node: the simulation runs in a web
+//! worker, behind [`worker_link`].
 //!
-//! Two layers draw a cluster. The slow one is SVG, kept by Yew: nodes, links,
-//! labels, everything that has a name and can be focused. The fast one is a
-//! canvas above it, drawn in animation frames outside the virtual DOM
-//! ([`motion`]): messages in flight.
+//! A cluster is drawn in two layers. The slow layer is SVG managed by Yew: nodes, links, labels and
+//! everything focusable. The fast layer ([`motion`]) is a canvas above it, which animates messages in flight
+//! outside the virtual DOM.
 //!
-//! Read in this order: [`app`] (what the page knows, and the one enum of what
-//! can happen to it), [`run`] (what is kept of frames); [`picture`] (where
-//! things stand, and how they are drawn), [`motion`]; [`playground`],
-//! [`faults`], [`evidence`], [`sizing`] and [`gallery`] are the page's parts; [`opening`] brings files to them; [`figure`] is a run within a text, and the whole of `embed.html`;
-//! [`first`] is what newcomers see; [`board`] changes a design where it is drawn, [`design`] its settings; [`by_hand`] sends single requests; [`learn`] are the lessons, [`exercise`] and [`plan`] what goes with them, [`walkthrough`] the worked answers, [`interview`] the questions to walk; the rest is small.
+//! Read in this order:
 //!
-//! **To use something new of browsers.** If the oldest browsers lack it: their versions in `index.html` (`#browsers`) and
-//! `docs/hosting.md`, its check in `static/boot.js`. Test: `tests/browser/browsers.test.mjs`.
+//! 1. [`app`] has the root state and its message enum, and [`run`] accumulates frames.
+//! 2. [`picture`] and [`motion`] draw clusters.
+//! 3. [`playground`], [`faults`], [`evidence`], [`sizing`] and [`gallery`] are the main views, and
+//!    [`opening`] routes files to them.
+//! 4. [`board`] edits a design, [`design`] edits its settings, and [`by_hand`] sends single requests.
+//! 5. [`figure`] embeds a run in a text or in `embed.html`, and [`first`] is the introduction for newcomers.
+//! 6. [`learn`] has the lessons, with [`exercise`] and [`plan`]. [`interview`] has the interview questions,
+//!    and [`walkthrough`] their worked answers.
+//!
+//! **To use a new browser feature.** If the oldest supported browsers lack it, update their versions in
+//! `index.html` (`#browsers`) and `docs/hosting.md`, and add a check to `static/boot.js`. Test:
+//! `tests/browser/browsers.test.mjs`.
 
 #![cfg(target_arch = "wasm32")]
 
@@ -29,7 +34,6 @@ mod design;
 mod design_tabs;
 mod dialog;
 mod download;
-mod errand;
 mod evidence;
 mod exercise;
 mod failure;
@@ -37,7 +41,6 @@ mod faults;
 mod figure;
 mod finder;
 mod first;
-mod first_words;
 mod focus;
 mod gallery;
 mod icon;
@@ -56,6 +59,7 @@ mod on_call;
 mod opening;
 mod paper;
 mod picture;
+mod placeholder;
 mod plan;
 mod player;
 mod playground;
@@ -68,6 +72,7 @@ mod running;
 mod script;
 mod share_bar;
 mod shared;
+mod sharing;
 mod site;
 mod size_watch;
 mod sizing;
@@ -80,6 +85,7 @@ mod walkthrough;
 pub mod worker;
 mod worker_link;
 mod worker_pool;
+mod worker_task;
 
 use faultline_texts::text;
 use std::pin::Pin;
@@ -87,12 +93,12 @@ use wasm_split_helpers::SplitLoaderError;
 
 /// Starts the page.
 pub fn start() {
-    failure::tell_panics();
+    failure::install_panic_hook();
     if !language::wants_translation() {
         return draw();
     }
     yew::platform::spawn_local(async {
-        // English is spoken where it cannot be loaded.
+        // Fall back to English if the module cannot be loaded.
         if let Ok(load) = load_language().await {
             load().await;
         }
@@ -104,7 +110,7 @@ type Loading = Pin<Box<dyn Future<Output = ()>>>;
 
 in_later_part! {
     language,
-    /// Most people's first page has no use for it.
+    /// Lazily loads the translation code, which most visits do not need.
     fn load_language() -> Result<fn() -> Loading, SplitLoaderError> {
         Ok(|| Box::pin(language::load()))
     }
@@ -113,15 +119,15 @@ in_later_part! {
 fn draw() {
     let root = root_element().expect("index.html has an element #app");
     presenter::listen();
-    // The build makes embed.html of index.html, and marks it.
+    // The build derives embed.html from index.html, and marks it with this attribute.
     if root.get_attribute("data-page").as_deref() == Some("embed") {
         return yew::platform::spawn_local(start_embedded(root));
     }
-    first_words::keep();
+    placeholder::keep();
     yew::Renderer::<app::App>::with_root(root).render();
 }
 
-/// Starts the one figure of `embed.html`, whose code the first page has no use for.
+/// Lazily loads and starts the single figure of `embed.html`.
 async fn start_embedded(root: web_sys::Element) {
     in_later_part! {
         learn,

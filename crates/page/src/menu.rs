@@ -1,4 +1,4 @@
-//! Menus: lists of things to do, in a dialog that closes with the choice.
+//! Menus: lists of commands in a dialog that closes when one is chosen.
 
 use crate::app::Message;
 use crate::icon::icon;
@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
-/// One entry. It closes its menu, and then sends its message.
+/// Renders a menu item that closes the menu and then sends a message.
 pub fn entry(
     send: &Callback<Message>,
     sign: &str,
@@ -21,12 +21,13 @@ pub fn entry(
     html! { <button {onclick}>{ icon(sign) }<span>{ words.into() }</span></button> }
 }
 
-/// Entries, among which the arrow keys move.
+/// Renders a list of menu items with arrow key navigation.
 pub fn list(entries: Html) -> Html {
-    html! { <div class="menu-list" onkeydown={|event: KeyboardEvent| move_focus(&event, "dialog", ".menu-list button")}>{ entries }</div> }
+    html! { <div class="menu-list" onkeydown={|event: KeyboardEvent| move_focus(&event, "dialog", ".menu-list :is(button, a)")}>{ entries }</div> }
 }
 
-/// The arrow keys go from one entry to the next, and round. Both CSS selectors: what holds the entries, and each of them.
+/// Moves the focus between items on an arrow key, wrapping around. `around` and `entries` are CSS selectors
+/// for the container and its items.
 pub fn move_focus(event: &KeyboardEvent, around: &str, entries: &str) {
     let step = match event.key().as_str() {
         "ArrowDown" | "ArrowRight" => 1,

@@ -1,26 +1,26 @@
-//! A line of text that is taken over once whoever types it is done: a name, a note.
+//! A single-line text field that commits its value when editing ends.
 
 use super::view::{View, draw_keyed};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// What is in the field, and around it.
+/// The contents, label and callback of a single-line text field.
 pub struct NameField {
     pub class: &'static str,
     pub label: String,
-    /// What stands there while it is empty.
+    /// The field's placeholder text.
     pub hint: &'static str,
     pub text: String,
     pub done: Callback<String>,
 }
 
-/// The field of what `key` stands for. It is drawn anew only when the text is another one: each drawing writes it into the
-/// field, over what somebody is typing.
+/// Renders the text field identified by `key`. It re-renders only when its text or label changes, since
+/// rendering overwrites what is being typed.
 pub fn name_field(key: String, field: NameField) -> Html {
     draw_keyed(key.clone(), Keyed { key, field })
 }
 
-/// The id of the field that was drawn with this key.
+/// Returns the DOM id of the text field with this key.
 pub fn field_id(key: &str) -> String {
     format!("field-{}", key.replace(' ', "-"))
 }
@@ -41,7 +41,7 @@ impl View for Keyed {
         let Keyed { key, field } = self;
         let typed =
             field.done.reform(|event: Event| event.target_unchecked_into::<HtmlInputElement>().value());
-        // What was refused does not stay.
+        // Revert rejected input when the field loses the focus.
         let text = field.text.clone();
         let leave =
             move |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().set_value(&text);

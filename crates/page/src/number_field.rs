@@ -1,10 +1,10 @@
-//! A field in which people type a number. It says how it read what they typed, and asks where there are two ways to read it.
+//! A number input that shows how it parsed the text, and asks if the text is ambiguous.
 //!
-//! The page is told a number only when there is no doubt about it. What was typed stays in the field.
+//! The parent receives a number only when it is unambiguous. The typed text stays in the field.
 //!
-//! **To ask for a number.** this file, with a `Field` of `crates/quantity/src/typed.rs`: which unit is asked for, and in
-//! which range. The page is told a number once it has one reading; until then nothing is graded, locked or run. A new unit
-//! is a line in `MEASURES` there. Test: `crates/board/tests/suite/typed_numbers.rs`.
+//! **To ask for a number.** Use this component with a `Field` from `crates/quantity/src/typed.rs`, which sets
+//! the unit and range. Nothing is graded, locked or run until the text has exactly one reading. A new unit is
+//! a line in `MEASURES` there. Test: `crates/board/tests/suite/typed_numbers.rs`.
 
 use faultline_quantity::typed::{Field, Reading, Typed, Wrong};
 use faultline_texts::text;
@@ -13,55 +13,55 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// Of the input itself, for its label.
+    /// DOM id of the `<input>`, for its label.
     pub id: AttrValue,
     pub field: Field,
-    /// What the page has. The typed text stays as long as that is what the page was told.
+    /// The parent's current value. The typed text is kept as long as this equals the last value emitted.
     pub value: Typed,
     pub on_typed: Callback<Typed>,
-    /// Stands behind the input.
+    /// The unit shown after the input.
     #[prop_or_default]
     pub unit: AttrValue,
-    /// Names the input where no label does.
+    /// The accessible name, for an input that has no `<label>`.
     #[prop_or_default]
     pub label: Option<AttrValue>,
-    /// The id of what explains it.
+    /// DOM id of the element that describes the input.
     #[prop_or_default]
     pub described_by: AttrValue,
-    /// An answer that will be judged. However it was typed, the field says how it was read.
+    /// Whether the number will be graded. If so, the field always shows how it was parsed.
     #[prop_or_default]
     pub is_answer: bool,
-    /// The page is told at each key, and not only when the field is left.
+    /// Whether to emit the value on every keystroke, and not only when editing ends.
     #[prop_or_default]
     pub is_live: bool,
-    /// The page could not use the number.
+    /// Whether the parent rejected the number.
     #[prop_or_default]
     pub is_refused: bool,
     #[prop_or_default]
     pub disabled: bool,
-    /// By how much an arrow key changes the number; without it, they don't.
+    /// The amount by which the arrow keys change the number. `None` disables them.
     #[prop_or_default]
     pub step: Option<f64>,
 }
 
 pub enum Act {
     Type(String),
-    /// The field was left, or Enter pressed.
+    /// The field lost the focus, or Enter was pressed.
     Leave,
-    /// One of two readings was meant.
+    /// The user picked one of two readings of an ambiguous number.
     Choose(f64),
-    /// So many steps up.
+    /// Adds this amount to the number, after an arrow key.
     Step(f64),
 }
 
 pub struct NumberField {
     text: String,
-    /// The number that the text stands for, where that did not have to be read.
+    /// The number that the text represents, if the text was set by code and needs no parsing.
     known: Option<f64>,
-    /// What is wrong is said when somebody is done typing.
+    /// Whether editing has ended. Errors are shown only then.
     is_left: bool,
-    /// What the page was told last.
-    told: Typed,
+    /// The value last emitted to the parent.
+    emitted: Typed,
     input: NodeRef,
 }
 
@@ -75,9 +75,9 @@ impl Component for NumberField {
 
     fn changed(&mut self, context: &Context<Self>, old: &Props) -> bool {
         let new = context.props();
-        // A page may have nothing of what is unclear.
-        let is_known =
-            new.value == self.told || new.value == Typed::Nothing && matches!(self.told, Typed::Unclear(_));
+        // A parent may store unclear input as empty.
+        let is_known = new.value == self.emitted
+            || new.value == Typed::Nothing && matches!(self.emitted, Typed::Unclear(_));
         if new.id != old.id || new.value != old.value && !is_known {
             *self = NumberField { input: self.input.clone(), ..NumberField::of(&new.value) };
         }
@@ -95,7 +95,7 @@ impl Component for NumberField {
             Act::Leave => self.is_left = true,
             Act::Choose(number) => {
                 self.put(number);
-                // The button is gone that was pressed.
+                // The pressed button has been removed, so return the focus to the input.
                 if let Some(input) = self.input.cast::<HtmlInputElement>() {
                     let _ = input.focus();
                 }
@@ -106,11 +106,11 @@ impl Component for NumberField {
                     Reading::Nothing => 0.0,
                     _ => return false,
                 };
-                // Without what binary fractions add.
+                // Round away binary floating-point error.
                 self.put(((number + steps) * 1e9).round() / 1e9);
             }
         }
-        self.tell(context.props());
+        self.emit_value(context.props());
         true
     }
 
@@ -170,7 +170,7 @@ impl NumberField {
             text,
             known: value.number(),
             is_left: true,
-            told: value.clone(),
+            emitted: value.clone(),
             input: NodeRef::default(),
         }
     }
@@ -183,19 +183,19 @@ impl NumberField {
         (self.text, self.known, self.is_left) = (number.to_string(), Some(number), true);
     }
 
-    fn tell(&mut self, props: &Props) {
+    fn emit_value(&mut self, props: &Props) {
         let typed = match self.reading(props) {
             Reading::Nothing => Typed::Nothing,
             Reading::Number(number) => Typed::Number(number),
             Reading::Either(_) | Reading::Wrong(_) => Typed::Unclear(self.text.clone()),
         };
-        if typed != self.told {
-            self.told = typed.clone();
+        if typed != self.emitted {
+            self.emitted = typed.clone();
             props.on_typed.emit(typed);
         }
     }
 
-    /// How the text was read, or why it was not.
+    /// Returns the status line: how the text was parsed, or why it was rejected.
     fn said(&self, props: &Props, reading: &Reading) -> String {
         let field = &props.field;
         let typed = self.text.trim();

@@ -1,10 +1,11 @@
-//! A sheet to be printed. It is shown in place of the page, as light and as wide as paper.
+//! A printable sheet, shown instead of the page, in the light theme and at paper width.
 //!
-//! Pictures and charts are drawn for one size and one set of colours, and printing gives them no time to be drawn again. So the sheet
-//! looks on the screen as it will on paper. Its styles are `static/print.css`, which comes with the part `print`.
+//! Pictures and charts are drawn for one size and theme, and printing leaves no time to redraw them. So the
+//! sheet looks on screen as it will on paper. Its styles are in `static/print.css`, which loads with the part
+//! `print`.
 //!
-//! **To print something.** A view inside `Paper` (this file), drawn by `later!(print, …)`, with its styles in
-//! `static/print.css`. Test: `tests/browser/print.test.mjs`.
+//! **To print something.** Put a view inside `Paper`, render it with `later!(print, …)`, and add its styles
+//! to `static/print.css`. Test: `tests/browser/print.test.mjs`.
 
 use super::theme::Theme;
 use faultline_texts::text;
@@ -13,16 +14,16 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The links or buttons that lead away from the sheet.
-    pub ways: Html,
-    /// What has to be done before it can be printed, in words.
+    /// Navigation links or buttons for the bar above the sheet.
+    pub toolbar: Html,
+    /// A status message while the sheet is not ready to print, or `None` when it is ready.
     #[prop_or_default]
     pub waits: Option<String>,
     pub children: Html,
 }
 
 pub struct Paper {
-    /// The theme to go back to.
+    /// The theme to restore when the sheet closes.
     theme: Theme,
     element: NodeRef,
 }
@@ -48,19 +49,19 @@ impl Component for Paper {
     }
 
     fn view(&self, context: &Context<Self>) -> Html {
-        let Props { ways, waits, children } = context.props();
+        let Props { toolbar, waits, children } = context.props();
         let Some(body) = web_sys::window().and_then(|window| window.document()?.body()) else {
             return Html::default();
         };
-        // Printing fails only where there is nothing to print with.
+        // Fails only if the browser cannot print.
         let print = |_| drop(web_sys::window().map(|window| window.print()));
-        // The keys of the hidden page must not change what is being printed.
+        // The hidden page's shortcuts must not change the sheet.
         let onkeydown = |event: KeyboardEvent| event.stop_propagation();
         let paper = html! {
             <main class="paper" {onkeydown}>
                 <div class="paper-bar" ref={self.element.clone()} tabindex="-1">
                     <button class="primary" disabled={waits.is_some()} onclick={print}>{ text!("print.now") }</button>
-                    { ways.clone() }
+                    { toolbar.clone() }
                     <p role="status">{ waits.clone().unwrap_or_default() }</p>
                 </div>
                 <div class="paper-sheet">{ children.clone() }</div>

@@ -1,6 +1,7 @@
-//! A run that plays: its worker, what the frames brought, the fast layer, and the clock's controls.
+//! Playback of a run: its worker, the state built from frames, the animation layer and the playback controls.
 //!
-//! The playground has one, and so has every live figure. Whoever has one hears the worker, and hands on what is the player's.
+//! The playground and every live figure each own a [`Player`]. The owner receives the worker's messages and
+//! forwards layouts and frames to it.
 
 use super::motion::FastLayer;
 use super::playground::ChartData;
@@ -14,29 +15,30 @@ use faultline_session::protocol::{FromWorker, ToWorker};
 use std::rc::Rc;
 use yew::Callback;
 
-/// Simulated time that a step back takes at real-time speed; slower speeds take shorter steps.
+/// Simulated duration of one step back at 1× speed, in ns. It scales with the speed.
 const STEP_BACK_NS: f64 = 100e6;
-/// Charts are given new data no more often than this, in real milliseconds.
+/// Minimum interval between chart updates, in wall-clock ms.
 const CHARTS_MS: f64 = 300.0;
 
 pub struct Player {
     worker: Option<WorkerLink>,
     pub fast: FastLayer,
     pub run: Option<Run>,
-    /// Names of the run's clusters, and short ones for its charts.
+    /// The names of the run's clusters.
     pub names: Rc<Vec<String>>,
     short_names: Rc<Vec<String>>,
     pub charts: Option<Shared<ChartData>>,
     charts_ms: f64,
-    /// The speed that was asked for last, until a frame says so too.
+    /// The most recently requested playback speed, until the worker confirms it.
     asked_speed: Option<f64>,
     colours: Rc<Colours>,
-    /// Clusters that the charts leave out, by number.
+    /// Indexes of the clusters omitted from the charts.
     pub hidden: Rc<Vec<u8>>,
 }
 
 impl Player {
-    /// Without a worker. `on_drawn` hears when the next frame may come: the worker has to be told.
+    /// Creates a player without a worker. The owner must forward `on_drawn` to the worker, to request its
+    /// next update.
     pub fn new(on_drawn: Callback<()>) -> Player {
         Player {
             worker: None,
@@ -52,7 +54,7 @@ impl Player {
         }
     }
 
-    /// Starts the worker. The error is the browser's.
+    /// Starts the simulation worker. The error comes from the browser.
     pub fn start(
         &mut self,
         on_message: Callback<FromWorker>,
@@ -62,7 +64,7 @@ impl Player {
         Ok(())
     }
 
-    /// Ends the worker, and whatever it was doing. What it said last stays.
+    /// Terminates the worker. The last received state stays on screen.
     pub fn stop(&mut self) {
         if let Some(worker) = self.worker.take() {
             worker.stop();
@@ -73,14 +75,14 @@ impl Player {
         self.worker.is_some()
     }
 
-    /// Tells the worker something.
-    pub fn tell(&self, said: ToWorker) {
+    /// Sends a message to the worker, if there is one.
+    pub fn send_to_worker(&self, said: ToWorker) {
         if let Some(worker) = &self.worker {
             worker.send(said);
         }
     }
 
-    /// The worker has opened a run.
+    /// Resets the player for a run that the worker has just opened.
     pub fn opened(&mut self, layout: Layout) {
         self.asked_speed = None;
         self.names = Rc::new(run::names(&layout));
@@ -92,7 +94,7 @@ impl Player {
         self.charts_ms = f64::MIN;
     }
 
-    /// The worker has sent a frame. False where there is no run that it can be of.
+    /// Applies a state update from the worker. Returns `false` if no run is open.
     pub fn show(&mut self, frame: Frame) -> bool {
         let now_ms = now_ms();
         self.fast.show(&frame);
@@ -101,14 +103,14 @@ impl Player {
         if self.asked_speed == Some(frame.speed) {
             self.asked_speed = None;
         }
-        run.hear(frame, now_ms);
+        run.apply_frame(frame, now_ms);
         if redraws_charts || now_ms - self.charts_ms >= CHARTS_MS {
             self.draw_charts();
         }
         true
     }
 
-    /// Gives the charts what is known now.
+    /// Rebuilds the chart data from the current run.
     fn draw_charts(&mut self) {
         self.charts_ms = now_ms();
         if let Some(run) = &self.run {
@@ -117,7 +119,7 @@ impl Player {
         }
     }
 
-    /// The theme is another one now.
+    /// Rereads the colours after a theme change.
     pub fn change_colours(&mut self) {
         self.colours = Rc::new(Colours::read());
         self.fast.set_colours((*self.colours).clone());
@@ -128,12 +130,12 @@ impl Player {
     pub fn play_or_pause(&self) {
         let Some(run) = &self.run else { return };
         match (run.moment.is_playing, run.moment.is_finished) {
-            (true, _) => self.tell(ToWorker::Pause),
+            (true, _) => self.send_to_worker(ToWorker::Pause),
             (false, true) => {
-                self.tell(ToWorker::Seek { time_ns: 0 });
-                self.tell(ToWorker::Play);
+                self.send_to_worker(ToWorker::Seek { time_ns: 0 });
+                self.send_to_worker(ToWorker::Play);
             }
-            (false, false) => self.tell(ToWorker::Play),
+            (false, false) => self.send_to_worker(ToWorker::Play),
         }
     }
 
@@ -141,22 +143,22 @@ impl Player {
         let Some(run) = &self.run else { return };
         let span_ns = (STEP_BACK_NS * self.speed()).clamp(1e3, 1e10) as u64;
         let time_ns = run.moment.time_ns.saturating_sub(span_ns);
-        self.tell(ToWorker::Pause);
-        self.tell(ToWorker::Seek { time_ns });
+        self.send_to_worker(ToWorker::Pause);
+        self.send_to_worker(ToWorker::Seek { time_ns });
     }
 
     pub fn step_event(&self) {
-        self.tell(ToWorker::Pause);
-        self.tell(ToWorker::StepEvent);
+        self.send_to_worker(ToWorker::Pause);
+        self.send_to_worker(ToWorker::StepEvent);
     }
 
     pub fn set_speed(&mut self, speed: f64) {
         let speed = speed.clamp(SPEED_MIN, SPEED_MAX);
         self.asked_speed = Some(speed);
-        self.tell(ToWorker::Speed(speed));
+        self.send_to_worker(ToWorker::Speed(speed));
     }
 
-    /// The speed asked for.
+    /// Returns the requested playback speed, in simulated seconds per real second.
     pub fn speed(&self) -> f64 {
         let of_run = self.run.as_ref().map(|run| run.moment.speed).filter(|speed| *speed > 0.0);
         self.asked_speed.or(of_run).unwrap_or(1.0)
@@ -166,8 +168,8 @@ impl Player {
     pub fn new_seed(&self) {
         let Some(run) = &self.run else { return };
         let seed = run.layout.seed.wrapping_add(1);
-        self.tell(ToWorker::Restart { seed: Some(seed) });
-        self.tell(ToWorker::Play);
+        self.send_to_worker(ToWorker::Restart { seed: Some(seed) });
+        self.send_to_worker(ToWorker::Play);
     }
 }
 

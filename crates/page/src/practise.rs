@@ -5,7 +5,7 @@ use crate::view::View;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// The page `#/practise`.
+/// The page at `#/practise`, which lists the kinds of practice.
 #[derive(PartialEq)]
 pub struct PractisePage {}
 
@@ -14,14 +14,14 @@ impl View for PractisePage {
         html! {
             <main class="gallery">
                 <div class="gallery-head"><h1>{ text!("header.practise") }</h1><p>{ text!("practise.about") }</p></div>
-                { ways() }
+                { cards() }
             </main>
         }
     }
 }
 
-/// A card for each. *Learn* shows them too.
-pub fn ways() -> Html {
+/// Renders a card for each kind of practice. *Learn* shows these cards too.
+pub fn cards() -> Html {
     let card = |sign: &str, href: &'static str, title: &'static str, about: &'static str| {
         html! { <li class="card">{ icon(sign) }<h2><a {href}>{ title }</a></h2><p>{ about }</p></li> }
     };

@@ -1,7 +1,7 @@
-//! Figures in a lecture hall: P shows one large, and a presenter's keys step through it.
+//! Presentation mode for figures: P enlarges a figure, and a presenter's keys step through it.
 //!
-//! This works on the DOM, so that it needs no state and serves the page and `embed.html` alike. A figure has the class
-//! [`PRESENTABLE`], and its buttons for going on and back have the attribute `data-key`.
+//! This works directly on the DOM, so it needs no state and serves both the page and `embed.html`. A figure
+//! has the class [`PRESENTABLE`], and its next and back buttons have the attribute `data-key`.
 
 use crate::icon::icon;
 use crate::keys::{is_taken, is_within};
@@ -13,22 +13,22 @@ use web_sys::{Document, Element, HtmlElement, HtmlTextAreaElement, KeyboardEvent
 use yew::prelude::*;
 
 pub const PRESENTABLE: &str = "presentable";
-/// The attribute of the figure that is shown large.
+/// The attribute that marks the enlarged figure.
 const LARGE: &str = "data-large";
-/// The size in CSS pixels that a figure is laid out for. A larger screen magnifies it.
+/// The size in CSS pixels that an enlarged figure is laid out for. A larger screen scales it up.
 const SLIDE: (f64, f64) = (1_060.0, 600.0);
 
-/// Listens for as long as the page is open.
+/// Installs the presentation mode's event listeners for the lifetime of the page.
 pub fn listen() {
     let Some((window, document)) = web_sys::window().zip(document()) else { return };
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(&document, "keydown", options, |event| {
-        if event.dyn_ref().and_then(hear).is_some() {
+        if event.dyn_ref().and_then(handle_key).is_some() {
             event.prevent_default();
         }
     })
     .forget();
-    // Escape leaves the full screen, and the page hears no key.
+    // Escape exits full screen without sending the page a key event.
     EventListener::new(&document.clone(), "fullscreenchange", move |_| {
         if document.fullscreen_element().is_none() {
             leave();
@@ -39,8 +39,9 @@ pub fn listen() {
     EventListener::new(&window, "hashchange", |_| _ = leave()).forget();
 }
 
-/// None if the key is not for a figure.
-fn hear(event: &KeyboardEvent) -> Option<()> {
+/// Handles a key press for presenting a lesson figure at full size. Returns `None` if the key is not for a
+/// figure.
+fn handle_key(event: &KeyboardEvent) -> Option<()> {
     if is_taken(event) || event.ctrl_key() || event.meta_key() || event.alt_key() {
         return None;
     }
@@ -59,7 +60,7 @@ fn hear(event: &KeyboardEvent) -> Option<()> {
     button.dyn_ref::<HtmlElement>().map(HtmlElement::click)
 }
 
-/// Shows the figure that is nearest to the middle of the window large.
+/// Enlarges the figure nearest to the middle of the window.
 fn enter() -> Option<()> {
     let (document, middle) = (document()?, window_size()?.1 / 2.0);
     let all = document.query_selector_all(&format!(".{PRESENTABLE}")).ok()?;
@@ -71,7 +72,7 @@ fn enter() -> Option<()> {
     let figure = figures.min_by(|one, other| distance(one).total_cmp(&distance(other)))?;
     figure.set_attribute(LARGE, "").ok()?;
     magnify(&figure);
-    // Where the browser gives no full screen, the figure has the window.
+    // If the browser denies full screen, the figure fills the window.
     let _ = document.document_element()?.request_fullscreen();
     let _ = figure.set_attribute("tabindex", "-1");
     figure.dyn_ref::<HtmlElement>()?.focus().ok()
@@ -112,13 +113,13 @@ fn window_size() -> Option<(f64, f64)> {
     Some((window.inner_width().ok()?.as_f64()?, window.inner_height().ok()?.as_f64()?))
 }
 
-/// The button for those who have no keyboard.
+/// Renders the button that enlarges a figure, for users without a keyboard.
 pub fn button() -> Html {
     html! { <button class="to-present" onclick={|_| _ = enter()}>{ icon("present") }{ text!("present.large") }</button> }
 }
 
-/// The button that ends it, for the top of a figure. It is seen only while the figure is large.
-pub fn way_out() -> Html {
+/// Renders the button that leaves presentation mode, visible only on an enlarged figure.
+pub fn exit_button() -> Html {
     html! {
         <button class="leave-large" aria-label={text!("present.leave")} title={text!("present.leave")} onclick={|_| _ = leave()}>
             { icon("close") }
@@ -126,7 +127,7 @@ pub fn way_out() -> Html {
     }
 }
 
-/// The HTML that shows what the address names in a frame.
+/// Returns the `<iframe>` HTML that embeds the content at the current URL.
 pub fn iframe(title: &str, height: u32) -> String {
     let address = route::address();
     let (page, hash) = address.split_once('#').unwrap_or((&address, ""));
@@ -137,7 +138,7 @@ pub fn iframe(title: &str, height: u32) -> String {
     )
 }
 
-/// That HTML in a fold, to be copied.
+/// Renders the embed code in a collapsible section, for copying.
 pub fn embed_code(title: &str) -> Html {
     let select = |event: FocusEvent| event.target_unchecked_into::<HtmlTextAreaElement>().select();
     html! {

@@ -1,4 +1,4 @@
-//! Says that a browser may forget, wherever progress is shown, and saves and opens the [file](progress_file) that does not.
+//! Warns that browser storage can be lost, and exports and imports progress as a [file](progress_file).
 
 use super::download::download;
 use faultline_learn::progress_file::{self, Entries, PROGRESS_FILE_BYTES_MAX};
@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 const FILE: &str = "faultline-progress.json";
 
-/// Puts what a file has into the browser's storage. The error is for users.
+/// Imports a progress file into the browser's storage. The error is a message for the user.
 pub fn restore(text: &str) -> Result<(), String> {
     let refused = || text!("progress.not-kept").to_string();
     let storage = storage().ok_or_else(refused)?;
@@ -28,7 +28,7 @@ pub struct Props {
 
 pub struct ProgressFile {
     chooser: NodeRef,
-    /// The reason why the last file was not taken.
+    /// The reason why the last file was rejected.
     refusal: Option<String>,
 }
 
@@ -56,7 +56,7 @@ impl Component for ProgressFile {
         let onchange = move |event: Event| {
             let input: HtmlInputElement = event.target_unchecked_into();
             let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
-            // The same file can be chosen again.
+            // Clear the input, so that the same file can be chosen again.
             input.set_value("");
             link.send_future_batch(async move { open(file).await.err() });
         };
@@ -74,7 +74,7 @@ impl Component for ProgressFile {
     }
 }
 
-/// Takes a file, and loads the page anew: all that shows progress reads it then.
+/// Imports a progress file and reloads the page, so that every view reads the new progress.
 async fn open(file: File) -> Result<(), String> {
     if file.size() > PROGRESS_FILE_BYTES_MAX as f64 {
         return Err(text!("progress.wrong-file").to_string());
@@ -96,7 +96,7 @@ fn entries(storage: &Storage) -> Entries {
     (0..storage.length().unwrap_or(0)).filter_map(entry).collect()
 }
 
-/// Some browsers lock it away.
+/// Returns local storage, or `None` if the browser blocks it.
 fn storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }

@@ -1,4 +1,4 @@
-//! What the address bar says: the part after `#`.
+//! Routing by the URL fragment, the part after `#`.
 
 use faultline_session::packed::BY_HAND;
 
@@ -17,59 +17,60 @@ const CHALLENGES: &str = "/challenges";
 const CHALLENGE: &str = "/challenge/";
 const TRAFFIC: &str = "/traffic/";
 
-/// Where in the page somebody is.
+/// A location within the site, parsed from the URL fragment.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Route {
-    /// No hash: the first minute for newcomers, and else the first scenario, playing.
+    /// No fragment: the introduction on a first visit, and otherwise the first scenario.
     Start,
-    /// `#/first`: the first minute.
+    /// `#/first`: the first-visit introduction.
     First,
     /// `#/`: all scenarios.
     Gallery,
     /// `#/s/<name>`: one scenario.
     Scenario(String),
-    /// `#/right-size`: many runs, to find a cheaper design.
+    /// `#/right-size`: the search for a cheaper design.
     Sizing,
-    /// `#/build`: a board of one's own.
+    /// `#/build`: the editor with the user's own design.
     Build,
     /// `#/practise`: the ways to practise.
     Practise,
     /// `#/isolation`: the table of anomalies.
     Anomalies,
-    /// `#/challenges`: designs to mend.
+    /// `#/challenges`: the list of challenges.
     Challenges,
-    /// `#/challenge/<name>`: one of them, on the board.
+    /// `#/challenge/<name>`: one challenge, on the board.
     Challenge(String),
-    /// `#/interview/<question>/<step>/<answers>`, each of which may be missing: the rest behind `interview/`.
+    /// `#/interview/<question>/<step>/<answers>`, with every segment optional. Holds the path after
+    /// `interview/`.
     Interview(String),
-    /// `#/learn`, `#/learn/<lesson>`: what stands behind `learn/`.
+    /// `#/learn` or `#/learn/<lesson>`. Holds the path after `learn/`.
     Learn(String),
-    /// `#/plan/…`, `#/exercise/…`: what stands behind `#/`.
+    /// `#/plan/…` or `#/exercise/…`. Holds the path after `#/`.
     Study(String),
-    /// `#/walkthrough`, `#/walkthrough/<question>/<step>`: what stands behind `walkthrough/`.
+    /// `#/walkthrough` or `#/walkthrough/<question>/<step>`. Holds the path after `walkthrough/`.
     Walkthrough(String),
-    /// `#/on-call`, `#/on-call/<incident>/<seed>`: what stands behind `on-call/`.
+    /// `#/on-call` or `#/on-call/<incident>/<seed>`. Holds the path after `on-call/`.
     OnCall(String),
-    /// `#/traffic/<link>`: the run of a link, in which recorded traffic takes the place of its clients.
+    /// `#/traffic/<link>`: a share link's run, with recorded traffic in place of its generated workload.
     Traffic(String),
-    /// `#/by-hand/<link>`: requests by hand, in the designs of a link.
+    /// `#/by-hand/<link>`: requests sent by hand to a share link's designs.
     ByHand(String),
-    /// Anything else is somebody's run.
+    /// Any other fragment: the share link of a run.
     Link(String),
 }
 
 impl Route {
-    /// Of the page's address as it is.
+    /// Returns the route of the current URL.
     pub fn current() -> Route {
         Route::parse(&hash())
     }
 
-    /// Whether the browser's storage keeps the board here. Elsewhere the address does.
+    /// Returns whether the design edited at this route is saved in browser storage rather than in the URL.
     pub fn keeps_board(&self) -> bool {
         matches!(self, Route::Build | Route::Challenge(_) | Route::Interview(_))
     }
 
-    /// Of a hash, with or without its `#`.
+    /// Parses a URL fragment, with or without its `#`.
     pub fn parse(hash: &str) -> Route {
         let hash = hash.strip_prefix('#').unwrap_or(hash);
         if hash.is_empty() {
@@ -113,22 +114,22 @@ impl Route {
     }
 }
 
-/// Puts a share link into the address without leaving the page or adding to its history.
+/// Puts a share link into the URL without navigating or adding a history entry.
 pub fn replace_with_link(link: &str) {
     if let Some(history) = web_sys::window().and_then(|window| window.history().ok()) {
         let _ = history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(&format!("#{link}")));
     }
 }
 
-/// Shows the link of a board that the browser keeps. The board's own address goes into the state of the history's entry and
-/// still counts as the [`hash`], so neither sharing nor a reload after it leaves an interview, a challenge or one's own board.
+/// Shows the share link of a stored design in the address bar. The real route moves into the history state,
+/// where [`hash`] still finds it, so a reload after sharing stays in the interview, challenge or editor.
 pub fn show_link(link: &str) {
     if let Some(history) = web_sys::window().and_then(|window| window.history().ok()) {
         let _ = history.replace_state_with_url(&hash().into(), "", Some(&format!("#{link}")));
     }
 }
 
-/// Takes away what [`show_link`] has shown, if it is still there.
+/// Restores the editor's own URL if [`show_link`] has replaced it.
 pub fn hide_link() {
     if let Some(own) = behind_link() {
         keep(own.trim_start_matches('#'));
@@ -139,25 +140,27 @@ fn behind_link() -> Option<String> {
     web_sys::window()?.history().ok()?.state().ok()?.as_string()
 }
 
-/// Puts what has changed on a page into its address, without adding to the history.
+/// Saves a page's state in the URL without adding a history entry.
 pub fn keep(hash: &str) {
     if let Some(history) = web_sys::window().and_then(|window| window.history().ok()) {
         let _ = history.replace_state_with_url(&wasm_bindgen::JsValue::TRUE, "", Some(&format!("#{hash}")));
     }
 }
 
-/// Whether the address was put there by [`keep`]: it is one that we came back to, not one that somebody opened.
+/// Returns whether [`keep`] wrote the current URL, so that the user is returning to it and not opening a
+/// link.
 pub fn is_kept() -> bool {
     let state = web_sys::window().and_then(|window| window.history().ok()?.state().ok());
     state.is_some_and(|state| state.is_truthy())
 }
 
-/// Goes to the page that right-sizes, so that Back leads to where we are.
+/// Navigates to the right-sizing page, adding a history entry.
 pub fn go_to_sizing() {
     go_to(SIZING);
 }
 
-/// Goes to another address of the page, so that Back leads to where we are. False where we are there already: then nothing happens.
+/// Navigates to a fragment, adding a history entry. Returns `false`, and does nothing, if it is already
+/// current.
 pub fn go_to(address: &str) -> bool {
     let is_another = shown_hash().strip_prefix('#') != Some(address);
     if let Some(location) = location() {
@@ -166,12 +169,12 @@ pub fn go_to(address: &str) -> bool {
     is_another
 }
 
-/// The address of a link's run with recorded traffic.
+/// Returns the route for replaying recorded traffic in a share link's run.
 pub fn traffic_over(link: &str) -> String {
     format!("{TRAFFIC}{link}")
 }
 
-/// The address of what is open, from its `#` on.
+/// Returns the effective URL fragment, including its `#`.
 pub fn hash() -> String {
     behind_link().unwrap_or_else(shown_hash)
 }
@@ -180,7 +183,7 @@ fn shown_hash() -> String {
     location().and_then(|location| location.hash().ok()).unwrap_or_default()
 }
 
-/// The whole address, to be copied.
+/// Returns the full URL, for copying.
 pub fn address() -> String {
     location().and_then(|location| location.href().ok()).unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! The run as the page knows it: what the frames brought, kept and cut into what components read.
+//! The UI's model of a run: the data from frames, accumulated and split up for components.
 
 use super::picture::{CutView, PartitionView};
 use super::shared::Shared;
@@ -14,16 +14,17 @@ use faultline_texts::text;
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-/// While it plays, numbers and lists change no more often than this: faster ones can't be read.
+/// Minimum interval between updates of numbers and lists during playback, in ms. Faster changes are
+/// unreadable.
 const READING_MS: f64 = 220.0;
 
-/// The run's clock and controls.
+/// The run's current time and playback state.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Moment {
     pub time_ns: u64,
     pub frontier_ns: u64,
     pub is_playing: bool,
-    /// Where it goes as fast as it can, if it does.
+    /// The target time in ns while the run is fast-forwarding, and otherwise `None`.
     pub leads_to_ns: Option<u64>,
     pub is_finished: bool,
     pub speed: f64,
@@ -31,21 +32,21 @@ pub struct Moment {
 }
 
 impl Moment {
-    /// Where it goes as fast as it can, and how much of the way is done, in percent.
+    /// Returns a fast-forward's target time in ns and its progress in percent.
     pub fn progress(&self) -> Option<(u64, u64)> {
         let goal_ns = self.leads_to_ns.filter(|goal_ns| *goal_ns > self.time_ns)?;
         Some((goal_ns, self.time_ns * 100 / goal_ns))
     }
 }
 
-/// One cluster as it is now.
+/// The current state of one cluster.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ClusterNow {
     pub figures: Rc<Figures>,
     pub nodes: Rc<Vec<NodeFrame>>,
     pub parts: Rc<Vec<PartFrame>>,
     pub wires: Rc<Vec<WireFrame>>,
-    /// Nodes that sentences beside the picture are about, with the numbers of those sentences.
+    /// Pairs of a node index and the number of a narration headline about that node.
     pub numbers: Rc<Vec<(u16, u16)>>,
     pub cuts: Rc<Vec<CutView>>,
     pub partitions: Rc<Vec<PartitionView>>,
@@ -53,7 +54,7 @@ pub struct ClusterNow {
 
 pub struct Run {
     pub layout: Shared<Layout>,
-    /// Which of the clusters' colours each has.
+    /// The colour index of each cluster.
     pub hues: Rc<Vec<u8>>,
     pub moment: Moment,
     pub trace_hash: u64,
@@ -64,25 +65,25 @@ pub struct Run {
     pub inspector: Option<Rc<Inspector>>,
     pub bill: Option<Rc<Bill>>,
     pub story: Rc<VecDeque<Line>>,
-    /// Lines that wait to be shown.
-    heard: Vec<Line>,
-    /// By the number of a line: the name of the first node that it names.
+    /// Narration lines received but not yet shown.
+    pending_lines: Vec<Line>,
+    /// The name of the first node mentioned in each narration line, by line number.
     subjects: BTreeMap<u32, String>,
-    /// What nodes are called in what is said of all clusters, then in what is said of each.
+    /// Node display names: first for text about all clusters, then for each cluster.
     titles: Vec<Titles>,
-    /// For the labels of faults.
+    /// Node display names for fault labels.
     in_labels: Titles,
-    /// Promises that were found broken.
+    /// The violations of guarantees found so far.
     pub marks: Rc<Vec<MarkFrame>>,
-    /// Of each cluster, bucket by bucket.
+    /// The time series of each cluster, with one point per bucket.
     pub series: Vec<Vec<SeriesPoint>>,
     read_ms: f64,
-    /// Whether a frame has come.
+    /// Whether the worker has sent its first state update.
     pub is_drawn: bool,
 }
 
 impl Run {
-    /// The faults of counting that can happen in it; none if no workers count.
+    /// Returns the counting-service faults that apply to the run. Empty if it has no counting workers.
     pub fn faults_of_counting(&self) -> Vec<crate::faults::Kind> {
         let counts = self.clusters.iter().any(|cluster| !cluster.partitions.is_empty());
         if counts { crate::faults::Kind::of_counting(&self.layout) } else { Vec::new() }
@@ -105,7 +106,7 @@ impl Run {
             inspector: None,
             bill: None,
             story: Rc::default(),
-            heard: Vec::new(),
+            pending_lines: Vec::new(),
             marks: Rc::default(),
             series: vec![Vec::new(); clusters],
             read_ms: f64::MIN,
@@ -113,12 +114,12 @@ impl Run {
         }
     }
 
-    /// Its designs are drawn otherwise from now on.
+    /// Replaces the run's layout after a design edit.
     pub fn lay_out(&mut self, layout: Shared<Layout>) {
         (self.titles, self.in_labels, self.layout) = (titles(&layout), Titles::with_parts(&layout), layout);
     }
 
-    /// A text about one cluster or about all, with nodes called as people call them.
+    /// Replaces node names with display names in a text about one cluster, or about all clusters if `None`.
     pub fn titled(&self, cluster: Option<u8>, text: &str) -> String {
         self.titles
             .get(cluster.map_or(0, |cluster| usize::from(cluster) + 1))
@@ -145,21 +146,21 @@ impl Run {
         bill
     }
 
-    /// The writes that each design has lost so far.
+    /// Returns the number of writes that each design has lost so far.
     pub fn lost_writes(&self) -> Vec<u64> {
         self.clusters.iter().map(|cluster| cluster.figures.lost_acknowledged_writes).collect()
     }
 
-    /// What the page calls a fault.
+    /// Returns a fault's display label.
     pub fn label_of(&self, fault: &FaultSpec) -> String {
         self.in_labels.put_briefly_into(&fault.describe())
     }
 
-    /// Takes what a frame brings.
-    pub fn hear(&mut self, mut frame: Frame, now_ms: f64) {
+    /// Merges a state update from the worker into the displayed run.
+    pub fn apply_frame(&mut self, mut frame: Frame, now_ms: f64) {
         for fault in &mut frame.faults {
             let label = self.in_labels.put_briefly_into(&fault.label);
-            // The story tells of a fault by its label.
+            // The narration refers to a fault by its label.
             for line in frame.narration.iter_mut().filter(|_| label != self.titles[0].put_into(&fault.label))
             {
                 line.text = line.text.replace(&fault.label, &label);
@@ -207,7 +208,7 @@ impl Run {
         if reads || self.bill.is_none() {
             self.bill = frame.bill.map(|bill| Rc::new(self.titled_bill(*bill)));
         }
-        self.tell(frame.narration, frame.reset, reads);
+        self.merge_narration(frame.narration, frame.reset, reads);
         if frame.reset && !self.marks.is_empty() {
             self.marks = Rc::default();
         }
@@ -239,14 +240,15 @@ impl Run {
             }
             let from = frame.series_from as usize;
             series.truncate(from);
-            // What was not sent was empty.
+            // Buckets that were not sent were empty.
             series.resize(from, NOTHING);
             series.extend(new.series);
         }
         self.is_drawn = true;
     }
 
-    /// Nodes are called otherwise when the shard map has changed, own other arcs when the ring has, and get other wires when they are promoted.
+    /// Updates the layout when node labels change with the shard map, ring ranges move, or a node is
+    /// promoted.
     fn label(&mut self, clusters: &[ClusterFrame]) {
         let differs = |(layout, frame): (&ClusterLayout, &ClusterFrame)| {
             layout.nodes.iter().zip(&frame.labels).any(|(node, label)| node.label != *label)
@@ -274,21 +276,22 @@ impl Run {
         self.layout = Shared::new(layout);
     }
 
-    /// Takes new lines at once, and what has changed in others when somebody can read it.
-    fn tell(&mut self, lines: Vec<Line>, reset: bool, reads: bool) {
+    /// Merges narration lines. New lines appear at once, and edits to existing lines are throttled to stay
+    /// readable.
+    fn merge_narration(&mut self, lines: Vec<Line>, reset: bool, reads: bool) {
         let newest = self.story.back().map(|line| line.number);
         let is_new = lines.iter().any(|line| Some(line.number) > newest);
         if reset {
-            self.heard.clear();
+            self.pending_lines.clear();
         }
-        self.heard.extend(lines);
-        if !reset && (self.heard.is_empty() || !reads && !is_new) {
+        self.pending_lines.extend(lines);
+        if !reset && (self.pending_lines.is_empty() || !reads && !is_new) {
             return;
         }
         if reset {
             (self.story, self.subjects) = Default::default();
         }
-        for line in std::mem::take(&mut self.heard) {
+        for line in std::mem::take(&mut self.pending_lines) {
             self.subjects
                 .extend(self.titles[0].first_in(&line.text).map(|name| (line.number, name.to_string())));
             let line = Line { text: self.titled(line.cluster, &line.text), ..line };
@@ -306,7 +309,7 @@ impl Run {
         self.place_numbers();
     }
 
-    /// Finds the places of the headlines that are about a node.
+    /// Labels nodes in the diagram with the numbers of the narration headlines about them.
     fn place_numbers(&mut self) {
         let sentences: Vec<_> =
             read_once(self.story.iter()).into_iter().map(|(sentence, _)| sentence).collect();
@@ -330,7 +333,8 @@ fn titles(layout: &Layout) -> Vec<Titles> {
     [None].into_iter().chain(clusters).map(|cluster| Titles::of(layout, cluster)).collect()
 }
 
-/// For each node, whether it stands where primaries stand. While a shard has no primary, nobody moves.
+/// Returns, for each node, whether it is drawn in its shard's position for the primary. Positions stay
+/// unchanged while a shard has no primary.
 fn leading(layout: &ClusterLayout, frame: &ClusterFrame) -> Vec<bool> {
     let mut leading: Vec<bool> = layout.nodes.iter().map(|node| node.leads).collect();
     let is_primary = |node: usize| {
@@ -367,7 +371,7 @@ const NOTHING: SeriesPoint = SeriesPoint {
     usd_per_hour: 0.0,
 };
 
-/// Keeps the old value where it is equal, so that who reads it sees that nothing changed.
+/// Replaces a shared value only if it differs, so that unchanged values keep their pointer.
 fn set<T: PartialEq>(kept: &mut Rc<T>, new: T) {
     if **kept != new {
         *kept = Rc::new(new);
@@ -382,7 +386,8 @@ fn cuts(faults: &[FaultFrame], cluster: usize) -> Vec<CutView> {
     cuts.collect()
 }
 
-/// A kind's own colour for its first cluster, one of the others for the next.
+/// Assigns colour indexes: the first cluster of a kind gets that kind's colour, and later clusters get a free
+/// colour.
 fn hues(layout: &Layout) -> Vec<u8> {
     let mut free = vec![0, 1, 2, 3];
     let mut hues = Vec::new();
@@ -395,24 +400,30 @@ fn hues(layout: &Layout) -> Vec<u8> {
     hues
 }
 
-/// What clusters are called in a text, where their own names stand above their pictures.
+/// Returns the clusters' names, as shown above their pictures.
 pub fn names(layout: &Layout) -> Vec<String> {
-    layout.clusters.iter().map(|cluster| cluster.name.clone()).collect()
+    layout.clusters.iter().map(|cluster| faultline_texts::name(&cluster.name).to_string()).collect()
 }
 
-/// A few letters that name a cluster beside its line in a chart: its kind where there is one of each, else the beginning of
-/// its name.
+/// Returns short cluster labels for charts: the kind if it is unique, and otherwise the start of the name.
 pub fn short_names(layout: &Layout) -> Vec<String> {
-    /// A chart has room for so many letters.
+    /// Maximum length of a cluster's label in a chart, in characters.
     const LETTERS_MAX: usize = 7;
-    // What all names begin with tells none from another.
-    let names: Vec<Vec<&str>> =
-        layout.clusters.iter().map(|cluster| cluster.name.split(' ').collect()).collect();
+    // Drop the leading words that all names share.
+    let names: Vec<Vec<&str>> = layout
+        .clusters
+        .iter()
+        .map(|cluster| faultline_texts::name(&cluster.name).split(' ').collect())
+        .collect();
     let longest = names.iter().map(Vec::len).min().unwrap_or(0).saturating_sub(1);
     let same =
         (0..longest).take_while(|word| names.iter().all(|name| name[*word] == names[0][*word])).count();
     let name = |(cluster, words): (&ClusterLayout, &Vec<&str>)| {
-        let own = if names.len() > 1 { words[same..].join(" ") } else { cluster.name.clone() };
+        let own = if names.len() > 1 {
+            words[same..].join(" ")
+        } else {
+            faultline_texts::name(&cluster.name).to_string()
+        };
         let is_alone = layout.clusters.iter().filter(|other| other.kind == cluster.kind).count() == 1;
         match cluster.kind.as_str() {
             "gossip_ring" if is_alone => text!("charts.ring").to_string(),

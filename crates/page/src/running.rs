@@ -1,27 +1,29 @@
-//! The scenario of the run, as the worker tells it: a text, which only later parts of the page read.
+//! The run's scenario as JSON text from the worker. Only lazily loaded code parses it.
 
 use std::rc::Rc;
 
 #[derive(Clone, Default)]
 pub struct Running {
-    /// Every field of it but its draft, as JSON; empty until the worker was asked.
+    /// The running scenario as JSON, without edits that cannot run yet. Empty until the worker has sent it.
     pub text: Rc<String>,
-    /// The same with its draft: all that is on the board. This is what is kept and saved.
+    /// The scenario as JSON with everything in the editor, including edits that cannot run yet. This version
+    /// is stored and saved.
     pub kept: Rc<String>,
-    /// The same before it was changed.
+    /// The scenario as JSON before any edits.
     pub as_opened: Rc<String>,
-    /// Why the last change can't be run: the field to blame (`workload.reads`), and how its sentence goes on.
+    /// Why the last edit cannot run: the offending field, such as `workload.reads`, and the rest of the error
+    /// sentence.
     pub refusal: Option<(String, String)>,
-    /// Whether all else of the drawing runs meanwhile.
+    /// Whether the rest of the design runs despite the error.
     pub rest_runs: bool,
-    /// How often the worker has told one of these.
+    /// Number of replies that the worker has sent about the scenario, excluding undo and redo.
     pub answers: u32,
-    /// How often it has told one that came from the history.
+    /// Number of scenarios that the worker has restored by undo or redo.
     pub restores: u32,
 }
 
 impl Running {
-    /// Whether something is drawn that does not run yet.
+    /// Returns whether the design editor has edits that are not running.
     pub fn has_draft(&self) -> bool {
         self.kept != self.text
     }

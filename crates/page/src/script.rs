@@ -1,16 +1,16 @@
-//! Scripts that few need: each is loaded when it is first wanted, and told by an event when it is wanted again.
+//! Rarely needed JavaScript files. Each is loaded on first use, and triggered by an event on later uses.
 
 use super::site;
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlScriptElement};
 
-/// A script of the site.
+/// A JavaScript file that is loaded on demand.
 pub struct Script {
-    /// Its file.
+    /// The script's file name.
     pub name: &'static str,
-    /// The event by which it hears that it is wanted again.
+    /// Name of the window event that triggers the script once it is loaded.
     pub event: &'static str,
-    /// The attribute of the page's root where it finds what is asked of it.
+    /// The attribute of the root element that carries the script's argument.
     pub attribute: &'static str,
 }
 

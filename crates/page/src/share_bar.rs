@@ -1,11 +1,12 @@
-//! A bar of parts, wide as each is large.
+//! A stacked bar whose segments are as wide as their shares.
 
 use yew::prelude::*;
 
-/// So much of the width a letter takes, at least: what does not fit stands in the table below, and is told to who points there.
+/// Estimated width of one letter, as a fraction of the bar. A label that does not fit is shown only as a
+/// tooltip and in the table below.
 const LETTER: f64 = 0.013;
 
-/// Names, and how much of the whole width each takes: 0 to 1.
+/// Renders a stacked bar from segment names and their shares of the width, from 0 to 1.
 pub fn share_bar<'a>(parts: impl Iterator<Item = (&'a str, f64)>) -> Html {
     let mut x = 0.0;
     let part = |(number, (name, share)): (usize, (&str, f64))| {
@@ -22,6 +23,6 @@ pub fn share_bar<'a>(parts: impl Iterator<Item = (&'a str, f64)>) -> Html {
         }
     };
     let parts: Html = parts.enumerate().map(part).collect();
-    // The numbers stand beside it in words.
+    // Hidden from screen readers, since the numbers are also given as text.
     html! { <svg class="share-bar" width="100%" height="26" aria-hidden="true">{ parts }</svg> }
 }

@@ -1,9 +1,9 @@
-//! A value that many components read and nobody changes.
+//! An immutable value shared by many components.
 
 use std::ops::Deref;
 use std::rc::Rc;
 
-/// Like `Rc`, but equal only to itself: a component that gets the same one has nothing to do.
+/// An `Rc` that compares by pointer, so that a component given the same value skips re-rendering.
 #[derive(Debug)]
 pub struct Shared<T: ?Sized>(Rc<T>);
 

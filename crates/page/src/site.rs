@@ -1,12 +1,12 @@
-//! The site's own files, by relative address.
+//! Fetches the site's own files by relative URL.
 //!
-//! The site's version stands in the address of `boot.js` and is handed on to
-//! everything that is loaded from here, so that kept old files and new ones
-//! never meet.
+//! The site's version is in the URL of `boot.js` and is appended to every request, so cached old files never
+//! mix with new ones.
 //!
-//! What is read here is content: scenarios, lessons, interviews, texts, prices, all that stands under `static/`. Teachers change it
-//! on a host of their own without building anything, and the version stays the same. So the host is asked each time whether what the
-//! browser has kept is still right; a file that did not change is not sent again. Where no host answers, what was kept is shown.
+//! The files are content under `static/`: scenarios, lessons, interviews, texts and prices. Teachers edit
+//! them on their own host without rebuilding, which leaves the version unchanged. So every read revalidates
+//! the browser's cached copy, and an unchanged file is not sent again. If the host is unreachable, the cached
+//! copy is used.
 
 use faultline_texts::text;
 use js_sys::{Promise, Reflect};
@@ -14,10 +14,10 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{RequestCache, RequestInit, Response, Storage};
 
-/// Files that somebody opened, by the names that they would have on the site: this, and the name.
-const BROUGHT: &str = "faultline-";
+/// Prefix of the session storage keys of user-opened files. The file's site path follows.
+const OVERRIDE_PREFIX: &str = "faultline-";
 
-/// The address of one of the site's files.
+/// Returns the versioned URL of a site file.
 pub fn address(name: &str) -> String {
     let version = web_sys::window()
         .and_then(|window| window.document())
@@ -28,22 +28,23 @@ pub fn address(name: &str) -> String {
     format!("./{name}{version}")
 }
 
-/// Reads one of the site's files, or the one that somebody brought in its place. The error is for users.
+/// Reads a site file, or the user-opened file that overrides it. The error is a message for the user.
 pub async fn read(name: &str) -> Result<String, String> {
     begin_to_read(name).await
 }
 
-/// Asks for one of the site's files at once, whenever it is then waited for.
+/// Starts fetching a site file immediately, and returns a future of its text.
 pub fn begin_to_read(name: &str) -> impl Future<Output = Result<String, String>> + use<> {
-    let brought = brought(name);
-    let asked = match brought {
+    let overriding_text = overriding_text(name);
+    let asked = match overriding_text {
         Some(_) => None,
         None => asked_by_boot(name).or_else(|| ask(name, RequestCache::NoCache)),
     };
-    text_of(name.to_string(), brought, asked)
+    text_of(name.to_string(), overriding_text, asked)
 }
 
-/// Asks the host for a file at once. The answer is none if the host has no such file. The error is for users.
+/// Starts fetching a file's bytes immediately. The future yields `None` if the host lacks the file, or an
+/// error for the user.
 pub fn bytes(name: &str) -> impl Future<Output = Result<Option<Vec<u8>>, String>> {
     let asked = ask(name, RequestCache::NoCache).map(JsFuture::from);
     async move {
@@ -56,20 +57,25 @@ pub fn bytes(name: &str) -> impl Future<Output = Result<Option<Vec<u8>>, String>
                     JsFuture::from(response.array_buffer().map_err(failed)?).await.map_err(failed)?;
                 Ok(Some(js_sys::Uint8Array::new(&content).to_vec()))
             }
-            // Buckets answer 403 for a missing file.
+            // Object storage buckets answer 403 for a missing file.
             403 | 404 => Ok(None),
             status => Err(text!("page.file-refused", name, status)),
         }
     }
 }
 
-/// The address of an image. One that somebody brought is kept as a `data:` address.
-pub fn image(name: &str) -> String {
-    brought(name).unwrap_or_else(|| address(name))
+/// Whether a file that the user opened stands in for this file of the site.
+pub fn is_brought(name: &str) -> bool {
+    overriding_text(name).is_some()
 }
 
-fn brought(name: &str) -> Option<String> {
-    of_this_tab()?.get_item(&format!("{BROUGHT}{name}")).ok()?
+/// Returns an image's URL, which is a `data:` URL for a user-opened image.
+pub fn image(name: &str) -> String {
+    overriding_text(name).unwrap_or_else(|| address(name))
+}
+
+fn overriding_text(name: &str) -> Option<String> {
+    session_storage()?.get_item(&format!("{OVERRIDE_PREFIX}{name}")).ok()?
 }
 
 fn ask(name: &str, cache: RequestCache) -> Option<Promise> {
@@ -78,7 +84,8 @@ fn ask(name: &str, cache: RequestCache) -> Option<Promise> {
     Some(web_sys::window()?.fetch_with_str_and_init(&address(name), &options))
 }
 
-/// What boot.js has asked for while the page was on its way; the first who needs it has it.
+/// Takes the fetch that `boot.js` started for this file during page load, if any. Only the first caller gets
+/// it.
 fn asked_by_boot(name: &str) -> Option<Promise> {
     let asked = Reflect::get(&js_sys::global(), &"faultline_asked".into()).ok()?;
     let answer = Reflect::get(&asked, &name.into()).ok()?.dyn_into().ok()?;
@@ -86,8 +93,12 @@ fn asked_by_boot(name: &str) -> Option<Promise> {
     Some(answer)
 }
 
-async fn text_of(name: String, brought: Option<String>, asked: Option<Promise>) -> Result<String, String> {
-    if let Some(text) = brought {
+async fn text_of(
+    name: String,
+    overriding_text: Option<String>,
+    asked: Option<Promise>,
+) -> Result<String, String> {
+    if let Some(text) = overriding_text {
         return Ok(text);
     }
     let failed = |_: JsValue| text!("page.file-failed", name);
@@ -103,7 +114,7 @@ async fn text_of(name: String, brought: Option<String>, asked: Option<Promise>) 
     }
     let text = JsFuture::from(response.text().map_err(failed)?).await.map_err(failed)?;
     note(&name, &text);
-    // A browser reads all as UTF-8: in UTF-16 every other byte is then a zero.
+    // The browser decodes as UTF-8, so a UTF-16 file has NUL characters.
     let text = text
         .as_string()
         .filter(|text| !text.contains('\0'))
@@ -111,24 +122,24 @@ async fn text_of(name: String, brought: Option<String>, asked: Option<Promise>) 
     Ok(super::language::in_language(&name, text))
 }
 
-/// Notes what a file said when it was first read at this address. `changes.js` asks the host whether it still says so.
+/// Records a file's content at its first read, so that `changes.js` can detect later changes on the host.
 fn note(name: &str, text: &JsValue) -> Option<bool> {
     let (read, name) = (Reflect::get(&js_sys::global(), &"faultline_read".into()).ok()?, name.into());
     Reflect::get(&read, &name).ok().filter(JsValue::is_undefined)?;
     Reflect::set(&read, &name, text).ok()
 }
 
-/// Puts a text where the site would have a file of this name, until the tab is closed. None where the browser refuses.
-pub fn bring(name: &str, text: &str) -> Option<()> {
-    of_this_tab()?.set_item(&format!("{BROUGHT}{name}"), text).ok()
+/// Overrides a site file with `text` until the tab is closed. Returns `None` if storage refuses.
+pub fn override_file(name: &str, text: &str) -> Option<()> {
+    session_storage()?.set_item(&format!("{OVERRIDE_PREFIX}{name}"), text).ok()
 }
 
-/// Undoes [`bring`].
-pub fn take_back(name: &str) {
-    let _ = of_this_tab().map(|storage| storage.remove_item(&format!("{BROUGHT}{name}")));
+/// Removes the override of a site file that [`override_file`] set.
+pub fn remove_override(name: &str) {
+    let _ = session_storage().map(|storage| storage.remove_item(&format!("{OVERRIDE_PREFIX}{name}")));
 }
 
-/// Some browsers lock it away.
-pub fn of_this_tab() -> Option<Storage> {
+/// Returns session storage, or `None` if the browser blocks it.
+pub fn session_storage() -> Option<Storage> {
     web_sys::window()?.session_storage().ok().flatten()
 }

@@ -1,4 +1,4 @@
-//! Tells when elements have another size, for as long as it lives.
+//! A `ResizeObserver` wrapper that reports size changes until it is dropped.
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
@@ -11,19 +11,19 @@ pub struct SizeWatch {
 }
 
 impl SizeWatch {
-    /// Watches nothing yet.
+    /// Creates a resize observer with no elements.
     pub fn new(on_resize: Callback<()>) -> Option<SizeWatch> {
         let closure = Closure::<dyn FnMut()>::new(move || on_resize.emit(()));
         let observer = ResizeObserver::new(closure.as_ref().unchecked_ref()).ok()?;
         Some(SizeWatch { observer, _closure: closure })
     }
 
-    /// Watches one element.
+    /// Creates a resize observer for one element.
     pub fn of(element: &Element, on_resize: Callback<()>) -> Option<SizeWatch> {
         SizeWatch::new(on_resize).inspect(|watch| watch.add(element))
     }
 
-    /// The first size of the element is told too.
+    /// Observes an element. The callback also fires for its initial size.
     pub fn add(&self, element: &Element) {
         self.observer.observe(element);
     }

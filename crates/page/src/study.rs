@@ -18,12 +18,13 @@ use faultline_texts::text;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-/// `visit` counts the addresses that were opened, since a page can change its address while it is shown.
+/// Renders the exercise or plan page for `path`. `visit` counts navigations, since a page can change its own
+/// URL while shown.
 pub fn page(path: AttrValue, visit: u32) -> Html {
     later!(learn, WithLessonStyles { path, visit })
 }
 
-/// These pages also use the style sheet of lessons.
+/// A wrapper that loads the lesson style sheet, which the study pages also use.
 #[derive(PartialEq)]
 struct WithLessonStyles {
     path: AttrValue,
@@ -58,7 +59,7 @@ impl View for StudyPage {
     }
 }
 
-/// The result of a future that is started once, when the component is first drawn.
+/// A hook that starts a future on the first render, and returns its result once it is ready.
 #[hook]
 pub fn use_loaded<T, F, L>(load: L) -> Option<T>
 where
@@ -75,20 +76,20 @@ where
 #[derive(Properties, PartialEq)]
 pub struct HeadProps {
     pub title: AttrValue,
-    /// The words and the address of the link above the title.
+    /// The label and URL of the Back link above the title.
     pub back: (AttrValue, AttrValue),
     #[prop_or_default]
     pub children: Html,
 }
 
-/// The heading of a page. It names the tab, and takes the eye and the keyboard to the top.
+/// A page heading. On mount it sets the tab's title, takes the focus and scrolls to the top.
 #[component]
 pub fn Head(props: &HeadProps) -> Html {
     let heading = use_node_ref();
     let (element, title) = (heading.clone(), props.title.clone());
     use_effect_with((), move |()| {
         crate::gallery::set_title(&title);
-        // A frame must not take the keyboard from the page around it.
+        // An iframe must not steal the focus from the embedding page.
         if let Some((heading, window)) = element.cast::<HtmlElement>().zip(web_sys::window())
             && window.document().is_some_and(|document| document.has_focus() == Ok(true))
         {
@@ -109,12 +110,12 @@ pub fn waiting() -> Html {
     html! { <main class="waiting"><p role="status">{ text!("page.loading") }</p></main> }
 }
 
-/// A page that says why an address leads nowhere.
+/// Renders an error page for a URL that cannot be opened.
 pub fn failed(why: String, back: (AttrValue, AttrValue)) -> Html {
     html! { <main class="gallery learn"><Head title={text!("study.cannot")} {back}><p role="alert">{ why }</p></Head></main> }
 }
 
-/// A seed that is another one each time.
+/// Returns a random seed from 1 to 999,999.
 pub fn random_seed() -> u64 {
     1 + (js_sys::Math::random() * 999_999.0) as u64
 }

@@ -1,15 +1,15 @@
-//! Light and dark, and the colours as the canvases need them.
+//! The light and dark themes, and their colours for canvases.
 //!
-//! All colours are custom properties of `styles.css`. Canvases can't use these
-//! by name, so they are read once per theme.
+//! All colours are custom properties in `styles.css`. A canvas cannot use those by name, so they are read
+//! once per theme.
 
 use gloo::events::EventListener;
 use web_sys::{Element, Event, Window};
 use yew::Callback;
 
-/// Where the choice is remembered.
+/// Storage key of the user's chosen theme.
 const STORAGE_KEY: &str = "faultline-theme";
-/// The event of the window by which figures hear that the theme is another one.
+/// Name of the window event that announces a theme change to figures.
 const CHANGED: &str = "faultline-theme";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -19,7 +19,7 @@ pub enum Theme {
 }
 
 impl Theme {
-    /// What the page shows now; boot.js set it before anything was drawn.
+    /// Returns the current theme, which `boot.js` set before the first render.
     pub fn current() -> Theme {
         match root().and_then(|root| root.get_attribute("data-theme")).as_deref() {
             Some("light") => Theme::Light,
@@ -27,7 +27,7 @@ impl Theme {
         }
     }
 
-    /// What the system prefers.
+    /// Returns the operating system's preferred theme.
     pub fn of_system() -> Theme {
         let query =
             window().and_then(|window| window.match_media("(prefers-color-scheme: light)").ok().flatten());
@@ -57,26 +57,26 @@ impl Theme {
         }
     }
 
-    /// Kept for the next visit, where the browser lets us.
+    /// Saves the theme for the next visit, if storage is available.
     pub fn remember(self) {
         if let Some(storage) = storage() {
             let _ = storage.set_item(STORAGE_KEY, self.name());
         }
     }
 
-    /// Whether somebody chose, so that the system's preference no longer counts.
+    /// Returns whether the user has saved a theme, which overrides the system's preference.
     pub fn is_remembered() -> bool {
         storage().and_then(|storage| storage.get_item(STORAGE_KEY).ok().flatten()).is_some()
     }
 }
 
-/// Hears whenever another theme was applied, for as long as the result is kept.
-pub fn on_change(hear: Callback<()>) -> EventListener {
+/// Calls a callback on every theme change, until the returned listener is dropped.
+pub fn on_change(handler: Callback<()>) -> EventListener {
     let window = window().expect("the page has a window");
-    EventListener::new(&window, CHANGED, move |_| hear.emit(()))
+    EventListener::new(&window, CHANGED, move |_| handler.emit(()))
 }
 
-/// Whether the system asks for little motion.
+/// Returns whether the system prefers reduced motion.
 pub fn wants_little_motion() -> bool {
     window()
         .and_then(|window| window.match_media("(prefers-reduced-motion: reduce)").ok().flatten())
@@ -89,7 +89,7 @@ pub type Rgb = (u8, u8, u8);
 /// The colours of one theme.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Colours {
-    /// Each cluster's own, for marks and for words.
+    /// Each cluster's colour for shapes. `cluster_words` has the variants for text.
     pub clusters: [Rgb; 4],
     pub cluster_words: [Rgb; 4],
     pub background: Rgb,
@@ -123,7 +123,7 @@ impl Colours {
     }
 }
 
-/// `#rrggbb`.
+/// Parses a colour written as `#rrggbb`.
 fn parse(text: &str) -> Option<Rgb> {
     let digits = text.trim().strip_prefix('#')?;
     let value = u32::from_str_radix(digits, 16).ok().filter(|_| digits.len() == 6)?;

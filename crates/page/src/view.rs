@@ -1,39 +1,39 @@
-//! Views: plain values that can be drawn, and are drawn anew only when they change.
+//! Views: plain values that render to HTML, and re-render only when they change.
 //!
-//! Yew compiles a component's life cycle once per component type, seven kilobytes
-//! each. A part of the page that has no state of its own is therefore a value
-//! with a [`View`], and one component, [`Drawn`], draws them all.
+//! Yew compiles its lifecycle code once per component type, at 7 kB each. So a stateless piece of UI is a
+//! value that implements [`View`], and a single component, [`Drawn`], renders them all.
 //!
-//! **To move the keyboard to something that is about to be drawn.** In the component's `rendered`, as
-//! `crates/page/src/learn/state.rs` does it. Not by a timer: on a slow device that comes after the next key. The build takes
-//! Yew's own timer away for the same reason (`xtask/src/scheduler.rs`). Test: `tests/browser/order.test.mjs`.
+//! **To focus something that is about to be rendered.** Do it in the component's `rendered`, as
+//! `crates/page/src/learn/state.rs` does. Do not use a timer: on a slow device it fires after the next key
+//! press. The build removes Yew's own timer for the same reason (`xtask/src/scheduler.rs`). Test:
+//! `tests/browser/order.test.mjs`.
 
 use std::any::Any;
 use std::rc::Rc;
 use yew::prelude::*;
 use yew::virtual_dom::Key;
 
-/// A part of the page without a state of its own.
+/// A stateless piece of UI.
 pub trait View: PartialEq + 'static {
     fn view(&self) -> Html;
 }
 
-/// Draws a view, now and whenever it changes.
+/// Renders a view, and re-renders it only when it changes.
 pub fn draw(view: impl View) -> Html {
     draw_shared(Rc::new(view))
 }
 
-/// The same for a view that others may hold too.
+/// Renders a view that is held in an `Rc`.
 pub fn draw_shared(view: Rc<impl View>) -> Html {
     html! { <Drawn view={AnyView(view)} /> }
 }
 
-/// The same in a list, where it is known by a key.
+/// Renders a view as a keyed list item.
 pub fn draw_keyed(key: impl Into<Key>, view: impl View) -> Html {
     html! { <Drawn key={key.into()} view={AnyView(Rc::new(view))} /> }
 }
 
-/// Any view, behind a pointer.
+/// A type-erased view.
 #[derive(Clone)]
 struct AnyView(Rc<dyn ErasedView>);
 

@@ -1,4 +1,4 @@
-//! The way to the worker that runs the session, and back.
+//! The page's connection to a simulation worker.
 
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
@@ -11,10 +11,10 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
 
-/// What a worker begins with.
+/// The worker's entry script.
 const FILE: &str = "worker-boot.js";
 
-/// A worker that is told things and answers. Lives as long as the page, or until it is stopped.
+/// A handle for exchanging messages with a web worker, which lives until it is stopped or the page closes.
 #[derive(Clone)]
 pub struct WorkerLink {
     worker: Worker,
@@ -22,16 +22,16 @@ pub struct WorkerLink {
     on_message: Callback<FromWorker>,
 }
 
-/// What was said and is not sent yet.
+/// Outgoing messages that have not been sent yet.
 #[derive(Default)]
 struct Waiting {
     messages: VecDeque<ToWorker>,
-    /// The worker can hear.
+    /// Whether the worker is ready to receive messages.
     is_ready: bool,
 }
 
 impl WorkerLink {
-    /// Starts the worker. `on_message` hears its answers, `on_failure` how it broke.
+    /// Starts a worker. `on_message` receives its messages, and `on_failure` its errors.
     pub fn start(
         on_message: Callback<FromWorker>,
         on_failure: Callback<String>,
@@ -47,7 +47,7 @@ impl WorkerLink {
         };
         let link = WorkerLink { worker, waiting: Rc::default(), on_message };
 
-        let hear = {
+        let receive = {
             let link = link.clone();
             let on_failure = on_failure.clone();
             Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
@@ -63,14 +63,14 @@ impl WorkerLink {
             })
         };
         let fail = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
-            // Where its file did not come, the browser says only that something went wrong.
+            // If the script failed to load, the browser gives no message.
             let why = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::message);
             on_failure.emit(why.unwrap_or_else(|| text!("page.file-failed", name = FILE)));
         });
-        // The browser frees them once the worker is stopped.
-        link.worker.set_onmessage(Some(hear.into_js_value().unchecked_ref()));
+        // The browser frees these closures once the worker is stopped.
+        link.worker.set_onmessage(Some(receive.into_js_value().unchecked_ref()));
         link.worker.set_onerror(Some(fail.into_js_value().unchecked_ref()));
-        // The page's own module is downloaded and compiled already.
+        // Send the page's module, which is already downloaded and compiled.
         link.worker.post_message(&wasm_bindgen::module()).map_err(|error| format!("{error:?}"))?;
         if let Some(texts) = super::language::translation() {
             link.send(ToWorker::Speak { texts });
@@ -87,11 +87,11 @@ impl WorkerLink {
         let bytes = postcard::to_allocvec(message).expect("every message can be encoded");
         let array = js_sys::Uint8Array::from(bytes.as_slice());
         let transfer = js_sys::Array::of1(&array.buffer());
-        // Fails only where the worker is gone, which it has said.
+        // Fails only if the worker is gone, which it has already reported.
         let _ = self.worker.post_message_with_transfer(&array, &transfer);
     }
 
-    /// Ends it at once, whatever it is doing.
+    /// Terminates the worker immediately.
     pub fn stop(&self) {
         self.waiting.take();
         self.worker.set_onmessage(None);
@@ -109,7 +109,7 @@ impl WorkerLink {
     }
 }
 
-/// The worker that boot.js has begun while the page was on its way; the first who asks has it.
+/// Takes the worker that `boot.js` started during page load, if any. Only the first caller gets it.
 fn begun() -> Option<Worker> {
     let (global, name) = (js_sys::global(), JsValue::from("faultline_worker"));
     let worker = Reflect::get(&global, &name).ok()?.dyn_into().ok()?;

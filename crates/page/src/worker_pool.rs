@@ -9,16 +9,17 @@ use std::cell::Cell;
 use yew::Callback;
 
 thread_local! {
-    /// Workers that any pool has started.
+    /// Number of workers started by all pools, used to generate ids.
     static STARTED: Cell<u32> = const { Cell::new(0) };
 }
 
-/// Never reused, so that a late message of a stopped worker is not taken for another worker's.
+/// A worker's id. Ids are never reused, so a late message from a stopped worker cannot be mistaken for
+/// another's.
 #[derive(Clone, Copy, PartialEq)]
 pub struct WorkerId(u32);
 
-/// What a worker said, or how it broke.
-pub struct Heard(pub WorkerId, pub Result<FromWorker, String>);
+/// A message or error from a pooled worker, with the worker's id.
+pub struct WorkerEvent(pub WorkerId, pub Result<FromWorker, String>);
 
 struct Worker<T> {
     id: WorkerId,
@@ -32,7 +33,7 @@ impl<T> Drop for Worker<T> {
     }
 }
 
-/// Workers with their tasks. A task `T` is what the owner needs to remember until the answer comes.
+/// A pool of web workers. A task `T` is the state that the owner needs when the worker's reply arrives.
 pub struct WorkerPool<T>(Vec<Worker<T>>);
 
 impl<T> WorkerPool<T> {
@@ -40,11 +41,11 @@ impl<T> WorkerPool<T> {
         WorkerPool(Vec::new())
     }
 
-    /// Adds an idle worker. The error is the browser's.
-    pub fn start(&mut self, heard: &Callback<Heard>) -> Result<&WorkerLink, String> {
+    /// Adds an idle worker. The error comes from the browser.
+    pub fn start(&mut self, heard: &Callback<WorkerEvent>) -> Result<&WorkerLink, String> {
         let id = WorkerId(STARTED.replace(STARTED.get() + 1));
-        let on_message = heard.reform(move |said| Heard(id, Ok(said)));
-        let link = WorkerLink::start(on_message, heard.reform(move |why| Heard(id, Err(why))))?;
+        let on_message = heard.reform(move |said| WorkerEvent(id, Ok(said)));
+        let link = WorkerLink::start(on_message, heard.reform(move |why| WorkerEvent(id, Err(why))))?;
         self.0.push(Worker { id, link, task: None });
         Ok(&self.0[self.0.len() - 1].link)
     }
@@ -63,12 +64,12 @@ impl<T> WorkerPool<T> {
         self.0.iter().any(|worker| worker.task.is_none())
     }
 
-    /// The tasks that are under way.
+    /// Returns the tasks in progress.
     pub fn tasks(&self) -> impl Iterator<Item = &T> {
         self.0.iter().filter_map(|worker| worker.task.as_ref())
     }
 
-    /// Sends the message for a task to an idle worker. There must be one.
+    /// Sends a task's message to an idle worker. Panics if no worker is idle.
     pub fn submit(&mut self, task: T, message: ToWorker) {
         let worker = self.0.iter_mut().find(|worker| worker.task.is_none()).expect("a worker is idle");
         worker.link.send(message);
@@ -86,7 +87,7 @@ impl<T> WorkerPool<T> {
         self.0.remove(at).task.take()
     }
 
-    /// Stops the workers whose task matches. An idle worker has none.
+    /// Stops the workers whose task matches. An idle worker's task is `None`.
     pub fn stop_where(&mut self, matches: impl Fn(Option<&T>) -> bool) {
         self.0.retain(|worker| !matches(worker.task.as_ref()));
     }
@@ -96,7 +97,7 @@ impl<T> WorkerPool<T> {
     }
 }
 
-/// Workers for a search: every core but the one that keeps the page answering, and `most` at most.
+/// Returns the number of workers for a search: one per core, less one for the UI, from 1 to `most`.
 pub fn pool_size(most: usize) -> usize {
     cores().saturating_sub(1).clamp(1, most)
 }

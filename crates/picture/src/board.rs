@@ -1,7 +1,9 @@
-//! A design as it was drawn: a card for each part, from left to right as its wires lead, and downwards in a narrow picture.
+//! Lays a design out as a board: one card for each part, from left to right along its wires, or downwards in
+//! a narrow picture.
 //!
-//! Parts stand where somebody put them, or else in columns. A column that is too high wraps, and columns share their room if there
-//! are too many. If that is not enough, cards lose a line, and then the picture grows downwards.
+//! Parts stay where the user placed them, and are otherwise arranged in columns. A column that is too high
+//! wraps, and columns are merged if there are too many. If that is not enough, cards lose a line, and then
+//! the picture grows downwards.
 
 use crate::lettering::{shortened, width_of, wrapped};
 use crate::{CARD_HEIGHT, Card, Cards, Form, LINE_HEIGHT, Lane, Rect, TEXT_INSET, TEXT_SIZE, TITLE_INSET};
@@ -14,14 +16,14 @@ use faultline_session::frame::{ClusterLayout, PartLayout};
 use faultline_session::titles::part_title;
 use faultline_texts::text;
 
-/// The least width of a part, and the width from which its name wraps.
+/// The minimum width of a part's card, and the width at which its name wraps, in pixels.
 const WIDTHS: Pair = (124.0, 156.0);
-/// The least room from one column to the next, and between two cards of a column.
+/// The minimum gap between two columns, and between two cards of a column, in pixels.
 const GAPS: Pair = (34.0, 18.0);
-/// The steps in which the picture grows, and the height at which it stops.
+/// How much taller a crowded diagram becomes per layout attempt, and its maximum height, in pixels.
 const GROWTH: f32 = 30.0;
 const HEIGHT_MAX: f32 = 12_000.0;
-/// From a card to the frame of its region.
+/// The margin between a card and the frame of its region, in pixels.
 const REGION_MARGIN: f32 = 5.0;
 
 impl Cards {
@@ -67,7 +69,8 @@ impl Cards {
         picture
     }
 
-    /// A region has no frame if that would enclose a part of another one. Its cards name it in any case.
+    /// Returns the frame around a region's cards. `None` if the frame would enclose a part of another region;
+    /// the cards name their region in any case.
     fn region(&self, (name, parts): &(String, Vec<u8>)) -> Option<Lane> {
         let own = parts.iter().filter_map(|part| Some(self.cards.get(usize::from(*part))?.rect));
         let rect = own.reduce(Rect::joined)?.grown(REGION_MARGIN);
@@ -75,7 +78,7 @@ impl Cards {
         if self.cards.iter().filter(is_stranger).any(|card| card.rect.overlaps(rect)) {
             return None;
         }
-        let name = text!("said.fault.region", region = name);
+        let name = text!("said.fault.region", region = faultline_texts::name(name));
         let label = Rect {
             x: rect.x + 14.0,
             y: rect.y - LINE_HEIGHT,
@@ -87,7 +90,7 @@ impl Cards {
         Some(Lane { name: if is_free { name } else { String::new() }, rect, label })
     }
 
-    /// Whether a text could stand there.
+    /// Whether a rectangle lies inside the picture, and overlaps no card or text.
     pub(crate) fn is_free(&self, rect: Rect) -> bool {
         let is_inside =
             rect.x >= 0.0 && rect.y >= 0.0 && rect.right() <= self.size.0 && rect.bottom() <= self.size.1;
@@ -101,7 +104,8 @@ fn card(cluster: &ClusterLayout, part: &PartLayout, inside: Option<&Cards>, line
     let room = inside.map_or(WIDTHS.1, |inside| inside.size.0.max(WIDTHS.1)) - margins;
     let (icon, name) = (Kind::of(&part.kind).unwrap_or(Kind::Service), part_title(part));
     let (form, title) = match inside {
-        // The store of a finished system bears the name of the whole, which stands above the picture too.
+        // In a predefined cluster, the store has the cluster's name, which is already shown above the
+        // picture.
         Some(_) if part.name == cluster.name && width_of(&name, TEXT_SIZE) > room => {
             (Form::OpenPart, vec![icon.title().to_string()])
         }
@@ -116,7 +120,7 @@ fn card(cluster: &ClusterLayout, part: &PartLayout, inside: Option<&Cards>, line
     Card::new(form, part.nodes.clone(), title, icon, Rect { x: 0.0, y: 0.0, width, height }, lines)
 }
 
-/// The middles of the cards. `None` if they do not fit.
+/// Returns the centre of each card. `None` if the cards do not fit.
 fn places(cluster: &ClusterLayout, cards: &[Card], columns: &[Vec<usize>], size: Pair) -> Option<Vec<Pair>> {
     let turn = |(x, y): Pair| if is_turned(size) { (y, x) } else { (x, y) };
     let sizes = Vec::from_iter(cards.iter().map(|card| turn((card.rect.width, card.rect.height))));
@@ -127,7 +131,8 @@ fn places(cluster: &ClusterLayout, cards: &[Card], columns: &[Vec<usize>], size:
     Some(settled.into_iter().map(turn).collect())
 }
 
-/// Splits the columns that are too high, and joins neighbours until all fit beside each other.
+/// Splits the columns of cards that are too tall, and merges neighbouring columns until all fit side by side.
+/// `None` if that is impossible.
 fn wrapped_columns(columns: &[Vec<usize>], sizes: &[Pair], frame: Pair) -> Option<Vec<Vec<usize>>> {
     let height = |column: &[usize], gap: f32| column.iter().map(|card| sizes[*card].1 + gap).sum::<f32>();
     let width = |column: &Vec<usize>| column.iter().map(|card| sizes[*card].0).fold(0.0, f32::max) + GAPS.0;

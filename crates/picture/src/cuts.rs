@@ -1,4 +1,5 @@
-//! The marks of a network partition: a line between two lanes if it runs there, and a cross on each wire that it severs.
+//! The marks of a network partition: a line between two lanes if the cut runs there, and a cross on each
+//! severed wire.
 
 use crate::lettering::width_of;
 use crate::{Cards, Rect, TEXT_INSET, TEXT_SIZE, Wire, WireUse};
@@ -13,26 +14,28 @@ use faultline_texts::text;
 
 pub const MARK_RADIUS: f32 = 7.0;
 const LABEL_HEIGHT: f32 = 16.0;
-/// The points of a wire that are tried for its cross.
+/// Number of candidate positions along a wire for the cross that marks it as cut by a network partition.
 const SAMPLES: u8 = 24;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct CutMarks {
-    /// The heights of its lines.
+    /// The y coordinates of the horizontal lines that depict a network partition between zones or regions.
     pub lines: Vec<f32>,
-    /// Its name, on the first line.
+    /// The box and the text of the network partition's label, which is drawn on its first dividing line.
     pub label: Option<(Rect, &'static str)>,
-    /// The indexes of the wires that it severs.
+    /// Indexes of the wires that the network partition severs completely.
     pub severed: Vec<usize>,
-    /// On those, and on drawn wires of which it severs some connections.
+    /// Where crosses are drawn for a network partition: on severed wires, and on user-drawn wires that lose
+    /// some of their connections.
     pub crosses: Vec<Pair>,
-    /// The nodes outside of its largest group.
+    /// The nodes outside the largest group of the network partition.
     pub cut_off: Vec<u16>,
 }
 
-/// The two sides of a line that somebody has drawn through a design, the smaller one first. A line between zones or regions names
-/// those, so that it cuts every design of the run. Any other names single nodes.
+/// Converts the two sides of a network partition that the user drew into node selectors, smaller side first.
+/// A partition between zones or regions selects by zone or region, so that it applies to every design of the
+/// run. Any other selects single nodes.
 pub fn drawn_sides(layout: &Layout, cluster: &ClusterLayout, mut sides: [Vec<u16>; 2]) -> [Selector; 2] {
     sides.sort_by_key(Vec::len);
     let node = |node: &u16| &cluster.nodes[usize::from(*node)];
@@ -40,7 +43,7 @@ pub fn drawn_sides(layout: &Layout, cluster: &ClusterLayout, mut sides: [Vec<u16
     let divides = |zones: &[u8]| sides.iter().all(|side| zones.iter().any(|zone| has(side, *zone)));
     let by_zones = !cluster.nodes.iter().any(|node| divides(&[node.zone]));
     let by_regions = !layout.regions.is_empty() && !layout.regions.iter().any(|(_, zones)| divides(zones));
-    // Places in which this design has no node stay with the larger side.
+    // Zones in which this design has no node stay with the larger side.
     let selector = |is_first: bool| {
         let is_in = |zones: &[u8]| zones.iter().any(|zone| has(&sides[0], *zone)) == is_first;
         let mut selector = Selector::default();
@@ -71,7 +74,8 @@ pub fn drawn_sides(layout: &Layout, cluster: &ClusterLayout, mut sides: [Vec<u16
 }
 
 impl Cards {
-    /// `groups` has the side of each node.
+    /// Computes the lines, crosses and label that are drawn for a network partition. `groups` gives each
+    /// node's side.
     pub fn cut(&self, groups: &[u8], one_way: bool) -> CutMarks {
         let sides = |card: usize| {
             let sides =
@@ -130,13 +134,13 @@ impl Cards {
         marks
     }
 
-    /// Whether a cross there would cover no text. A card has none at its very edge.
+    /// Whether a cross drawn at `at` would cover no text. The very edge of a card counts as free of text.
     fn is_clear(&self, at: Pair) -> bool {
         let margin = |index: usize| if index < self.cards.len() { 3.0 - TEXT_INSET } else { 0.0 };
         self.texts().enumerate().all(|(index, text)| text.grown(margin(index)).distance(at) >= MARK_RADIUS)
     }
 
-    /// The point of a path that is clear of all cards, and nearest to its middle.
+    /// Returns the point of a path that is clear of all cards and texts, and nearest to the path's middle.
     fn roomiest(&self, path: &[Pair]) -> Pair {
         let score = |share: &f32| {
             let at = point_on(path, *share);
@@ -148,7 +152,8 @@ impl Cards {
 }
 
 impl CutMarks {
-    /// The point at which a path first crosses one of its lines.
+    /// Returns the point at which a wire's path first crosses a line that depicts a network partition, if it
+    /// does.
     fn crossing(&self, path: &[Pair]) -> Option<Pair> {
         (1..path.len()).find_map(|end| {
             let (from, to) = (path[end - 1], path[end]);

@@ -8,24 +8,26 @@ use faultline_session::frame::{ClusterLayout, NodeLayout};
 use faultline_session::titles::part_title;
 use faultline_texts::text;
 
-/// The least widths of a card, so that its usual states fit.
+/// Minimum widths of a users' card and of other cards, in pixels, so that their usual status lines fit.
 const USERS_WIDTH_MIN: f32 = 92.0;
 const WIDTH_MIN: f32 = 124.0;
 
-/// How far nodes are folded. Each step includes those before it.
+/// How far the diagram merges a design's nodes into shared cards (boxes). Each level includes the levels
+/// before it.
 ///
-/// The *main* nodes fold last. They are the brokers and workers of a counting service, and otherwise the servers of stores.
+/// The *main* nodes merge last. They are the brokers and workers of a counting service, and otherwise the
+/// servers of stores.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Fold {
-    /// Only users share a card.
+    /// Every node has its own card in the diagram, except that users share one.
     Nothing,
-    /// The other nodes share one for each role.
+    /// Auxiliary nodes, such as proxies, share one card per role in the diagram.
     Roles,
-    /// Query proxies and shard proxies share one.
+    /// Query proxies and shard proxies share one card.
     Proxies,
-    /// All nodes of a part that are not main nodes share one.
+    /// All auxiliary nodes of a part, such as its proxies, share one card in the diagram.
     Others,
-    /// The main nodes of a shard share one.
+    /// The servers of a shard share one card in the diagram.
     Shards,
     MainNodes,
     Parts,
@@ -36,18 +38,18 @@ impl Fold {
         [Fold::Nothing, Fold::Roles, Fold::Proxies, Fold::Others, Fold::Shards, Fold::MainNodes, Fold::Parts];
 }
 
-/// A card before it has a place.
+/// A group of nodes that share a card, before the card is positioned.
 pub(crate) struct Group {
     pub nodes: Vec<u16>,
     pub title: String,
     pub icon: Kind,
     pub lane: usize,
-    /// Its place on the way of a request. The cards of a tier stand below each other.
+    /// The card's position along the request path. Cards of the same tier are stacked vertically.
     pub tier: usize,
     pub width_min: f32,
 }
 
-/// The roles that stand before the main nodes of their part, in this order.
+/// The node roles that are drawn in front of their part's servers, brokers or workers, in this order.
 const BEFORE_MAIN: [&[&str]; 3] = [&[CONFIG, BACKUP_STORE], &[QUERY_PROXY], &[SHARD_PROXY]];
 
 fn tier(depth: usize, role: &str) -> usize {
@@ -55,7 +57,8 @@ fn tier(depth: usize, role: &str) -> usize {
     depth * (BEFORE_MAIN.len() + 1) + within
 }
 
-/// For each part, the length of the longest path of wires to it. Stores that replicate to each other stand side by side.
+/// Returns, for each part, the length of the longest path of wires that leads to it. Stores that replicate to
+/// each other get the same depth.
 fn depths(cluster: &ClusterLayout) -> Vec<usize> {
     let (wires, parts) = (cluster.leading_wires(), cluster.parts.len());
     let mut depths = vec![0; parts];
@@ -66,7 +69,8 @@ fn depths(cluster: &ClusterLayout) -> Vec<usize> {
     depths
 }
 
-/// The cards of a design, by tier. `zones` has the zones of each lane, and is empty without lanes.
+/// Groups a design's nodes into the diagram's cards, sorted along the request path. `zones` lists the zones
+/// of each horizontal band, and is empty if zones are not drawn.
 pub(crate) fn fold(cluster: &ClusterLayout, fold: Fold, zones: &[Vec<u8>]) -> Vec<Group> {
     let has_workers = cluster.kind != "design" && cluster.nodes.iter().any(|node| node.role == WORKER);
     let main = if has_workers { [BROKER, WORKER] } else { [MYSQL, RING_NODE] };

@@ -7,34 +7,39 @@ use crate::lettering::shortened;
 use crate::{CARD_HEIGHT, Card, Cards, Form, LINE_HEIGHT, Lane, Rect, TEXT_INSET, TEXT_SIZE, TITLE_INSET};
 use faultline_board::layout::Pair;
 
-/// More cards than this are not taken in at a glance: without lanes, and with them.
+/// Maximum number of cards in a diagram, without and with bands for zones. More cannot be read at a glance.
 const CARDS_MAX: (usize, usize) = (14, 24);
-/// All ways to share columns are tried for so many tiers.
+/// Maximum number of tiers (stages of the request path) in a grid layout. Every way of merging tiers into
+/// columns is tried, which takes exponential time.
 pub(crate) const TIERS_MAX: usize = 10;
 const CARD_WIDTH_MAX: f32 = 190.0;
-/// The least and the most room between two cards of a column, and between two columns.
+/// The minimum and maximum gap between two cards of a column (`GAP`), and between two columns (`GUTTER`), in
+/// pixels.
 const GAP: Pair = (7.0, 22.0);
 const GUTTER: Pair = (24.0, 64.0);
-/// Beside the first column, and beside the last one, where wires between its cards pass.
+/// The left margin and the right margin of the grid, in pixels. Wires between the last column's cards pass
+/// through the right margin.
 const MARGINS: Pair = (8.0, 22.0);
-/// Between two lanes, which is where a cut is drawn.
+/// The gap in pixels between the horizontal bands of two zones. A network partition is drawn there.
 const LANE_GAP: f32 = 12.0;
-/// From a lane's edge to its cards, and from the picture's edge to the lanes.
+/// The padding in pixels from the edge of a zone's band to its cards, and from the diagram's edge to the
+/// bands.
 const PADDING: f32 = 3.0;
 const LABEL_HEIGHT: f32 = 17.0;
 
-/// The indexes of the groups in one column.
+/// One column of the diagram, as the indexes of its groups of nodes.
 type Column = Vec<usize>;
 
 struct Grid<'g> {
     groups: &'g [Group],
     lanes: usize,
     size: Pair,
-    /// Of state, in each card.
+    /// Number of status lines in each card.
     lines: usize,
 }
 
-/// `None` if the cards do not fit. With one lane, none is drawn.
+/// Arranges cards in a grid of columns and lanes (one horizontal band per zone or region). `None` if the
+/// cards do not fit. A single lane gets no border.
 pub(crate) fn place(groups: &[Group], lanes: usize, size: Pair) -> Option<Cards> {
     let mut tiers: Vec<Column> = Vec::new();
     for (index, group) in groups.iter().enumerate() {
@@ -57,7 +62,7 @@ pub(crate) fn place(groups: &[Group], lanes: usize, size: Pair) -> Option<Cards>
     })
 }
 
-/// One column, as high as it has to be.
+/// Arranges all cards in one column, and makes the picture as high as necessary.
 pub(crate) fn stack(groups: &[Group], (width, height): Pair) -> Cards {
     let height = height.max(groups.len() as f32 * (CARD_HEIGHT + GAP.0) + 4.0 * PADDING);
     let grid = Grid { groups, lanes: 1, size: (width, height), lines: 1 };
@@ -76,7 +81,8 @@ impl Grid<'_> {
         Rect { x: PADDING, y, width: self.size.0 - 2.0 * PADDING, height }
     }
 
-    /// The top and the height of the room for cards in a lane. The first column leaves room for the lane's name.
+    /// Returns the top and the height of the space for cards in a zone's band. The first column leaves space
+    /// for the zone's name.
     fn room(&self, lane: usize, column: usize) -> Pair {
         let (lane, has_label) = (self.lane(lane), self.lanes > 1 && column == 0);
         let top = if has_label { LABEL_HEIGHT } else { PADDING };
@@ -95,7 +101,8 @@ impl Grid<'_> {
         (0..self.lanes).map(|lane| self.in_lane(groups, lane).len()).max().unwrap_or(0)
     }
 
-    /// A tier that is too high for one column wraps into several.
+    /// Assigns the tiers (stages of the request path) to columns, merging those that the bit mask `joins`
+    /// selects. A tier that is too tall wraps into several columns. `None` if the cards do not fit.
     fn columns(&self, tiers: &[Column], joins: u32) -> Option<Vec<Column>> {
         let mut columns: Vec<Column> = Vec::new();
         for (number, tier) in tiers.iter().enumerate() {
@@ -120,7 +127,8 @@ impl Grid<'_> {
         Some(columns)
     }
 
-    /// Room that is left over goes to the cards first, because their states are often longer than their titles.
+    /// Sizes and positions the cards, or returns `None` if the columns are too wide. Spare width goes to the
+    /// cards first, because their status lines are often longer than their titles.
     fn cards(&self, columns: &[Column]) -> Option<Cards> {
         let width_min =
             |column: &Column| column.iter().map(|group| self.groups[*group].width_min).fold(0.0, f32::max);

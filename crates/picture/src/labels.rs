@@ -1,7 +1,8 @@
-//! The words beside the wires of a board: what a wire does, what it is for, and room for its rate.
+//! Places the labels of a board's wires: what each wire does, which requests it carries, and space for its
+//! rate.
 //!
-//! A label covers nothing and is crossed by no wire. Where there is no such place, it is shortened to its rate, or left out. The
-//! wire's tooltip and its panel have all words.
+//! A label covers nothing and is crossed by no wire. If there is no such position, the label is shortened to
+//! its rate, or left out. The wire's tooltip and its panel have the full text.
 
 use crate::lettering::{REGULAR, width_of, wrapped};
 use crate::{Cards, Rect, TEXT_SIZE};
@@ -11,19 +12,21 @@ use faultline_scenario::meaning::Meaning;
 use faultline_session::frame::ClusterLayout;
 use faultline_texts::text;
 
-/// The room of a rate, whatever it is now: a label must not jump when its number changes.
+/// A sample text that reserves the width for a wire's rate, so that the label does not jump when the number
+/// changes.
 const RATE: &str = "0,000/s";
-/// The widths at which words are wrapped, in the order in which they are tried.
+/// The widths at which a wire's label is wrapped, in pixels, in the order in which they are tried.
 const WRAPS: [f32; 2] = [84.0, 170.0];
-/// Between two cards that stand close, a label moves down or up past their corners.
+/// The vertical offsets that are tried for a wire's label, in pixels. Between two close cards, the label
+/// moves past their corners.
 const SHIFTS: [f32; 4] = [0.0, 25.0, 33.0, -35.0];
-/// How far badges and numbers stand out from the corners of a card.
+/// How far badges and numbers protrude from the corners of a card, in pixels.
 const BADGE: f32 = 11.0;
 
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Label {
-    /// It has room for one more line, which is the rate.
+    /// The label's bounding box, which includes one extra line for the wire's rate.
     pub rect: Rect,
     pub lines: Vec<String>,
 }
@@ -31,7 +34,7 @@ pub struct Label {
 impl Label {
     pub const LINE_HEIGHT: f32 = 13.0;
 
-    /// What a drawn wire does, and what it is for.
+    /// Returns the texts of a wire's label: what the wire does, and which requests it is restricted to.
     pub fn words(cluster: &ClusterLayout, wire: usize) -> impl Iterator<Item = &str> {
         let kind = |part: u8| cluster.parts[usize::from(part)].kind.as_str();
         let (from, to) = cluster.wires[wire];
@@ -94,7 +97,7 @@ impl Cards {
     }
 }
 
-/// Small boxes that cover a path.
+/// Returns small boxes that cover a path, as obstacles for labels.
 fn along(path: &[Pair]) -> impl Iterator<Item = Placed> {
     let steps = (length(path) / 12.0) as u16 + 1;
     (0..=steps)

@@ -1,4 +1,4 @@
-//! The cards of a design's nodes, in a lane for each zone or region where those fit.
+//! Lays out the cards of a design's nodes, in a horizontal lane for each zone or region if the lanes fit.
 
 use crate::folding::{self, Fold};
 use crate::{Cards, TEXT_SIZE, grid, lettering, shows_nodes, wires};
@@ -6,7 +6,8 @@ use faultline_board::layout::Pair;
 use faultline_session::frame::{ClusterLayout, Layout};
 use faultline_texts::text;
 
-/// The designs of a run have lanes together or not at all, and their lanes have the same heights.
+/// Lays out a diagram of one design's individual nodes. Either all designs of a run get horizontal bands for
+/// zones, of the same heights, or none does.
 pub(crate) fn picture(layout: &Layout, own: &ClusterLayout, size: Pair) -> Cards {
     let all = || layout.clusters.iter().filter(|other| shows_nodes(layout, other));
     let mut places = places(layout);
@@ -19,7 +20,7 @@ pub(crate) fn picture(layout: &Layout, own: &ClusterLayout, size: Pair) -> Cards
     let in_lanes = |cluster: &ClusterLayout, size: Pair| {
         folds.iter().find_map(|fold| grid::place(&folding::fold(cluster, *fold, &zones), zones.len(), size))
     };
-    // They are worth some more height too.
+    // Lanes also justify a taller picture.
     let growths = if layout.is_about_zones { 0..=GROWTHS_MAX } else { 0..=0 };
     let mut sizes = growths.map(|growths| (size.0, size.1 + GROWTH * f32::from(growths)));
     let fitting =
@@ -34,15 +35,19 @@ pub(crate) fn picture(layout: &Layout, own: &ClusterLayout, size: Pair) -> Cards
     picture
 }
 
-/// The steps in which a picture grows so that lanes fit, and their number.
+/// How many pixels taller a diagram becomes per attempt to fit the bands for zones, and the maximum number of
+/// attempts.
 const GROWTH: f32 = 50.0;
 const GROWTHS_MAX: u8 = 8;
-/// The name of a lane leaves room for the badge of the card below it.
+/// The radius of a card's badge in pixels. A zone's label leaves this much space for the badge of the card
+/// below it.
 const BADGE_RADIUS: f32 = 9.0;
 
-/// The name and the zones of each possible lane.
+/// Returns the name and the zones of each region or zone that could be drawn as a horizontal band.
 fn places(layout: &Layout) -> Vec<(String, Vec<u8>)> {
-    let region = |(name, zones): &(String, Vec<u8>)| (folding::capitalised(name), zones.clone());
+    let region = |(name, zones): &(String, Vec<u8>)| {
+        (folding::capitalised(faultline_texts::name(name)), zones.clone())
+    };
     let zone = |(index, zone): (u8, &String)| (text!("picture.zone", zone), vec![index]);
     match layout.regions.len() {
         0 | 1 => (0..).zip(&layout.zones).map(zone).collect(),
@@ -50,7 +55,8 @@ fn places(layout: &Layout) -> Vec<(String, Vec<u8>)> {
     }
 }
 
-/// If not even one card for each part fits, the picture is made higher than was asked for.
+/// Lays out a design's nodes without bands for zones. If not even one card for each part fits, the diagram
+/// becomes taller than requested.
 fn without_lanes(cluster: &ClusterLayout, (width, height): Pair) -> Cards {
     let fitting = Fold::ALL
         .iter()

@@ -1,6 +1,7 @@
-//! How much room words take in a picture. SVG neither wraps nor tells before it draws, so this is estimated for a wide font.
+//! Estimates the width of text in a picture. SVG neither wraps text nor measures it before drawing, so the
+//! estimate assumes a wide font.
 
-/// Widths are estimated for bold type. Regular type is this much narrower.
+/// The width of regular type relative to bold type, for which widths are estimated.
 pub(crate) const REGULAR: f32 = 0.9;
 
 pub fn width_of(text: &str, size: f32) -> f32 {
@@ -17,7 +18,7 @@ pub fn width_of(text: &str, size: f32) -> f32 {
     text.chars().map(ems).sum::<f32>() * size
 }
 
-/// A text in lines of at most this width. A word that is longer is broken.
+/// Wraps a text into lines of at most `width` pixels at font size `size`. A word that is too long is broken.
 pub fn wrapped(text: &str, width: f32, size: f32) -> Vec<String> {
     let mut lines = vec![String::new()];
     // A number stays with its percent sign.
@@ -37,7 +38,7 @@ pub fn wrapped(text: &str, width: f32, size: f32) -> Vec<String> {
     lines.iter().map(|line| line.trim().replace('\u{a0}', " ")).filter(|line| !line.is_empty()).collect()
 }
 
-/// A text that ends in an ellipsis if it is wider than this.
+/// Truncates a text with an ellipsis if it is wider than `width` pixels at font size `size`.
 pub fn shortened(text: &str, width: f32, size: f32) -> String {
     if width_of(text, size) <= width {
         return text.to_string();

@@ -59,24 +59,28 @@ use faultline_session::frame::{ClusterLayout, Layout};
 
 /// The size of all text, in pixels.
 pub const TEXT_SIZE: f32 = 12.0;
-/// From a card's left edge to its title, which follows the icon, and from its edges to any other text.
+/// The left inset of a card's title, which follows the icon, and the inset of any other text from the card's
+/// edges, in pixels.
 pub const TITLE_INSET: f32 = 28.0;
 pub const TEXT_INSET: f32 = 7.0;
-/// From a card's top to the baseline of its title, and from one baseline to the next.
+/// The distance from a card's top to the baseline of its title, and between two baselines, in pixels.
 pub const TITLE_BASELINE: f32 = 18.0;
 pub const LINE_HEIGHT: f32 = 15.0;
-/// A card with a title and one line of state. It is high enough for a finger. An open part has a head of this height.
+/// The height in pixels of a card with a title and one status line, which is large enough to tap. An expanded
+/// part's header has the same height.
 pub const CARD_HEIGHT: f32 = 44.0;
+/// SVG path data of the crown icon that marks a primary, centred on the origin.
+pub const CROWN: &str = "M-7.5 5V-4.5L-3.5 -0.5L0 -6L3.5 -0.5L7.5 -4.5V5Z";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Form {
-    /// One node, or several that are folded together.
+    /// A card for one node, or for several nodes that are folded together.
     Nodes,
-    /// A part of a drawing, with all of its nodes.
+    /// A card for a collapsed part, which stands for all its nodes.
     Part,
-    /// The frame round the cards of a part's nodes.
+    /// The frame of an expanded part, around the cards of its nodes.
     OpenPart,
-    /// A node's place on its ring. It is a twin if the node also has a card of its own.
+    /// A disc that marks a node's position on its ring. `is_twin` is true if the node also has its own card.
     Disc { is_twin: bool },
 }
 
@@ -85,20 +89,20 @@ pub enum Form {
 pub struct Card {
     pub form: Form,
     pub nodes: Vec<u16>,
-    /// Only the name of a part can take several lines.
+    /// The lines of the card's title. Only a part's name can take several lines.
     pub title: Vec<String>,
-    /// The kind of part whose icon it has.
+    /// The kind of part whose icon the card shows.
     pub icon: Kind,
     pub rect: Rect,
-    /// The number of lines below its title.
+    /// The number of status lines below the card's title.
     pub lines: usize,
-    /// Its index among the lanes. Zero without lanes.
+    /// The index of the zone or region band that the card is drawn in. Zero if zones are not drawn.
     pub lane: usize,
-    /// On a board, the index of the part that it is or belongs to.
+    /// In a diagram of parts and wires, the index of the part that the card shows or belongs to.
     pub part: Option<usize>,
-    /// On a ring, the index of the colour of its node.
+    /// In a diagram of a token ring, the colour index of the card's node.
     pub colour: Option<usize>,
-    /// None outside of a grid.
+    /// The card's column in a grid. `None` outside a grid.
     column: Option<usize>,
 }
 
@@ -107,48 +111,51 @@ impl Card {
         Card { form, nodes, title, icon, rect, lines, lane: 0, part: None, colour: None, column: None }
     }
 
-    /// The room of its text.
+    /// Returns the area that holds the card's text: the header of an expanded part, or else the whole card.
     pub fn head(&self) -> Rect {
         if self.form == Form::OpenPart { Rect { height: CARD_HEIGHT, ..self.rect } } else { self.rect }
     }
 }
 
-/// A zone or a region.
+/// The horizontal band and the label that depict a zone or a region in the diagram.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Lane {
     pub name: String,
     pub rect: Rect,
-    /// The room for its name.
+    /// The bounding box of the zone's or region's label.
     pub label: Rect,
 }
 
-/// The picture of one design.
+/// The laid-out diagram of one design: its cards (boxes for nodes or parts), bands for zones, token rings and
+/// wires.
 #[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Cards {
-    /// On a board, the first ones are those of its parts, in their order.
+    /// All cards. On a board, the cards of the parts come first, in the order of the parts.
     pub cards: Vec<Card>,
-    /// Empty if zones are not drawn.
+    /// The horizontal bands that depict zones or regions. Empty if zones are not drawn.
     pub lanes: Vec<Lane>,
-    /// On a board, the frames of regions. One whose name has no room has an empty name.
+    /// In a diagram of parts and wires, the outlines of the regions. A region's name is empty if there is no
+    /// space for it.
     pub regions: Vec<Lane>,
     pub rings: Vec<Ring>,
-    /// On a board, the first ones are those that were drawn, in their order.
+    /// All wires. On a board, the wires that the user drew come first, in their order.
     pub wires: Vec<Wire>,
-    /// At least the size that was asked for.
+    /// The picture's width and height in pixels, which are at least the requested size.
     pub size: Pair,
 }
 
 impl Cards {
-    /// Lays out one design of a run. `is_edited` asks for its board, whatever else it could be shown as.
+    /// Lays out the diagram of one design. `is_edited` forces a diagram of parts and wires, even where
+    /// individual nodes could be shown.
     pub fn of(layout: &Layout, cluster: &ClusterLayout, is_edited: bool, size: Pair) -> Cards {
         let is_bare_ring = |cluster: &ClusterLayout| {
             cluster.nodes.iter().all(|node| [names::CLIENT, names::RING_NODE].contains(&node.role.as_str()))
         };
         match () {
             () if is_edited || !shows_nodes(layout, cluster) => Cards::of_board(cluster, size),
-            // Beside another kind of store, a ring has the same lanes as that.
+            // Beside another kind of store, a ring uses the same lanes as that store.
             () if !layout.is_about_zones && layout.clusters.iter().all(is_bare_ring) => {
                 ring::alone(cluster, size)
             }
@@ -156,18 +163,18 @@ impl Cards {
         }
     }
 
-    /// The index of the smallest card that has a node.
+    /// Returns the index of the innermost card that contains a node.
     pub fn card_of(&self, node: u16) -> Option<usize> {
         self.cards.iter().rposition(|card| card.nodes.contains(&node))
     }
 
-    /// On a board, the places of its parts.
+    /// Returns the boxes of a board's parts.
     pub fn boxes(&self) -> Vec<Placed> {
         let parts = self.cards.iter().filter(|card| matches!(card.form, Form::Part | Form::OpenPart));
         parts.map(|card| card.rect.into()).collect()
     }
 
-    /// The room of every text.
+    /// Returns the bounding boxes of all texts in the picture.
     pub fn texts(&self) -> impl Iterator<Item = Rect> {
         let names = self.lanes.iter().chain(&self.regions).filter(|lane| !lane.name.is_empty());
         let labels = self.wires.iter().flat_map(|wire| &wire.label).map(|label| label.rect);
@@ -176,7 +183,8 @@ impl Cards {
     }
 }
 
-/// Whether a design is shown by its nodes while nobody edits it. A drawn design keeps its drawing, unless the run is about zones.
+/// Whether a design's diagram shows individual nodes rather than parts, while nobody edits it. A user-drawn
+/// design keeps its drawing, unless the run involves zones.
 pub fn shows_nodes(layout: &Layout, cluster: &ClusterLayout) -> bool {
     (layout.is_about_zones || cluster.kind != "design")
         && !cluster.parts.is_empty()

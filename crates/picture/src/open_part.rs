@@ -1,4 +1,4 @@
-//! The inside of an open part: the cards of its nodes, or its ring.
+//! Lays out the inside of an expanded part: the cards of its nodes, or its ring.
 
 use crate::folding::{self, Fold};
 use crate::{CARD_HEIGHT, Card, Cards, LINE_HEIGHT, Rect, Wire, grid, ring, wires};
@@ -6,16 +6,16 @@ use faultline_board::layout::{GAP, Pair};
 use faultline_scenario::kind::Kind;
 use faultline_session::frame::ClusterLayout;
 
-/// The room of a ring on a wide board, and its height on a narrow one.
+/// The size in pixels of an expanded token ring in a wide diagram, and its height in a narrow diagram.
 const RING: Pair = (470.0, 210.0);
 const NARROW_RING_HEIGHT: f32 = 340.0;
 const WIDTHS: Pair = (180.0, 660.0);
 const WIDTH_STEP: usize = 24;
-/// The height of one row of cards, and the most rows.
+/// The height of one row of cards in pixels, and the maximum number of rows.
 const ROW: f32 = CARD_HEIGHT + LINE_HEIGHT + 8.0;
 const ROWS_MAX: usize = 3;
 
-/// `None` if the part is closed, or has no nodes yet.
+/// Lays out the nodes inside an expanded part. `None` if the part is collapsed, or has no nodes yet.
 pub(crate) fn inside(cluster: &ClusterLayout, part: usize, board_width: f32) -> Option<Cards> {
     let own = Some(&cluster.parts[part]).filter(|part| part.is_open && !part.nodes.is_empty())?;
     let width_max = (board_width - 2.0 * GAP).clamp(WIDTHS.0, WIDTHS.1).floor();
@@ -41,7 +41,7 @@ pub(crate) fn inside(cluster: &ClusterLayout, part: usize, board_width: f32) -> 
 }
 
 impl Cards {
-    /// Puts the inside of a part into its frame.
+    /// Moves the cards, wires and rings of an expanded part into the part's frame on the board.
     pub(crate) fn insert(&mut self, part: usize, inside: Cards) {
         let (frame, first) = (self.cards[part].rect, self.cards.len());
         let by = (frame.x + (frame.width - inside.size.0) / 2.0, frame.y + CARD_HEIGHT);

@@ -1,4 +1,4 @@
-//! What the card of a whole part says.
+//! Computes the status that the card of a whole part shows.
 
 use crate::state::fitted;
 use crate::{Card, CardState, Tone};
@@ -8,7 +8,8 @@ use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, PartFrame, P
 use faultline_session::titles::part_title;
 use faultline_texts::text;
 
-/// The state of a part in a frame. One that the run does not have yet says so.
+/// Finds a part's state in a snapshot of the run. Returns a "not running" state if the run does not have the
+/// part yet.
 fn frame_of(part: &PartLayout, frames: &[PartFrame]) -> PartFrame {
     match frames.iter().find(|frame| frame.key == part.key).filter(|_| !part.nodes.is_empty()) {
         None => PartFrame { words: text!("board.not-running").to_string(), ..PartFrame::default() },
@@ -19,7 +20,8 @@ fn frame_of(part: &PartLayout, frames: &[PartFrame]) -> PartFrame {
     }
 }
 
-/// Users are people, and have no machines here.
+/// Returns a label with a part's number of nodes. `None` for users, who have no machines here, and for a part
+/// without nodes.
 fn count(part: &PartLayout) -> Option<String> {
     let count =
         if Kind::of(&part.kind) == Some(Kind::Users) { 0 } else { part.nodes.len() - part.assistants };
@@ -30,7 +32,7 @@ fn waiting(now: &PartFrame) -> Option<String> {
     (now.waiting > 0).then(|| text!("part.waiting", count = whole(now.waiting.into())))
 }
 
-/// All that the picture shows of a part, in words.
+/// Describes in one line of text everything that the picture shows of a part.
 pub fn describe_part(part: &PartLayout, frames: &[PartFrame]) -> String {
     let now = frame_of(part, frames);
     let cause = now.is_cause.then(|| text!("part.cause").to_string());
@@ -39,7 +41,8 @@ pub fn describe_part(part: &PartLayout, frames: &[PartFrame]) -> String {
 }
 
 impl CardState {
-    /// `cut_off` has the nodes on the smaller side of a partition.
+    /// Computes the status of a part's card. `cut_off` lists the nodes on the smaller side of a network
+    /// partition.
     pub fn of_part(
         card: &Card,
         cluster: &ClusterLayout,
@@ -68,7 +71,7 @@ impl CardState {
             _ => now.words.clone(),
         };
         let regions = cluster.regions.iter().filter(|(_, parts)| parts.contains(&(index as u8)));
-        let regions = regions.map(|(name, _)| name.clone());
+        let regions = regions.map(|(name, _)| faultline_texts::name(name).to_string());
         let words =
             Vec::from_iter([words].into_iter().chain(waiting(&now)).chain(count(part)).chain(regions))
                 .join(", ");

@@ -45,13 +45,13 @@ impl Rect {
         }
     }
 
-    /// The distance of its farthest corner from a point.
+    /// Returns the distance from a point to the rectangle's farthest corner.
     pub(crate) fn farthest(&self, (x, y): Pair) -> f32 {
         let (across, down) = ((x - self.x).max(self.right() - x), (y - self.y).max(self.bottom() - y));
         (across * across + down * down).sqrt()
     }
 
-    /// Zero for a point inside.
+    /// Returns the distance from a point to the rectangle, which is zero for a point inside.
     pub fn distance(&self, (x, y): Pair) -> f32 {
         let outside = |at: f32, from: f32, to: f32| (from - at).max(at - to).max(0.0);
         let (across, down) = (outside(x, self.x, self.right()), outside(y, self.y, self.bottom()));

@@ -1,7 +1,9 @@
-//! A ring: its ranges in the colours of their owners, a disc for each node round it, and the cards of the nodes beside it.
+//! Lays out a token ring: its ranges in the colours of their owners, a disc for each node around it, and the
+//! nodes' cards beside it.
 //!
-//! Inside are the most popular keys, each with its owner. A ring with too many nodes to list shows who gossips with whom instead.
-//! A node with a single token stands at that token. Nodes with several stand evenly spaced.
+//! Inside the ring are the most popular keys, each with its owner. A ring with too many nodes to list shows
+//! its gossip links instead. A node with a single token is drawn at that token. Nodes with several tokens are
+//! evenly spaced.
 
 use crate::folding::{self, Fold, Group};
 use crate::lettering::{REGULAR, shortened, width_of};
@@ -15,13 +17,16 @@ use faultline_session::frame::{ClusterLayout, LinkUse, NodeFrame, NodeLayout};
 use std::f32::consts::TAU;
 
 pub const TRACK_WIDTH: f32 = 12.0;
-/// The radius of a disc, and the least that has room for a number.
+/// The radius in pixels of the disc that depicts a ring node, and the smallest radius at which a number fits
+/// inside.
 const DISC: Pair = (12.0, 10.0);
-/// From the middle of the track to a disc. Ranges that move are drawn in between.
+/// The distance in pixels from the centre line of the drawn token ring to a node's disc. Token ranges that
+/// are being moved are drawn in between.
 const DISC_DISTANCE: f32 = 13.0;
 const MARGIN: f32 = 8.0;
 const USERS_WIDTH: f32 = 92.0;
-/// Nodes fold into one card if there are more than so many, or if the ring's radius would be smaller than this.
+/// A ring's nodes fold into one card if there are more than `LISTED_MAX`, or if the ring's radius would fall
+/// below `RADIUS_MIN` pixels.
 const LISTED_MAX: usize = 12;
 const RADIUS_MIN: f32 = 52.0;
 const KEYS_MAX: usize = 5;
@@ -31,37 +36,52 @@ const KEY_WIDTH_MAX: f32 = 80.0;
 #[non_exhaustive]
 pub struct Ring {
     pub centre: Pair,
-    /// To the middle of the track.
+    /// The ring's radius in pixels, measured to the middle of its track.
     pub radius: f32,
     pub ranges: Vec<RingRange>,
     pub keys: Vec<RingKey>,
-    /// Whether its inside shows who gossips with whom.
+    /// Whether the inside of the ring shows gossip links instead of keys.
     pub shows_gossip: bool,
 }
 
-/// The arcs of one node, each with its start and its length in turns from the top.
+/// The token ranges of one ring node, as drawn arcs. Each has a start and a length, in fractions of a full
+/// circle from the top.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct RingRange {
     pub node: u16,
     pub colour: usize,
     pub owned: Vec<Pair>,
-    /// Those that it is taking over or giving away.
+    /// The token ranges that the node is taking over or giving away.
     pub moving: Vec<Pair>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct RingKey {
-    /// Its point on the inner edge of the track.
+    /// The key's position on the inner edge of the ring's track.
     pub at: Pair,
     pub label: Rect,
-    /// Its name, and that of its first replica.
+    /// The key's name, and the name of its first replica.
     pub lines: [String; 2],
 }
 
 impl Ring {
-    /// The point at a distance from the centre, so many turns from the top.
+    /// Returns SVG path data for arcs at `radius`. Each arc is a start and a length, in turns from the top.
+    pub fn arcs(&self, radius: f32, arcs: &[Pair]) -> String {
+        let arc = |(start, length): &Pair| {
+            // An SVG arc needs two distinct ends.
+            let (from, to) = (self.point(*start, radius), self.point(start + length.min(0.9999), radius));
+            let is_long = u8::from(*length > 0.5);
+            format!(
+                "M{:.1} {:.1}A{radius:.1} {radius:.1} 0 {is_long} 1 {:.1} {:.1}",
+                from.0, from.1, to.0, to.1
+            )
+        };
+        arcs.iter().map(arc).collect()
+    }
+
+    /// Returns the point at distance `radius` from the ring's centre, `turns` clockwise from the top.
     pub fn point(&self, turns: f32, radius: f32) -> Pair {
         let angle = f64::from(turns * TAU);
         (self.centre.0 + radius * libm::sin(angle) as f32, self.centre.1 - radius * libm::cos(angle) as f32)
@@ -79,7 +99,8 @@ impl Ring {
         self.radius - TRACK_WIDTH / 2.0
     }
 
-    /// Labels as many keys as have room. Which those are does not depend on their owners.
+    /// Labels as many popular keys as fit inside the ring. The choice of keys does not depend on their
+    /// owners.
     fn place_keys(&mut self, cluster: &ClusterLayout) {
         let owners = Vec::from_iter(self.ranges.iter().map(|range| &cluster.nodes[usize::from(range.node)]));
         let widest = owners.iter().map(|node| width_of(&node.caption, TEXT_SIZE)).fold(0.0, f32::max);
@@ -104,7 +125,8 @@ impl Ring {
 }
 
 impl Cards {
-    /// In a ring that shows gossip, a line from each node to each node that it believes dead.
+    /// Returns the lines to draw from each ring node to each node that it believes dead, if the ring shows
+    /// gossip.
     pub fn beliefs(&self, frames: &[NodeFrame]) -> Vec<Vec<Pair>> {
         let nodes = self.rings.iter().filter(|ring| ring.shows_gossip).flat_map(|ring| &ring.ranges);
         let believers = nodes.filter_map(|range| {
@@ -114,7 +136,8 @@ impl Cards {
         pairs.filter_map(|(node, dead)| self.way(node, dead)).collect()
     }
 
-    /// From one disc to another, within their ring.
+    /// Returns a curved path between two discs through the inside of their ring. `None` if the cards are not
+    /// on the same ring.
     pub(crate) fn chord(&self, from: usize, to: usize) -> Option<Vec<Pair>> {
         let has =
             |ring: &Ring, card: usize| ring.ranges.iter().any(|range| self.cards[card].nodes == [range.node]);
@@ -125,7 +148,7 @@ impl Cards {
             let share = ring.inner_radius() / (x * x + y * y).sqrt();
             (ring.centre.0 + x * share, ring.centre.1 + y * share)
         };
-        // It bends towards the centre, so that one between neighbours is seen too.
+        // The chord bends towards the centre, so that a chord between neighbours is visible too.
         let (from, to) = (end(from), end(to));
         let control =
             ((from.0 + to.0) * 0.3 + ring.centre.0 * 0.4, (from.1 + to.1) * 0.3 + ring.centre.1 * 0.4);
@@ -135,7 +158,7 @@ impl Cards {
     }
 }
 
-/// A ring with its users.
+/// Lays out a design that consists only of a ring and its users.
 pub(crate) fn alone(cluster: &ClusterLayout, size: Pair) -> Cards {
     let has_role = |role: &str| {
         Vec::from_iter(
@@ -149,14 +172,15 @@ pub(crate) fn of_part(cluster: &ClusterLayout, part: usize, size: Pair) -> Cards
     picture(cluster, &cluster.parts[part].nodes, &[], size)
 }
 
-/// Where the cards of the nodes stand, and what that leaves for the ring.
+/// A division of the picture into the cards of a ring's nodes, and the area that remains for the ring.
 struct Division {
     cards: Vec<Rect>,
     ring: Rect,
 }
 
 impl Division {
-    /// The users stand beside the ring, or above it if its room is high.
+    /// Returns the largest ring radius that fits. The users' card goes beside the ring, or above it if the
+    /// area is tall.
     fn radius(&self, has_users: bool) -> f32 {
         let Rect { width, height, .. } = self.ring;
         let beside = (width - USERS_WIDTH - 3.0 * MARGIN).min(height);
@@ -169,7 +193,8 @@ impl Division {
     }
 }
 
-/// The cards in some columns below the ring, and at its right.
+/// Returns every workable way to split the diagram between the token ring and the nodes' cards: the cards in
+/// any number of columns, either below the ring or to its right.
 fn divisions(count: usize, card: Pair, (width, height): Pair) -> impl Iterator<Item = Division> {
     (1..=count).flat_map(move |columns| [false, true].map(|is_beside| (columns, is_beside))).filter_map(
         move |(columns, is_beside)| {
@@ -230,7 +255,8 @@ fn picture(cluster: &ClusterLayout, nodes: &[u16], users: &[u16], (width, height
 }
 
 impl Cards {
-    /// Returns the centre of the ring, whose discs reach so far.
+    /// Places the users' card and its wire, and returns the centre of the ring. `outer` is the ring's radius
+    /// including its discs.
     fn place_users(&mut self, cluster: &ClusterLayout, users: &[u16], room: Rect, outer: f32) -> Pair {
         let (x, y) = room.centre();
         let (across, down) = (USERS_WIDTH + 3.0 * MARGIN, CARD_HEIGHT + 3.0 * MARGIN);
@@ -295,7 +321,8 @@ impl Cards {
     }
 }
 
-/// The index of each node that has a disc, with its place in turns from the top. No two are closer than `apart`.
+/// Returns the index and the angle of each node that is drawn as a disc on the token ring. Angles are
+/// fractions of a full circle from the top, and at least `apart` from each other.
 fn turns(nodes: &[&NodeLayout], apart: f32) -> Vec<(usize, f32)> {
     if nodes.len() > LISTED_MAX || nodes.iter().any(|node| node.arcs.len() > 1) {
         return (0..nodes.len()).map(|index| (index, index as f32 / nodes.len() as f32)).collect();
@@ -306,7 +333,7 @@ fn turns(nodes: &[&NodeLayout], apart: f32) -> Vec<(usize, f32)> {
     let mut turns =
         Vec::from_iter(nodes.iter().enumerate().filter_map(|(index, node)| Some((index, token(node)?))));
     turns.sort_by(|one, other| one.1.total_cmp(&other.1));
-    // Two rounds, because the last one can push the first.
+    // Two passes, because the last disc can push the first.
     for step in 1..2 * turns.len() {
         let (before, own) = ((step - 1) % turns.len(), step % turns.len());
         let least = turns[before].1 + apart - if own == 0 { 1.0 } else { 0.0 };

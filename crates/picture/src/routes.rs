@@ -4,16 +4,17 @@ use crate::{Cards, Form, Rect};
 use faultline_board::layout::Pair;
 use faultline_scenario::kind::Kind;
 
-/// The straight pieces of one bend.
+/// Number of straight segments that approximate one curve.
 const PIECES: u8 = 6;
-/// The least and the preferred distance of a path from a card that it passes.
+/// The minimum and the preferred distance between a path and a card that it passes, in pixels.
 const CLEARANCE: Pair = (3.0, 8.0);
-/// How far a path between two cards of one column swings out.
+/// How far a path between two cards of one column swings out to the side, in pixels.
 const SWING: f32 = 12.0;
 const CORNER: f32 = 7.0;
 
 impl Cards {
-    /// The path of a message from one node to another. `None` if they share a card, or if no wire leads there.
+    /// Returns the path along which a message between two nodes is drawn. `None` if they share a card, or if
+    /// no wire leads there.
     pub fn way(&self, from: u16, to: u16) -> Option<Vec<Pair>> {
         let (from, to) = Some((self.card_of(from)?, self.card_of(to)?)).filter(|(from, to)| from != to)?;
         let (one, other) = (&self.cards[from], &self.cards[to]);
@@ -28,8 +29,8 @@ impl Cards {
         }
     }
 
-    /// The path on which the traffic between two nodes is drawn as a band. The wires of a board show their traffic themselves. Among
-    /// other cards only wires and the ways to servers get a band, so that there is none for every pair.
+    /// Returns the path on which the traffic between two nodes is drawn as a ribbon, if any. User-drawn wires
+    /// show their own traffic. Elsewhere only wires and paths to servers get a ribbon, to avoid clutter.
     pub fn band(&self, from: u16, to: u16) -> Option<Vec<Pair>> {
         let ends = (self.card_of(from)?, self.card_of(to)?);
         let (one, other) = (&self.cards[ends.0], &self.cards[ends.1]);
@@ -51,7 +52,7 @@ impl Cards {
         path((from, to)).map(Vec::from_iter).or_else(|| Some(path((to, from))?.rev().collect()))
     }
 
-    /// The path from the edge of one card of a grid to the edge of another.
+    /// Computes the path of a line from the edge of one card in a grid layout to the edge of another.
     pub(crate) fn route(&self, from: usize, to: usize) -> Vec<Pair> {
         let (one, other) = (&self.cards[from], &self.cards[to]);
         if (other.column, other.rect.y) < (one.column, one.rect.y) {
@@ -73,13 +74,14 @@ impl Cards {
         path
     }
 
-    /// The cards and the names of lanes in a column.
+    /// Returns the boxes that a wire must avoid in a column of the diagram: cards and zone labels.
     fn obstacles(&self, column: usize) -> impl Iterator<Item = Rect> {
         let labels = self.lanes.iter().map(|lane| lane.label).filter(move |_| column == 0);
         self.cards.iter().filter(move |card| card.column == Some(column)).map(|card| card.rect).chain(labels)
     }
 
-    /// The free height in a column that is nearest to `wanted`. Between two lanes it is the last choice, because a cut is drawn there.
+    /// Returns the y coordinate nearest to `wanted` at which a wire can cross a column of cards. The gap
+    /// between two zones is the last choice, because network partitions are drawn there.
     fn passage(&self, column: usize, wanted: f32) -> f32 {
         let distance =
             |y: f32| self.obstacles(column).map(|rect| rect.distance((rect.x, y))).fold(f32::MAX, f32::min);
@@ -109,7 +111,8 @@ impl Cards {
     }
 }
 
-/// Leads on to a point in the next column. Wires that change their height much share one trunk in the middle of the gutter.
+/// Extends a path to a point in the next column. Wires with a large vertical offset share one vertical trunk
+/// in the middle of the gutter.
 fn bend_to(path: &mut Vec<Pair>, to: Pair) {
     let from = path[path.len() - 1];
     let middle = (from.0 + to.0) / 2.0;
@@ -119,7 +122,8 @@ fn bend_to(path: &mut Vec<Pair>, to: Pair) {
     }
 }
 
-/// Leads level to the trunk at `x`, along it, and level to a point, with round corners.
+/// Extends a path horizontally to the trunk at `x`, vertically along it, and horizontally to `to`, with
+/// rounded corners.
 fn along_trunk(path: &mut Vec<Pair>, x: f32, to: Pair) {
     let from = path[path.len() - 1];
     let (down, beside) = (CORNER.copysign(to.1 - from.1), |end: f32| x + CORNER.copysign(end - x));
@@ -130,7 +134,7 @@ fn along_trunk(path: &mut Vec<Pair>, x: f32, to: Pair) {
     path.push(to);
 }
 
-/// Adds a cubic Bézier curve, by its two control points and its end.
+/// Extends a path with a cubic Bézier curve, given its two control points and its end.
 pub(crate) fn curve(path: &mut Vec<Pair>, [first, second, end]: [Pair; 3]) {
     let start = path[path.len() - 1];
     path.extend((1..=PIECES).map(|piece| {

@@ -1,4 +1,4 @@
-//! What a card says below its title, and how loudly.
+//! Computes the status that a card shows below its title, and its severity.
 
 use crate::lettering::{REGULAR, shortened, width_of, wrapped};
 use crate::{Card, TEXT_INSET, TEXT_SIZE};
@@ -7,17 +7,19 @@ use faultline_session::answers::percent;
 use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, NodeLayout};
 use faultline_texts::text;
 
-/// A bar grows in steps, so that a card is drawn anew only when it looks different.
+/// Number of steps of a utilization bar. Rounding to steps means that a card is redrawn only when it looks
+/// different.
 const BAR_STEPS: f32 = 20.0;
-/// From this utilisation on, a node that has other things to say names it too.
+/// At or above this CPU utilization, a node's status line mentions its load even if there is other
+/// information.
 const LOAD_NAMED_FROM: f32 = 0.2;
-/// A card with more primaries than this does not list them.
+/// Maximum number of primaries that a card's status line names. If the card has more, it names none.
 const PRIMARIES_MAX: usize = 2;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Tone {
     Calm,
-    /// Something is wrong, and it still does its work.
+    /// Something is wrong, but the node or part still does its work.
     Watch,
     Bad,
 }
@@ -26,21 +28,22 @@ pub enum Tone {
 #[non_exhaustive]
 pub struct CardState {
     pub tone: Tone,
-    /// That of its worst node.
+    /// The health of the least healthy node that the card depicts.
     pub condition: Condition,
-    /// Whether the requests that fail now are put down to it.
+    /// Whether the card contains the root cause of the current failures.
     pub is_cause: bool,
-    /// Whether it has the primary of a shard.
+    /// Whether the card shows a crown, because it contains the primary of a shard.
     pub has_crown: bool,
-    /// Whether it has taken a lock.
+    /// Whether a node of the card holds a lock.
     pub has_lock: bool,
-    /// They fit the card.
+    /// The status text, wrapped and truncated to fit the card.
     pub lines: Vec<String>,
-    /// All that there is to say, of which `lines` can lack the end.
+    /// The card's full status text, before it is truncated to fit `lines`.
     pub words: String,
-    /// How full the resource is that `lines` name, from 0 to 1.
+    /// The utilization of the resource that the status text names, from 0 to 1. `None` if it names no
+    /// resource.
     pub bar: Option<f32>,
-    /// The requests or events that have piled up for a part.
+    /// Number of requests or events that are queued for the card's part.
     pub waiting: u32,
 }
 
@@ -66,7 +69,7 @@ impl Node<'_> {
         self.now.primary && self.fixed.role == MYSQL
     }
 
-    /// Puts the range of keys before the words of a server that has only some of them.
+    /// Prefixes a status with the server's key range, if the server holds only part of the key space.
     fn with_range(&self, words: String) -> String {
         let has_range =
             self.fixed.role == MYSQL && self.fixed.label.contains('–') && self.fixed.label != "A–Z";
@@ -75,7 +78,8 @@ impl Node<'_> {
 }
 
 impl CardState {
-    /// A partition cuts both sides off from each other. Only the nodes on its smaller side (`cut_off`) show that.
+    /// Computes the status of a card of nodes. In a network partition, only the nodes on the smaller side
+    /// (`cut_off`) are shown as cut off.
     pub fn of(card: &Card, cluster: &ClusterLayout, frames: &[NodeFrame], cut_off: &[u16]) -> CardState {
         let node = |id: &u16| {
             let (fixed, now) = (cluster.nodes.get(usize::from(*id))?, frames.get(usize::from(*id))?);
@@ -122,7 +126,7 @@ impl CardState {
     }
 }
 
-/// Names the troubled node if there is one, and says what the primaries do.
+/// Returns the status of a card with several nodes: the troubled node if there is one, and the primaries.
 fn of_several(nodes: &[Node], worst: &Node, shows_primaries: bool) -> String {
     // An autoscaler's spare machines count only if the trouble is among them.
     let counted = || nodes.iter().filter(|node| !node.now.stands_by || worst.now.stands_by);
@@ -181,10 +185,11 @@ fn trouble<'a>(Node { now, condition, .. }: &Node<'a>) -> Option<&'a str> {
     })
 }
 
-/// The most important comes first, because the end may not fit.
+/// Returns the status of a single node, with the most important clause first, because the end may not fit.
 fn of_node(node: &Node) -> String {
     let Node { fixed, now, condition, .. } = *node;
-    // A node that is down says how. One that is cut off or waits has a sign for that, and says what it makes of it.
+    // A node that is down says why. A node that is cut off or waits has a badge for that, and shows its own
+    // state instead.
     let says_more = !now.state.is_empty()
         && match now.condition {
             Condition::CutOff => [MYSQL, RING_NODE, CONFIG].contains(&fixed.role.as_str()),
@@ -213,7 +218,8 @@ fn busy(nodes: &[Node]) -> String {
     faultline_session::conditions::busy(load(nodes))
 }
 
-/// As many clauses as the card has room for. Only the first one is ever broken or shortened.
+/// Fits as many clauses of a status as possible into a card's lines. Only the first clause is ever wrapped or
+/// truncated.
 pub(crate) fn fitted(words: &str, card: &Card) -> Vec<String> {
     if card.lines == 0 {
         return Vec::new();

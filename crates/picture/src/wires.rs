@@ -5,20 +5,22 @@ use faultline_board::layout::Pair;
 use faultline_scenario::names::*;
 use faultline_session::frame::{ClusterLayout, NodeLayout};
 
-/// Two roles with more pairs of cards than this get only their shortest wires.
+/// Lines are drawn between all cards of two node roles only up to this many pairs. Beyond that, only the
+/// shortest lines are drawn.
 const PAIRS_MAX: usize = 4;
-/// The roles at which wires enter and leave a part. It uses the first that it has, and otherwise all of its nodes.
+/// The roles at which wires enter and leave a part, in order of preference. A part without any of these roles
+/// uses all its nodes.
 const ENTRANCES: [&str; 6] = [QUERY_PROXY, SHARD_PROXY, MYSQL, RING_NODE, SERVICE, WORKER];
 const EXITS: [&str; 4] = [MYSQL, BROKER, SERVICE, WORKER];
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WireUse {
-    /// Requests or events travel along it, from the first card to the second.
+    /// Requests or events travel along the wire, from the first card to the second.
     Calls,
-    /// The two are copies of one shard. Either can be the primary.
+    /// The wire connects two replicas of one shard. Either can be the primary.
     Replication,
     Gossip,
-    /// Somebody drew it. `is_later` says that no request waits for what goes this way.
+    /// A wire that the user drew. `is_later` marks an asynchronous wire, for which no request waits.
     Drawn {
         is_later: bool,
     },
@@ -27,7 +29,7 @@ pub enum WireUse {
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Wire {
-    /// Indexes of cards.
+    /// The indexes of the two cards that the wire connects.
     pub ends: (usize, usize),
     pub use_for: WireUse,
     pub path: Vec<Pair>,
@@ -79,7 +81,8 @@ pub(crate) fn wires(picture: &Cards, cluster: &ClusterLayout) -> Vec<Wire> {
     wires
 }
 
-/// Every card of both sides gets a wire. A card of the same lane is the nearest.
+/// Chooses the wires to draw between two sets of cards, so that every card gets at least one. Large sets
+/// connect each card only to its nearest, preferring the same zone or region band.
 fn pairs(picture: &Cards, from: &[usize], to: &[usize]) -> Vec<(usize, usize)> {
     if from.len() * to.len() <= PAIRS_MAX || to.len() == 1 {
         return from.iter().flat_map(|from| to.iter().map(|to| (*from, *to))).collect();

@@ -1,11 +1,12 @@
-//! Numbers with their units: as texts show them, with no more digits than matter, and as people type them ([`typed`]).
+//! Numbers with units: formatting them for display with few significant digits, and parsing user input
+//! ([`typed`]).
 
 pub mod typed;
 
 use faultline_texts::{localised, text};
 use serde::Deserialize;
 
-/// What a number is of.
+/// The unit of a displayed number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Unit {
@@ -14,18 +15,18 @@ pub enum Unit {
     PerSecond,
     Ms,
     Usd,
-    /// 0 to 1, shown as a percentage.
+    /// A fraction from 0 to 1, shown as a percentage.
     Share,
-    /// Of 1,000,000 bytes.
+    /// Megabytes of 1,000,000 bytes.
     Megabytes,
     MegabitsPerSecond,
     Bytes,
-    /// How many times as much.
+    /// A ratio, shown as a multiple such as `3×`.
     Times,
     Hours,
 }
 
-/// Their names in data files.
+/// The name of each unit in data files.
 pub const UNITS: [(&str, Unit); 10] = [
     ("count", Unit::Count),
     ("per_second", Unit::PerSecond),
@@ -40,7 +41,7 @@ pub const UNITS: [(&str, Unit); 10] = [
 ];
 
 impl Unit {
-    /// A number with its unit: `1.2 million/s`, `340 ms`, `$12,400`.
+    /// Formats a number with its unit: `1.2 million/s`, `340 ms`, `$12,400`.
     pub fn written(self, value: f64) -> String {
         match self {
             Unit::Count => digits(value),
@@ -57,7 +58,7 @@ impl Unit {
         }
     }
 
-    /// What stands behind a field in which such a number is typed.
+    /// Returns the unit label shown after an input field.
     pub fn of_field(self) -> &'static str {
         match self {
             Unit::Count => "",
@@ -74,14 +75,16 @@ impl Unit {
     }
 }
 
-/// In the largest of some units of which there is at least one. Minutes begin at two.
+/// Formats a value in the largest of `units` that does not exceed it. Minutes are used only from two minutes
+/// on.
 fn scaled(value: f64, units: &[(&str, f64)]) -> String {
     let fits = |(name, size): &&(&str, f64)| value.abs() >= size * if *name == "min" { 2.0 } else { 1.0 };
     let (name, size) = units.iter().rev().find(fits).unwrap_or(&units[0]);
     format!("{} {name}", digits(value / size))
 }
 
-/// Three digits that matter, thousands set apart; from a million on in words.
+/// Formats a number to about three significant digits with thousands separators, using words from a million
+/// on.
 fn digits(value: f64) -> String {
     if !value.is_finite() {
         return "–".to_string();
@@ -106,7 +109,7 @@ fn digits(value: f64) -> String {
     localised(apart(text))
 }
 
-/// With a comma between thousands.
+/// Inserts commas as thousands separators.
 fn apart(text: &str) -> String {
     let whole = text.find('.').unwrap_or(text.len());
     let mut apart = String::new();

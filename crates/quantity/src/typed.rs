@@ -1,60 +1,64 @@
-//! Numbers as people type them: `25,5` and `25.5`, `1 000`, `1'000`, `1.234,5`, `12k`, `3 million`, `0.5 s`.
+//! Parses numbers as people type them: `25,5` and `25.5`, `1 000`, `1'000`, `1.234,5`, `12k`, `3 million`,
+//! `0.5 s`.
 //!
-//! Half of the world sets thousands apart by the mark that begins decimals in the other half. So `1,234,567` has one
-//! reading, and `25,5` has one, but `1,234` has two. What has several readings is never guessed: whoever typed it is asked.
+//! One locale's thousands separator is another's decimal mark. `1,234,567` and `25,5` each have one reading,
+//! but `1,234` has two. The parser never guesses: it returns all readings, so that the user can be asked.
 //!
-//! A unit may stand behind a number, if it is of the kind that the [`Field`] asks for; the number is turned into the
-//! field's own unit. Letters can have two senses as well: `5 M` is five million, or five megabytes.
+//! A number may be followed by a unit of the dimension that the [`Field`] expects, and is then converted to
+//! the field's unit. Suffixes can be ambiguous too: `5 M` is five million or five megabytes.
 
 use super::Unit;
 
-/// Longest text that is read, in characters. No number that somebody means has more.
+/// Maximum length of the input, in characters. No real number is longer.
 const CHARS_MAX: usize = 60;
 
-/// What is asked for where somebody types a number.
+/// The specification of a numeric input field: its unit, its allowed values, and whether it takes only
+/// integers.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Field {
-    /// The unit of its numbers; none if they are of nothing that can be measured.
+    /// The field's unit; `None` for a plain count.
     own: Option<&'static Measure>,
-    /// That unit as it is written behind a number.
+    /// The field's unit as written after a number.
     name: String,
-    /// The words at the field, in small letters. Behind a number they say nothing new: `3 million views`.
+    /// The field's label in lower case. Its words are ignored after a number, as in `3 million views`.
     said: String,
-    /// Its numbers are whole, so that a mark between digits can't begin decimals.
+    /// Whether the field takes only integers, so that a separator between digits is read as a thousands
+    /// separator.
     is_whole: bool,
-    /// The reader's decimal mark, where it is only a guess that the numbers are whole.
+    /// The user's decimal mark, set if `is_whole` is only a guess. Input with this mark is then also read as
+    /// a decimal.
     doubted_at: Option<char>,
     least: f64,
     most: f64,
 }
 
-/// What a typed text says. Numbers are in the field's own unit.
+/// The result of parsing the text of a numeric field. Numbers are in the field's unit.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Reading {
-    /// Nothing was typed.
+    /// The input is empty.
     Nothing,
     Number(f64),
-    /// It can be read in several ways: all of them.
+    /// The input is ambiguous; holds all possible values.
     Either(Vec<f64>),
     Wrong(Wrong),
 }
 
-/// Why a text is no number that the field can take.
+/// The reason why a numeric field rejects its input.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Wrong {
     NoNumber,
-    /// What stands beside the number, and does not fit.
+    /// The text next to the number is not a unit that the field accepts.
     Unit(String),
-    /// This number is less than the field takes, or more.
+    /// The number is below the field's minimum or above its maximum.
     Range(f64),
 }
 
-/// What a page knows of a field.
+/// The current content of a numeric input field on the page.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Typed {
     Nothing,
     Number(f64),
-    /// No number yet: the text as it was typed. The field says what is wrong, or asks.
+    /// Invalid or ambiguous input, kept as typed while the field shows an error or asks the user.
     Unclear(String),
 }
 
@@ -70,9 +74,9 @@ impl From<Option<f64>> for Typed {
     }
 }
 
-/// What units are of. One is turned into another of the same kind only.
+/// The dimension of a unit. Only units of the same dimension can be converted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum Dimension {
     Time,
     Size,
     Bandwidth,
@@ -82,64 +86,64 @@ enum Kind {
     Times,
 }
 
-/// A unit: `whole` × 10^`tens` of the smallest of its kind. Tens are apart because they only move the decimal mark: so 0.07 s
-/// are 70 ms to the last digit.
+/// A unit of measurement, equal to `whole` × 10^`tens` base units. The power of ten is separate because it
+/// only shifts the decimal point, so 0.07 s converts to exactly 70 ms.
 #[derive(Debug, PartialEq)]
 struct Measure {
-    kind: Kind,
-    /// The first is the one that people are told.
+    dimension: Dimension,
+    /// The unit's accepted spellings; the first is the one shown to users.
     names: &'static [&'static str],
     whole: f64,
     tens: i32,
 }
 
-const fn measure(kind: Kind, whole: f64, tens: i32, names: &'static [&'static str]) -> Measure {
-    Measure { kind, names, whole, tens }
+const fn measure(dimension: Dimension, whole: f64, tens: i32, names: &'static [&'static str]) -> Measure {
+    Measure { dimension, names, whole, tens }
 }
 
 static MEASURES: &[Measure] = &[
-    measure(Kind::Time, 1.0, -6, &["ns"]),
-    measure(Kind::Time, 1.0, -3, &["µs", "μs", "us"]),
-    measure(Kind::Time, 1.0, 0, &["ms", "msec", "millisecond", "milliseconds"]),
-    measure(Kind::Time, 1.0, 3, &["s", "sec", "second", "seconds"]),
-    measure(Kind::Time, 6.0, 4, &["min", "m", "minute", "minutes"]),
-    measure(Kind::Time, 36.0, 5, &["h", "hour", "hours"]),
-    measure(Kind::Time, 864.0, 5, &["d", "day", "days"]),
-    measure(Kind::Size, 1.0, 0, &["bytes", "byte", "B"]),
-    measure(Kind::Size, 1.0, 3, &["kB", "k"]),
-    measure(Kind::Size, 1.0, 6, &["MB", "M"]),
-    measure(Kind::Size, 1.0, 9, &["GB", "G"]),
-    measure(Kind::Size, 1.0, 12, &["TB", "T"]),
-    measure(Kind::Size, 1.0, 15, &["PB", "P"]),
-    measure(Kind::Size, 1_024.0, 0, &["KiB"]),
-    measure(Kind::Size, 1_048_576.0, 0, &["MiB"]),
-    measure(Kind::Size, 1_073_741_824.0, 0, &["GiB"]),
-    measure(Kind::Size, 1_099_511_627_776.0, 0, &["TiB"]),
-    measure(Kind::Bandwidth, 1.0, 0, &["bit/s", "bps"]),
-    measure(Kind::Bandwidth, 1.0, 3, &["kbit/s", "kbps", "kb/s"]),
-    measure(Kind::Bandwidth, 1.0, 6, &["Mbit/s", "Mbps", "Mb/s"]),
-    measure(Kind::Bandwidth, 1.0, 9, &["Gbit/s", "Gbps", "Gb/s"]),
-    measure(Kind::Bandwidth, 1.0, 12, &["Tbit/s", "Tbps", "Tb/s"]),
-    measure(Kind::Bandwidth, 8.0, 3, &["kB/s"]),
-    measure(Kind::Bandwidth, 8.0, 6, &["MB/s", "MB per second"]),
-    measure(Kind::Bandwidth, 8.0, 9, &["GB/s", "GB per second"]),
+    measure(Dimension::Time, 1.0, -6, &["ns"]),
+    measure(Dimension::Time, 1.0, -3, &["µs", "μs", "us"]),
+    measure(Dimension::Time, 1.0, 0, &["ms", "msec", "millisecond", "milliseconds"]),
+    measure(Dimension::Time, 1.0, 3, &["s", "sec", "second", "seconds"]),
+    measure(Dimension::Time, 6.0, 4, &["min", "m", "minute", "minutes"]),
+    measure(Dimension::Time, 36.0, 5, &["h", "hour", "hours"]),
+    measure(Dimension::Time, 864.0, 5, &["d", "day", "days"]),
+    measure(Dimension::Size, 1.0, 0, &["bytes", "byte", "B"]),
+    measure(Dimension::Size, 1.0, 3, &["kB", "k"]),
+    measure(Dimension::Size, 1.0, 6, &["MB", "M"]),
+    measure(Dimension::Size, 1.0, 9, &["GB", "G"]),
+    measure(Dimension::Size, 1.0, 12, &["TB", "T"]),
+    measure(Dimension::Size, 1.0, 15, &["PB", "P"]),
+    measure(Dimension::Size, 1_024.0, 0, &["KiB"]),
+    measure(Dimension::Size, 1_048_576.0, 0, &["MiB"]),
+    measure(Dimension::Size, 1_073_741_824.0, 0, &["GiB"]),
+    measure(Dimension::Size, 1_099_511_627_776.0, 0, &["TiB"]),
+    measure(Dimension::Bandwidth, 1.0, 0, &["bit/s", "bps"]),
+    measure(Dimension::Bandwidth, 1.0, 3, &["kbit/s", "kbps", "kb/s"]),
+    measure(Dimension::Bandwidth, 1.0, 6, &["Mbit/s", "Mbps", "Mb/s"]),
+    measure(Dimension::Bandwidth, 1.0, 9, &["Gbit/s", "Gbps", "Gb/s"]),
+    measure(Dimension::Bandwidth, 1.0, 12, &["Tbit/s", "Tbps", "Tb/s"]),
+    measure(Dimension::Bandwidth, 8.0, 3, &["kB/s"]),
+    measure(Dimension::Bandwidth, 8.0, 6, &["MB/s", "MB per second"]),
+    measure(Dimension::Bandwidth, 8.0, 9, &["GB/s", "GB per second"]),
     measure(
-        Kind::Frequency,
+        Dimension::Frequency,
         1.0,
         0,
         &["/s", "a second", "per second", "rps", "qps", "tps", "/sec", "per sec"],
     ),
-    measure(Kind::Frequency, 1.0 / 60.0, 0, &["/min", "a minute", "per minute"]),
-    measure(Kind::Frequency, 1.0 / 3_600.0, 0, &["/h", "an hour", "per hour"]),
-    measure(Kind::Frequency, 1.0 / 86_400.0, 0, &["/day", "a day", "per day"]),
-    measure(Kind::Share, 1.0, 0, &["0 to", "of"]),
-    measure(Kind::Share, 1.0, -2, &["%", "percent", "per cent"]),
-    measure(Kind::Money, 1.0, 0, &["USD", "$", "US$", "dollars", "dollar"]),
-    measure(Kind::Money, 1.0, -2, &["cents", "cent", "¢"]),
-    measure(Kind::Times, 1.0, 0, &["times", "×", "x"]),
+    measure(Dimension::Frequency, 1.0 / 60.0, 0, &["/min", "a minute", "per minute"]),
+    measure(Dimension::Frequency, 1.0 / 3_600.0, 0, &["/h", "an hour", "per hour"]),
+    measure(Dimension::Frequency, 1.0 / 86_400.0, 0, &["/day", "a day", "per day"]),
+    measure(Dimension::Share, 1.0, 0, &["0 to", "of"]),
+    measure(Dimension::Share, 1.0, -2, &["%", "percent", "per cent"]),
+    measure(Dimension::Money, 1.0, 0, &["USD", "$", "US$", "dollars", "dollar"]),
+    measure(Dimension::Money, 1.0, -2, &["cents", "cent", "¢"]),
+    measure(Dimension::Times, 1.0, 0, &["times", "×", "x"]),
 ];
 
-/// Words for large numbers, by how many zeros they stand for.
+/// Words and suffixes for large numbers, each group with its power of ten.
 const SIZES: [(i32, &[&str]); 4] = [
     (3, &["k", "thousand", "Tsd"]),
     (6, &["M", "million", "millions", "Mio"]),
@@ -147,7 +151,7 @@ const SIZES: [(i32, &[&str]); 4] = [
     (12, &["T", "trillion", "trillions"]),
 ];
 
-/// Words before a number that only say that it is rounded.
+/// Words before a number that only mark it as approximate, and are ignored.
 const ROUGHLY: [&str; 11] = [
     "about",
     "around",
@@ -163,10 +167,11 @@ const ROUGHLY: [&str; 11] = [
 ];
 
 impl Field {
-    /// What is asked for in a unit that is written so: `ms`, `%`, `MB at most`, `0 to 1`, or `operations`, which are counted.
+    /// Creates a field from its unit label, such as `ms`, `%`, `MB at most` or `0 to 1`. A plain word such as
+    /// `operations` makes it an integer count.
     pub fn called(unit: &str) -> Field {
         let names = MEASURES.iter().flat_map(|one| one.names.iter().map(move |name| (*name, one)));
-        // `MB` is not the beginning of `MB/s`.
+        // `MB` must not match the start of `MB/s`.
         let ends = |rest: &str| !rest.starts_with(|letter: char| letter == '/' || letter.is_alphanumeric());
         let begins = names.filter(|(name, _)| unit.strip_prefix(name).is_some_and(ends));
         let found = begins.max_by_key(|(name, _)| name.len());
@@ -181,25 +186,26 @@ impl Field {
         }
     }
 
-    /// What is asked for in a unit of texts. `said` are the words at the field.
+    /// Creates a field for a display unit. `said` is the field's label.
     pub fn of(unit: Unit, said: &str) -> Field {
         let field = Field::called(unit.of_field().trim_start_matches('('));
         let field = Field { said: said.to_ascii_lowercase(), ..field };
         if unit == Unit::Share { field.within(0.0, 1.0) } else { field }
     }
 
-    /// Takes whole numbers only, or others too.
+    /// Sets whether the field takes only integers.
     pub fn whole(self, is_whole: bool) -> Field {
         Field { is_whole, ..self }
     }
 
-    /// For a unit that a lesson's author wrote, which may be `Sekunden` as well as `operations`. A reader whose decimals
-    /// begin with a comma is then asked about `1,500`, and one whose decimals begin with a point about `1.500`.
+    /// Makes input with the user's decimal mark ambiguous even in an integer field: `1,500` for a decimal
+    /// comma, `1.500` for a point. Use it for units written by lesson authors, where a word may be `Sekunden`
+    /// as well as `operations`.
     pub fn for_reader(self, decimal_mark: char) -> Field {
         Field { doubted_at: Some(decimal_mark), ..self }
     }
 
-    /// Takes numbers from `least` to `most`.
+    /// Restricts the field's allowed values to `least..=most`.
     pub fn within(self, least: f64, most: f64) -> Field {
         Field { least, most, ..self }
     }
@@ -208,25 +214,26 @@ impl Field {
         (self.least, self.most)
     }
 
-    /// Units that can stand behind a number here.
+    /// Returns the units that the field accepts after a number.
     pub fn units(&self) -> Vec<&'static str> {
-        let fits = |one: &&Measure| self.own.is_some_and(|own| own.kind == one.kind && !one.is_nameless());
+        let fits =
+            |one: &&Measure| self.own.is_some_and(|own| own.dimension == one.dimension && !one.is_nameless());
         MEASURES.iter().filter(fits).map(|one| one.names[0]).collect()
     }
 
-    /// A number as it was read, with all its digits and its unit. Thousands stand apart by a space, which no country reads
-    /// as a decimal mark.
+    /// Formats a parsed number with all its digits and its unit. The thousands separator is a space, which no
+    /// locale reads as a decimal mark.
     pub fn written(&self, number: f64) -> String {
         match self.own {
-            // Two digits further, without what binary fractions add.
+            // Convert to a percentage, and round away floating-point noise.
             Some(own) if own.is_nameless() => format!("{} %", exactly((number * 1e12).round() / 1e10)),
             _ => format!("{} {}", exactly(number), self.name).trim_end().to_string(),
         }
     }
 
-    /// Reads what was typed.
+    /// Parses the user's input for this field.
     pub fn read(&self, typed: &str) -> Reading {
-        let text = plain(typed);
+        let text = normalise(typed);
         if text.is_empty() {
             return Reading::Nothing;
         }
@@ -236,23 +243,23 @@ impl Field {
         };
         let mut decimals = decimals(digits);
         if self.is_whole && !self.doubted_at.is_some_and(|mark| digits.contains(mark)) {
-            // The first is the one without decimals, if there is one.
+            // The integer reading comes first, if there is one.
             decimals.truncate(1);
         }
         if decimals.is_empty() {
             return Reading::Wrong(Wrong::NoNumber);
         }
-        let senses = self.senses(&beside);
-        if senses.is_empty() {
+        let conversions = self.conversions(&beside);
+        if conversions.is_empty() {
             return Reading::Wrong(Wrong::Unit(beside));
         }
         let mut numbers: Vec<f64> = Vec::new();
         for (whole, fraction) in &decimals {
-            for sense in &senses {
-                let Some(number) = float(whole, fraction, tens + sense.tens) else {
+            for conversion in &conversions {
+                let Some(number) = float(whole, fraction, tens + conversion.tens) else {
                     return Reading::Wrong(Wrong::NoNumber);
                 };
-                let number = number * sense.times / sense.by;
+                let number = number * conversion.times / conversion.by;
                 let number = if is_negative { -number } else { number };
                 if !numbers.contains(&number) {
                     numbers.push(number);
@@ -268,30 +275,33 @@ impl Field {
         }
     }
 
-    /// Everything that a text beside a number can mean.
-    fn senses(&self, beside: &str) -> Vec<Sense> {
-        let mut senses = self.units_called(beside);
+    /// Returns every conversion that the text next to a number can mean, as a unit, a magnitude or both.
+    fn conversions(&self, beside: &str) -> Vec<Conversion> {
+        let mut conversions = self.units_called(beside);
         for (tens, names) in SIZES {
             for rest in names.iter().filter_map(|name| without(beside, name)) {
                 let units = self.units_called(rest).into_iter();
-                senses.extend(units.map(|sense| Sense { tens: sense.tens + tens, ..sense }));
+                conversions.extend(
+                    units.map(|conversion| Conversion { tens: conversion.tens + tens, ..conversion }),
+                );
             }
         }
-        senses
+        conversions
     }
 
-    fn units_called(&self, name: &str) -> Vec<Sense> {
+    fn units_called(&self, name: &str) -> Vec<Conversion> {
         if name.is_empty() {
-            return vec![Sense { times: 1.0, by: 1.0, tens: 0 }];
+            return vec![Conversion { times: 1.0, by: 1.0, tens: 0 }];
         }
         let found = measures_called(name);
         if !found.is_empty() {
             let Some(own) = self.own else { return Vec::new() };
-            let same = found.iter().filter(|one| one.kind == own.kind);
-            let sense = |one: &&Measure| Sense { times: one.whole, by: own.whole, tens: one.tens - own.tens };
-            return same.map(sense).collect();
+            let same = found.iter().filter(|one| one.dimension == own.dimension);
+            let conversion =
+                |one: &&Measure| Conversion { times: one.whole, by: own.whole, tens: one.tens - own.tens };
+            return same.map(conversion).collect();
         }
-        // `views` behind a number of views, as in `5 million views a day`.
+        // Ignore a word of the field's label, such as `views` in `5 million views a day`.
         let end = name.find(|letter: char| !letter.is_alphanumeric()).unwrap_or(name.len());
         let (word, rest) = name.split_at(end);
         let is_said = !word.is_empty()
@@ -299,8 +309,8 @@ impl Field {
                 .said
                 .split(|letter: char| !letter.is_alphanumeric())
                 .any(|said| said == word.to_ascii_lowercase());
-        // Whatever happens so often is called in many ways: `250 req/s`, `250 payments a second`.
-        let is_counted = self.own.is_some_and(|own| own.kind == Kind::Frequency)
+        // A rate can name whatever it counts: `250 req/s`, `250 payments a second`.
+        let is_counted = self.own.is_some_and(|own| own.dimension == Dimension::Frequency)
             && word.len() > 2
             && !rest.trim().is_empty()
             && !SIZES.iter().any(|(_, names)| names.iter().any(|size| size.eq_ignore_ascii_case(word)))
@@ -309,21 +319,23 @@ impl Field {
     }
 }
 
-/// What makes a typed number one of the field's own unit.
-struct Sense {
+/// The factors that convert a typed number to the field's unit.
+struct Conversion {
     times: f64,
     by: f64,
     tens: i32,
 }
 
 impl Measure {
-    /// The share itself stands alone: its names only begin what fields say of it.
+    /// Returns whether this unit is the plain fraction (0 to 1), which a field can have but a user cannot
+    /// type after a number.
     fn is_nameless(&self) -> bool {
-        self.kind == Kind::Share && self.tens == 0
+        self.dimension == Dimension::Share && self.tens == 0
     }
 }
 
-/// Those with exactly this name; else those whose name differs in large and small letters only: `mb/s` has two senses.
+/// Returns the units with exactly this name, or else those that match ignoring case. `mb/s`, for example,
+/// matches two.
 fn measures_called(name: &str) -> Vec<&'static Measure> {
     let called = |is_same: fn(&str, &str) -> bool| {
         let named = |one: &&Measure| !one.is_nameless() && one.names.iter().any(|other| is_same(other, name));
@@ -333,20 +345,21 @@ fn measures_called(name: &str) -> Vec<&'static Measure> {
     if exactly.is_empty() { called(str::eq_ignore_ascii_case) } else { exactly }
 }
 
-/// What follows on a name with which a text begins, in large or small letters.
+/// Strips the word `name` from the start of `text`, ignoring case. Returns `None` if the text does not start
+/// with it.
 fn without<'t>(text: &'t str, name: &str) -> Option<&'t str> {
     let (begin, rest) = text.split_at_checked(name.len())?;
     (begin.eq_ignore_ascii_case(name) && !rest.starts_with(char::is_alphanumeric)).then(|| rest.trim_start())
 }
 
-/// A text that has a number in it.
+/// User input split into sign, digits, exponent and unit text.
 struct Parts<'t> {
     is_negative: bool,
-    /// With the marks between them.
+    /// The digits, including any separators between them.
     digits: &'t str,
-    /// Behind an `e`.
+    /// The decimal exponent written after an `e`; zero if there is none.
     tens: i32,
-    /// What stands behind the number, then what stands before it, as `$` does.
+    /// The text after the number, followed by any text before it, such as `$`.
     beside: String,
 }
 
@@ -365,7 +378,7 @@ impl Parts<'_> {
         let end = (0..).find(|at| !goes_on(*at))?;
         let (digits, behind) = rest.split_at(end);
         let (tens, behind) = exponent(behind);
-        // Whoever rounds says so.
+        // Skip words such as "about".
         let before = ROUGHLY.iter().find_map(|word| without(before, word)).unwrap_or(before);
         let before = before.trim_start_matches(['~', '≈', '=', '.', ' ']);
         let before_sign = before.replace(['-', '+'], "");
@@ -379,7 +392,7 @@ impl Parts<'_> {
     }
 }
 
-/// The tens of `e8`, and what stands behind it.
+/// Parses a leading exponent such as `e8`, and returns it with the remaining text.
 fn exponent(text: &str) -> (i32, &str) {
     let Some(rest) = text.strip_prefix(['e', 'E']) else { return (0, text) };
     let (is_negative, rest) = match rest.strip_prefix('-') {
@@ -393,9 +406,8 @@ fn exponent(text: &str) -> (i32, &str) {
     }
 }
 
-/// The text with one kind of digits, spaces, apostrophes and signs, whatever keyboard it came from; nothing of one that is
-/// too long to be a number.
-fn plain(typed: &str) -> String {
+/// Normalises digits, spaces, apostrophes and signs from any keyboard layout, and truncates overlong input.
+fn normalise(typed: &str) -> String {
     const ZEROS: [char; 4] = ['٠', '۰', '०', '０'];
     let letter = |letter: char| match letter {
         '’' | '‘' | '´' | '`' | 'ʼ' | '٬' => '\'',
@@ -411,11 +423,12 @@ fn plain(typed: &str) -> String {
         }
     };
     let words: Vec<&str> = typed.split_whitespace().collect();
-    // One letter more than can be read is enough to say no.
+    // One character over the limit is enough to reject the input.
     words.join(" ").chars().map(letter).take(CHARS_MAX + 1).collect()
 }
 
-/// The ways to read digits with marks between them, each as whole part and decimals. Without decimals comes first.
+/// Returns the possible readings of digits with separators, each as integer and fractional part. The integer
+/// reading comes first.
 fn decimals(digits: &str) -> Vec<(String, String)> {
     let parts: Vec<&str> = digits.split(|letter: char| !letter.is_ascii_digit()).collect();
     let marks: Vec<char> = digits.chars().filter(|letter| !letter.is_ascii_digit()).collect();
@@ -432,7 +445,8 @@ fn decimals(digits: &str) -> Vec<(String, String)> {
     ways
 }
 
-/// Whether one and the same mark sets thousands apart, or as in India hundreds from the thousands on: 12,34,567.
+/// Returns whether digit groups form valid thousands with one separator throughout, in Western or Indian
+/// (12,34,567) style.
 fn are_thousands(parts: &[&str], marks: &[char]) -> bool {
     let Some((first, others)) = parts.split_first() else { return false };
     let Some((last, between)) = others.split_last() else { return true };
@@ -443,23 +457,24 @@ fn are_thousands(parts: &[&str], marks: &[char]) -> bool {
         && ((1..=3).contains(&first.len()) && lengths(3) || (1..=2).contains(&first.len()) && lengths(2))
 }
 
-/// Nothing of what is too large.
+/// Builds a float from its integer digits, fractional digits and decimal exponent. Returns `None` on
+/// overflow.
 fn float(whole: &str, fraction: &str, tens: i32) -> Option<f64> {
     let whole = whole.trim_start_matches('0');
     let whole = if whole.is_empty() { "0" } else { whole };
     let fraction = if fraction.is_empty() { "0" } else { fraction };
-    // As JSON, so that a number is the same to its last bit whether it is typed or stands in a file.
+    // Parse as JSON, so that a typed number and the same number in a file are bit-identical.
     serde_json::from_str(&format!("{whole}.{fraction}e{tens}")).ok()
 }
 
-/// All digits of a number, thousands apart.
+/// Formats a number with all its digits, with thin spaces as thousands separators.
 fn exactly(number: f64) -> String {
     const SPACE: char = '\u{202f}';
     let text = number.abs().to_string();
     let whole = text.find('.').unwrap_or(text.len());
     let mut apart = if number < 0.0 { "−".to_string() } else { String::new() };
     for (place, letter) in text.char_indices() {
-        // Four digits are read at a glance.
+        // Four-digit numbers need no separator.
         if whole > 4 && place > 0 && place < whole && (whole - place).is_multiple_of(3) {
             apart.push(SPACE);
         }

@@ -1,18 +1,19 @@
-//! Leader election (section 5.2). A term and a vote are on disk before anybody is told of them.
+//! Leader election (section 5.2). A server persists its term and vote before it sends any message that
+//! depends on them.
 
 use crate::{Election, Host, Members, Message, Raft, Record, Role, StateMachine, Synced};
 use faultline_engine::SimTime;
 
-/// Why a server does not vote for a candidate.
+/// The reason why a Raft server denies a candidate its vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Objection {
-    /// It leads, or has just heard a leader (section 6).
+    /// The server is the leader, or has recently heard from one (section 6).
     HearsLeader,
     OldTerm,
-    /// It has lost its disk, and with it the votes that it gave.
+    /// The server has lost its disk, and with it the record of its earlier votes.
     Abstains,
     HasVoted,
-    /// The election restriction of section 5.4.1.
+    /// The candidate's log is less up to date than the voter's (the election restriction, section 5.4.1).
     LogBehind,
 }
 
@@ -23,13 +24,14 @@ impl<S: StateMachine> Raft<S> {
         self.election_deadline = host.now() + timeout;
     }
 
-    /// A server that is being removed may still be needed to commit its own removal (thesis 4.2.2).
-    pub(crate) fn may_stand(&self) -> bool {
+    /// Returns whether the server may become a candidate. A server being removed may, until its removal is
+    /// committed (thesis 4.2.2).
+    pub(crate) fn may_campaign(&self) -> bool {
         let is_needed = self.voters().contains(self.id) || !self.is_change_committed();
         is_needed && !self.settings.is_appointed && self.abstains_until.is_none()
     }
 
-    /// Lets the election timer run out now, however long it still had.
+    /// Forces the election timer to expire now, if it is running.
     pub fn expire_election_timer(&mut self, host: &mut impl Host<S>) {
         if self.election_deadline().is_some() {
             self.time_out(host);
@@ -37,10 +39,10 @@ impl<S: StateMachine> Raft<S> {
     }
 
     pub(crate) fn time_out(&mut self, host: &mut impl Host<S>) {
-        self.stand(if self.settings.pre_vote { Election::PreVote } else { Election::TimedOut }, host);
+        self.campaign(if self.settings.pre_vote { Election::PreVote } else { Election::TimedOut }, host);
     }
 
-    pub(crate) fn stand(&mut self, election: Election, host: &mut impl Host<S>) {
+    pub(crate) fn campaign(&mut self, election: Election, host: &mut impl Host<S>) {
         self.reset_election_timer(host);
         self.leader = None;
         self.role = Role::Candidate { votes: Members::default(), election };
@@ -74,13 +76,14 @@ impl<S: StateMachine> Raft<S> {
         self.role = Role::Candidate { votes, election };
         if self.voters().has_majority(|server| votes.contains(server)) {
             match election {
-                Election::PreVote => self.stand(Election::TimedOut, host),
+                Election::PreVote => self.campaign(Election::TimedOut, host),
                 Election::TimedOut | Election::Transfer => self.become_leader(host),
             }
         }
     }
 
-    /// Why it would not vote for a candidate now. `last` is the term and the index of the candidate's last entry.
+    /// Returns why the server would deny a candidate its vote now, or `None` if it would grant it. `last` is
+    /// the term and index of the candidate's last entry.
     pub fn objection(
         &self,
         candidate: usize,
@@ -131,7 +134,7 @@ impl<S: StateMachine> Raft<S> {
         }
     }
 
-    /// A later term makes any server a follower (section 5.1).
+    /// Steps down to follower and adopts `term`, if it is later than the current term (section 5.1).
     pub fn see_term(&mut self, term: u32, host: &mut impl Host<S>) {
         if term > self.current_term {
             self.enter_term(term, None, host);
@@ -139,7 +142,8 @@ impl<S: StateMachine> Raft<S> {
     }
 
     fn enter_term(&mut self, term: u32, vote: Option<usize>, host: &mut impl Host<S>) {
-        // A candidate with too short a log must not keep the others from standing.
+        // Keep the election deadline, so that a candidate with an outdated log cannot stop others from
+        // campaigning.
         let deadline = (!self.is_leader()).then_some(self.election_deadline);
         self.set_term(term, vote);
         self.become_follower(None, host);
@@ -169,7 +173,7 @@ impl<S: StateMachine> Raft<S> {
         host.sync(Synced::Term { write: self.term_writes });
     }
 
-    /// Sends what had to wait for the disk.
+    /// Sends the vote requests, vote or acknowledgement that were waiting for the term to become durable.
     pub(crate) fn on_term_durable(&mut self, host: &mut impl Host<S>) {
         self.is_term_durable = true;
         match (self.role, self.voted_for()) {
@@ -184,8 +188,8 @@ impl<S: StateMachine> Raft<S> {
     }
 }
 
-/// Whether a candidate's log is at least as up to date as a voter's (section 5.4.1). Each log is given by the term and the
-/// index of its last entry.
+/// Returns whether a candidate's log is at least as up to date as a voter's (section 5.4.1). Each log is
+/// given by the term and index of its last entry.
 pub fn is_up_to_date(candidate: (u32, u64), voter: (u32, u64)) -> bool {
     candidate >= voter
 }

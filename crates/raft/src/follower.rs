@@ -1,4 +1,4 @@
-//! A follower makes its log that of the leader (section 5.3).
+//! Log replication on the follower, which makes its log match the leader's (section 5.3).
 
 use crate::{AppendEntries, Entry, Host, Log, Message, Raft, Record, Role, Snapshot, StateMachine};
 use std::rc::Rc;
@@ -14,12 +14,13 @@ impl<S: StateMachine> Raft<S> {
             return host.send(leader, Message::NewerTerm { term: self.current_term });
         }
         self.see_term(append.term, host);
-        // Two lead in one term only if voters, or whoever appoints leaders, have lost their disks.
+        // A term can have two leaders only if voters, or the service that appoints leaders, have lost their
+        // disks.
         if self.is_leader() {
             return;
         }
         (self.role, self.leader) = (Role::Follower, Some(leader));
-        self.loyal_until = host.now() + self.settings.election_timeout;
+        self.leader_trusted_until = host.now() + self.settings.election_timeout;
         self.leader_sent = self.leader_sent.max(append.sent);
         self.reset_election_timer(host);
         if let Some(hint) = self.mismatch(append) {
@@ -40,7 +41,8 @@ impl<S: StateMachine> Raft<S> {
         if has_appended { self.sync_entries(host) } else { self.acknowledge(host) }
     }
 
-    /// The consistency check. If it fails, the index after which the leader should try next, which skips a whole term.
+    /// Runs the `AppendEntries` consistency check. On failure, returns the index after which the leader
+    /// should retry, skipping the whole conflicting term.
     fn mismatch(&self, append: &AppendEntries<S>) -> Option<u64> {
         let previous = append.prev_log_index;
         if previous < self.log.snapshot_index() {
@@ -58,7 +60,8 @@ impl<S: StateMachine> Raft<S> {
         Some(hint)
     }
 
-    /// The snapshot holds only committed entries, so no commit waits for it to be on disk.
+    /// Replaces the log with the leader's snapshot. No fsync is awaited, because a snapshot holds only
+    /// committed entries.
     fn install(&mut self, snapshot: &Rc<Snapshot<S>>, host: &mut impl Host<S>) {
         let index = snapshot.last_index;
         self.log = Log::after(Rc::clone(snapshot));
@@ -67,7 +70,8 @@ impl<S: StateMachine> Raft<S> {
         host.write(Record::Snapshot(Rc::clone(snapshot)));
     }
 
-    /// Appends the entries that it lacks, in place of any that conflict with them. Returns whether there were any.
+    /// Appends the entries that the follower lacks, truncating any conflicting ones. Returns whether anything
+    /// was appended.
     fn append_new(&mut self, append: &AppendEntries<S>, host: &mut impl Host<S>) -> bool {
         let mut has_appended = false;
         for (index, entry) in (append.prev_log_index + 1..).zip(&append.entries) {
@@ -88,11 +92,11 @@ impl<S: StateMachine> Raft<S> {
         self.truncations += 1;
         self.stable_index = self.stable_index.min(last_index);
         self.verified_index = self.verified_index.min(last_index);
-        // This falls only if a majority has forgotten what it had confirmed.
+        // The commit index decreases only if a majority has lost entries that it had acknowledged.
         self.commit_index = self.commit_index.min(last_index);
     }
 
-    /// Tells the leader how much of its log is on this disk.
+    /// Acknowledges to the leader the highest index that both matches the leader's log and is durable here.
     pub(crate) fn acknowledge(&mut self, host: &mut impl Host<S>) {
         if let Some(leader) = self.leader.filter(|_| self.is_term_durable && self.role == Role::Follower) {
             let match_index = self.verified_index.min(self.stable_index);

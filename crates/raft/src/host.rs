@@ -1,25 +1,25 @@
-//! What a server needs from the process that it runs in.
+//! The interface between a Raft server and its host process: clock, network, disk and callbacks.
 
 use crate::{Members, Message, Raft, Record, StateMachine, Synced};
 use faultline_engine::{SimDuration, SimTime};
 
-/// Who must have an entry before it is committed.
+/// The set of servers that must store an entry before it is committed.
 #[derive(Clone, Copy, Debug)]
 pub enum Quorum {
     Majority,
-    /// For a group with an appointed leader: each of these servers.
+    /// Every one of these servers must store the entry; used in groups with an appointed leader.
     All(Members),
-    /// Nothing is committed for now.
+    /// No quorum is available, so nothing can be committed for now.
     Unreachable,
 }
 
 pub trait Host<S: StateMachine> {
-    /// By the server's own clock, which may run too fast or too slowly.
+    /// Returns the time on the server's own clock, which may drift.
     fn now(&self) -> SimTime;
-    /// A random number from zero to one.
+    /// Returns a uniform random number between zero and one.
     fn draw(&mut self) -> f64;
     fn send(&mut self, to: usize, message: Message<S>);
-    /// How long what was sent to a server still waits for the wire.
+    /// Returns how long the send queue to a server needs to drain.
     fn send_backlog(&mut self, _to: usize) -> SimDuration {
         SimDuration::ZERO
     }
@@ -27,13 +27,13 @@ pub trait Host<S: StateMachine> {
     fn write(&mut self, record: Record<S>);
     /// Makes all records durable, and then calls [`Raft::on_synced`] with this token.
     fn sync(&mut self, token: Synced);
-    /// The server has won. Returns the empty entry that its term begins with.
+    /// Called when the server becomes leader. Returns the no-op entry that starts its term.
     fn elected(&mut self, raft: &Raft<S>) -> S::Entry;
-    /// It was the leader, and is a follower now.
+    /// Called when the server steps down from leader to follower.
     fn deposed(&mut self, _raft: &Raft<S>) {}
-    /// It leads, and more of its log is on its own disk.
+    /// Called on the leader when more of its log has become durable locally.
     fn stored(&mut self, _raft: &Raft<S>) {}
-    /// It leads, and its commit index has risen.
+    /// Called on the leader when its commit index has advanced.
     fn committed(&mut self, _raft: &Raft<S>) {}
     fn quorum(&self) -> Quorum {
         Quorum::Majority

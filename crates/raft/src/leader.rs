@@ -1,29 +1,30 @@
-//! A leader replicates its log (section 5.3), decides what is committed (5.4.2), and can hand its role over (thesis 3.10).
+//! The leader's duties: log replication (section 5.3), commitment (5.4.2) and leadership transfer (thesis
+//! 3.10).
 
 use crate::{AppendEntries, Host, Message, Quorum, Raft, Role, StateMachine};
 use faultline_engine::SimTime;
 use std::rc::Rc;
 
-/// Entries that are under way to one follower at most.
+/// Maximum number of unacknowledged entries in flight to one follower.
 const IN_FLIGHT_MAX: u64 = 1_024;
 
-/// What a leader knows of another server.
+/// The leader's record of one follower's replication progress.
 #[derive(Clone, Copy)]
 pub(crate) struct Progress {
     match_index: u64,
     next_index: u64,
     flow: Flow,
-    /// When it last answered, and when it was last sent something.
+    /// The times of the follower's last response and of the last message sent to it.
     pub heard: SimTime,
     pub sent: SimTime,
-    /// When the latest message was sent that it has answered.
+    /// The send time of the latest message that the follower has acknowledged.
     pub acknowledged: Option<SimTime>,
     snapshot_sent: Option<SimTime>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
 enum Flow {
-    /// The leader looks for the end of what the two logs share, with one message at a time.
+    /// The leader is searching for the last entry that both logs share, one message at a time.
     Probe {
         is_waiting: bool,
     },
@@ -31,8 +32,8 @@ enum Flow {
 }
 
 impl Progress {
-    /// Of a follower that has just confirmed the whole log.
-    pub fn in_step(last_index: u64, now: SimTime) -> Progress {
+    /// Creates the progress of a follower that has just acknowledged the whole log.
+    pub fn caught_up(last_index: u64, now: SimTime) -> Progress {
         Progress {
             match_index: last_index,
             next_index: last_index + 1,
@@ -51,7 +52,7 @@ impl Progress {
             flow,
             sent: SimTime::ZERO,
             acknowledged: None,
-            ..Progress::in_step(last_index, now)
+            ..Progress::caught_up(last_index, now)
         }
     }
 
@@ -81,7 +82,7 @@ impl<S: StateMachine> Raft<S> {
         self.propose(empty, host);
     }
 
-    /// Appends an entry of this leader's term, and sends it to everybody. Returns its index.
+    /// Appends an entry in the leader's term and replicates it to all servers. Returns the entry's index.
     pub fn propose(&mut self, entry: S::Entry, host: &mut impl Host<S>) -> u64 {
         debug_assert!(self.is_leader(), "only a leader proposes");
         self.append(entry, host);
@@ -91,7 +92,7 @@ impl<S: StateMachine> Raft<S> {
         index
     }
 
-    /// How much of this leader's log a server is known to have on disk.
+    /// Returns the highest index of the leader's log that a server is known to have stored durably.
     pub fn match_index(&self, server: usize) -> u64 {
         match self.progress.get(server) {
             Some(_) if server == self.id => self.stable_index,
@@ -99,17 +100,18 @@ impl<S: StateMachine> Raft<S> {
         }
     }
 
-    /// When a server last answered this leader.
+    /// Returns the time of a server's last response to this leader.
     pub fn heard(&self, server: usize) -> Option<SimTime> {
         self.progress.get(server).map(|progress| progress.heard)
     }
 
-    /// No longer relies on what a server has confirmed.
+    /// Resets a server's match index, so that its earlier acknowledgements no longer count.
     pub fn distrust(&mut self, server: usize) {
         self.progress[server].match_index = 0;
     }
 
-    /// Sends every follower what it has room for. Those that lack the same get the same message.
+    /// Sends entries to every follower, up to its in-flight limit. Followers at the same position share one
+    /// message.
     fn replicate(&mut self, host: &mut impl Host<S>) {
         let mut last: Option<Rc<AppendEntries<S>>> = None;
         for peer in self.others() {
@@ -128,7 +130,8 @@ impl<S: StateMachine> Raft<S> {
         }
     }
 
-    /// A heartbeat carries the next entries, unless the wire is congested. Its answer shows whether earlier ones were lost.
+    /// Sends a heartbeat, with the next entries unless the link is congested. The response reveals whether
+    /// earlier entries were lost.
     pub(crate) fn send_heartbeat(&mut self, peer: usize, host: &mut impl Host<S>) {
         let entries_max = if self.is_congested(peer, host) { 0 } else { self.settings.entries_max };
         self.send_entries(peer, None, false, entries_max, host);
@@ -185,7 +188,8 @@ impl<S: StateMachine> Raft<S> {
         })
     }
 
-    /// Whether an answer of this term is for this leadership.
+    /// Steps down if a response has a later term. Returns whether this server is still the leader of the
+    /// response's term.
     fn is_answered_in(&mut self, term: u32, host: &mut impl Host<S>) -> bool {
         self.see_term(term, host);
         term == self.current_term && self.is_leader()
@@ -202,7 +206,8 @@ impl<S: StateMachine> Raft<S> {
         if !self.is_answered_in(term, host) {
             return;
         }
-        // Only an answer to an earlier leader of the same term, after lost disks, can name more.
+        // A higher index can only come from a response to an earlier leader of the same term, after disks
+        // were lost.
         let match_index = match_index.min(self.log.last_index());
         let progress = &mut self.progress[peer];
         progress.heard = host.now();
@@ -232,7 +237,7 @@ impl<S: StateMachine> Raft<S> {
         let is_congested = self.is_congested(peer, host);
         let progress = &mut self.progress[peer];
         progress.heard = now;
-        // The answer to a message that was sent before the last probe, or before a snapshot, says nothing new.
+        // Ignore a rejection of a message that was sent before the last probe or snapshot.
         let is_outdated = progress.flow != Flow::Replicate && prev_log_index + 1 != progress.next_index;
         if is_outdated
             || progress.snapshot_sent.is_some_and(|sent| now.since(sent) < patience || is_congested)
@@ -241,12 +246,13 @@ impl<S: StateMachine> Raft<S> {
         }
         progress.flow = Flow::Probe { is_waiting: false };
         progress.next_index = hint + 1;
-        // This falls only if the follower has forgotten what it had confirmed.
+        // The match index decreases only if the follower has lost entries that it had acknowledged.
         progress.match_index = progress.match_index.min(hint);
         self.replicate(host);
     }
 
-    /// Commits what a quorum has, if that ends with an entry of its own term (section 5.4.2).
+    /// Advances the commit index to the highest entry that a quorum stores, if that entry is from the
+    /// leader's own term (section 5.4.2).
     pub fn advance_commit_index(&mut self, host: &mut impl Host<S>) {
         let replicated = match host.quorum() {
             Quorum::Majority => self.reached_by_majority(|server| self.match_index(server)),
@@ -264,14 +270,14 @@ impl<S: StateMachine> Raft<S> {
         }
     }
 
-    /// The highest value that a majority of the voters has reached.
+    /// Returns the highest value of `of` that a majority of the voters has reached.
     pub(crate) fn reached_by_majority<T: Ord + Copy>(&self, of: impl Fn(usize) -> T) -> Option<T> {
         let voters = self.voters();
         voters.iter().map(&of).filter(|value| voters.has_majority(|server| of(server) >= *value)).max()
     }
 
-    /// Hands the lead to a voter as soon as that has the whole log, or gives up after an election time-out. The host should
-    /// propose nothing meanwhile.
+    /// Transfers leadership to a voter once it has the whole log, or gives up after an election timeout. The
+    /// host should propose nothing meanwhile.
     pub fn transfer_leadership(&mut self, to: usize, host: &mut impl Host<S>) {
         if self.is_leader() && to != self.id && self.voters().contains(to) {
             self.transfer = Some(Transfer { to, until: host.now() + self.settings.election_timeout });
@@ -279,7 +285,7 @@ impl<S: StateMachine> Raft<S> {
         }
     }
 
-    /// The server that it hands the lead to.
+    /// Returns the target of the leadership transfer in progress, if any.
     pub fn transferee(&self) -> Option<usize> {
         self.transfer.map(|transfer| transfer.to)
     }

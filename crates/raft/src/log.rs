@@ -6,11 +6,11 @@ use std::fmt;
 use std::rc::Rc;
 
 pub trait Entry: Clone + fmt::Debug {
-    /// The term of the leader that appended it.
+    /// Returns the term of the leader that appended the entry.
     fn term(&self) -> u32;
-    /// Its size on the wire and on disk.
+    /// Returns the entry's size in bytes, on the wire and on disk.
     fn size(&self) -> u32;
-    /// The voters from this entry on, if it changes them.
+    /// Returns the new set of voters if the entry is a membership change.
     fn voters(&self) -> Option<Members> {
         None
     }
@@ -30,24 +30,26 @@ impl<E: Entry> Entry for Rc<E> {
     }
 }
 
-/// What entries are applied to. The default is the state before the first entry.
+/// The state machine that Raft log entries are applied to. Its default value is the state before the first
+/// entry.
 pub trait StateMachine: Clone + Default {
     type Entry: Entry;
-    /// A small snapshot travels with every message that begins right after it. A large one waits until a follower needs it.
+    /// Whether snapshots are small enough to accompany every message that starts right after one. Large
+    /// snapshots are sent only when a follower needs them.
     const IS_SMALL: bool;
     fn apply(&mut self, index: u64, entry: &Self::Entry);
-    /// What it adds to the size of a message.
+    /// Returns the bytes that a snapshot of this state adds to a message.
     fn size(&self) -> u32 {
         0
     }
 }
 
-/// The state after all entries up to an index, which takes their place (section 7).
+/// The state after applying all entries up to an index, which replaces those entries (section 7).
 #[derive(Clone, Default)]
 pub struct Snapshot<S> {
     pub last_index: u64,
     pub last_term: u32,
-    /// None if they have never changed.
+    /// The voters as of the snapshot; `None` if the membership has never changed.
     pub voters: Option<Members>,
     pub state: S,
 }
@@ -61,14 +63,15 @@ impl<S> fmt::Debug for Snapshot<S> {
 #[derive(Clone)]
 pub struct Log<S: StateMachine> {
     snapshot: Rc<Snapshot<S>>,
-    /// Numbered by their index. The first page can still have some that the snapshot covers.
+    /// The log entries, by index. The first page may still hold entries that the snapshot covers.
     entries: PagedLog<S::Entry>,
-    /// The entries after the snapshot that change the voters.
+    /// The membership changes after the snapshot, each with its log index.
     changes: Vec<(u64, Members)>,
     bytes: u64,
 }
 
-/// Compaction bounds a log, and so does the number of entries that a host lets wait for their commit.
+/// Disables the paged log's size limit. A Raft log is bounded instead by compaction and by the host's limit
+/// on uncommitted entries.
 const UNBOUNDED: usize = usize::MAX / 2;
 
 impl<S: StateMachine> Default for Log<S> {
@@ -78,7 +81,7 @@ impl<S: StateMachine> Default for Log<S> {
 }
 
 impl<S: StateMachine> Log<S> {
-    /// A log without entries, which goes on after a snapshot.
+    /// Creates an empty log that continues after a snapshot.
     pub fn after(snapshot: Rc<Snapshot<S>>) -> Log<S> {
         let entries = PagedLog::starting_at(snapshot.last_index + 1, UNBOUNDED);
         Log { snapshot, entries, changes: Vec::new(), bytes: 0 }
@@ -88,7 +91,7 @@ impl<S: StateMachine> Log<S> {
         &self.snapshot
     }
 
-    /// The last index that the snapshot covers.
+    /// Returns the last index that the snapshot covers.
     pub fn snapshot_index(&self) -> u64 {
         self.snapshot.last_index
     }
@@ -101,7 +104,7 @@ impl<S: StateMachine> Log<S> {
         self.term(self.last_index()).unwrap_or(self.snapshot.last_term)
     }
 
-    /// The size of the entries after the snapshot.
+    /// Returns the total size in bytes of the entries after the snapshot.
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
@@ -110,7 +113,7 @@ impl<S: StateMachine> Log<S> {
         if index > self.snapshot_index() { self.entries.get(index) } else { None }
     }
 
-    /// The term of an entry that is kept, or of the last one in the snapshot.
+    /// Returns the term of the entry at `index`, if it is retained or is the snapshot's last entry.
     pub fn term(&self, index: u64) -> Option<u32> {
         if index == self.snapshot_index() {
             return Some(self.snapshot.last_term);
@@ -118,12 +121,12 @@ impl<S: StateMachine> Log<S> {
         self.entry(index).map(Entry::term)
     }
 
-    /// The entries that are kept after one index, up to another.
+    /// Returns the retained entries with indices greater than `after` and at most `upto`.
     pub fn between(&self, after: u64, upto: u64) -> impl Iterator<Item = &S::Entry> {
         (after.max(self.snapshot_index())..upto).map_while(|before| self.entries.get(before + 1))
     }
 
-    /// The last change of the voters, with its index.
+    /// Returns the latest membership change, with its log index.
     pub fn last_change(&self) -> Option<(u64, Members)> {
         self.changes.last().copied().or_else(|| Some((self.snapshot_index(), self.snapshot.voters?)))
     }
@@ -142,7 +145,7 @@ impl<S: StateMachine> Log<S> {
         self.entries.truncate(last_index + 1);
     }
 
-    /// Moves the entries up to an index into the snapshot.
+    /// Compacts the log by applying the entries up to `upto` to the snapshot and dropping them.
     pub fn compact(&mut self, upto: u64) {
         let (after, upto) = (self.snapshot_index(), upto.min(self.last_index()));
         if upto <= after {

@@ -1,11 +1,12 @@
-//! Who votes. A change is an entry of the log, and holds at a server as soon as that has appended it (thesis 4.1).
+//! Membership changes. A change is a log entry, and takes effect on a server as soon as it is appended there
+//! (thesis 4.1).
 //!
-//! One voter is added or removed at a time, so a majority before the change and one after it always share a server. A server
-//! that does not vote still gets all entries, which lets it catch up before it is added (thesis 4.2.1).
+//! One voter is added or removed at a time, so the majorities before and after a change always overlap. A
+//! non-voting server still receives all entries, so it can catch up before it is added (thesis 4.2.1).
 
 use crate::{Raft, StateMachine};
 
-/// Some servers of a group, one bit each.
+/// A set of servers of a Raft group, as a bit mask.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Members(pub u32);
 
@@ -34,7 +35,7 @@ impl Members {
         (0..(u32::BITS - self.0.leading_zeros()) as usize).filter(move |server| self.contains(*server))
     }
 
-    /// Whether something is true of more than half of them.
+    /// Returns whether `agrees` holds for more than half of the servers in this set.
     pub fn has_majority(self, agrees: impl Fn(usize) -> bool) -> bool {
         2 * self.iter().filter(|server| agrees(*server)).count() > self.count()
     }
@@ -45,13 +46,14 @@ impl<S: StateMachine> Raft<S> {
         self.log.last_change().map_or(Members::all(self.settings.servers), |(_, voters)| voters)
     }
 
-    /// Whether the last change of the voters is known to be committed.
+    /// Returns whether the latest membership change is known to be committed.
     pub(crate) fn is_change_committed(&self) -> bool {
         self.log.last_change().is_none_or(|(index, _)| index <= self.commit_index)
     }
 
-    /// The voters of the next step towards the wanted ones, if this leader may propose a step now. It must have committed an
-    /// entry of its own term, or two leaders could make changes whose majorities do not meet.
+    /// Returns the next single-server membership change towards `wanted`, if the leader may propose one now.
+    /// It must first have committed an entry of its own term; otherwise two leaders could make changes whose
+    /// majorities do not overlap.
     pub fn next_voters(&self, wanted: Members) -> Option<Members> {
         if !self.is_settled() || !self.is_change_committed() {
             return None;

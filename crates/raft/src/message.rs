@@ -1,20 +1,21 @@
-//! What the servers of a group send each other.
+//! The messages that the servers of a Raft group exchange.
 
 use crate::{Entry, Snapshot, StateMachine};
 use faultline_engine::SimTime;
 use std::rc::Rc;
 
-/// Why a vote is asked for.
+/// The type of election for which a vote is requested.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Election {
-    /// To learn whether it would win. No term or vote changes.
+    /// A pre-vote, which tests whether the server would win without changing any term or vote.
     PreVote,
     TimedOut,
-    /// The leader has asked for it, so servers that hear that leader vote all the same.
+    /// An election requested by the leader for a leadership transfer. Servers vote even though they still
+    /// hear from that leader.
     Transfer,
 }
 
-/// Entries for a follower. Without any, it is a heartbeat.
+/// The leader's request to append entries to a follower's log. With no entries, it is a heartbeat.
 #[derive(Clone, Debug)]
 pub struct AppendEntries<S: StateMachine> {
     pub term: u32,
@@ -22,10 +23,11 @@ pub struct AppendEntries<S: StateMachine> {
     pub prev_log_term: u32,
     pub entries: Vec<S::Entry>,
     pub leader_commit: u64,
-    /// The last index of the leader's snapshot. If that is `prev_log_index`, the snapshot itself may come along.
+    /// The last index of the leader's snapshot. If it equals `prev_log_index`, the message may include the
+    /// snapshot.
     pub snapshot_index: u64,
     pub snapshot: Option<Rc<Snapshot<S>>>,
-    /// By the leader's clock.
+    /// The send time on the leader's clock, which the response echoes.
     pub sent: SimTime,
 }
 
@@ -42,23 +44,25 @@ pub enum Message<S: StateMachine> {
         is_pre_vote: bool,
     },
     AppendEntries(Rc<AppendEntries<S>>),
-    /// The follower has the leader's log up to an index, and has heard what that `sent` at this time.
+    /// A successful `AppendEntries` response: the follower matches the leader up to `match_index`. `sent`
+    /// echoes the leader's latest send time.
     Appended {
         term: u32,
         match_index: u64,
         sent: SimTime,
     },
-    /// The follower lacks the entry at `prev_log_index`. The leader should go on after `hint`.
+    /// A failed `AppendEntries` response: the follower lacks the entry at `prev_log_index`. The leader should
+    /// retry after index `hint`.
     Rejected {
         term: u32,
         prev_log_index: u64,
         hint: u64,
     },
-    /// The leader asks a follower that has its whole log to stand at once.
+    /// The leader tells a fully caught-up follower to start an election at once, to transfer leadership.
     TimeoutNow {
         term: u32,
     },
-    /// The answer to a message of an earlier term.
+    /// The response to a message with a stale term, carrying the current term.
     NewerTerm {
         term: u32,
     },
@@ -71,7 +75,7 @@ impl<S: StateMachine> Message<S> {
         append.entries.iter().map(Entry::size).chain(snapshot).fold(48, u32::saturating_add)
     }
 
-    /// The entries that it carries.
+    /// Returns the log entries that the message carries.
     pub fn entries(&self) -> &[S::Entry] {
         if let Message::AppendEntries(append) = self { &append.entries } else { &[] }
     }

@@ -1,4 +1,4 @@
-//! One server: its state (figure 2), its start, its timers, and who handles which message.
+//! A Raft server: its state (figure 2), startup, timers and message dispatch.
 
 use crate::leader::{Progress, Transfer};
 use crate::{Durable, Election, Host, Log, Members, Message, Record, Settings, StateMachine, Synced};
@@ -22,35 +22,37 @@ pub struct Raft<S: StateMachine> {
     pub(crate) commit_index: u64,
     pub(crate) leader: Option<usize>,
     pub(crate) election_deadline: SimTime,
-    /// One election time-out after it last heard a leader.
-    pub(crate) loyal_until: SimTime,
-    /// It has lost its disk, and votes again then at the latest.
+    /// One election timeout after the last message from a leader. Until then, the server assumes that the
+    /// leader is alive.
+    pub(crate) leader_trusted_until: SimTime,
+    /// After a disk loss, the latest time at which the server resumes voting; otherwise `None`.
     pub(crate) abstains_until: Option<SimTime>,
 
-    /// How often the term and the vote were written, and whether the last write is durable.
+    /// The number of writes of term and vote, and whether the last write is durable.
     pub(crate) term_writes: u32,
     pub(crate) is_term_durable: bool,
-    /// The log is on disk up to here.
+    /// The highest log index that is durable on this server's disk.
     pub(crate) stable_index: u64,
     pub(crate) truncations: u32,
 
-    // As a follower, in this term.
-    /// The log is known to be the leader's up to here.
+    // Follower state, valid for the current term.
+    /// The highest index up to which this log is known to match the leader's.
     pub(crate) verified_index: u64,
-    /// When the leader sent the latest message that has arrived.
+    /// The send time, on the leader's clock, of the latest message received from the leader.
     pub(crate) leader_sent: SimTime,
 
-    // As a leader.
+    // Leader state.
     pub(crate) progress: Vec<Progress>,
-    /// The index of the empty entry that its term began with.
+    /// The index of the no-op entry that began this leader's term.
     pub(crate) term_start: u64,
     pub(crate) transfer: Option<Transfer>,
-    /// It has asked another to stand, whose voters will not wait for the lease to end.
+    /// Whether the leader has sent `TimeoutNow`. That voids its lease, because voters in a transfer do not
+    /// wait for the lease to expire.
     pub(crate) has_given_up_lease: bool,
 }
 
 impl<S: StateMachine> Raft<S> {
-    /// A server that has nothing. It does nothing before [`Raft::start`] or [`Raft::bootstrap`].
+    /// Creates a server with empty state. It stays inactive until [`Raft::start`] or [`Raft::bootstrap`].
     pub fn new(settings: Settings, id: usize) -> Raft<S> {
         Raft {
             settings,
@@ -62,7 +64,7 @@ impl<S: StateMachine> Raft<S> {
             commit_index: 0,
             leader: None,
             election_deadline: SimTime::ZERO,
-            loyal_until: SimTime::ZERO,
+            leader_trusted_until: SimTime::ZERO,
             abstains_until: None,
             term_writes: 0,
             is_term_durable: true,
@@ -77,7 +79,7 @@ impl<S: StateMachine> Raft<S> {
         }
     }
 
-    /// Takes what its disk has. What its state machine has applied is known to be committed.
+    /// Restores the server's state from disk. Entries up to `last_applied` are known to be committed.
     pub fn recover(&mut self, disk: &Durable<S>, last_applied: u64) {
         (self.current_term, self.voted_for) = (disk.current_term, disk.voted_for);
         self.log = disk.log.clone();
@@ -85,14 +87,15 @@ impl<S: StateMachine> Raft<S> {
         self.commit_index = last_applied.clamp(self.log.snapshot_index(), self.stable_index);
     }
 
-    /// In a new group, the first server stands at once. So does the only server of any group.
+    /// Starts the server as a follower. The first server of a new group, and the only server of any group,
+    /// starts an election at once.
     pub fn start(&mut self, is_new_group: bool, host: &mut impl Host<S>) {
         let timeout = self.settings.election_timeout;
         if !is_new_group && self.current_term == 0 {
             self.abstains_until = Some(host.now() + SimDuration(timeout.0 * self.settings.abstention));
         }
         if !is_new_group && self.settings.leases {
-            self.loyal_until = host.now() + timeout;
+            self.leader_trusted_until = host.now() + timeout;
         }
         self.reset_election_timer(host);
         if !self.settings.is_appointed && (self.settings.servers == 1 || is_new_group && self.id == 0) {
@@ -100,25 +103,27 @@ impl<S: StateMachine> Raft<S> {
         }
     }
 
-    /// Starts in a group that has been running for a while: the first server leads term 1. Returns what the disk has of that.
+    /// Starts the server in an established group, in which server 0 leads term 1. Returns the record to
+    /// preload on disk.
     pub fn bootstrap(&mut self, host: &mut impl Host<S>) -> Record<S> {
         let now = host.now();
         (self.current_term, self.voted_for, self.leader) = (1, Some(0), Some(0));
-        self.loyal_until = now + self.settings.election_timeout;
+        self.leader_trusted_until = now + self.settings.election_timeout;
         self.reset_election_timer(host);
         if self.id == 0 {
             self.role = Role::Leader;
-            self.progress = vec![Progress::in_step(0, now); self.settings.servers];
+            self.progress = vec![Progress::caught_up(0, now); self.settings.servers];
         }
         Record::Term { current_term: 1, voted_for: Some(0) }
     }
 
-    /// Takes an entry that all servers of such a group have committed before the run. Returns what the disk has of it.
+    /// Adds an entry that a bootstrapped group committed before the run. Returns the record to preload on
+    /// disk.
     pub fn preload(&mut self, entry: S::Entry, now: SimTime) -> Record<S> {
         self.log.push(entry.clone());
         let index = self.log.last_index();
         (self.commit_index, self.stable_index, self.verified_index) = (index, index, index);
-        self.progress.fill(Progress::in_step(index, now));
+        self.progress.fill(Progress::caught_up(index, now));
         Record::Entry { index, entry }
     }
 
@@ -138,7 +143,8 @@ impl<S: StateMachine> Raft<S> {
         self.role == Role::Leader
     }
 
-    /// Whether it leads and has committed an entry of its own term. Only then does it know all that is committed (section 8).
+    /// Returns whether the server is the leader and has committed an entry of its own term. Only then does it
+    /// know every committed entry (section 8).
     pub fn is_settled(&self) -> bool {
         self.is_leader() && self.commit_index >= self.term_start
     }
@@ -147,7 +153,7 @@ impl<S: StateMachine> Raft<S> {
         self.current_term
     }
 
-    /// The index of the entry that it last began to lead with.
+    /// Returns the index of the no-op entry that began this server's latest term as leader.
     pub fn term_start(&self) -> u64 {
         self.term_start
     }
@@ -164,37 +170,38 @@ impl<S: StateMachine> Raft<S> {
         self.commit_index
     }
 
-    /// The last index that is on its own disk.
+    /// Returns the highest log index that is durable on this server's disk.
     pub fn stable_index(&self) -> u64 {
         self.stable_index
     }
 
-    /// The leader of its term, if it knows one.
+    /// Returns the leader of the current term, if known.
     pub fn leader(&self) -> Option<usize> {
         self.leader
     }
 
-    /// Whether it leads, or has heard a leader within the shortest election time-out.
+    /// Returns whether the server is the leader, or has heard from one within the minimum election timeout.
     pub fn hears_leader(&self, now: SimTime) -> bool {
-        self.is_leader() || now < self.loyal_until
+        self.is_leader() || now < self.leader_trusted_until
     }
 
-    /// Whether it has begun a term, and voted for itself.
+    /// Returns whether the server is a candidate in a real election, as opposed to a pre-vote.
     pub fn is_candidate(&self) -> bool {
         matches!(self.role(), Role::Candidate { election, .. } if election != Election::PreVote)
     }
 
-    /// Whether it has lost its disk, and does not vote yet.
+    /// Returns whether the server is abstaining from votes because it lost its disk.
     pub fn abstains(&self) -> bool {
         self.abstains_until.is_some()
     }
 
-    /// When it stands for election, unless it hears a leader first. None if it leads or may not stand.
+    /// Returns the time at which the server starts an election unless it hears from a leader. `None` if it is
+    /// the leader or may not campaign.
     pub fn election_deadline(&self) -> Option<SimTime> {
-        (!self.is_leader() && self.may_stand()).then_some(self.election_deadline)
+        (!self.is_leader() && self.may_campaign()).then_some(self.election_deadline)
     }
 
-    /// How long a host may wait with the next [`Raft::on_tick`] if every timer is to run out on time.
+    /// Returns how long the host may wait before the next [`Raft::on_tick`] without any timer firing late.
     pub fn next_tick(&self, now: SimTime) -> SimDuration {
         let heartbeat = self.settings.heartbeat;
         let due = match self.is_leader() {
@@ -238,8 +245,8 @@ impl<S: StateMachine> Raft<S> {
                 self.on_rejected(from, term, prev_log_index, hint, host);
             }
             Message::TimeoutNow { term } => {
-                if term == self.current_term && self.leader == Some(from) && self.may_stand() {
-                    self.stand(Election::Transfer, host);
+                if term == self.current_term && self.leader == Some(from) && self.may_campaign() {
+                    self.campaign(Election::Transfer, host);
                 }
             }
             Message::NewerTerm { term } => self.see_term(term, host),

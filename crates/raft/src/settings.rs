@@ -1,36 +1,41 @@
-//! What all servers of a group are set up with.
+//! The configuration shared by all servers of a Raft group.
 
 use faultline_engine::SimDuration;
 
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
-    /// Servers are numbered from zero. All of them get entries, and at first all of them vote.
+    /// Number of servers, with ids from zero. All receive entries, and initially all vote.
     pub servers: usize,
-    /// The shortest election time-out.
+    /// The minimum election timeout.
     pub election_timeout: SimDuration,
-    /// Each time-out is longer by a random share of itself, up to this one.
+    /// Election timeout randomisation: each timeout is extended by a random fraction of the minimum, up to
+    /// this value.
     pub election_spread: f64,
     pub heartbeat: SimDuration,
-    /// A server asks whether it would win before it raises its term.
+    /// Enables pre-vote: a server checks that it could win before incrementing its term.
     pub pre_vote: bool,
-    /// A leader that hears no majority steps down, and a server that hears a leader gives no vote.
+    /// Enables check-quorum: a leader that hears from no majority steps down, and a server that hears from a
+    /// leader denies votes.
     pub check_quorum: bool,
-    /// Servers keep the promise that a lease rests on: no vote for an election time-out after a leader's message or a restart.
+    /// Enables leader leases: a server denies votes for one election timeout after a leader's message or a
+    /// restart.
     pub leases: bool,
-    /// Without it, a server confirms entries that are in its memory only. Terms and votes are always synced.
+    /// Whether entries are fsynced before they are acknowledged. Terms and votes are always synced.
     pub syncs_entries: bool,
-    /// Something outside names the leader of each term, and nobody stands for election.
+    /// Whether an external service appoints each term's leader, in which case there are no elections.
     pub is_appointed: bool,
-    /// A server that has lost its disk waits so many election time-outs for a leader, and then votes all the same.
+    /// Number of election timeouts that a server with a lost disk waits for a leader before it votes anyway.
     pub abstention: u64,
-    /// Entries in one message at most.
+    /// Maximum number of entries per `AppendEntries` message.
     pub entries_max: u64,
-    /// The mistake of figure 8: a leader commits an entry of an earlier term because a majority has it.
+    /// Enables the bug of the Raft paper's figure 8: a leader commits an entry of an earlier term because a
+    /// majority stores it.
     pub counts_old_terms: bool,
 }
 
 impl Settings {
-    /// With pre-vote and check-quorum, and time-outs up to twice the shortest.
+    /// Creates settings with pre-vote and check-quorum enabled, and election timeouts of up to twice the
+    /// minimum.
     pub fn new(servers: usize, election_timeout: SimDuration, heartbeat: SimDuration) -> Settings {
         Settings {
             servers,

@@ -1,4 +1,4 @@
-//! What a server keeps on its disk: the persistent state of figure 2.
+//! A Raft server's durable state: the persistent state of figure 2.
 
 use crate::{Log, Snapshot, StateMachine};
 use std::rc::Rc;
@@ -9,7 +9,7 @@ pub enum Record<S: StateMachine> {
         current_term: u32,
         voted_for: Option<u16>,
     },
-    /// It replaces the entries from its index on.
+    /// A log entry, which replaces any stored entries at or after its index.
     Entry {
         index: u64,
         entry: S::Entry,
@@ -22,7 +22,7 @@ pub enum Record<S: StateMachine> {
     Snapshot(Rc<Snapshot<S>>),
 }
 
-/// What a server finds on its disk when it starts.
+/// The durable state that a Raft server recovers from: term, vote and log.
 #[derive(Clone, Default)]
 pub struct Durable<S: StateMachine> {
     pub current_term: u32,
@@ -47,17 +47,18 @@ impl<S: StateMachine> Durable<S> {
         }
     }
 
-    /// Whether nothing was ever written, or the disk was lost.
+    /// Returns whether the disk is blank, because nothing was ever written or the disk was lost.
     pub fn is_empty(&self) -> bool {
         self.current_term == 0
     }
 }
 
-/// What an fsync has made durable.
+/// The token of a completed fsync, which identifies the state that became durable.
 #[derive(Clone, Copy, Debug)]
 pub enum Synced {
-    /// The term and the vote, as they were written for the `write`-th time.
+    /// The term and vote of write number `write` are durable.
     Term { write: u32 },
-    /// The entries up to an index, unless the log has been truncated again since.
+    /// The entries up to `index` are durable, unless the log has been truncated since the fsync was
+    /// requested.
     Entries { index: u64, truncations: u32 },
 }

@@ -1,10 +1,10 @@
-//! A bound on a measured figure. The checks of a scenario, the goals of a challenge and the requirements of an interview
-//! convert to it. What it means that a run has no such figure is for each of them to say.
+//! A bound on a metric, shared by scenario checks, challenge goals and interview requirements. Each of them
+//! decides what a missing metric means.
 
 use faultline_quantity::Unit;
 use faultline_texts::text;
 
-/// An inclusive limit.
+/// An inclusive upper or lower limit on a metric.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Bound {
     AtMost(f64),
@@ -21,7 +21,8 @@ impl Bound {
         self.slack(found) >= 0.0
     }
 
-    /// How far a figure is within the bound, in the figure's unit; negative if it is outside.
+    /// Returns the margin by which a value meets the bound, in the value's unit; negative if it violates the
+    /// bound.
     pub fn slack(self, found: f64) -> f64 {
         match self {
             Bound::AtMost(limit) => limit - found,
@@ -29,7 +30,7 @@ impl Bound {
         }
     }
 
-    /// Such as `at least 99 %`, in the reader's language.
+    /// Formats the bound in the user's language, such as `at least 99 %`.
     pub fn written(self, unit: Unit) -> String {
         match self {
             Bound::AtMost(limit) => text!("challenge.at-most", number = unit.written(limit)),

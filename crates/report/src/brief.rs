@@ -4,10 +4,10 @@ use super::run_report::{ClusterReport, RunReport};
 use super::table::{fault_line, ran};
 use super::verdict::Verdict;
 use faultline_measure::written::{decimals, whole};
-use faultline_session::ending::{Came, Ending};
+use faultline_session::ending::{DesignResult, Ending};
 use faultline_texts::text;
 
-/// `ending` is that of the session which the report is of.
+/// Formats the short terminal summary of a run. `report` and `ending` must come from the same session.
 pub fn text(report: &RunReport, ending: &Ending) -> String {
     let mut lines = vec![format!("{} ({}), seed {}", report.title, report.scenario, report.seed)];
     let count = |verdict| report.checks.iter().filter(|check| check.verdict == verdict).count();
@@ -32,7 +32,7 @@ pub fn text(report: &RunReport, ending: &Ending) -> String {
     lines.join("\n") + "\n"
 }
 
-fn answers(cluster: &ClusterReport, came: &Came) -> [(&'static str, String); 4] {
+fn answers(cluster: &ClusterReport, came: &DesignResult) -> [(&'static str, String); 4] {
     let [share, lost, old, usd] = &came.cells;
     let mut answered = text!("report.brief.answered", share, requests = whole(cluster.operations.invoked));
     let failures = cluster.causes.iter().filter(|cause| cause.cause != text!("said.cause.condition_failed"));
@@ -55,7 +55,7 @@ fn answers(cluster: &ClusterReport, came: &Came) -> [(&'static str, String); 4] 
     ]
 }
 
-/// Without the marks of bold words.
+/// Removes the `**` bold markers from a sentence.
 fn plain(sentence: &str) -> String {
     sentence.replace("**", "")
 }

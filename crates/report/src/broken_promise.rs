@@ -1,7 +1,7 @@
-//! Which of its own promises a finished run broke, and why its requests failed.
+//! Finds the promise that a finished run broke, and the reason why its requests failed.
 
-use super::promises::{Standing, applies};
-use super::space_time::of_run::Told;
+use super::promises::{PromiseStatus, applies};
+use super::space_time::of_run::Explanation;
 use super::space_time::of_turn;
 use faultline_cluster::blame::Blamed;
 use faultline_scenario::promise::Promise;
@@ -13,16 +13,17 @@ use faultline_texts::text;
 pub struct BrokenPromise {
     pub cluster: usize,
     pub promise: Promise,
-    /// The promise, what was found, and the root cause if requests waited or failed.
+    /// A description of the violated guarantee and the measured value, with the root cause if requests waited
+    /// or failed.
     pub said: String,
 }
 
-/// One cluster, or all.
+/// Returns the selected cluster's index, or all cluster indexes if `only` is `None`.
 pub fn clusters(session: &Session, only: Option<usize>) -> impl Iterator<Item = usize> + use<> {
     (0..session.clusters().len()).filter(move |cluster| only.is_none_or(|only| only == *cluster))
 }
 
-/// The first promise among the scenario's checks that a cluster broke.
+/// Returns the first guarantee among the scenario's checks that a cluster violated.
 pub fn first_broken(session: &Session, only: Option<usize>) -> Option<BrokenPromise> {
     let scenario = session.scenario();
     let checks = &scenario.checks;
@@ -37,7 +38,8 @@ pub fn first_broken(session: &Session, only: Option<usize>) -> Option<BrokenProm
     clusters(session, only).find_map(|cluster| {
         let run = &session.clusters()[cluster];
         let fitting = promises.iter().filter(|promise| applies(**promise, &run.blueprint().design, scenario));
-        let mut standings = fitting.map(|promise| (*promise, Standing::of(*promise, run, session.script())));
+        let mut standings =
+            fitting.map(|promise| (*promise, PromiseStatus::of(*promise, run, session.script())));
         let (promise, standing) = standings.find(|(_, standing)| standing.is_broken)?;
         let mut said =
             text!("explain.broken", design = run.name(), promise = promise.describe(), found = standing.said);
@@ -52,8 +54,9 @@ pub fn first_broken(session: &Session, only: Option<usize>) -> Option<BrokenProm
     })
 }
 
-/// The first requests that failed for the main cause; none if too few failed to be told.
-pub fn look_at_failures(session: &Session, cluster: usize) -> Option<Told> {
+/// Returns a diagram of the first requests that failed for the main root cause, or `None` if the narration
+/// reports no failures.
+pub fn look_at_failures(session: &Session, cluster: usize) -> Option<Explanation> {
     let run = &session.clusters()[cluster];
     let of_failures =
         |line: &&Line| line.cluster == Some(cluster as u8) && line.evidence == Some(Evidence::Failures);

@@ -1,12 +1,11 @@
-//! Charts of a run's series.
+//! Draws charts of a run's time series.
 //!
-//! One piece of code for every place that a chart is drawn at: a canvas of the
-//! page, an SVG file of a report. It is generic over the drawing backend, and
-//! takes colours and density from outside.
+//! The code is generic over the drawing backend, so it serves both the page's canvas and a report's SVG
+//! files. The caller supplies colours and pixel density.
 //!
-//! Clusters are told apart by colour and by dashes, and named at the right end
-//! of their lines. There is no minor grid. Text is never measured: backends
-//! differ in how they would, and the page's would need inline styles.
+//! Clusters differ by colour and dash pattern, and are labelled at the right end of their lines. There is no
+//! minor grid. Text is never measured, because backends would disagree and the page's would need inline
+//! styles.
 
 use faultline_engine::order::{key_of_signed, places_by};
 use faultline_session::frame::SeriesPoint;
@@ -16,24 +15,25 @@ use plotters::coord::types::RangedCoordf64;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
-/// What one chart shows.
+/// The metric that a chart shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Measure {
-    /// Operations asked for and operations that succeeded, per second.
+    /// Operations invoked and operations that succeeded, per second.
     Goodput,
     ReadLatency,
     WriteLatency,
     StaleReads,
-    /// Of the replica that is farthest behind.
+    /// Replication lag of the replica that is farthest behind.
     Lag,
-    /// Of a counting service: views in its log that no worker has counted, and views taken that are not stored.
+    /// The video views in the event log that no worker has counted. `Missing` is the acknowledged views not
+    /// yet stored.
     LogLag,
     Missing,
     Cost,
 }
 
 impl Measure {
-    /// In the order in which reports show them.
+    /// All chart metrics, in report order.
     pub const ALL: [Measure; 8] = [
         Measure::Goodput,
         Measure::ReadLatency,
@@ -45,12 +45,12 @@ impl Measure {
         Measure::Cost,
     ];
 
-    /// What only a counting service has.
+    /// Returns whether the metric exists only for a service that counts video views.
     pub fn is_of_service(self) -> bool {
         matches!(self, Measure::LogLag | Measure::Missing)
     }
 
-    /// As files are called.
+    /// Returns the chart's file name, without the extension.
     pub fn name(self) -> &'static str {
         match self {
             Measure::Goodput => "goodput",
@@ -64,7 +64,7 @@ impl Measure {
         }
     }
 
-    /// As figures in texts ask for it (`learn::figure`), in whatever language the page speaks.
+    /// Returns the language-independent name by which embedded figures (`learn::figure`) select the chart.
     pub fn asked_as(self) -> &'static str {
         match self {
             Measure::Goodput => "Goodput",
@@ -91,7 +91,7 @@ impl Measure {
         }
     }
 
-    /// The unit of its vertical axis, and what else the reader needs.
+    /// Returns the caption for the chart's vertical axis, including its unit.
     pub fn unit(self) -> &'static str {
         match self {
             Measure::Goodput => text!("measure.unit.operations"),
@@ -107,7 +107,7 @@ impl Measure {
         matches!(self, Measure::ReadLatency | Measure::WriteLatency | Measure::Lag)
     }
 
-    /// The main value of one bucket; NaN where there was none.
+    /// Returns the metric's main value in one time bucket, or NaN if there is no data.
     pub fn value(self, point: &SeriesPoint) -> f32 {
         match self {
             Measure::Goodput => point.goodput,
@@ -121,7 +121,7 @@ impl Measure {
         }
     }
 
-    /// A second value, drawn faintly.
+    /// Returns the secondary value that is drawn faintly: the median, for latency charts.
     fn faint_value(self, point: &SeriesPoint) -> Option<f32> {
         match self {
             Measure::ReadLatency => Some(point.read_ms_p50),
@@ -131,32 +131,32 @@ impl Measure {
     }
 }
 
-/// One cluster's line.
+/// One cluster's line in a chart.
 #[derive(Clone, Copy)]
 pub struct ChartCluster<'a> {
-    /// A few letters.
+    /// A short label for the line, a few characters long.
     pub label: &'a str,
-    /// Which of [`Look::lines`] it has.
+    /// The line's colour, as an index into [`Look::lines`].
     pub hue: usize,
     pub points: &'a [SeriesPoint],
 }
 
-/// Everything that one chart needs to know.
+/// The input data for drawing one chart.
 pub struct Chart<'a> {
     pub measure: Measure,
     pub clusters: &'a [ChartCluster<'a>],
-    /// Simulated width of one point, in ns.
+    /// The simulated time that one data point covers, in ns.
     pub bucket_ns: u64,
-    /// The axis runs from 0 to here.
+    /// The end of the time axis in ns. The axis starts at 0.
     pub end_ns: u64,
-    /// When faults acted.
+    /// The time ranges during which faults were active, in ns.
     pub bands_ns: &'a [(u64, u64)],
 }
 
-/// A colour without transparency.
+/// An opaque RGB colour.
 pub type Rgb = (u8, u8, u8);
 
-/// Colours, letters, density.
+/// A chart's visual style: colours, font and pixel density.
 pub struct Look {
     pub background: Rgb,
     pub lines: [Rgb; 4],
@@ -167,21 +167,21 @@ pub struct Look {
     pub band: Rgb,
     pub bad: Rgb,
     pub font: &'static str,
-    /// Backend pixels for each pixel that the reader sees.
+    /// Pixels of the drawing surface per displayed pixel.
     pub density: f64,
 }
 
-/// What went wrong is the backend's.
+/// The result of drawing a chart. Errors come from the drawing backend.
 pub type DrawResult<DB> = Result<(), DrawingAreaErrorKind<<DB as DrawingBackend>::ErrorType>>;
 
 type Plane<'a, DB> = ChartContext<'a, DB, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
 
-/// Dashes of the first, second … cluster: length and gap.
+/// The dash length and gap of each cluster's line; `None` is a solid line.
 const DASHES: [Option<(i32, i32)>; 4] = [None, Some((6, 3)), Some((2, 3)), Some((10, 4))];
-/// How much of the time axis a value without neighbours is drawn over.
+/// The fraction of the time axis over which an isolated data point is drawn.
 const LONE_POINT_SHARE: f64 = 0.015;
 const TEXT_SIZE: f64 = 10.5;
-/// Room for the numbers of the axis, and for the names of clusters: no line runs through either.
+/// Widths reserved for the axis numbers and the cluster labels, so that no line crosses them.
 const NUMBERS_WIDTH: f64 = 36.0;
 const NAMES_WIDTH: f64 = 46.0;
 
@@ -261,14 +261,14 @@ pub fn draw<DB: DrawingBackend>(
     Ok(())
 }
 
-/// Writes what a chart shows over an area of its own, above it.
+/// Draws a chart's title in a separate area above the chart.
 pub fn title<DB: DrawingBackend>(area: &DrawingArea<DB, Shift>, text: &str, look: &Look) -> DrawResult<DB> {
     area.fill(&colour(look.background))?;
     let at = (2.0 * look.density) as i32;
     write(area, look, text, (at, at * 2), look.ink, VPos::Top)
 }
 
-/// The vertical axis. On a logarithmic one values are powers of ten.
+/// A chart's vertical axis. On a logarithmic axis, coordinates are base-10 exponents.
 struct Axis {
     is_logarithmic: bool,
     low: f64,
@@ -290,7 +290,7 @@ impl Axis {
             let (low, high) = finite
                 .filter(|value| *value > 0.0)
                 .fold((f64::MAX, 0.0_f64), |(low, high), value| (low.min(value), high.max(value)));
-            // Lag below a millisecond is none; latencies have a floor of their own.
+            // Lag below a millisecond counts as none; latencies have a lower floor.
             let floor = if measure == Measure::Lag { 1.0 } else { 0.01 };
             let low = if high > 0.0 { libm::floor(libm::log10(low.max(floor))) } else { 0.0 };
             let high = if high > 0.0 { libm::ceil(libm::log10(high)) } else { 2.0 }.max(low + 1.0);
@@ -317,7 +317,7 @@ impl Axis {
     }
 }
 
-/// Unbroken runs of points: a line stops where there was no value.
+/// Splits a series into contiguous line segments, breaking wherever a bucket has no value.
 fn runs(
     chart: &Chart<'_>,
     points: &[SeriesPoint],
@@ -377,12 +377,13 @@ fn line<DB: DrawingBackend>(
     Ok(())
 }
 
-/// Acknowledged writes that were found lost in these buckets.
+/// Returns the total number of acknowledged writes lost in the given time buckets.
 pub fn lost_in(points: &[SeriesPoint]) -> u64 {
     points.iter().map(|point| point.lost_writes as u64).sum()
 }
 
-/// The sum of lost writes so far, from the first one on. It only rises, since what is lost stays lost.
+/// Returns the line of cumulative lost writes, starting at the first loss. It never falls, because a loss is
+/// permanent.
 fn lost_so_far(chart: &Chart<'_>, points: &[SeriesPoint], axis: &Axis) -> Vec<Vec<(f64, f64)>> {
     let mut sum = 0.0;
     let mut sums = runs(chart, points, axis, |point| {
@@ -395,7 +396,7 @@ fn lost_so_far(chart: &Chart<'_>, points: &[SeriesPoint], axis: &Axis) -> Vec<Ve
     sums
 }
 
-/// Moves labels apart that would be written over each other, and none below `lowest`.
+/// Moves overlapping labels apart vertically, keeping all of them above `lowest`.
 fn spread<T>(ends: &mut [(i32, T)], gap: i32, lowest: i32) {
     let order = places_by(ends.len(), |at| key_of_signed(ends[at].0.into()));
     let mut highest = i32::MIN;
@@ -420,7 +421,8 @@ fn write<DB: DrawingBackend>(
     paint: Rgb,
     vertical: VPos,
 ) -> DrawResult<DB> {
-    // By name: from a text alone plotters would look for the families that it knows, in the letters of all scripts.
+    // Select the font by name: parsing a plain string would pull in plotters' Unicode-aware matching of font
+    // families.
     let font = FontDesc::new(FontFamily::Name(look.font), TEXT_SIZE * look.density, FontStyle::Normal);
     let style = font.color(&colour(paint)).pos(Pos::new(HPos::Left, vertical));
     area.draw_text(text, &style, at)
@@ -434,7 +436,7 @@ fn seconds(ns: u64) -> f64 {
     ns as f64 / 1e9
 }
 
-/// The next number above of 1, 2, 4, 6 or 10 times a power of ten: its half is short too.
+/// Rounds up to 1, 2, 4, 6 or 10 times a power of ten, so that half of the result is also a short number.
 fn nice_above(value: f64) -> f64 {
     if value <= 0.0 || !value.is_finite() {
         return 1.0;
@@ -444,7 +446,7 @@ fn nice_above(value: f64) -> f64 {
     factor.unwrap_or(10.0) * power
 }
 
-/// `6k`, `300`, `0.5`.
+/// Formats a number compactly for an axis, such as `6k`, `300` or `0.5`.
 fn short(value: f64) -> String {
     if value >= 1_000.0 {
         format!("{}k", value / 1_000.0)

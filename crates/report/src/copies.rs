@@ -1,92 +1,96 @@
-//! Derived copies, and the figures that only some kinds of part have.
+//! Report sections for derived copies, and for metrics specific to certain kinds of part.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::kind::Kind;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// One part of a design.
+/// The metrics of one part of a design.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct PartReport {
-    /// `users`, `database` …
+    /// The kind of part, such as `users` or `database`.
     pub kind: &'static str,
     pub nodes: u32,
-    /// The requests or events that other parts sent it; of users, those that they sent.
+    /// Number of requests or events that the part received; for users, the number sent.
     pub handled: u64,
-    /// Of an event log on its own or a queue: events that workers have not done yet. Of workers: the lag of their group.
+    /// The backlog of a standalone event log or a queue, in unprocessed events. For workers, their consumer
+    /// group's lag.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub events_waiting: Option<u64>,
-    /// Of a CDN: the share of reads that edges answered from their copies.
+    /// For a CDN, the fraction of reads that edges served from cache.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hit_share: Option<f64>,
-    /// Of a queue.
+    /// For a queue, the number of dead letters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dead_letters: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate_limit: Option<RateLimitReport>,
-    /// Of a service with autoscaling: the processes that run at the end.
+    /// For an autoscaled service, the number of processes running at the end.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processes: Option<u32>,
-    /// Of users, where a design has several such parts.
+    /// Request metrics for a group of users, if the design has several such groups.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub users: Option<UsersReport>,
 }
 
-/// The requests of one part of users that have ended.
+/// Metrics of the finished requests of one group of users.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct UsersReport {
     pub requests: u64,
-    /// Those that failed or got no answer.
+    /// Number of requests that failed or got no answer.
     pub failures: u64,
-    /// The latency of those that succeeded.
+    /// Latency percentiles of the successful requests, in ms.
     pub p50_ms: Option<f64>,
     pub p99_ms: Option<f64>,
 }
 
-/// How far a rate limit has let a client go.
+/// How closely a rate limit was enforced.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct RateLimitReport {
-    /// Requests in a window: as many as are allowed, and the most of one client that passed in any span of that length.
+    /// Requests allowed per window, and the most admitted for one client in any sliding window.
     pub limit: u32,
     pub passed_max: u32,
-    /// By what share of the limit that was too much.
+    /// How far the peak admission count exceeded the limit, as a fraction of the limit.
     pub excess: f64,
 }
 
-/// One derived copy.
+/// The metrics of one derived copy of the data, such as a search index.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct CopyReport {
     pub part: String,
-    /// The database whose connector writes there, or the workers that do. None for a search index, a provider, or dual writes.
+    /// The component that feeds this derived store: a database (by change data capture) or workers. `None`
+    /// for a search index, a third-party provider or dual writes.
     pub via: Option<String>,
-    /// Writes that have taken effect, that are on their way, and that never will or that the copy has lost again.
+    /// Counts of writes to the derived store: applied, in transit, and missing (never to arrive, or lost
+    /// after arriving).
     pub applied: u64,
     pub waiting: u64,
     pub missing: u64,
-    /// Effects after the first one of each write, and how many writes had such.
+    /// Number of times that a write was applied again, and number of distinct writes affected.
     pub twice: u64,
     pub repeated: u64,
-    /// Writes that have taken effect here, and that the source of truth has lost.
+    /// Number of writes applied to this copy that the source of truth has lost.
     pub orphaned: u64,
-    /// From a write until it took effect; the longest includes those that still wait.
+    /// Delay from a write until the copy applied it. The maximum includes writes that are still pending.
     pub age_ms_p50: Option<f64>,
     pub age_ms_p99: Option<f64>,
     pub age_ms_max: Option<f64>,
 }
 
-/// All derived copies together.
+/// Metrics summed over all derived copies of a design.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct CopiesReport {
     pub missing: u64,
     pub waiting: u64,
-    /// Second effects at providers. A second write of the same row to a store does no harm.
+    /// Number of duplicate side effects at third-party providers. Duplicate writes to a store are harmless
+    /// and not counted.
     pub effects_twice: u64,
-    /// The writes that had these.
+    /// Number of writes whose side effect happened more than once at a provider.
     pub repeated: u64,
-    /// Writes that took effect in a copy, and that the source of truth has lost.
+    /// Number of writes applied to a derived copy that the source of truth has lost.
     pub orphaned: u64,
-    /// Pairs of writes to one row at two primaries, neither of which knew of the other.
+    /// Number of concurrent write pairs to the same row at two primaries.
     pub conflicts: u64,
     pub age_ms_max: Option<f64>,
     pub each: Vec<CopyReport>,

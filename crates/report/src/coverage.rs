@@ -1,8 +1,9 @@
-//! Which operations of a run no checker has judged, and why.
+//! Determines which operations of a run no checker examined ("unjudged"), and why.
 //!
-//! A promise covers a set of operations (see [`promises`](crate::promises)). If some of them were not judged and none of the
-//! others broke the promise, its verdict is undecided. There is one function for each family of promises:
-//! [`unjudged_writes`], [`unjudged_reads`], [`unrecorded_operations`] and [`unjudged_transactions`].
+//! A promise covers a set of operations (see [`promises`](crate::promises)). If some of them were not judged
+//! and none of the others broke the promise, its verdict is undecided. There is one function for each family
+//! of promises: [`unjudged_writes`], [`unjudged_reads`], [`unrecorded_operations`] and
+//! [`unjudged_transactions`].
 //!
 //! Coverage is decided by kind of data, not by row. It errs towards undecided.
 
@@ -17,19 +18,20 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The figures of a report that count only judged writes, and those that count only judged reads.
+/// Names of the report metrics that undercount if some writes, or some reads, were not checked.
 const FIGURES_OF_WRITES: [&str; 1] = ["lost_acknowledged_writes"];
 const FIGURES_OF_READS: [&str; 3] = ["stale_reads", "stale_age_ms_max", "stale_versions_max"];
-/// Stands for a figure without an upper bound.
+/// Placeholder value for a metric with no known upper bound.
 const UNBOUNDED: f64 = 1e18;
 
-/// Operations that a promise covers and no checker has judged.
+/// Describes operations to which a guarantee applies, but which no checker examined.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Unjudged {
-    /// The keys of the parts that served them; empty if the reason concerns the whole run.
+    /// The ids of the components that served the unchecked operations; empty if the reason applies to the
+    /// whole run.
     pub parts: Vec<String>,
-    /// Why they were not judged, as a clause that names the parts.
+    /// Why the operations were not checked, as a clause that names the parts.
     pub reason: String,
 }
 
@@ -38,12 +40,14 @@ impl Unjudged {
         Unjudged { parts, reason }
     }
 
-    /// For a reason that concerns no particular part, such as the limit of a checker.
+    /// Describes operations left unchecked for a reason that concerns no particular component, such as a
+    /// checker's limit.
     pub(crate) fn because(reason: impl Into<String>) -> Unjudged {
         Unjudged { parts: Vec::new(), reason: reason.into() }
     }
 
-    /// Applies one of this module's functions to a run. Returns none if every successful operation was judged.
+    /// Describes a run's unchecked operations, using a function of this module such as [`unjudged_reads`].
+    /// Returns `None` if every successful operation was checked.
     pub(crate) fn in_run(
         run: &ClusterRun,
         family: fn(&Design, &[&str]) -> Option<Unjudged>,
@@ -58,28 +62,29 @@ impl Unjudged {
     }
 }
 
-/// Why the operations on a kind of data are not judged.
+/// The reason why the operations on a kind of data cannot be checked.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Cause {
     /// A service answers without asking a store.
     NoStore,
-    /// A store that users ask also applies the writes of another store.
+    /// A store that users query also applies the writes of another store.
     Replicated,
     /// Workers write these rows, so users' writes do not determine them.
     WrittenByWorkers,
-    /// A second store has counters, for which the ledger keeps no book.
+    /// A secondary store holds counters, which the write ledger does not track.
     CounterCopy,
-    /// Reads return totals of sums, and no row that somebody wrote.
+    /// Reads return aggregated totals, not rows that a client wrote.
     Totals,
-    /// Of several aggregators, only one is audited.
+    /// The design has several components that aggregate events, and only one is checked.
     FurtherAggregator,
-    /// A part gets sums besides their main store.
+    /// A component receives a copy of aggregated sums, and only their main store is checked.
     SumCopy,
-    /// Workers or a connector publish the events, and may have repeated or dropped some on the way.
+    /// Workers or a change-data-capture connector republish the events, and may have duplicated or dropped
+    /// some.
     Republished,
 }
 
-/// The acknowledged writes of these kinds of data whose loss would go unnoticed.
+/// Returns the components where a lost write to these kinds of data would go undetected, with the reason.
 pub fn unjudged_writes(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
     let unstored = |data: &str| {
         let passed = design.passed(design.parts_of(Kind::Users), data, true);
@@ -96,9 +101,10 @@ pub fn unjudged_writes(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
     summarize(design, causes.chain(further.map(|workers| (Cause::FurtherAggregator, workers))))
 }
 
-/// The reads of these kinds of data whose staleness would go unnoticed. A search in an index is not a read of a row.
+/// Returns the components where a stale read of these kinds of data would go undetected, with the reason.
+/// Index searches do not count as reads.
 pub fn unjudged_reads(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
-    // A store orders the values that workers make among users' writes. A log or a second store does not.
+    // A store orders worker-made values among users' writes. A log or a second store does not.
     let is_unordered = |data: &&&str| design.is_written_later(data) || design.is_replicated(data);
     let derived = kinds.iter().filter(is_unordered).flat_map(|data| written_by_workers(design, data));
     summarize(
@@ -107,7 +113,8 @@ pub fn unjudged_reads(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
     )
 }
 
-/// The operations on these kinds of data that the check of linearizability cannot place in the history.
+/// Describes the operations on these kinds of data that the linearizability check misses, because the history
+/// cannot represent them.
 pub fn unrecorded_operations(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
     summarize(
         design,
@@ -117,7 +124,8 @@ pub fn unrecorded_operations(design: &Design, kinds: &[&str]) -> Option<Unjudged
     )
 }
 
-/// The transactions on these kinds of data that cannot be ordered, because the versions of two stores are not comparable.
+/// Describes the transactions on these kinds of data that the isolation check cannot order, because versions
+/// from two stores are not comparable.
 pub fn unjudged_transactions(design: &Design, kinds: &[&str]) -> Option<Unjudged> {
     let replicated =
         kinds.iter().filter(|data| design.is_replicated(data)).flat_map(|data| ends(design, data));
@@ -125,7 +133,8 @@ pub fn unjudged_transactions(design: &Design, kinds: &[&str]) -> Option<Unjudged
     summarize(design, replicated.map(|part| (Cause::Replicated, part)).chain(totals))
 }
 
-/// The second stores whose losses would go unnoticed while their rows are being written: rings of counters.
+/// Describes the secondary leaderless stores of counters, whose losses go undetected while their rows are
+/// being written.
 pub(crate) fn unjudged_copies(run: &ClusterRun) -> Option<Unjudged> {
     let design = &run.blueprint().design;
     let copies: Vec<usize> = run.copies().iter().map(|copy| copy.part).collect();
@@ -135,7 +144,8 @@ pub(crate) fn unjudged_copies(run: &ClusterRun) -> Option<Unjudged> {
     summarize(design, counters.map(|(part, _)| (Cause::CounterCopy, part)))
 }
 
-/// The stores, indexes and providers that get sums besides the one store whose sums are audited.
+/// Describes the stores, indexes and third-party providers that receive aggregated sums unchecked, because
+/// only the main store is audited.
 pub(crate) fn unjudged_sums(design: &Design) -> Option<Unjudged> {
     let audited = design.audited_aggregator().and_then(|workers| design.sum_stores(workers).first().copied());
     let keeps =
@@ -144,7 +154,7 @@ pub(crate) fn unjudged_sums(design: &Design) -> Option<Unjudged> {
     summarize(design, parts.map(|part| (Cause::SumCopy, part)))
 }
 
-/// The events that might be counted wrongly without notice.
+/// Returns the components where miscounted events would go undetected, with the reason.
 pub(crate) fn unjudged_events(design: &Design, has_faults: bool) -> Option<Unjudged> {
     let audited = design.audited_aggregator()?;
     let further = design.aggregators().filter(|workers| *workers != audited);
@@ -167,7 +177,7 @@ pub(crate) fn unjudged_events(design: &Design, has_faults: bool) -> Option<Unjud
     summarize(design, further.map(|workers| (Cause::FurtherAggregator, workers)).chain(before).chain(copies))
 }
 
-/// The stores in which users read totals in place of rows of a kind of data.
+/// Returns the stores from which users read aggregated totals instead of rows of a kind of data.
 fn totals(design: &Design, data: &str) -> Vec<(Cause, usize)> {
     let read = design.passed(design.parts_of(Kind::Users), data, false);
     let has_totals = |workers: usize, store: usize| {
@@ -179,25 +189,27 @@ fn totals(design: &Design, data: &str) -> Vec<(Cause, usize)> {
     stores.map(|store| (Cause::Totals, store)).collect()
 }
 
-/// The parts at which users' requests for a kind of data end: stores, and services that have none.
+/// Returns the components at which users' requests for a kind of data end: stores, and services without a
+/// store.
 fn ends(design: &Design, data: &str) -> BTreeSet<usize> {
     design.parts_of(Kind::Users).flat_map(|users| design.asked_first(users, data)).collect()
 }
 
-/// The services that answer for a kind of data which no store keeps.
+/// Returns the services that answer requests for a kind of data which no store keeps.
 fn storeless(design: &Design, data: &str) -> Vec<(Cause, usize)> {
     let services =
         ends(design, data).into_iter().filter(|part| !design.is_judged(data) && !design.only_searches(*part));
     services.map(|part| (Cause::NoStore, part)).collect()
 }
 
-/// The parts in which workers write rows of a kind of data.
+/// Returns the parts to which workers write rows of a kind of data.
 fn written_by_workers(design: &Design, data: &str) -> Vec<(Cause, usize)> {
     let wires = design.wires.iter().filter(|wire| wire.into.as_deref() == Some(data));
     wires.map(|wire| (Cause::WrittenByWorkers, wire.to)).collect()
 }
 
-/// Joins causes into one clause. A counting service has a ledger of its own, which judges every view.
+/// Joins the reasons why operations went unchecked into one clause. Returns `None` for a service that counts
+/// video views, because it checks every view itself.
 fn summarize(design: &Design, causes: impl Iterator<Item = (Cause, usize)>) -> Option<Unjudged> {
     if design.service().is_some() {
         return None;
@@ -224,7 +236,7 @@ fn summarize(design: &Design, causes: impl Iterator<Item = (Cause, usize)>) -> O
     Some(Unjudged { parts: parts.into_iter().map(String::from).collect(), reason })
 }
 
-/// The figures of a cluster's report that are only lower bounds, by name.
+/// Returns the report metrics that are only lower bounds because of unchecked operations, keyed by name.
 pub(crate) fn lower_bounds(run: &ClusterRun) -> BTreeMap<String, Unjudged> {
     let families = [
         (&FIGURES_OF_WRITES[..], Unjudged::in_run(run, unjudged_writes).or_else(|| unjudged_views(run))),
@@ -237,10 +249,12 @@ pub(crate) fn lower_bounds(run: &ClusterRun) -> BTreeMap<String, Unjudged> {
     all
 }
 
-/// Why a condition that holds of a report might not hold if every operation had been judged; none if it holds either way.
+/// Returns why a condition that holds for a report might fail if every operation had been checked, or `None`
+/// if it holds regardless.
 ///
-/// `facts` is a report as JSON, or an object with one cluster's report as `it`. Each figure that is only a lower bound is
-/// raised without limit, and `holds` is asked again. So "some write is lost" stays true, and "no write is lost" does not.
+/// `facts` is a report as JSON, or an object with one cluster's report under `it`. Each lower-bound metric is
+/// set to a huge value, and `holds` is evaluated again. So "some write is lost" stays true, and "no write is
+/// lost" does not.
 pub fn why_undecided(facts: &Value, holds: impl Fn(&Value) -> bool) -> Option<String> {
     let clusters = facts["clusters"].as_array().map_or(0, Vec::len);
     for cluster in (0..clusters).map(|place| format!("/clusters/{place}")).chain(["/it".to_string()]) {

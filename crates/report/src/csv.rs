@@ -1,30 +1,31 @@
-//! The one way in which CSV is written.
+//! Writes CSV that is safe to open in a spreadsheet. All CSV output goes through this module.
 //!
-//! Names come from scenarios and hand-ins that strangers wrote, and tables are opened in spreadsheets. A cell that a spreadsheet
-//! would take for a formula gets an apostrophe before it; numbers stay numbers. A row is always one line, so that tables can be
-//! cut and joined by lines.
+//! Names come from untrusted scenarios and submissions. A cell that a spreadsheet would treat as a formula is
+//! prefixed with an apostrophe; numbers are left alone. A row is always one line, so that tables can be split
+//! and joined by line.
 
-/// Signs that begin a formula.
+/// Characters that start a formula in a spreadsheet.
 const FORMULA: [char; 4] = ['=', '+', '-', '@'];
 
-/// Who is to read a table. The styles for spreadsheets begin with a byte-order mark, by which Excel recognises UTF-8.
+/// A CSV dialect. The spreadsheet dialects start with a byte-order mark, by which Excel recognises UTF-8.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Style {
-    /// A program: commas and decimal points.
+    /// CSV for programs: commas and decimal points.
     Plain,
-    /// A spreadsheet that expects commas and decimal points.
+    /// CSV for a spreadsheet that expects commas and decimal points.
     Comma,
-    /// A spreadsheet that expects semicolons and decimal commas, as a German one does. It would read `2.5` as a date.
+    /// CSV for a spreadsheet that expects semicolons and decimal commas, such as a German one, which would
+    /// read `2.5` as a date.
     Semicolon,
 }
 
 impl Style {
-    /// The cell of a number.
+    /// Formats a number with this dialect's decimal separator.
     pub fn number(self, number: f64) -> String {
         number.to_string().replace('.', if self == Style::Semicolon { "," } else { "." })
     }
 
-    /// The text of a whole file.
+    /// Formats a header and rows as a complete CSV file.
     pub fn table(self, head: &[String], rows: impl Iterator<Item = Vec<String>>) -> String {
         let row = |cells: &[String]| match self {
             Style::Semicolon => {
@@ -37,19 +38,19 @@ impl Style {
     }
 }
 
-/// A row of a table, with the end of its line.
+/// Formats one comma-separated row, including the newline.
 pub fn line(cells: &[String]) -> String {
     cells.iter().map(|text| cell(text)).collect::<Vec<_>>().join(",") + "\n"
 }
 
 fn cell(text: &str) -> String {
-    // A spreadsheet that expects semicolons begins a cell behind each of them.
+    // A spreadsheet that expects semicolons starts a new cell after each one.
     let text = text.replace(['\n', '\r', '\t'], " ").split(';').map(as_text).collect::<Vec<_>>().join(";");
     if text.contains([',', '"']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
 }
 
 fn between_semicolons(text: &str) -> String {
-    // A spreadsheet that expects commas begins a cell behind each of them.
+    // A spreadsheet that expects commas starts a new cell after each one.
     let text = text.replace(['\n', '\r', '\t'], " ").split(',').map(as_text).collect::<Vec<_>>().join(",");
     // `-1,5+A1` is harmless in pieces, and a formula as a whole.
     let whole = text.replace(',', ".");

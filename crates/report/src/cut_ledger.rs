@@ -1,9 +1,9 @@
-//! What became of the writes that both sides of a cut had accepted, as tables and in words.
+//! Reports the outcome of the writes accepted during a network partition, as tables and text.
 
 use super::space_time::of_run::value;
 use super::space_time::svg::seconds;
 use faultline_check::history::Operation;
-use faultline_check::split::{Accepted, Fate, Store, judge};
+use faultline_check::split::{Accepted, Store, WriteOutcome, judge};
 use faultline_engine::fault::GROUP_NONE;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_measure::written::whole;
@@ -15,30 +15,30 @@ use faultline_session::frames::fault_frames;
 use faultline_session::lookback::{Lookback, Stretch, Wanted};
 use faultline_texts::text;
 
-/// After a cut the sides have so long to tell each other what they have.
+/// Time that the two sides get to synchronize after a partition heals.
 const SETTLES: SimDuration = SimDuration::from_ms(2_000);
-/// So long before and after a cut, lost writes are put down to it.
+/// Time before and after a partition within which lost writes are attributed to it.
 const MARGIN: SimDuration = SimDuration::from_ms(1_000);
 
-/// The names of the cells in [`CutLedger::lines`].
+/// The column names of [`CutLedger::lines`].
 pub const COLUMNS: [&str; 5] = ["acknowledged", "side", "row", "value", "fate"];
 
-/// The ledger of one cluster and one cut.
+/// The writes that one cluster accepted during one network partition, with their outcomes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CutLedger {
-    /// What the cut is called.
+    /// The label of the partition fault.
     pub fault: String,
-    /// The sides, and those that stood on neither last.
+    /// The names of the partition's sides. The last entry stands for nodes on neither side.
     pub sides: Vec<String>,
-    /// In order of time.
+    /// The accepted writes, in time order.
     pub writes: Vec<Accepted>,
-    /// Writes that were too many to be kept.
+    /// Number of writes omitted because of the size limit.
     pub left_out: u64,
-    /// Times, sides and fates in words, for tables.
+    /// One table row of text per write: time, side, key, value and outcome.
     pub lines: Vec<[String; 5]>,
 }
 
-/// The cuts of a run that are over, by their numbers.
+/// Returns the run's partition faults that have ended.
 pub fn healed_cuts(session: &Session) -> Vec<FaultFrame> {
     let is_healed = |fault: &FaultFrame| {
         !fault.active && !fault.groups.is_empty() && fault.end_ns.is_some_and(|end| end <= session.now().0)
@@ -46,8 +46,8 @@ pub fn healed_cuts(session: &Session) -> Vec<FaultFrame> {
     fault_frames(session).into_iter().filter(is_healed).collect()
 }
 
-/// Goes through a cut once more, and says what became of every write that was acknowledged meanwhile. None if there is no such
-/// cut, or it is not over.
+/// Replays a partition and classifies every write acknowledged during it. Returns `None` if the partition
+/// does not exist or has not healed.
 pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
     let fault = healed_cuts(session).into_iter().find(|fault| fault.number == number)?;
     let groups = fault.groups.get(cluster)?;
@@ -63,7 +63,8 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
     let is_lost = |operation: &Operation| {
         run.recorder().is_lost(usize::from(operation.shard), operation.result.version)
     };
-    // A cut also loses what had not been sent when it began, and what the old primary takes until it hears of the new one.
+    // A partition also loses writes not yet replicated when it began, and writes that the old primary accepts
+    // before it learns of the new one.
     let during = |operation: &&Operation| {
         let is_within = |completed: SimTime| (fault.begin_ns..=healed.0).contains(&completed.0);
         operation.completed.is_some_and(is_within) || is_lost(operation)
@@ -107,35 +108,36 @@ fn side(sides: &[String], number: Option<u8>) -> &str {
     &sides[number.map_or(last, |number| usize::from(number).min(last))]
 }
 
-/// What a fate is called.
-pub fn words(fate: Fate) -> &'static str {
+/// Returns the display text for what became of a write accepted during a network partition.
+pub fn words(fate: WriteOutcome) -> &'static str {
     match fate {
-        Fate::Kept => text!("cut.kept"),
-        Fate::Overwritten => text!("cut.overwritten"),
-        Fate::Displaced => text!("cut.displaced"),
-        Fate::Conflicted => text!("cut.conflicted"),
-        Fate::Lost => text!("cut.lost"),
+        WriteOutcome::Kept => text!("cut.kept"),
+        WriteOutcome::Overwritten => text!("cut.overwritten"),
+        WriteOutcome::Displaced => text!("cut.displaced"),
+        WriteOutcome::Conflicted => text!("cut.conflicted"),
+        WriteOutcome::Lost => text!("cut.lost"),
     }
 }
 
-/// How many writes had a fate, in as few words as there are.
-pub fn in_short(fate: Fate, count: u64) -> String {
+/// Formats a count of writes with one outcome as a short label.
+pub fn in_short(fate: WriteOutcome, count: u64) -> String {
     let count = whole(count);
     match fate {
-        Fate::Kept => text!("cut.short.kept", count),
-        Fate::Overwritten => text!("cut.short.overwritten", count),
-        Fate::Displaced => text!("cut.short.displaced", count),
-        Fate::Conflicted => text!("cut.short.conflicted", count),
-        Fate::Lost => text!("cut.short.lost", count),
+        WriteOutcome::Kept => text!("cut.short.kept", count),
+        WriteOutcome::Overwritten => text!("cut.short.overwritten", count),
+        WriteOutcome::Displaced => text!("cut.short.displaced", count),
+        WriteOutcome::Conflicted => text!("cut.short.conflicted", count),
+        WriteOutcome::Lost => text!("cut.short.lost", count),
     }
 }
 
 impl CutLedger {
-    /// By side: how many writes had each fate. Sides that accepted none are there too, but for those on neither.
-    pub fn table(&self) -> Vec<(&str, [u64; Fate::ALL.len()])> {
+    /// Returns the number of writes per outcome for each side. The entry for "neither side" is omitted if
+    /// empty.
+    pub fn table(&self) -> Vec<(&str, [u64; WriteOutcome::ALL.len()])> {
         let count = |number: usize| {
             let of_side = |write: &&Accepted| write.side.map_or(self.sides.len() - 1, usize::from) == number;
-            Fate::ALL.map(|fate| {
+            WriteOutcome::ALL.map(|fate| {
                 self.writes.iter().filter(of_side).filter(|write| write.fate == fate).count() as u64
             })
         };
@@ -146,7 +148,7 @@ impl CutLedger {
         rows.enumerate().filter(is_shown).map(|(_, row)| row).collect()
     }
 
-    /// Every write in one line: time, side, row, value, fate.
+    /// Formats the ledger as CSV, with one line per write: time, side, row, value and outcome.
     pub fn csv(&self) -> String {
         let mut out = COLUMNS.join(",") + "\n";
         out.extend(self.lines.iter().map(|line| super::csv::line(line)));

@@ -1,4 +1,4 @@
-//! A design for other programs: Mermaid for READMEs, and draw.io for design reviews. Names stay text in both.
+//! Exports a design as Mermaid, for READMEs, or as draw.io, for design reviews. Names are escaped in both.
 
 use crate::markup::escape;
 use faultline_board::Kind;
@@ -8,10 +8,11 @@ use faultline_scenario::meaning::Meaning;
 use faultline_session::frame::ClusterLayout;
 use faultline_texts::text;
 
-/// The size of a box in draw.io, and the gaps across and down.
+/// The size of a box in draw.io, and the horizontal and vertical gaps between boxes.
 const BOX: (f32, f32) = (160.0, 80.0);
 const GAPS: (f32, f32) = (130.0, 50.0);
-/// How much further apart boxes stand there than on the board, so that labels fit between them.
+/// Factor by which the UI's component positions are spread out in a draw.io export, so that labels fit
+/// between the boxes.
 const SPREAD: f32 = 1.7;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +46,7 @@ fn regions_of(design: &ClusterLayout, part: usize) -> Vec<&str> {
     regions.map(|(name, _)| name.as_str()).collect()
 }
 
-/// A part's name, and below it its kind, its number of nodes and its regions.
+/// Returns the text lines of a part's box: name, then kind and node count, then regions.
 fn lines(design: &ClusterLayout, place: usize) -> Vec<String> {
     let part = &design.parts[place];
     let Some(kind) = Kind::of(&part.kind) else { return vec![part.name.clone()] };
@@ -58,7 +59,8 @@ fn lines(design: &ClusterLayout, place: usize) -> Vec<String> {
     lines.into_iter().filter(|line| !line.is_empty()).collect()
 }
 
-/// What a wire does, unless it only asks, and the data that it names.
+/// Returns the label of a connection between components: its meaning (omitted for plain requests), its data
+/// and its scope.
 fn label(design: &ClusterLayout, wire: usize) -> String {
     let meaning =
         design.wire_meanings.get(wire).copied().flatten().filter(|meaning| *meaning != Meaning::Asks);

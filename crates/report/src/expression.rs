@@ -1,17 +1,19 @@
-//! Questions about a run, as lessons, interviews and requirements ask them: `[Gossip ring].stale_reads > 0`.
+//! An expression language for querying a run, used by lessons, interviews and requirements: `[Gossip
+//! ring].stale_reads > 0`.
 //!
-//! They are put to a run's report, in the words of `faultline run --json`:
+//! Expressions are evaluated against the run's report, with the field names of `faultline run --json`:
 //!
 //! ```text
-//! [Gossip ring].latency_ms.read.p99       a figure of a cluster
-//! simulated_ms                            one of the run as a whole
-//! faults.1.touched.2.operations_not_ok    of lists: by number, from 1; how many there are: faults.count
-//! [Shop].script.rows."photos/7"           a name with spaces or signs stands in quotes
+//! [Gossip ring].latency_ms.read.p99       a metric of one cluster
+//! simulated_ms                            a metric of the whole run
+//! faults.1.touched.2.operations_not_ok    lists are indexed from 1; faults.count is the length
+//! [Shop].script.rows."photos/7"           quote names that contain spaces or symbols
 //! + - * /    < <= > >= == !=    and  or  not    ( )    abs(x)  min(x, y)  max(x, y)
 //! ```
 //!
-//! A figure that there was none of (the latency of nothing) is nothing: what is calculated from it is nothing, and no
-//! comparison with it holds. A figure whose whole group is missing, such as `service` of a cluster that counts no views, is nothing too.
+//! A metric without a value, such as the latency of zero operations, is null. Arithmetic on null gives null,
+//! and every comparison with null is false. A metric whose whole section is missing, such as `service` in a
+//! cluster that counts no views, is null too.
 
 pub mod condition;
 
@@ -22,33 +24,33 @@ use std::iter::Peekable;
 use std::str::CharIndices;
 use thiserror::Error;
 
-/// Longest expression, in characters.
+/// Maximum length of an expression, in characters.
 pub const EXPRESSION_CHARS_MAX: usize = 1_000;
-/// Parentheses, signs and functions within each other.
+/// Maximum nesting depth of parentheses, unary operators and function calls.
 const DEPTH_MAX: usize = 32;
 
-/// A question that can be asked of any run.
+/// A parsed expression that can be evaluated against any run's report.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Expression {
     text: String,
     root: Node,
 }
 
-/// What an expression comes to.
+/// The value of an evaluated expression.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Answer {
     Number(f64),
     Truth(bool),
-    /// There was none of it.
+    /// Null: a metric in the expression has no value in this run.
     Nothing,
 }
 
-/// Why a text is no expression, or cannot be asked of this run.
+/// An error in parsing an expression, or in evaluating it against a report.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum ExpressionError {
     #[error("the expression has {0} characters; at most {EXPRESSION_CHARS_MAX} are allowed")]
     TooLong(usize),
-    /// Counted from 1.
+    /// A syntax error at character `at`, counted from 1.
     #[error("`{text}`, character {at}: {problem}")]
     Syntax { text: String, at: usize, problem: String },
     #[error("`{text}`: {unknown}")]
@@ -67,7 +69,7 @@ enum Node {
     Call(Function, Vec<Node>),
 }
 
-/// Where a figure stands in a report.
+/// The path to a metric in a report, optionally within a named cluster.
 #[derive(Clone, Debug, PartialEq)]
 struct Figure {
     cluster: Option<String>,
@@ -90,7 +92,7 @@ enum Operator {
     By,
 }
 
-/// Weakest binding first. A sign that begins another one stands behind it.
+/// Binary operators by precedence, lowest first. An operator that is a prefix of another is listed after it.
 const OPERATORS: [&[(&str, Operator)]; 5] = [
     &[("or", Operator::Or)],
     &[("and", Operator::And)],
@@ -127,24 +129,24 @@ impl Expression {
         Ok(Expression { text: text.to_string(), root })
     }
 
-    /// As it was written.
+    /// Returns the expression's source text.
     pub fn text(&self) -> &str {
         &self.text
     }
 
-    /// Names of the clusters that it asks about.
+    /// Returns the names of the clusters that the expression refers to.
     pub fn clusters(&self) -> Vec<&str> {
         let mut names = Vec::new();
         self.root.figures(&mut |figure| names.extend(figure.cluster.as_deref()));
         names
     }
 
-    /// Asks it of a report ([`RunReport`](super::run_report::RunReport) as JSON).
+    /// Evaluates the expression against a [`RunReport`](super::run_report::RunReport) in JSON form.
     pub fn ask(&self, report: &Value) -> Result<Answer, ExpressionError> {
         self.root.ask(report).map_err(|why| self.error(why))
     }
 
-    /// Whether it holds of a report. What comes to nothing does not.
+    /// Evaluates the expression as a condition on a report. A null result counts as false.
     pub fn holds(&self, report: &Value) -> Result<bool, ExpressionError> {
         match self.ask(report)? {
             Answer::Truth(truth) => Ok(truth),
@@ -156,7 +158,7 @@ impl Expression {
         }
     }
 
-    /// The number that it comes to; none where there was none of it.
+    /// Evaluates the expression as a number. Returns `None` for a null result.
     pub fn number(&self, report: &Value) -> Result<Option<f64>, ExpressionError> {
         match self.ask(report)? {
             Answer::Number(number) => Ok(Some(number)),
@@ -168,7 +170,8 @@ impl Expression {
         }
     }
 
-    /// The text that stands at the figure that it is, such as the name of a node; none where there is none.
+    /// Evaluates a plain path to a string in the report, such as a node name. Returns `None` if the value is
+    /// null.
     pub fn words(&self, report: &Value) -> Result<Option<String>, ExpressionError> {
         let kind =
             |problem: &str| ExpressionError::Kind { text: self.text.clone(), problem: problem.to_string() };
@@ -192,7 +195,7 @@ impl Expression {
     }
 }
 
-/// Why an expression cannot be asked of a report.
+/// The reason why an expression cannot be evaluated against a report.
 enum Why {
     Unknown(UnknownName),
     Kind(&'static str),
@@ -252,7 +255,7 @@ impl Node {
 impl Operator {
     fn apply(self, left: &Node, right: &Node, report: &Value) -> Result<Answer, Why> {
         if matches!(self, Operator::And | Operator::Or) {
-            // Both are asked: a mistake in the second shows whatever the first comes to.
+            // No short-circuiting, so that an error in the right operand always shows.
             let (left, right) = (left.holds(report)?, right.holds(report)?);
             return Ok(Answer::Truth(if self == Operator::And { left && right } else { left || right }));
         }
@@ -270,7 +273,7 @@ impl Operator {
             Operator::Plus => Answer::Number(left + right),
             Operator::Minus => Answer::Number(left - right),
             Operator::Times => Answer::Number(left * right),
-            // So many per nothing is no number.
+            // Division by zero gives null.
             Operator::By if right == 0.0 => Answer::Nothing,
             Operator::By => Answer::Number(left / right),
             Operator::And | Operator::Or => unreachable!("answered above"),
@@ -302,7 +305,7 @@ impl Figure {
         }
     }
 
-    /// What stands where it leads; null where there was none of it.
+    /// Returns the JSON value at this path in the report, or null if the metric has no value.
     fn place<'a>(&self, report: &'a Value) -> Result<Cow<'a, Value>, Why> {
         let mut place = match &self.cluster {
             None => report,
@@ -318,7 +321,8 @@ impl Figure {
             place = match place {
                 Value::Object(fields) => match fields.get(step) {
                     Some(value) => value,
-                    // Groups that a cluster has none of are left out of its report; the cluster may stand in a field.
+                    // A report omits sections that do not apply to its cluster. The cluster may itself be a
+                    // field, hence depth 1.
                     None if depth <= 1 && OPTIONAL_GROUPS.contains(&step.as_str()) => &Value::Null,
                     None => {
                         let names = fields.keys().cloned().collect();
@@ -341,7 +345,7 @@ impl Figure {
     }
 }
 
-/// Of a cluster's report: groups that stand there only where the cluster has such a part.
+/// Sections of a cluster's report that are present only if the cluster has the corresponding part.
 const OPTIONAL_GROUPS: [&str; 4] = ["service", "storage", "errant", "script"];
 
 struct Parser<'a> {
@@ -357,7 +361,7 @@ impl Parser<'_> {
         ExpressionError::Syntax { text: self.text.to_string(), at, problem: problem.into() }
     }
 
-    /// Takes a sign or word, if it comes next.
+    /// Consumes an operator or keyword if it comes next, and returns whether it did.
     fn takes(&mut self, sign: &str) -> bool {
         let rest = self.rest.trim_start();
         let Some(after) = rest.strip_prefix(sign) else { return false };
@@ -369,7 +373,7 @@ impl Parser<'_> {
         true
     }
 
-    /// Operators of this strength and stronger ones, and what they join.
+    /// Parses binary operations of precedence `strength` or higher.
     fn operators(&mut self, strength: usize) -> Result<Node, ExpressionError> {
         let Some(operators) = OPERATORS.get(strength) else { return self.one() };
         let mut left = self.operators(strength + 1)?;
@@ -432,7 +436,7 @@ impl Parser<'_> {
         let rest = self.rest.trim_start();
         let mut chars = rest.char_indices().peekable();
         let end = end_of_number(&mut chars).unwrap_or(rest.len());
-        // Thousands may be set apart: 1_000.
+        // Digits may be grouped: 1_000.
         let digits: String = rest[..end].chars().filter(|digit| *digit != '_').collect();
         let number = digits.parse().map_err(|_| self.wrong(format!("`{}` is no number", &rest[..end])))?;
         self.rest = &rest[end..];
@@ -476,12 +480,13 @@ impl Parser<'_> {
     }
 }
 
-/// With the numbers that each takes at least.
+/// The built-in functions of the expression language, each with its minimum number of arguments.
 const FUNCTIONS: [(&str, Function, usize); 3] =
     [("abs", Function::Abs, 1), ("min", Function::Min, 2), ("max", Function::Max, 2)];
 
-/// Outside ASCII, all but spaces, punctuation and mathematical signs counts: `char::is_alphanumeric` would leave out the
-/// combining marks that many scripts need.
+/// Returns whether a character can be part of a name. Outside ASCII, everything except spaces, punctuation
+/// and mathematical signs can, because `char::is_alphanumeric` would reject the combining marks that many
+/// scripts need.
 fn is_of_name(next: char) -> bool {
     if next.is_ascii() {
         return next.is_ascii_alphanumeric() || next == '_';

@@ -1,12 +1,13 @@
-//! Everything that can be kept of a run, as files: what `--report` puts into a folder, and what the page saves.
+//! The files that can be saved from a run, by `--report` or by the page.
 //!
-//! Whoever opens one in the page has the run again ([`file_kind`](faultline_file_kind)): [`RUN`] is the run itself, reports and
-//! charts hold its address. Only [`SERIES`] has no place for one, and [`SCENARIO`] is the run before anybody touched it.
+//! Opening one of them in the page restores the run ([`file_kind`](faultline_file_kind)): [`RUN`] is the run
+//! itself, and reports and charts embed its share link. The exceptions are [`SERIES`], which has no room for
+//! a link, and [`SCENARIO`], which is the run without the user's commands.
 //!
-//! **To add a file to what is saved of a run.** this file, which `--report` and the page share; its words in
-//! `crates/page/src/playground/file_menu.rs`. A table is written by `crates/report/src/csv.rs`. It holds the run's address,
-//! so that whoever opens it has the run again. Tests: `a_page_gets_the_report_and_every_file_of_its_run`,
-//! `whatever_is_saved_of_a_run_leads_back_to_it`.
+//! **To add a file to what is saved of a run.** Add it here, and its menu text in
+//! `crates/page/src/playground/file_menu.rs`. Write tables with `crates/report/src/csv.rs`. Embed the run's
+//! share link, so that opening the file restores the run. Tests:
+//! `a_page_gets_the_report_and_every_file_of_its_run`, `whatever_is_saved_of_a_run_leads_back_to_it`.
 
 use super::chart::Measure;
 use super::plots::Plots;
@@ -24,12 +25,12 @@ pub const MARKDOWN: &str = "report.md";
 pub const SERIES: &str = "series.csv";
 pub const SCENARIO: &str = "scenario.json";
 
-/// The file of a chart.
+/// Returns the file name of a metric's chart.
 pub fn name_of_chart(measure: Measure) -> String {
     format!("{}.svg", measure.name())
 }
 
-/// The names of all files that there are of a session.
+/// Returns the names of all files that can be saved from a session.
 pub fn names(session: &Session) -> Vec<String> {
     let of_run = (!session.is_recorded()).then_some(RUN);
     let mut names: Vec<String> =
@@ -38,7 +39,7 @@ pub fn names(session: &Session) -> Vec<String> {
     names
 }
 
-/// What a file holds, of a session as it stands; none if there is no such file.
+/// Returns the content of a named file for the session's current state, or `None` if there is no such file.
 pub fn text(session: &Session, report: &RunReport, name: &str) -> Option<String> {
     Some(match name {
         RUN => json(&SavedRun { behaviour: BEHAVIOUR, run: run_of(session).ok()? }),
@@ -60,10 +61,10 @@ pub fn text(session: &Session, report: &RunReport, name: &str) -> Option<String>
     })
 }
 
-/// What [`RUN`] holds.
+/// The content of the [`RUN`] file: the behaviour version and the data needed to replay the run.
 #[derive(Serialize)]
 struct SavedRun {
-    /// Of the simulator.
+    /// The version number of the simulator's behaviour.
     behaviour: u16,
     #[serde(flatten)]
     run: ShareLink,

@@ -1,16 +1,16 @@
-//! What a page asks about its run that only a report can say.
+//! Handles the page's worker messages that need a report.
 //!
-//! Reports stand above sessions, so that the session's [`Driver`] can't answer it: whoever runs a driver for a page
-//! asks here first.
+//! The report crate depends on the session crate, so the session's [`Driver`] cannot answer these messages.
+//! The worker calls [`answer`] first.
 
 use super::files;
 use super::run_report::{RecordingReport, RunReport};
 use faultline_session::Session;
 use faultline_session::driver::Driver;
-use faultline_session::protocol::{FromWorker, Standing, ToWorker};
+use faultline_session::protocol::{FromWorker, RunStatus, ToWorker};
 use faultline_texts::text;
 
-/// The answer to a message that asks for a report, or for a part of one; none to any other.
+/// Answers a UI message that requests a report or a report file. Returns `None` for any other message.
 pub fn answer(driver: &Driver, message: &ToWorker) -> Option<FromWorker> {
     if !matches!(message, ToWorker::Standing | ToWorker::File { .. }) {
         return None;
@@ -28,7 +28,7 @@ pub fn answer(driver: &Driver, message: &ToWorker) -> Option<FromWorker> {
                 FromWorker::Refused(text!("said.refused.no_such_file", name, names))
             }
         },
-        _ => FromWorker::Standing(Box::new(Standing {
+        _ => FromWorker::Standing(Box::new(RunStatus {
             report: report.to_json(),
             seed: session.seed(),
             commands: session.commands().to_vec(),

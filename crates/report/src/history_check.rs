@@ -1,4 +1,4 @@
-//! What a check of a history found: as JSON, and as text.
+//! Runs a linearizability check on a history, and reports the result as JSON or text.
 
 use super::history_notes;
 use faultline_check::assumptions::Assumptions;
@@ -6,18 +6,18 @@ use faultline_check::calls::{Call, Function, Value};
 use faultline_check::import::{self, Format};
 use faultline_check::linearizability::misfit::Misfit;
 use faultline_check::linearizability::search::Limits;
-use faultline_check::linearizability::{self, Checked, Object, Verdict};
+use faultline_check::linearizability::{self, Checked, HistoryVerdict, Object};
 use faultline_measure::written::whole;
 use serde::Serialize;
 use std::fmt::Write;
 use thiserror::Error;
 
-/// Operations of the order that text shows before the one that can't come next.
+/// Number of linearized operations that the text output shows before the operation that cannot be linearized.
 const SHOWN_BEFORE: usize = 8;
-/// Keys that text tells of one by one.
+/// Maximum number of keys that the text output lists individually.
 const KEYS_SHOWN: usize = 10;
 
-/// Why a history was not checked. Nothing was changed.
+/// The reason why a history could not be checked. No state was changed.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum CheckError {
     #[error(transparent)]
@@ -28,51 +28,54 @@ pub enum CheckError {
     Initial(String),
 }
 
-/// What came of a history.
+/// The result of checking a history for linearizability.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct HistoryCheck {
     pub model: &'static str,
     pub format: Format,
-    pub verdict: Verdict,
+    pub verdict: HistoryVerdict,
     pub operations: u64,
     pub keys: u64,
-    /// Operations that were tried.
+    /// Number of search steps that the check took.
     pub steps: u64,
-    /// Memory for what was tried, of the key that took most.
+    /// Peak search memory of any one key, in MB.
     pub memory_mb: f64,
-    /// Keys that are not linearizable, or of which nobody knows.
+    /// The keys that are not linearizable or remain undecided.
     pub findings: Vec<Finding>,
-    /// The reason for an unknown verdict, where that is no limit of the search.
+    /// The reason for an unknown verdict, unless the reason is a search limit.
     pub nothing_observed: Option<&'static str>,
-    /// Assumptions that the verdict hangs on, in sentences.
+    /// Sentences that state the assumptions on which the verdict depends.
     pub notes: Vec<String>,
 }
 
-/// Why one key is not linearizable, or how far it was found to be.
+/// Details for one key that is not linearizable or remains undecided.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Finding {
     pub key: Option<String>,
-    pub verdict: Verdict,
+    pub verdict: HistoryVerdict,
     pub operations: u64,
-    /// The longest order that was found, by the lines of the operations.
+    /// The longest valid linearization found, as line numbers of the operations.
     pub order: Vec<u64>,
-    /// The operation that can't come next, nor anywhere before.
-    pub stuck: Option<Told>,
-    /// The write whose value that operation saw, though the write had failed.
-    pub failed_write: Option<Told>,
-    /// The end of the order, in words.
+    /// The operation that could not be linearized, if any.
+    pub stuck: Option<OperationSummary>,
+    /// The failed write whose value the non-linearizable operation observed, if any.
+    pub failed_write: Option<OperationSummary>,
+    /// Descriptions of the last few operations that could be linearized.
     #[serde(skip)]
     pub before: Vec<String>,
 }
 
-/// One operation.
+/// An operation's line number in the history file, and its description.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct Told {
+pub struct OperationSummary {
     pub line: u64,
     pub operation: String,
 }
 
-/// The name of a model on the command line.
+#[doc(hidden)]
+pub use self::OperationSummary as Told;
+
+/// Returns a data type's name for the `--model` option.
 pub fn model_name(object: Object) -> &'static str {
     match object {
         Object::Register => "register",
@@ -83,14 +86,14 @@ pub fn model_name(object: Object) -> &'static str {
     }
 }
 
-/// The model of a name on the command line.
+/// Parses the value of the `--model` option.
 pub fn model_of(name: &str) -> Option<Object> {
     const ALL: [Object; 5] =
         [Object::Register, Object::CasRegister, Object::Counter, Object::Set, Object::Text];
     ALL.into_iter().find(|object| model_name(*object) == name)
 }
 
-/// What a history is of, as far as its operations tell: texts are appended to, sets are read whole.
+/// Guesses a history's data type from its operations: for example, appends imply a string.
 pub fn guess(calls: &[Call]) -> Object {
     let has = |functions: &[Function]| calls.iter().any(|call| functions.contains(&call.function));
     let reads = |is_it: fn(&Value) -> bool| {
@@ -110,7 +113,7 @@ pub fn guess(calls: &[Call]) -> Object {
 }
 
 impl HistoryCheck {
-    /// Reads a history and checks it under the usual assumptions.
+    /// Parses a history and checks it under the default assumptions.
     pub fn of(
         text: &str,
         format: Option<Format>,
@@ -121,7 +124,7 @@ impl HistoryCheck {
         Ok(HistoryCheck::new(&calls, format, (object, limits), &Assumptions::default())?.0)
     }
 
-    /// Checks a history. With the check come the calls as they were assumed, and what was found of each key among them.
+    /// Checks a history. Also returns the calls with the assumptions applied, and the result for each key.
     pub fn new(
         history: &[Call],
         format: Format,
@@ -138,10 +141,11 @@ impl HistoryCheck {
             _ => misfit.into(),
         })?;
         let found = linearizability::verdict(&checked);
-        let nothing_observed = history_notes::nothing_observed(history).filter(|_| found == Verdict::Ok);
-        let verdict = if nothing_observed.is_some() { Verdict::Unknown } else { found };
-        let violated = checked.iter().find(|key| key.verdict == Verdict::Violated);
-        let stuck = violated.and_then(|key| key.stuck).map(|place| &calls[place as usize]);
+        let nothing_observed =
+            history_notes::nothing_observed(history).filter(|_| found == HistoryVerdict::Ok);
+        let verdict = if nothing_observed.is_some() { HistoryVerdict::Unknown } else { found };
+        let violated = checked.iter().find(|key| key.verdict == HistoryVerdict::Violated);
+        let stuck = violated.and_then(|key| key.stuck).map(|index| &calls[index as usize]);
         let bytes = checked.iter().map(|key| key.bytes).max().unwrap_or(0);
         let check = HistoryCheck {
             model: model_name(object),
@@ -155,42 +159,43 @@ impl HistoryCheck {
             memory_mb: bytes as f64 / f64::from(1 << 20),
             findings: checked
                 .iter()
-                .filter(|key| key.verdict != Verdict::Ok)
+                .filter(|key| key.verdict != HistoryVerdict::Ok)
                 .map(|key| finding(&calls, key, object))
                 .collect(),
         };
         Ok((check, calls, checked))
     }
 
-    /// As `--json` prints it.
+    /// Serializes the result as `--json` prints it.
     pub fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("a check has text keys and plain values only")
     }
 }
 
 fn finding(calls: &[Call], key: &Checked, object: Object) -> Finding {
-    let call = |place: &u32| &calls[*place as usize];
+    let call = |index: &u32| &calls[*index as usize];
     let last = key.order.len().saturating_sub(SHOWN_BEFORE);
-    let told = |place: &u32| Told { line: call(place).line as u64, operation: call(place).to_string() };
+    let told =
+        |index: &u32| OperationSummary { line: call(index).line as u64, operation: call(index).to_string() };
     Finding {
         key: key.key.as_ref().map(ToString::to_string),
         verdict: key.verdict,
         operations: key.calls.len() as u64,
-        order: key.order.iter().map(|place| call(place).line as u64).collect(),
+        order: key.order.iter().map(|index| call(index).line as u64).collect(),
         stuck: key.stuck.as_ref().map(told),
         failed_write: history_notes::failed_write_seen(calls, key, object).as_ref().map(told),
-        before: key.order[last..].iter().map(|place| call(place).to_string()).collect(),
+        before: key.order[last..].iter().map(|index| call(index).to_string()).collect(),
     }
 }
 
-/// In words.
+/// Formats the result of a linearizability check as text.
 pub fn text(check: &HistoryCheck) -> String {
     let mut out = String::new();
     let verdict = match check.verdict {
-        Verdict::Ok => "linearizable",
-        Verdict::Violated => "not linearizable",
-        Verdict::Unknown if check.nothing_observed.is_some() => "unknown: nothing was observed; ",
-        Verdict::Unknown => "unknown: the search was given up; allow more steps with --steps",
+        HistoryVerdict::Ok => "linearizable",
+        HistoryVerdict::Violated => "not linearizable",
+        HistoryVerdict::Unknown if check.nothing_observed.is_some() => "unknown: nothing was observed; ",
+        HistoryVerdict::Unknown => "unknown: the search was given up; allow more steps with --steps",
     };
     let _ = writeln!(out, "{verdict}{}", check.nothing_observed.unwrap_or_default());
     let keys = if check.keys == 1 { "1 object".to_string() } else { format!("{} keys", whole(check.keys)) };
@@ -204,7 +209,7 @@ pub fn text(check: &HistoryCheck) -> String {
         check.memory_mb
     );
     for finding in check.findings.iter().take(KEYS_SHOWN) {
-        tell(&mut out, finding);
+        write_finding(&mut out, finding);
     }
     if let Some(more) = check.findings.len().checked_sub(KEYS_SHOWN).filter(|more| *more > 0) {
         let _ = writeln!(out, "\nand {} more keys", whole(more as u64));
@@ -215,7 +220,7 @@ pub fn text(check: &HistoryCheck) -> String {
     out
 }
 
-fn tell(out: &mut String, finding: &Finding) {
+fn write_finding(out: &mut String, finding: &Finding) {
     let key = finding.key.as_ref().map_or(String::new(), |key| format!("key {key}: "));
     let placed = finding.order.len() as u64;
     let _ = writeln!(
@@ -229,7 +234,7 @@ fn tell(out: &mut String, finding: &Finding) {
     });
     let Some(stuck) = &finding.stuck else { return };
     let cannot = match finding.verdict {
-        Verdict::Unknown => "was not placed yet",
+        HistoryVerdict::Unknown => "was not placed yet",
         _ => "fits neither here nor anywhere before",
     };
     let _ = writeln!(out, "then {} {cannot}", stuck.operation);

@@ -1,23 +1,23 @@
-//! A history as a file: one operation a line, as JSON, for checkers outside of this program.
+//! Exports a run's history as JSON lines, one operation per line, for external checkers.
 //!
 //! ```json
 //! {"cluster":"Gossip ring","client":3,"op":17,"kind":"read","key":"K00042","value":4398046511110,
 //!  "version":1712,"invoked_ns":812345678,"completed_ns":813456789,"outcome":"ok","cause":null}
 //! ```
 //!
-//! - `client` and `op` (its number at that client) name the operation, alike in every cluster.
-//! - `value`: what a write writes is its own name as a number, `client` times 2^40 plus `op`, so
-//!   that a read says whose write it saw. `null` if the key had never been written, or
-//!   if a read brought nothing back. In a ring of counters a read's value is the count, and an
-//!   increment's or decrement's still its name; of siblings a read names the one with the latest time stamp.
+//! - `client` and `op` (its number at that client) identify the operation in every cluster.
+//! - `value`: a write stores its own id, `client` times 2^40 plus `op`, so
+//!   that a read identifies the write that it saw. `null` if the key had never been written, or
+//!   if a read returned nothing. In a ring of counters a read's value is the count, and an
+//!   increment's or decrement's is its id; of siblings a read names the one with the latest time stamp.
 //! - `version` orders the writes of one key as the cluster itself did; `null` where none is known.
 //! - `outcome`: `ok`, `failed` (surely not done) or `unknown` (it may have happened), with its
-//!   `cause`. `completed_ns` is `null` for what was still under way when the run ended.
+//!   `cause`. `completed_ns` is `null` for operations still in flight when the run ended.
 //!
 //! - `served_by` and `shard`, in a SQL cluster: whether the primary, a replica or a cache answered, and
 //!   of which shard, counted from 1.
 //!
-//! Clusters stand one after the other, each one's operations in the order in which they ended.
+//! Clusters are written one after the other, each with its operations in completion order.
 
 use faultline_check::history::Operation;
 use faultline_session::Session;
@@ -44,8 +44,8 @@ struct Line<'a> {
     shard: Option<u16>,
 }
 
-/// Writes the history of every cluster; returns how many operations that were.
-/// The session was told to keep it before it ran.
+/// Writes the history of every cluster; returns the number of operations written.
+/// History recording must have been enabled before the session ran.
 pub fn write(session: &Session, out: &mut impl Write) -> io::Result<u64> {
     let mut count = 0;
     for cluster in session.clusters() {

@@ -1,14 +1,15 @@
-//! What a verdict on a history hangs on: found by checking the history once more under the other assumption.
+//! Finds the assumptions on which a history's verdict depends, by re-checking it under the opposite
+//! assumption.
 
 use faultline_check::assumptions::Assumptions;
 use faultline_check::calls::{Call, Function, Outcome, Value};
 use faultline_check::linearizability::search::Limits;
-use faultline_check::linearizability::{self, Checked, Object, Verdict};
+use faultline_check::linearizability::{self, Checked, HistoryVerdict, Object};
 
-/// The part of a check's steps that a second check may take.
+/// Re-checking a history under other assumptions may use the search's step limit divided by this number.
 const AGAIN_PART: u64 = 4;
 
-/// Why nothing can be said of a history, if nobody learnt anything of its object.
+/// Returns why a history is inconclusive, if no operation observed the object's state.
 pub fn nothing_observed(calls: &[Call]) -> Option<&'static str> {
     let mut succeeded = calls.iter().filter(|call| call.outcome == Outcome::Ok).peekable();
     if succeeded.peek().is_none() {
@@ -18,17 +19,18 @@ pub fn nothing_observed(calls: &[Call]) -> Option<&'static str> {
     only_adds.then_some("no read succeeded, so nobody saw what was added")
 }
 
-/// Assumptions under which the verdict on `calls` would be another one. `stuck` is the first call that fits nowhere.
+/// Returns notes on the assumptions that would flip the verdict if changed. `stuck` is the first call that
+/// cannot be linearized.
 pub fn of_assumptions(
     calls: &[Call],
     (object, limits): (Object, Limits),
     assumed: &Assumptions,
-    (verdict, stuck): (Verdict, Option<&Call>),
+    (verdict, stuck): (HistoryVerdict, Option<&Call>),
 ) -> Vec<String> {
     let (opposite, then) = match verdict {
-        Verdict::Ok => (Verdict::Violated, "it is not linearizable"),
-        Verdict::Violated => (Verdict::Ok, "it is linearizable"),
-        Verdict::Unknown => return Vec::new(),
+        HistoryVerdict::Ok => (HistoryVerdict::Violated, "it is not linearizable"),
+        HistoryVerdict::Violated => (HistoryVerdict::Ok, "it is linearizable"),
+        HistoryVerdict::Unknown => return Vec::new(),
     };
     let limits = Limits { steps: limits.steps / AGAIN_PART, ..limits };
     let turns = |other: Assumptions| {
@@ -51,13 +53,13 @@ pub fn of_assumptions(
         let known: Vec<Call> = calls.iter().filter(|call| !is_nil_read(call)).cloned().collect();
         let checked = linearizability::check(&assumed.applied(&known, object), object, limits);
         let then = match checked.map(|checked| linearizability::verdict(&checked)) {
-            Ok(Verdict::Ok) => ": without such reads, it is linearizable",
-            Ok(Verdict::Violated) => ", but without such reads it is not linearizable either",
+            Ok(HistoryVerdict::Ok) => ": without such reads, it is linearizable",
+            Ok(HistoryVerdict::Violated) => ", but without such reads it is not linearizable either",
             _ => "",
         };
         notes.push(format!("This read has the value nil, which was taken to mean that nothing was there. For Knossos it means that the value is not known{then}."));
     }
-    let failed_cas_compared = verdict == Verdict::Ok;
+    let failed_cas_compared = verdict == HistoryVerdict::Ok;
     let has_refused = calls.iter().any(|call| call.outcome == Outcome::Refused);
     if has_refused && turns(Assumptions { failed_cas_compared, ..assumed.clone() }) {
         let (meaning, how) = match failed_cas_compared {
@@ -66,13 +68,14 @@ pub fn of_assumptions(
         };
         notes.push(format!("This hangs on what :fail says of a compare-and-set: if it says {meaning}, {then} ({how} --failed-cas-compared)."));
     }
-    if verdict == Verdict::Ok && calls.iter().all(|call| call.seen().is_none()) {
+    if verdict == HistoryVerdict::Ok && calls.iter().all(|call| call.seen().is_none()) {
         notes.push("No read succeeded, and writes alone fit in any order.".to_string());
     }
     notes
 }
 
-/// The failed write whose value the stuck call of a key saw, if nobody else wrote that value.
+/// Returns the failed write that is the only possible source of the value seen by the call that cannot be
+/// linearized.
 pub fn failed_write_seen(calls: &[Call], key: &Checked, object: Object) -> Option<u32> {
     let seen = match (calls[key.stuck? as usize].seen()?, object) {
         (Value::Many(elements), Object::Set) => &elements[..],
@@ -82,12 +85,12 @@ pub fn failed_write_seen(calls: &[Call], key: &Checked, object: Object) -> Optio
     let (failed, others): (Vec<u32>, Vec<u32>) = key
         .calls
         .iter()
-        .partition(|place| matches!(calls[**place as usize].outcome, Outcome::Failed | Outcome::Refused));
+        .partition(|index| matches!(calls[**index as usize].outcome, Outcome::Failed | Outcome::Refused));
     let mut unexplained: std::collections::BTreeSet<&Value> = seen.iter().collect();
-    for value in others.iter().filter_map(|place| calls[*place as usize].written()) {
+    for value in others.iter().filter_map(|index| calls[*index as usize].written()) {
         unexplained.remove(value);
     }
     failed
         .into_iter()
-        .find(|place| calls[*place as usize].written().is_some_and(|value| unexplained.contains(value)))
+        .find(|index| calls[*index as usize].written().is_some_and(|value| unexplained.contains(value)))
 }

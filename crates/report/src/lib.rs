@@ -1,14 +1,18 @@
-//! What a run says when it ends, and its plots.
+//! Reports, charts and verdicts for a run.
 //!
-//! Begin with [`run_report`], the object that `--json` prints; [`truth`], [`script`], [`service`] and [`storage`] are parts of it. [`table`],
-//! [`markdown`], [`page`] and [`plots`] write it for people, and [`files`] lists all that can be saved. [`promises`], [`bound`] and
-//! [`verdict`] judge a run, and `coverage` says what they could not judge. [`outcome`], [`expression`] and [`sentence`] let lessons and interviews ask about one, and [`questions`]
-//! lets the page. [`space_time`] draws the evidence for one violation.
+//! Start with [`run_report`], the object that `--json` prints; [`consistency`], [`script`], [`service`] and
+//! [`storage`] are sections of it. [`table`], [`markdown`], [`page`] and [`plots`] render it for people, and
+//! [`files`] lists everything that can be saved.
+//!
+//! [`promises`], [`bound`] and [`verdict`] evaluate a run's checks, and `coverage` says what they could not
+//! check. Lessons and interviews query a run through [`outcome`], [`expression`] and [`sentence`], and the
+//! page through [`questions`]. [`space_time`] draws the evidence for a violation.
 
 pub mod bound;
 pub mod brief;
 pub mod broken_promise;
 pub mod chart;
+pub mod consistency;
 pub mod copies;
 #[doc(hidden)]
 pub mod coverage;
@@ -38,7 +42,9 @@ pub mod space_time;
 pub mod storage;
 pub mod table;
 pub mod transactions;
-pub mod truth;
 pub mod verdict;
 mod view_evidence;
 mod view_promises;
+
+#[doc(hidden)]
+pub use consistency as truth;

@@ -1,6 +1,6 @@
-//! A report as Markdown, for a wiki, an issue or a hand-in: figures, bills, faults and what they touched, narration.
+//! Renders a report as Markdown, for a wiki, an issue or a submission: metrics, costs, faults and narration.
 //!
-//! Tables are those that GitHub and most others read. Every text is escaped: a scenario comes from anybody.
+//! Tables use GitHub's syntax. All text is escaped, because scenarios are untrusted.
 
 use super::run_report::RunReport;
 use super::table;
@@ -11,7 +11,7 @@ use faultline_session::story::{Sentence, names, read};
 use faultline_texts::text;
 use std::fmt::Write;
 
-/// Of a session as it stands, with its report.
+/// Renders a session's current state and its report as Markdown.
 pub fn text(session: &Session, report: &RunReport) -> String {
     let mut out = format!(
         "# {}\n\n{}\n\n{}\n",
@@ -50,7 +50,7 @@ pub fn text(session: &Session, report: &RunReport) -> String {
         escape(&text!("report.prices", title = prices.title, date = prices.date, note = prices.note))
     );
     if let Some(address) = &report.address {
-        // Readers don't see it; whoever opens the file in Faultline has the run again.
+        // Invisible to readers. Opening the file in Faultline restores the run.
         let _ = write!(out, "\n<!-- {address} -->\n");
     }
     out
@@ -65,7 +65,7 @@ fn bills(out: &mut String, report: &RunReport) {
                 (0..columns).map(|column| line.get(column).cloned().unwrap_or_default()).collect()
             };
             row(out, &cells(&table.head));
-            // Words begin where the column does, numbers end where it does.
+            // Text is left-aligned, and numbers are right-aligned.
             rule(out, columns, !table.head.is_empty());
             table.rows.iter().for_each(|line| row(out, &cells(line)));
             for text in [&table.note, &table.assumes].into_iter().filter(|text| !text.is_empty()) {
@@ -84,14 +84,14 @@ fn narration(out: &mut String, session: &Session) {
         };
         let cluster =
             names(session, &clusters).map_or(String::new(), |names| format!("{}: ", escape(&names)));
-        // What stands out between `**` does so in Markdown too.
+        // The narration's `**` markers are Markdown bold as they are.
         let text: Vec<String> = what.split("**").map(escape).collect();
         format!("{:.3} s {cluster}{}", line.at_ns as f64 / 1e9, text.join("**"))
     };
     list(out, text!("report.happened"), read(session.narration()).into_iter().map(line));
 }
 
-/// A heading with a list under it; nothing where there is nothing to list.
+/// Writes a heading and a bullet list, or nothing if the list is empty.
 fn list(out: &mut String, heading: &str, entries: impl Iterator<Item = String>) {
     for (number, entry) in entries.enumerate() {
         if number == 0 {
@@ -108,7 +108,7 @@ fn row(out: &mut String, cells: &[impl AsRef<str>]) {
     out.push_str("|\n");
 }
 
-/// Between a table's head and its rows.
+/// Writes the separator line between a Markdown table's header and its rows.
 fn rule(out: &mut String, columns: usize, ends_aligned: bool) {
     for column in 0..columns {
         out.push_str(if column > 0 && ends_aligned { "| ---: " } else { "| --- " });
@@ -116,7 +116,7 @@ fn rule(out: &mut String, columns: usize, ends_aligned: bool) {
     out.push_str("|\n");
 }
 
-/// Text that means nothing to Markdown, on one line.
+/// Escapes Markdown syntax in a text, and replaces line breaks with spaces.
 pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for character in text.chars() {

@@ -1,6 +1,6 @@
-//! Text within HTML and SVG.
+//! Text escaping for HTML and SVG.
 
-/// Text as a page shows it.
+/// Escapes a text for use in HTML or SVG.
 pub fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for character in text.chars() {

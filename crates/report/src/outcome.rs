@@ -1,10 +1,11 @@
-//! All that came of a run, for texts that speak of it: its report, what went wrong in it, and some figures over time.
+//! A run's full outcome as JSON, for texts that quote it: the report, the problems that occurred, and some
+//! time series.
 //!
 //! ```text
 //! {"report": as `--json` prints it,
 //!  "story": [{"at_ms", "cluster", "text"}]                       the first warnings and violations, in order
-//!  "remedies": [{"lost", "inconsistent", "stale"}]               a cluster each; advice against wrong data, or null
-//!  "step_ms": 200, "series": [{"errors": [0, 0, 41.5, …], …}]}   a cluster each; null where there was nothing
+//!  "remedies": [{"lost", "inconsistent", "stale"}]               one per cluster; advice against wrong data, or null
+//!  "step_ms": 200, "series": [{"errors": [0, 0, 41.5, …], …}]}   one per cluster; null where there is no data
 //! ```
 
 use super::run_report::RunReport;
@@ -16,11 +17,12 @@ use faultline_session::frames::{figures, series};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// Sentences of a story at most.
+/// Maximum number of narration sentences in a run's outcome.
 const STORY_MAX: usize = 40;
-/// Points of a series at most.
+/// Maximum number of points in a time series of a run's outcome.
 const POINTS_MAX: usize = 100;
-/// What there is over time: its name, whether it is a rate (of which a point is the mean, otherwise the largest), and where it stands.
+/// The time series included in a run's outcome. Downsampling takes the mean of a rate, and the maximum of any
+/// other metric.
 pub const SERIES: [Series; 9] = [
     Series { name: "throughput", is_rate: true, of: |point| point.throughput },
     Series { name: "goodput", is_rate: true, of: |point| point.goodput },
@@ -33,7 +35,7 @@ pub const SERIES: [Series; 9] = [
     Series { name: "views_missing", is_rate: false, of: |point| point.views_missing },
 ];
 
-/// A figure over time.
+/// The definition of a time series: its name, and how to read and downsample its values.
 pub struct Series {
     pub name: &'static str,
     is_rate: bool,
@@ -43,29 +45,29 @@ pub struct Series {
 #[derive(Serialize)]
 struct Outcome {
     report: RunReport,
-    story: Vec<Told>,
+    story: Vec<StoryLine>,
     remedies: Vec<Remedies>,
     step_ms: f64,
     series: Vec<BTreeMap<&'static str, Vec<Option<f32>>>>,
 }
 
-/// Something that went wrong, in a sentence.
+/// A narration sentence about a warning or a violation.
 #[derive(Serialize)]
-struct Told {
+struct StoryLine {
     at_ms: f64,
-    /// Its name; none if it is about all.
+    /// The name of the affected cluster, or `None` if the sentence concerns all clusters.
     cluster: Option<String>,
     text: String,
 }
 
-/// Runs a scenario to its end, all at once; the seed in place of its own. Returns JSON.
+/// Runs a scenario to its end, and returns the outcome as JSON. `seed` overrides the scenario's seed.
 pub fn outcome(scenario: Scenario, seed: Option<u64>) -> Result<String, ScenarioError> {
     let mut session = Session::open(scenario, seed, Vec::new(), None)?;
     session.without_checkpoints();
     session.run_until(session.end());
     let is_wrong = |line: &&Line| matches!(line.severity, Severity::Warning | Severity::Violation);
     let story =
-        session.narration().filter(is_wrong).take(STORY_MAX).map(|line| told(&session, line)).collect();
+        session.narration().filter(is_wrong).take(STORY_MAX).map(|line| story_line(&session, line)).collect();
     let buckets = session.clusters().iter().map(|run| run.buckets().len()).max().unwrap_or(0);
     let group = buckets.div_ceil(POINTS_MAX).max(1);
     let outcome = Outcome {
@@ -85,8 +87,8 @@ pub fn outcome(scenario: Scenario, seed: Option<u64>) -> Result<String, Scenario
     Ok(serde_json::to_string(&outcome).expect("it has text keys and plain values only"))
 }
 
-fn told(session: &Session, line: &Line) -> Told {
-    Told {
+fn story_line(session: &Session, line: &Line) -> StoryLine {
+    StoryLine {
         at_ms: line.at_ns as f64 / 1e6,
         cluster: line.cluster.map(|at| session.clusters()[usize::from(at)].name().to_string()),
         text: line.text.clone(),
@@ -94,7 +96,7 @@ fn told(session: &Session, line: &Line) -> Told {
 }
 
 impl Series {
-    /// One point for so many.
+    /// Downsamples the series to one value per `group` points.
     fn thinned(&self, points: &[SeriesPoint], group: usize) -> Vec<Option<f32>> {
         let point = |points: &[SeriesPoint]| {
             let there = points.iter().map(self.of).filter(|value| value.is_finite());

@@ -1,7 +1,7 @@
-//! A report as one HTML page: figures, plots, faults and what they touched, narration.
+//! Renders a report as one HTML page: metrics, plots, faults and narration.
 //!
-//! The page needs nothing else: no script, no other file, no network. Its plots
-//! are SVG by the same code that draws the interface's charts. Every text is escaped.
+//! The page is self-contained, with no scripts, other files or network access. Its plots are SVG, drawn by
+//! the same code as the interactive charts. All text is escaped.
 
 use super::markup::escape;
 use super::plots::{Plots, WORDS};
@@ -33,7 +33,7 @@ ol { list-style: none; padding: 0; } li { margin: .2rem 0; } time { display: inl
 code { font-family: ui-monospace, monospace; overflow-wrap: anywhere; }
 ";
 
-/// The page of a session as it stands, with its report.
+/// Renders a session's current state and its report as an HTML page.
 pub fn page(session: &Session, report: &RunReport) -> String {
     let mut out = String::new();
     let title = escape(&report.title);
@@ -48,7 +48,7 @@ pub fn page(session: &Session, report: &RunReport) -> String {
         report.seed,
         escape(&table::ran(report))
     );
-    came(&mut out, session);
+    outcomes(&mut out, session);
     checks(&mut out, report);
     figures(&mut out, report);
     bills(&mut out, report);
@@ -193,8 +193,8 @@ fn recording(out: &mut String, report: &RunReport) {
     }
 }
 
-/// What came of it, in words.
-fn came(out: &mut String, session: &Session) {
+/// Writes the HTML section that summarizes each design's outcome.
+fn outcomes(out: &mut String, session: &Session) {
     let ending = ending_of(session);
     let _ = writeln!(out, "<h2>{}</h2>\n<ul>", text!("ending.title"));
     for came in &ending.designs {
@@ -219,7 +219,7 @@ fn narration(out: &mut String, session: &Session) {
     out.push_str("</ol>\n");
 }
 
-/// Escapes a narrator's line; what stands between `**` is strong.
+/// Escapes a narration line for HTML, and turns `**` pairs into `<strong>`.
 fn strong(text: &str) -> String {
     let parts: Vec<String> = text.split("**").map(escape).collect();
     let mut out = String::new();

@@ -1,4 +1,4 @@
-//! The charts of a run as it stands, as SVG: for reports, and as files of their own.
+//! Renders a run's charts as SVG, for reports and as standalone files.
 
 use super::chart::{self, Chart, ChartCluster, Look, Measure, Rgb};
 use faultline_session::Session;
@@ -8,9 +8,9 @@ use faultline_session::frames::series;
 use faultline_texts::text;
 use plotters::prelude::{IntoDrawingArea, SVGBackend};
 
-/// Okabe and Ito's colours, dark enough for paper; the interface's light theme has the same.
+/// Line colours from Okabe and Ito's palette, darkened for print. The page's light theme uses them too.
 const LINES: [Rgb; 4] = [(0, 114, 178), (176, 106, 0), (11, 122, 88), (168, 72, 127)];
-/// The same for words.
+/// Darker variants of the chart line colours, for text.
 pub const WORDS: [Rgb; 4] = [(0, 98, 154), (138, 83, 0), (8, 98, 71), (139, 55, 104)];
 
 const LOOK: Look = Look {
@@ -28,10 +28,10 @@ const LOOK: Look = Look {
 
 const WIDTH: u32 = 460;
 const HEIGHT: u32 = 180;
-/// Of the line that says what a chart shows, where it stands alone.
+/// Height of the title line in a standalone chart, in pixels.
 const TITLE_HEIGHT: u32 = 22;
 
-/// The series of a session, with what charts of them need to know.
+/// A session's time series, with the labels and fault ranges needed to chart them.
 pub struct Plots {
     points: Vec<Vec<SeriesPoint>>,
     labels: Vec<String>,
@@ -58,17 +58,17 @@ impl Plots {
         }
     }
 
-    /// What there is something to show of.
+    /// Returns the metrics that can be charted for this session.
     pub fn measures(&self) -> impl Iterator<Item = Measure> {
         Measure::ALL.into_iter().filter(|measure| self.counts_views || !measure.is_of_service())
     }
 
-    /// A chart whose title stands beside it.
+    /// Renders a chart as SVG without a title.
     pub fn svg(&self, measure: Measure) -> String {
         self.draw(measure, None)
     }
 
-    /// A chart that says itself what it shows.
+    /// Renders a chart as SVG with its title and unit.
     pub fn titled_svg(&self, measure: Measure) -> String {
         self.draw(measure, Some(format!("{}, {}", measure.title(), measure.unit())))
     }
@@ -100,7 +100,7 @@ impl Plots {
     }
 }
 
-/// `SQL` and `ring`, numbered where there are several of a kind.
+/// Returns a line label for each cluster: `SQL` or `ring`, numbered if there are several of a kind.
 fn labels(kinds: impl Iterator<Item = &'static str>) -> Vec<String> {
     let kinds: Vec<&str> = kinds.collect();
     let word = |kind: &str| if kind == "gossip_ring" { text!("measure.ring") } else { "SQL" };

@@ -1,4 +1,4 @@
-//! Holds a run against a [`Promise`]. Checks of scenarios and the search both ask here, so they cannot disagree.
+//! Evaluates a [`Promise`] against a run. Scenario checks and the fault search share this code, so they agree.
 //!
 //! Each promise covers a set of operations:
 //!
@@ -30,7 +30,7 @@ use faultline_check::calls::Call;
 use faultline_check::dependencies::Level;
 use faultline_check::history::{HISTORY_MAX, Operation};
 use faultline_check::linearizability::search::Limits;
-use faultline_check::linearizability::{Object, Verdict as RowVerdict, check};
+use faultline_check::linearizability::{HistoryVerdict, Object, check};
 use faultline_check::violation::{Broken, Violation};
 use faultline_cluster::copies::CopyNow;
 use faultline_cluster::run::ClusterRun;
@@ -42,46 +42,52 @@ use faultline_scenario::kind::Kind;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::requests::programs;
 use faultline_scenario::schema::{Scenario, VersionsMode, WorkloadSection};
-use faultline_session::script::Script;
+use faultline_session::schedule::FaultSchedule;
 use faultline_session::transaction_words::{anomaly_name, describe_cycle, row_name};
 use faultline_texts::text;
 use faultline_workload::operation::DERIVED;
 use serde::{Deserialize, Serialize};
 
-/// A second is not normal if the share of failed requests is this much above the share before the first fault.
+/// Margin by which a second's failure rate must exceed the rate before the faults, for the system to count as
+/// not yet recovered.
 const FAILING_SHARE_MORE: f64 = 0.01;
-/// Limits of one check of linearizability. A search makes hundreds of them.
+/// Limits for one linearizability check. They are low because a fault search runs hundreds of checks.
 const LIMITS: Limits = Limits { steps: 2_000_000, bytes: 64 << 20 };
 
-/// How a promise stands in a run.
+/// The result of checking a guarantee, such as "no lost writes", against a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Standing {
+pub struct PromiseStatus {
     pub is_broken: bool,
-    /// False if nothing broke the promise, but some operations that it covers were not judged. `said` is then the reason.
+    /// `false` if no violation was found but some relevant operations were not checked. `said` then gives the
+    /// reason.
     pub is_decided: bool,
-    /// The measured figure, in the unit of the promise's limit; for a promise without a limit, the number of exceptions.
+    /// The measured value, in the unit of the guarantee's limit. For a guarantee without a limit, the number
+    /// of violations.
     pub amount: f64,
-    /// The same as a clause: `14 acknowledged writes are lost`.
+    /// The measurement as a clause, such as `14 acknowledged writes are lost`.
     pub said: String,
-    /// The moment at which it broke, if the checker names one.
+    /// The time at which the guarantee was violated, if the checker reports one.
     pub at: Option<SimTime>,
-    /// If it is undecided: the keys of the parts whose operations were not judged.
+    /// If the check was inconclusive, the ids of the components whose operations were not examined.
     #[serde(default)]
     pub unjudged_parts: Vec<String>,
 }
 
-/// Why a promise does not apply to a design, as a clause.
+#[doc(hidden)]
+pub use self::PromiseStatus as Standing;
+
+/// Why a guarantee does not apply to a design, as a clause.
 #[derive(Clone, Copy)]
 enum Misfit {
     /// The workload lacks reads or writes. A script or recorded traffic can still have them.
     NoTraffic(&'static str),
-    /// The design has no operation that the promise covers.
+    /// The design has no operation to which the guarantee applies.
     CoversNothing(&'static str),
-    /// It has such operations, and no checker for them.
+    /// The design has operations to which the guarantee applies, but no checker for them.
     NoChecker(&'static str),
 }
 
-/// Why a design cannot make a promise; none if it can.
+/// Returns why a guarantee does not apply to a design, or `None` if it applies.
 pub fn misfit(promise: Promise, design: &Design, workload: &WorkloadSection) -> Option<&'static str> {
     let only_writes = workload.reads == 0.0 && workload.requests.is_empty() && workload.probes.is_none();
     let only_reads = workload.reads == 1.0 && workload.requests.is_empty();
@@ -156,25 +162,27 @@ fn misfit_under(
     }
 }
 
-/// Whether a promise among a scenario's checks is judged in a design. A script can have transactions that its workload lacks.
+/// Returns whether a guarantee that a scenario checks applies to a design. The scenario's script can have
+/// transactions that its workload lacks.
 pub fn applies(promise: Promise, design: &Design, scenario: &Scenario) -> bool {
     promise.is_about_transactions() && scenario.script.is_some()
         || misfit(promise, design, &scenario.workload).is_none()
 }
 
-/// How a promise among a scenario's checks stands, and whether it was measured. It need not apply to the design.
+/// Evaluates a guarantee that a scenario checks, even if it does not apply to the design. Also returns
+/// whether it was measured.
 pub(crate) fn checked(
     promise: Promise,
     run: &ClusterRun,
     scenario: &Scenario,
-    script: &Script,
-) -> (Standing, bool) {
+    script: &FaultSchedule,
+) -> (PromiseStatus, bool) {
     let (design, recorder) = (&run.blueprint().design, run.recorder());
     // The operations of the run count, not those that the workload would have generated.
     let traffic = (!recorder.has_writes, !recorder.has_reads);
     let misfit = misfit_under(promise, design, &scenario.workload, traffic);
     match misfit.filter(|_| !applies(promise, design, scenario)) {
-        None => (Standing::of(promise, run, script), true),
+        None => (PromiseStatus::of(promise, run, script), true),
         Some(Misfit::NoTraffic(why) | Misfit::CoversNothing(why)) => (covers_nothing(why), false),
         Some(Misfit::NoChecker(why)) => {
             (undecided(Unjudged::because(text!("promise.unjudged.misfit", why))), false)
@@ -182,8 +190,9 @@ pub(crate) fn checked(
     }
 }
 
-/// The operations that a promise covers and that no checker has seen. Checkers of histories report their own limits.
-fn unjudged(promise: Promise, run: &ClusterRun, script: &Script) -> Option<Unjudged> {
+/// Describes the operations to which a guarantee applies but which no checker examined. History checkers
+/// report their own limits.
+fn unjudged(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> Option<Unjudged> {
     match promise {
         Promise::StoresAgree | Promise::EachEffectOnce
             if let Some(sums) = unjudged_sums(&run.blueprint().design) =>
@@ -217,10 +226,11 @@ fn unjudged(promise: Promise, run: &ClusterRun, script: &Script) -> Option<Unjud
     }
 }
 
-impl Standing {
-    /// Of a run as far as it has come. For [`Promise::Linearizable`] the run must have kept its history.
-    pub fn of(promise: Promise, run: &ClusterRun, script: &Script) -> Standing {
-        let standing = Standing::of_judged(promise, run, script);
+impl PromiseStatus {
+    /// Checks a guarantee against a run's current state. For [`Promise::Linearizable`], the run must have
+    /// kept its history.
+    pub fn of(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> PromiseStatus {
+        let standing = PromiseStatus::of_judged(promise, run, script);
         if standing.is_broken {
             return standing;
         }
@@ -231,13 +241,13 @@ impl Standing {
         Verdict::of(self.is_broken, self.is_decided)
     }
 
-    /// By the operations that checkers have seen.
-    fn of_judged(promise: Promise, run: &ClusterRun, script: &Script) -> Standing {
+    /// Checks a guarantee against only the operations that checkers examined.
+    fn of_judged(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> PromiseStatus {
         let recorder = run.recorder();
         let time = |ms| Unit::Ms.written(ms);
         let copies = || CopiesReport::of(run).unwrap_or_default();
         match promise {
-            // One of two such writes is overwritten by one that did not know of it.
+            // In a conflict, one write is overwritten by another that did not know of it.
             Promise::NoAcknowledgedWriteLost | Promise::Linearizable | Promise::OnePrimary
                 if run.conflicts() > 0 =>
             {
@@ -334,24 +344,24 @@ impl Standing {
     }
 }
 
-/// Whether users' writes are events that are added up, and some were acknowledged.
+/// Returns whether users' writes are events for aggregation, and at least one was acknowledged.
 fn has_counted_writes(run: &ClusterRun) -> bool {
     run.blueprint().counts_writes()
         && run.recorder().service.as_ref().is_some_and(|service| service.views.taken() > 0)
 }
 
-/// Whether a promise is broken in a way that the rest of the run cannot undo. It costs little to ask.
-pub fn is_broken_for_good(promise: Promise, run: &ClusterRun, script: &Script) -> bool {
+/// Returns whether a guarantee is already violated irreversibly. Cheap enough to call during a run.
+pub fn is_broken_for_good(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> bool {
     let only_grows = match promise {
         // Lost events are not among these: one that is overdue can still be counted.
         Promise::NoAcknowledgedWriteLost => run.recorder().counts.lost_writes > 0,
         Promise::NeverOlderThan { .. } | Promise::OnePrimary | Promise::NeverNegative => true,
         _ => false,
     };
-    only_grows && Standing::of(promise, run, script).is_broken
+    only_grows && PromiseStatus::of(promise, run, script).is_broken
 }
 
-/// The sum of a count over all providers.
+/// Returns the sum of a counter over all third-party providers.
 fn at_providers(run: &ClusterRun, count: fn(&CopyNow) -> u64) -> u64 {
     run.copies()
         .iter()
@@ -360,8 +370,8 @@ fn at_providers(run: &ClusterRun, count: fn(&CopyNow) -> u64) -> u64 {
         .sum()
 }
 
-/// Names the gravest anomaly that a level forbids.
-fn isolated(run: &ClusterRun, level: Level) -> Standing {
+/// Evaluates a run's transactions against an isolation level, naming the most severe forbidden anomaly.
+fn isolated(run: &ClusterRun, level: Level) -> PromiseStatus {
     let Some(ledger) = run.recorder().transactions.as_ref().filter(|ledger| ledger.recorded() > 0) else {
         return unobserved();
     };
@@ -383,8 +393,9 @@ fn isolated(run: &ClusterRun, level: Level) -> Standing {
     })
 }
 
-/// Reads and writes are each held against the limit: few writes must not hide behind many reads.
-fn answered(run: &ClusterRun, percent: f64, counts_rejected: bool) -> Standing {
+/// Checks a guaranteed success rate. Reads and writes are checked separately, so that many good reads cannot
+/// hide a few failed writes.
+fn answered(run: &ClusterRun, percent: f64, counts_rejected: bool) -> PromiseStatus {
     let of_kind = |(counts, is_write): (&Counts, bool)| {
         let answers = counts.ok + if counts_rejected { counts.rejected } else { 0 };
         let ended = counts.ok + counts.errors();
@@ -403,7 +414,7 @@ fn answered(run: &ClusterRun, percent: f64, counts_rejected: bool) -> Standing {
     )
 }
 
-/// Whether a violation is an exception to a promise.
+/// Returns whether a consistency violation is evidence that the given guarantee was broken.
 pub fn is_shown_by(promise: Promise, violation: &Violation) -> bool {
     match (promise, violation.broken) {
         (Promise::NeverOlderThan { ms }, Broken::StaleRead { .. }) => {
@@ -416,44 +427,44 @@ pub fn is_shown_by(promise: Promise, violation: &Violation) -> bool {
     }
 }
 
-/// The percentage of ended requests that succeeded; none before the first has ended.
+/// Returns the percentage of finished requests that succeeded, or `None` if none has finished.
 pub fn answered_percent(run: &ClusterRun) -> Option<f64> {
     let counts = run.recorder().counts;
     let ended = counts.ok + counts.errors();
     (ended > 0).then(|| counts.ok as f64 * 100.0 / ended as f64)
 }
 
-fn measured(amount: f64, is_broken: bool, said: String) -> Standing {
-    Standing { is_broken, is_decided: true, amount, said, at: None, unjudged_parts: Vec::new() }
+fn measured(amount: f64, is_broken: bool, said: String) -> PromiseStatus {
+    PromiseStatus { is_broken, is_decided: true, amount, said, at: None, unjudged_parts: Vec::new() }
 }
 
-fn counted(exceptions: u64, say: impl Fn(String) -> String) -> Standing {
+fn counted(exceptions: u64, say: impl Fn(String) -> String) -> PromiseStatus {
     measured(exceptions as f64, exceptions > 0, say(Unit::Count.written(exceptions as f64)))
 }
 
-fn of_views(exceptions: Exceptions) -> Standing {
+fn of_views(exceptions: Exceptions) -> PromiseStatus {
     match exceptions {
         Ok((views, said)) => measured(views as f64, views > 0, said),
         Err(reason) => undecided(Unjudged::because(reason)),
     }
 }
 
-fn undecided(Unjudged { parts, reason }: Unjudged) -> Standing {
-    Standing { is_decided: false, unjudged_parts: parts, ..measured(0.0, false, reason) }
+fn undecided(Unjudged { parts, reason }: Unjudged) -> PromiseStatus {
+    PromiseStatus { is_decided: false, unjudged_parts: parts, ..measured(0.0, false, reason) }
 }
 
-/// The run has no value that the promise could be checked on.
-fn unobserved() -> Standing {
+/// Returns the inconclusive result for a guarantee when the run has no data to check.
+fn unobserved() -> PromiseStatus {
     undecided(Unjudged::because(text!("promise.unjudged.unobserved")))
 }
 
-/// Kept, because the run has no operation that could break the promise.
-fn covers_nothing(why: &str) -> Standing {
+/// Returns the result for a guarantee that holds trivially, because no operation of the run could break it.
+fn covers_nothing(why: &str) -> PromiseStatus {
     measured(0.0, false, text!("promise.found.covers-nothing", why))
 }
 
-/// For a limit on latency or on the share of answers, in a run that has no such figure.
-pub(crate) fn without_answers(run: &ClusterRun) -> Standing {
+/// Returns the result for a latency or success-rate limit in a run that has no such measurement.
+pub(crate) fn without_answers(run: &ClusterRun) -> PromiseStatus {
     let counts = run.recorder().counts;
     if counts.ok + counts.errors() + run.open_operations() == 0 {
         return covers_nothing(text!("promise.found.no-request"));
@@ -461,8 +472,9 @@ pub(crate) fn without_answers(run: &ClusterRun) -> Standing {
     undecided(Unjudged::because(text!("promise.unjudged.no-answer")))
 }
 
-/// Rows are checked as registers. Where that is impossible, a stale read still breaks the promise, but none does not keep it.
-fn linearizable(run: &ClusterRun) -> Standing {
+/// Checks a run's rows for linearizability as registers. If the check cannot be done, a stale read counts as
+/// a violation, and otherwise the result is inconclusive.
+fn linearizable(run: &ClusterRun) -> PromiseStatus {
     let by_stale_reads = |reason: &str| match run.recorder().counts.stale_reads {
         0 => undecided(Unjudged::because(reason)),
         stale => counted(stale, |count| text!("promise.found.stale", count)),
@@ -476,7 +488,7 @@ fn linearizable(run: &ClusterRun) -> Standing {
     if run.recorder().history().count() >= HISTORY_MAX {
         return by_stale_reads(text!("promise.unjudged.too-long"));
     }
-    // No client has written a value that workers made.
+    // Values derived by workers have no matching client write.
     let is_explained = |(_, operation): &(usize, Operation)| {
         operation.kind.is_write() || operation.result.value & DERIVED == 0
     };
@@ -489,8 +501,8 @@ fn linearizable(run: &ClusterRun) -> Standing {
     let Ok(rows) = check(&calls, Object::Register, LIMITS) else {
         return by_stale_reads(text!("promise.unjudged.no-registers"));
     };
-    let violated = || rows.iter().filter(|row| row.verdict == RowVerdict::Violated);
-    if violated().next().is_none() && rows.iter().any(|row| row.verdict == RowVerdict::Unknown) {
+    let violated = || rows.iter().filter(|row| row.verdict == HistoryVerdict::Violated);
+    if violated().next().is_none() && rows.iter().any(|row| row.verdict == HistoryVerdict::Unknown) {
         return by_stale_reads(text!("promise.unjudged.too-long"));
     }
     let at = violated().filter_map(|row| calls[row.stuck? as usize].returned).min().map(SimTime);
@@ -499,11 +511,12 @@ fn linearizable(run: &ClusterRun) -> Standing {
         0 => text!("promise.found.order").to_string(),
         _ => text!("promise.found.no-order", count),
     };
-    Standing { at, ..counted(rows, words) }
+    PromiseStatus { at, ..counted(rows, words) }
 }
 
-/// The time from the last fault's end (or from its start, if it never ends) to the last failure in a second that was not normal.
-fn failing_after_faults_ms(run: &ClusterRun, script: &Script) -> f64 {
+/// Returns the recovery time in ms: from the end of the last fault (or its start, if it never ends) to the
+/// last failure in a second with an elevated failure rate.
+fn failing_after_faults_ms(run: &ClusterRun, script: &FaultSchedule) -> f64 {
     let acts = (0..).map_while(|done| script.act_after(done)).map(|(at, _)| at);
     let acts: Vec<SimTime> = acts.filter(|at| *at <= run.world().now()).collect();
     let (Some(first), Some(last)) = (acts.first(), acts.last()) else { return 0.0 };
@@ -515,7 +528,7 @@ fn failing_after_faults_ms(run: &ClusterRun, script: &Script) -> f64 {
     };
     let bucket_ns = run.bucket().0;
     let before = failing_share(&buckets[..((first.0 / bucket_ns) as usize).min(buckets.len())]);
-    // Where requests fail anyway, their share differs from one second to the next.
+    // If requests fail even without faults, the failure rate varies from second to second.
     let normal = (before * 2.0).min((1.0 + before) / 2.0) + FAILING_SHARE_MORE;
     let a_second = 1_000_000_000_u64.div_ceil(bucket_ns) as usize;
     let is_failing = |end: &usize| {

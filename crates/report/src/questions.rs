@@ -1,5 +1,5 @@
-//! Answers what later parts of the page ask: what went wrong or went on in a run, what became of writes, whether a history is
-//! linearizable.
+//! Answers the page's on-demand queries: diagrams of violations and time ranges, the outcome of writes during
+//! a partition, and linearizability checks.
 
 use super::cut_ledger::{self, CutLedger};
 use super::history_check::{self, CheckError, HistoryCheck};
@@ -7,9 +7,9 @@ use super::space_time::{Diagram, of_history, of_run, of_turn, svg};
 use super::view_evidence;
 use faultline_check::assumptions::Assumptions;
 use faultline_check::import;
-use faultline_check::linearizability::Verdict;
+use faultline_check::linearizability::HistoryVerdict;
 use faultline_check::linearizability::search::Limits;
-use faultline_check::split::Fate;
+use faultline_check::split::WriteOutcome;
 use faultline_engine::SimTime;
 use faultline_measure::written::whole;
 use faultline_session::Session;
@@ -22,10 +22,10 @@ use faultline_session::state::Mark;
 use faultline_session::titles::Titles;
 use faultline_texts::text;
 
-/// Writes of a cut that are listed.
+/// Maximum number of writes listed for a network partition.
 const LISTED_MAX: usize = 400;
 
-/// Goes through a stretch of the run once more, and says what was seen. The error is for users.
+/// Replays the requested time range of a run, and returns a picture of it. The error is a message for users.
 pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
     let number = usize::from(sight.cluster()).min(session.clusters().len() - 1);
     let titles = Titles::of(&layout(session), Some(number as u8));
@@ -79,14 +79,15 @@ pub fn look(session: &Session, sight: &Sight) -> Result<Picture, String> {
     }
 }
 
-/// The violation that is to be looked at, if it is one and the run still has it.
+/// Returns the recorded consistency violation that the UI asks to see, or `None` if it asks for something
+/// else or the run no longer has it.
 pub fn mark_of<'a>(session: &'a Session, sight: &Sight) -> Option<&'a Mark> {
     let mut marks = session.state().marks().iter().map(|mark| &**mark);
     marks.find(|mark| *sight == Sight::Mark { cluster: mark.cluster, at_ns: mark.at_ns })
 }
 
-/// The same with nodes called as the page calls them.
-fn titled(mut told: of_run::Told, titles: &Titles) -> of_run::Told {
+/// Replaces the internal node names in a diagram with the names that the UI shows.
+fn titled(mut told: of_run::Explanation, titles: &Titles) -> of_run::Explanation {
     let Diagram { lanes, flags, bands, .. } = &mut told.diagram;
     let drawn = lanes
         .iter_mut()
@@ -112,18 +113,19 @@ fn drawn(diagram: &Diagram, sentence: String) -> Picture {
     Picture { sentence, svg, file, ..Picture::default() }
 }
 
-/// A column for each side, a row for each fate.
+/// Builds a table of the writes accepted during a network partition, with a column per side and a row per
+/// outcome.
 fn of_cut(ledger: &CutLedger) -> Picture {
     let sides = ledger.table();
     let mut head = vec![String::new()];
     head.extend(sides.iter().map(|(side, _)| side.to_string()));
     let mut table = vec![head];
-    for (at, fate) in Fate::ALL.into_iter().enumerate() {
+    for (at, fate) in WriteOutcome::ALL.into_iter().enumerate() {
         let mut row = vec![cut_ledger::words(fate).to_string()];
         row.extend(sides.iter().map(|(_, counts)| whole(counts[at])));
         table.push(row);
     }
-    // What went wrong comes first: the list is bounded.
+    // List the worst outcomes first, because the list is truncated.
     let mut lines: Vec<usize> = (0..ledger.lines.len()).collect();
     lines.sort_by_key(|at| (std::cmp::Reverse(ledger.writes[*at].fate), *at));
     let step = |at: &usize| {
@@ -132,13 +134,17 @@ fn of_cut(ledger: &CutLedger) -> Picture {
     };
     let count = ledger.writes.len() as u64 + ledger.left_out;
     let of_fate = |at: usize| sides.iter().map(|(_, counts)| counts[at]).sum::<u64>();
-    let parts = Fate::ALL
+    let parts = WriteOutcome::ALL
         .iter()
         .enumerate()
         .map(|(at, fate)| (cut_ledger::in_short(*fate, of_fate(at)), of_fate(at)));
-    let gone = |fate: &Fate| matches!(fate, Fate::Displaced | Fate::Lost);
-    let gone =
-        Fate::ALL.iter().enumerate().filter(|(_, fate)| gone(fate)).map(|(at, _)| of_fate(at)).sum::<u64>();
+    let gone = |fate: &WriteOutcome| matches!(fate, WriteOutcome::Displaced | WriteOutcome::Lost);
+    let gone = WriteOutcome::ALL
+        .iter()
+        .enumerate()
+        .filter(|(_, fate)| gone(fate))
+        .map(|(at, _)| of_fate(at))
+        .sum::<u64>();
     Picture {
         sentence: text!("cut.accepted", count = whole(count), fault = ledger.fault, gone = whole(gone)),
         parts: parts.filter(|(_, count)| *count > 0).collect(),
@@ -149,7 +155,7 @@ fn of_cut(ledger: &CutLedger) -> Picture {
     }
 }
 
-/// Whether a history is linearizable, with the operations that say so.
+/// Checks a history for linearizability, and returns the verdict with a diagram of the deciding operations.
 pub fn check(
     text: &str,
     model: Option<&str>,
@@ -163,11 +169,11 @@ pub fn check(
     let (told, calls, checked) = HistoryCheck::new(&calls, format, (object, Limits::DEFAULT), &assumed)?;
     let sentence = match told.verdict {
         _ if told.nothing_observed.is_some() => text!("space-time.nothing_observed"),
-        Verdict::Ok => text!("space-time.linearizable"),
-        Verdict::Violated => text!("space-time.not_linearizable"),
-        Verdict::Unknown => text!("space-time.nobody_knows"),
+        HistoryVerdict::Ok => text!("space-time.linearizable"),
+        HistoryVerdict::Violated => text!("space-time.not_linearizable"),
+        HistoryVerdict::Unknown => text!("space-time.nobody_knows"),
     };
-    // A note ends with the option of the command line, for which the page has fields.
+    // Strip the command-line option at the end of a note; the page has form fields for it.
     let notes = told
         .notes
         .iter()

@@ -1,27 +1,27 @@
-//! Why requests failed, as a report has it.
+//! The report section on the root causes of failed requests.
 
 use faultline_cluster::blame::Blamed;
 use faultline_cluster::run::ClusterRun;
 use faultline_session::root_cause_words::{advice, describe};
 use serde::Serialize;
 
-/// A node at which the waiting of failed requests ended.
+/// A root cause of failed requests: the node at the end of their wait chain.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RootCauseReport {
     pub node: String,
-    /// `dead`, `killed`, `cut_off`, `full` …
+    /// The node's problem, such as `dead`, `killed`, `cut_off` or `full`.
     pub trouble: &'static str,
-    /// When it was first and last seen.
+    /// The times at which the root cause was first and last observed, in ms.
     pub since_ms: f64,
     pub until_ms: f64,
-    /// Requests that failed or got no answer because of it.
+    /// Number of requests that failed or got no answer because of this root cause.
     pub failures: u64,
     pub sentence: String,
-    /// One change that fits the cause and the design.
+    /// A suggested design change that addresses the root cause.
     pub advice: String,
 }
 
-/// Those that have cost a request.
+/// Returns a run's root causes that made at least one request fail.
 pub fn root_causes(run: &ClusterRun) -> Vec<RootCauseReport> {
     let report = |blamed: &Blamed| RootCauseReport {
         node: run.world().body(blamed.cause.node).name().to_string(),

@@ -1,9 +1,10 @@
-//! A run's report: the one object that `--json` prints, that the page saves, and
-//! that every other form of the report is made from.
+//! A run's report: the object that `--json` prints and the page saves, and the source of every other report
+//! format.
 //!
-//! Figures are of the whole run, from its start to where it stands now. What
-//! there was none of is `null`, never 0: a latency of nothing is not fast.
+//! Metrics cover the run from its start to its current time. A metric without samples is `null`, never 0, so
+//! that missing data does not look like a good result.
 
+use super::consistency::{LedgerReport, LossReport, SessionsReport};
 pub use super::copies::PartReport;
 use super::copies::{CopiesReport, parts};
 use super::coverage::{Unjudged, lower_bounds};
@@ -12,7 +13,6 @@ use super::script::ScriptReport;
 use super::service::ServiceReport;
 use super::storage::StorageReport;
 use super::transactions::TransactionsReport;
-use super::truth::{LedgerReport, LossReport, SessionsReport};
 use super::verdict::{Check, judge};
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::cost::{Cost, RoleCost};
@@ -22,7 +22,7 @@ use faultline_measure::forecast::Forecast;
 use faultline_measure::latency::LatencySummary;
 use faultline_measure::load::Hottest;
 use faultline_ring::token_ring::coefficient_of_variation;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_session::Session;
 use faultline_session::behaviour::BEHAVIOUR;
 use faultline_session::bill::{effort, tables};
@@ -33,217 +33,224 @@ use faultline_workload::recorded::{Format, Recording, SkippedFor, SkippedLine};
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 
-/// A whole run.
+/// The report of a whole run, over all its clusters.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RunReport {
-    /// Its name.
+    /// The scenario's name.
     pub scenario: String,
     pub title: String,
     pub seed: u64,
     pub simulated_ms: f64,
-    /// Over all clusters, 16 hexadecimal digits.
+    /// The combined trace hash of all clusters, as 16 hexadecimal digits.
     pub trace_hash: String,
-    /// Of the simulator: the same run has another hash with another one.
+    /// The version number of the simulator's behaviour. Trace hashes are comparable only within one version.
     pub behaviour: u16,
-    /// What stands behind the page's own address, from `#` on, to open this very run there; none where it replays recorded
-    /// traffic, or is too large for an address.
+    /// The URL fragment, including `#`, that opens this run in the page. `None` if the run replays recorded
+    /// traffic or is too large for a URL.
     pub address: Option<String>,
     pub events: u64,
-    /// How long the computer took; none where nobody looked at a clock.
+    /// Wall-clock duration of the simulation in ms, or `None` if it was not timed.
     pub wall_ms: Option<f64>,
     pub events_per_second: Option<f64>,
-    /// The recorded traffic, if it was not generated.
+    /// The replayed traffic recording, or `None` for generated traffic.
     pub workload: Option<RecordingReport>,
     pub clusters: Vec<ClusterReport>,
     pub faults: Vec<FaultReport>,
-    /// What the scenario asks for, cluster by cluster.
+    /// The results of the scenario's checks, for each cluster.
     pub checks: Vec<Check>,
-    /// Name of the price sheet, and its date.
+    /// The name and date of the price sheet.
     pub prices: String,
     pub prices_date: String,
 }
 
-/// A recorded file.
+/// Statistics on the import and replay of a traffic recording.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RecordingReport {
     pub file: String,
     pub format: Format,
     pub time_scale: f64,
     pub keys: u64,
-    /// Lines that became operations, and how many of those the run was long enough for.
+    /// Number of lines imported as operations, and number of those replayed before the run ended.
     pub taken: u64,
     pub replayed: u64,
     pub skipped: u64,
     pub first_skipped: Vec<SkippedLine>,
-    /// Why lines were skipped, with an example each, most frequent first.
+    /// The reasons for skipping lines, each with an example, most frequent first.
     pub skipped_for: Vec<SkippedFor>,
-    /// How the file was read: what was taken to be so, and what is left out of keys.
+    /// Notes on how the recording was parsed: the assumptions made, and what was stripped from keys.
     pub notes: Vec<String>,
     pub gaps_closed: u64,
 }
 
-/// One cluster.
+/// The report of one cluster.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct ClusterReport {
     pub name: String,
     pub kind: &'static str,
-    /// What it is made of, by name.
+    /// The metrics of each part of the design, keyed by name.
     pub parts: BTreeMap<String, PartReport>,
     pub trace_hash: String,
     pub events: u64,
     pub operations: Operations,
-    /// Failed and unknown by cause, most frequent first.
+    /// Counts of failed and unknown operations by cause, most frequent first.
     pub causes: Vec<CauseCount>,
-    /// Where the waiting of failed requests ended, in the order in which that began.
+    /// The root causes of failed requests, in order of first occurrence.
     pub root_causes: Vec<RootCauseReport>,
     pub goodput_per_second: f64,
     pub latency_ms: Latencies,
     pub stale_reads: u64,
-    /// The stalest read, in time and in versions.
+    /// The worst staleness of any read, in ms and in versions.
     pub stale_age_ms_max: f64,
     pub stale_versions_max: u64,
-    /// Of the stale reads: those that a cache answered, and those that a replica did.
+    /// Number of stale reads served by a cache, and by a replica.
     pub stale_reads_from_cache: u64,
     pub stale_reads_from_replica: u64,
-    /// And those that returned a row which had been deleted.
+    /// Number of stale reads that returned a deleted row.
     pub reads_of_deleted_rows: u64,
-    /// How old stale reads are.
+    /// The distribution of the ages of stale reads, in ms.
     pub stale_age_ms: Latency,
     pub staleness: Staleness,
     pub sessions: SessionsReport,
     pub lost_acknowledged_writes: u64,
-    /// When, where and why they were lost.
+    /// The time, node and cause of each loss of acknowledged writes.
     pub losses: Vec<LossReport>,
-    /// Acknowledged writes that wait in event logs for a worker; none without a log.
+    /// Number of acknowledged writes still waiting in event logs for a worker; `None` without a log.
     pub writes_waiting: Option<u64>,
-    /// What became of every acknowledged write; none behind a service.
+    /// The final outcomes of all acknowledged writes; `None` for a service that counts video views.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ledger: Option<LedgerReport>,
-    /// The longest that replicas took to get all that was written until a fault was lifted, and rows or logs of replicas
-    /// that still lack some of it.
+    /// The longest time that replicas took to catch up after a fault ended, and the number of replica rows or
+    /// logs that are still behind.
     pub convergence_ms_max: Option<f64>,
     pub replicas_behind: u64,
-    /// Of the lost ones: those that a primary acknowledged after another had been promoted.
+    /// Number of lost writes that a primary acknowledged after it had been replaced.
     pub split_brain_writes: u64,
-    /// Transactions that a returning primary alone had, and gave up.
+    /// Number of transactions that only a returning primary had, and discarded.
     pub errant_transactions: u64,
-    /// The first of them, one by one.
+    /// Details of the first errant transactions.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub errant: Vec<ErrantReport>,
-    /// Rows that a second store of the same data has otherwise; none with one store.
+    /// Number of rows that differ between two stores of the same data; `None` with a single store.
     pub diverged_rows: Option<u64>,
-    /// Where a design has derived copies: search indexes, providers, and stores that workers or a connector write to.
+    /// Metrics of the design's derived copies of data, if any: search indexes, third-party providers, and
+    /// stores fed by workers or change data capture.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub copies: Option<CopiesReport>,
-    /// Successful operations that no checker has judged: searches, and those on rows without one source of truth.
+    /// Number of successful operations that no checker examined: searches, and operations on rows without a
+    /// single source of truth.
     pub unchecked_operations: u64,
-    /// The figures that are only lower bounds because of them, such as `stale_reads`, each with the parts and the reason.
+    /// The metrics, such as `stale_reads`, that are only lower bounds because of unchecked operations, each
+    /// with the parts and the reason.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub unjudged: BTreeMap<String, Unjudged>,
-    /// Of all rate limits, the greatest share by which one was exceeded; none without a rate limit.
+    /// The largest fraction by which any rate limit was exceeded; `None` without a rate limit.
     pub rate_limit_excess: Option<f64>,
-    /// Of all queues; none without a queue.
+    /// Total number of dead letters in all queues; `None` without a queue.
     pub dead_letters: Option<u64>,
-    /// Of the first CDN; none without one.
+    /// The cache hit ratio of the first CDN; `None` without a CDN.
     pub cdn_hit_share: Option<f64>,
-    /// Restores of shards from backups, and the worst of their recovery points and recovery times.
+    /// Number of shard restores from backup, with the worst recovery point and recovery time.
     pub restores: u64,
     pub recovery_point_ms_max: Option<f64>,
     pub recovery_time_ms_max: Option<f64>,
-    /// Second attempts of query proxies.
+    /// Number of retries by query proxies.
     pub retries: u64,
-    /// How often a ring node believed another one dead that was up; none without a ring.
+    /// Number of times that a leaderless store's failure detector declared a live node dead; `None` without
+    /// such a store.
     pub false_convictions: Option<u64>,
-    /// Of log-structured stores, where a ring has them.
+    /// Metrics of a leaderless store's LSM trees, if it has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub storage: Option<StorageReport>,
-    /// Of a counting service in front of the cluster.
+    /// Metrics of the cluster's service that counts video views, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<ServiceReport>,
-    /// Where the run has transactions, or a promise about them.
+    /// Transaction metrics, if the run has transactions or checks a guarantee about them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transactions: Option<TransactionsReport>,
-    /// What came of the scenario's script.
+    /// The results of the scenario's script, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub script: Option<ScriptReport>,
-    /// None where there are no replicas that lag.
+    /// Maximum replication lag in ms, or `None` if the design has no replicas that can lag.
     pub replication_lag_ms_max: Option<f64>,
-    /// Who owns what of a ring as it is at the end; none without one.
+    /// Each node's share of the token ring at the end of the run; `None` without a ring.
     pub ownership: Option<OwnershipReport>,
     pub cost: CostReport,
-    /// What it would need under more load.
+    /// The forecast of the cluster's needs under higher load.
     pub forecast: Forecast,
-    /// What people have to do for it.
+    /// The estimated human effort of building and operating the cluster.
     pub effort: Effort,
-    /// The same three in words, as every other form of the report shows them.
+    /// Cost, forecast and effort as text tables, for the non-JSON report formats.
     #[serde(skip)]
     pub bill: Vec<BillTable>,
 }
 
-/// Who owns what of a token ring.
+/// The distribution of a token ring's key space over its nodes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct OwnershipReport {
     pub nodes: Vec<OwnedShare>,
-    /// Of the shares: their standard deviation over their mean. With V random tokens for each of n nodes it is expected to be √((n−1)/(nV+1)).
+    /// The standard deviation of the nodes' shares divided by their mean. With V random tokens for each of n
+    /// nodes, the expected value is √((n−1)/(nV+1)).
     pub coefficient_of_variation: f64,
 }
 
-/// What one node owns.
+/// One node's share of a token ring.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct OwnedShare {
     pub node: String,
-    /// Of the ring: where it is the first replica, 0 to 1.
+    /// The fraction of the ring for which the node is the first replica, from 0 to 1.
     pub share: f64,
 }
 
 /// How soon writes become visible, and how many versions reads are behind.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Staleness {
-    /// By delay in ms: the share of the reads, sent that long after a write's acknowledgement, that return
-    /// it or a newer one. Of the delays that the scenario lists.
+    /// For each delay in ms that the scenario lists, the fraction of reads sent that long after a write's
+    /// acknowledgement that return the write or a newer one.
     #[serde(serialize_with = "as_object")]
     pub consistent_at_ms: Vec<(String, Option<f64>)>,
-    /// The delay from which on 99.9 % do. None if too few reads followed writes, or none did late enough.
+    /// The delay in ms after which 99.9 % of reads see a write. `None` if too few reads followed writes, or
+    /// none came late enough.
     pub t_visibility_ms_p999: Option<f64>,
-    /// By k: the share of all reads of one row that return one of the k latest acknowledged versions.
+    /// For each k, the fraction of single-row reads that return one of the k latest acknowledged versions.
     #[serde(serialize_with = "as_object")]
     pub within_versions: Vec<(String, Option<f64>)>,
 }
 
-/// Versions back of which a report tells.
+/// The values of k for which a report gives the fraction of reads within k versions.
 const VERSIONS_TOLD: [usize; 5] = [1, 2, 3, 5, 10];
 
 fn as_object<S: Serializer>(entries: &[(String, Option<f64>)], to: S) -> Result<S::Ok, S::Error> {
     to.collect_map(entries.iter().map(|(name, value)| (name, value)))
 }
 
-/// A transaction that a returning server alone had.
+/// An errant transaction: one that only a returning server had.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ErrantReport {
     pub node: String,
-    /// From 1.
+    /// The shard number, starting at 1.
     pub shard: u16,
     pub epoch: u32,
     pub sequence: u64,
     pub key: String,
-    /// Whether a client had been told that it was done.
+    /// Whether the transaction was acknowledged to a client.
     pub acknowledged: bool,
 }
 
-/// Errant transactions in a report at most.
+/// Maximum number of errant transactions listed in a report.
 const ERRANT_MAX: usize = 100;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Operations {
     pub invoked: u64,
     pub ok: u64,
-    /// Surely not done.
+    /// Number of operations that definitely did not take effect.
     pub failed: u64,
-    /// Of the failed: rejected on purpose, such as a write whose row had changed. That is an answer.
+    /// Number of failed operations that were deliberate rejections, such as a conditional write whose row had
+    /// changed. A rejection counts as an answer.
     pub rejected: u64,
-    /// Timed out or still under way at the end: it may have happened.
+    /// Number of operations with an unknown outcome: timed out, or still in flight at the end.
     pub unknown: u64,
-    /// Of the unknown: still under way at the end.
+    /// Number of operations still in flight at the end of the run; included in `unknown`.
     pub under_way: u64,
 }
 
@@ -253,12 +260,12 @@ pub struct CauseCount {
     pub count: u64,
 }
 
-/// Of operations that succeeded.
+/// Latencies of successful operations, by operation type.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct Latencies {
     pub read: Latency,
     pub write: Latency,
-    /// Queries over many rows, where the workload has them.
+    /// Latencies of multi-row queries (scan, top-N, join), if the workload has them.
     #[serde(skip_serializing_if = "Latency::is_empty")]
     pub scan: Latency,
     #[serde(skip_serializing_if = "Latency::is_empty")]
@@ -274,7 +281,7 @@ pub struct Latency {
     pub p50: Option<f64>,
     pub p99: Option<f64>,
     pub p999: Option<f64>,
-    /// Whether the workload has such operations, though none may have succeeded yet.
+    /// Whether the workload has operations of this type, even if none has succeeded yet.
     #[serde(skip)]
     pub is_asked_for: bool,
 }
@@ -294,44 +301,46 @@ pub struct CostReport {
     pub usd_per_hour: f64,
     pub usd_per_month: f64,
     pub usd_per_million_operations: Option<f64>,
-    /// What faults and spikes added to the cost of this run. The other figures are those before the first fault.
+    /// The cost in USD that faults and load spikes added to this run. The other cost fields describe the time
+    /// before the first fault.
     pub usd_added_by_faults: f64,
-    /// Role by role, by what is paid for; together as much as the cluster.
+    /// The cost by role and category, which sums to the cluster's total.
     pub split: Vec<RoleCost>,
 }
 
-/// One fault, with what it touched.
+/// One injected fault and its effects on each cluster.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct FaultReport {
     pub name: String,
-    /// In words.
+    /// A human-readable description of the fault.
     pub label: String,
     pub begin_ms: f64,
-    /// When it was or will be lifted; none if it lasts to the end.
+    /// The time at which the fault ends, in ms, or `None` if it lasts until the end of the run.
     pub end_ms: Option<f64>,
-    /// False if the run ended before it began.
+    /// `false` if the run ended before the fault began.
     pub begun: bool,
-    /// Whether the nodes that it names are there; true where it names none.
+    /// Whether the nodes that the fault targets exist. `true` if it targets no nodes.
     pub has_target: bool,
     pub touched: Vec<TouchedCluster>,
 }
 
-/// What a fault did to one cluster.
+/// The effects of a fault on one cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct TouchedCluster {
     pub cluster: String,
     pub messages_stopped: u64,
     pub messages_delayed: u64,
     pub messages_duplicated: u64,
-    /// That failed or are unknown while it lasted.
+    /// Number of operations that failed or had an unknown outcome during the fault.
     pub operations_not_ok: u64,
-    /// Acknowledged writes that are lost, and reads that got something old, while it lasted.
+    /// Number of acknowledged writes lost, and of stale reads, during the fault.
     pub lost_writes: u64,
     pub stale_reads: u64,
 }
 
 impl RunReport {
-    /// Of a session as it stands. `wall_ms` is what the caller's clock said; the core has none.
+    /// Builds the report of a session's current state. The caller measures `wall_ms`, because the simulator
+    /// has no wall clock.
     pub fn of(session: &Session, wall_ms: Option<f64>, workload: Option<RecordingReport>) -> RunReport {
         let scenario = session.scenario();
         let clusters: Vec<ClusterReport> =
@@ -357,15 +366,15 @@ impl RunReport {
         }
     }
 
-    /// As `--json` prints it.
+    /// Serializes the report as `--json` prints it.
     pub fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("a report has text keys and plain values only")
     }
 }
 
 impl ClusterReport {
-    /// One that has every figure which a report can have, whatever they are: for tables, whose columns
-    /// must not depend on what came of a run. With figures for these delays of probes, in ms.
+    /// Returns a placeholder report with every optional metric present, so that table columns do not depend
+    /// on a run's outcome. `probe_delays` are the write-to-read delays at which staleness is measured, in ms.
     pub fn with_every_figure(probe_delays: &[String]) -> ClusterReport {
         let some = Latency { count: 1, ..Latency::default() };
         ClusterReport {
@@ -470,7 +479,7 @@ fn ownership(run: &ClusterRun) -> Option<OwnershipReport> {
     let ring = run.ring()?;
     let directory = &run.blueprint().directory;
     let nodes = directory.seats.iter().zip(&directory.names);
-    let names = nodes.filter(|(seat, _)| matches!(seat.post, Post::RingNode(_)));
+    let names = nodes.filter(|(seat, _)| matches!(seat.post, NodeRole::RingNode(_)));
     let names: Vec<String> = names.map(|(_, name)| name.clone()).collect();
     let shares = ring.shares(names.len());
     let named = names.into_iter().zip(shares).enumerate();
@@ -506,7 +515,7 @@ fn errant_report(run: &ClusterRun, errant: Errant) -> ErrantReport {
 }
 
 impl RecordingReport {
-    /// Of a recording that was replayed from a file until `end_ns`.
+    /// Builds the statistics of a traffic recording that was replayed until `end_ns`.
     pub fn of(recording: &Recording, file: &str, time_scale: f64, end_ns: u64) -> RecordingReport {
         RecordingReport {
             file: file.to_string(),
@@ -572,7 +581,7 @@ fn faults(session: &Session) -> Vec<FaultReport> {
     fault_frames(session).into_iter().map(report).collect()
 }
 
-/// A hash as reports show it: 16 hexadecimal digits.
+/// Formats a trace hash as 16 hexadecimal digits.
 pub fn hash_digits(hash: u64) -> String {
     format!("{hash:016x}")
 }

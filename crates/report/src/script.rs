@@ -1,6 +1,7 @@
-//! What came of a scenario's script in one cluster, and whether its steps got what they expect.
+//! The results of a scenario's script in one cluster, and whether its steps met their expectations.
 //!
-//! `answers`, `order` and `final` have the form of the recorded transactions that the simulator is held against.
+//! `answers`, `order` and `final` have the format of the recordings from real databases with which the
+//! simulator is compared.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::script::{Answer, Runner, StepResult};
@@ -14,47 +15,47 @@ use std::fmt;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct ScriptReport {
-    /// One for each step.
+    /// The answer to each step of the script.
     pub answers: Vec<Value>,
-    /// The indexes of the steps, as they were sent.
+    /// The indexes of the script's steps, in the order in which they were sent.
     pub order: Vec<usize>,
-    /// The rows of the primaries in the end. Of a ring: all copies merged.
+    /// The final rows on the primaries; for a leaderless store, the merge of all replicas.
     #[serde(rename = "final")]
     pub final_rows: Vec<(Label, Number)>,
-    /// The same by key, for expressions; null where there is no row.
+    /// The final value of each key, for use in expressions; null if the row does not exist.
     pub rows: BTreeMap<String, Option<Number>>,
-    /// Requests, faults, and decisions about messages.
+    /// Number of script steps that send a request, inject a fault or decide what happens to a message.
     pub moves: usize,
-    /// Nodes that are down in the end.
+    /// Number of nodes that are down at the end.
     pub nodes_down: usize,
     pub clients: BTreeMap<String, ClientReport>,
 }
 
-/// What one client of a script was told.
+/// A summary of the responses that one client of a script received.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct ClientReport {
-    /// Reads that were answered, and how many of them were stale.
+    /// Number of successful reads, and number of stale reads among them.
     pub reads: u32,
     pub stale_reads: u32,
-    /// Reads of a write that was not committed then, whatever became of it.
+    /// Number of reads that returned a write which was uncommitted at the time.
     pub dirty_reads: u32,
-    /// The value of the last one, and of the one before it.
+    /// The values returned by the client's last read and by the read before it.
     pub last_read: Option<Number>,
     pub previous_read: Option<Number>,
-    /// The number of values that the last one returned.
+    /// Number of sibling values that the client's last read returned.
     pub siblings: usize,
-    /// Writes that were answered without an error, also within a transaction.
+    /// Number of writes that succeeded, including those inside a transaction.
     pub confirmed_writes: u32,
-    /// The sum of the amounts of those that add.
+    /// The total amount of the client's successful additions.
     pub added: i64,
     pub commits: u32,
-    /// Requests that waited for a lock or a held message.
+    /// Number of requests that waited for a lock, or for a message that the script held back.
     pub waits: u32,
     pub errors: u32,
 }
 
 impl ScriptReport {
-    /// None of a run without a script.
+    /// Builds the script's report, or returns `None` for a run without a script.
     pub fn of(run: &ClusterRun) -> Option<ScriptReport> {
         let runner = run.runner()?;
         let script = runner.script();
@@ -106,7 +107,7 @@ impl ClientReport {
     }
 }
 
-/// The answer to a step. That of a step which is no request is empty.
+/// Returns the answer to a script step as JSON. A step that is not a request has an empty answer.
 pub fn answer(runner: &Runner, step: usize) -> Value {
     let StepResult { answer, blocked_until, .. } = &runner.results()[step];
     let mut fields = match (&runner.script().steps[step].action, answer) {
@@ -136,7 +137,8 @@ fn answer_to(runner: &Runner, request: &Request, answer: &Answer) -> Value {
     }
 }
 
-/// The rows that a range has returned, in the order of their keys. Rows that only traffic writes are left out.
+/// Returns the rows that a range query returned, in key order. Rows written only by generated traffic are
+/// omitted.
 pub fn rows_of<'a>(runner: &'a Runner, answer: &Answer) -> Vec<(&'a Label, Number)> {
     let row = |(key, number): &(_, Option<Number>)| Some((runner.cast().label(*key)?, (*number)?));
     let mut rows: Vec<_> = answer.returned.iter().filter_map(row).collect();
@@ -144,11 +146,11 @@ pub fn rows_of<'a>(runner: &'a Runner, answer: &Answer) -> Vec<(&'a Label, Numbe
     rows
 }
 
-/// A step whose answer is not the one that it expects.
+/// A script step whose answer differs from its expectation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Unmet {
     pub cluster: String,
-    /// Its index.
+    /// The step's index in the script.
     pub step: usize,
     pub expected: Value,
     pub found: Value,
@@ -161,7 +163,7 @@ impl fmt::Display for Unmet {
     }
 }
 
-/// Every expectation that is not met, cluster by cluster.
+/// Returns all unmet expectations of the script, by cluster.
 pub fn unmet(session: &Session) -> Vec<Unmet> {
     let mut unmet = Vec::new();
     for (number, run) in session.clusters().iter().enumerate() {
@@ -187,14 +189,14 @@ pub fn unmet(session: &Session) -> Vec<Unmet> {
     unmet
 }
 
-/// An answer may have more fields than are expected, unless they say that the request went wrong.
+/// Returns whether an answer meets an expectation. Extra fields are allowed, except `error` and `skipped`.
 fn is_met(expected: &Map<String, Value>, found: &Value) -> bool {
     let is_unexpected = |field: &str| found.get(field).is_some() && !expected.contains_key(field);
     expected.iter().all(|(field, value)| is_same(value, &found[field]))
         && !["error", "skipped"].into_iter().any(is_unexpected)
 }
 
-/// `12.0` is 12, as everywhere in a scenario.
+/// Compares two JSON values, treating numbers such as `12.0` and `12` as equal.
 fn is_same(one: &Value, other: &Value) -> bool {
     match (one, other) {
         (Value::Number(one), Value::Number(other)) => one.as_f64() == other.as_f64(),

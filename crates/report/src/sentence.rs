@@ -1,7 +1,8 @@
-//! Sentences with figures in them: `The busiest machine is {it.forecast.first.node}, at {it.forecast.first.share | share}.`
+//! Sentence templates with embedded metrics: `The busiest machine is {it.forecast.first.node}, at
+//! {it.forecast.first.share | share}.`
 //!
-//! Between braces stands a question ([`Expression`]) and, behind a bar, the unit of its answer. What is said of a run
-//! is asked of that run each time; nothing of it is written down beforehand.
+//! Braces hold an [`Expression`] and, after a bar, the unit of its value. The values always come from the
+//! run's report, and are never hard-coded.
 
 use crate::expression::{Expression, ExpressionError};
 use faultline_quantity::UNITS;
@@ -9,7 +10,7 @@ use faultline_scenario::error::UnknownName;
 use serde_json::Value;
 use thiserror::Error;
 
-/// Why a sentence cannot be said.
+/// An error in a sentence template.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum SentenceError {
     #[error("`{{{0}` has no closing brace")]
@@ -20,7 +21,7 @@ pub enum SentenceError {
     Figure(#[from] ExpressionError),
 }
 
-/// The sentence with its figures filled in; what there is none of is a dash.
+/// Fills in a sentence template from a report. A null metric is shown as a dash.
 pub fn say(text: &str, facts: &Value) -> Result<String, SentenceError> {
     let mut said = String::new();
     let mut rest = text;

@@ -1,6 +1,7 @@
-//! The series of a run as CSV: a row for each cluster and bucket, a column for each figure.
+//! Exports a run's time series as CSV, with a row per cluster and bucket, and a column per metric.
 //!
-//! What there was none of in a bucket is empty, never 0: a latency of nothing is not fast.
+//! A metric without samples in a bucket is empty, never 0, so that missing data does not look like a good
+//! result.
 
 use super::csv::line;
 use faultline_session::Session;
@@ -9,7 +10,7 @@ use faultline_session::frames::series;
 
 type Figure = fn(&SeriesPoint) -> f32;
 
-/// Every figure of a bucket, by the name of its column. Latencies and lag are in ms.
+/// The CSV columns of a time bucket, each with its name and accessor. Latencies and lag are in ms.
 const COLUMNS: [(&str, Figure); 14] = [
     ("invoked_per_s", |point| point.throughput),
     ("ok_per_s", |point| point.goodput),
@@ -27,7 +28,7 @@ const COLUMNS: [(&str, Figure); 14] = [
     ("rejected_per_s", |point| point.rejected),
 ];
 
-/// Of a session as it stands. A bucket is named by its first simulated millisecond.
+/// Formats a session's time series as CSV. Each row starts with its bucket's start time in simulated ms.
 pub fn csv(session: &Session) -> String {
     let names = COLUMNS.map(|(name, _)| name);
     let mut out = format!("from_ms,cluster,{}\n", names.join(","));

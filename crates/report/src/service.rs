@@ -1,75 +1,81 @@
-//! What a report says of a counting service.
+//! The report section for a counting service.
 
 use super::run_report::{Latency, latency};
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimTime;
 use serde::Serialize;
 
-/// A counting service, from the start of the run to where it stands now.
+/// The metrics of a service that counts video views, from the start of the run to the current time.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct ServiceReport {
     pub views: ViewsReport,
-    /// From when a view happened to when it is stored in the database, and to when a reader shows it; of the views
-    /// that are followed.
+    /// Delay from a sampled video view until the database stores it, and until a read includes it.
     pub stored_after_ms: Latency,
     pub shown_after_ms: Latency,
-    /// Views in the log that no worker has counted yet.
+    /// Number of video views in the event log that no worker has counted yet.
     pub log_lag_views: u64,
-    /// Writes of rows that were answered or given up, and of these the ones that have to be repeated.
+    /// Number of row writes that completed or were abandoned, and number of retries among them.
     pub row_writes: u64,
     pub row_write_retries: u64,
-    /// Writes of rows for each view that was taken.
+    /// Database row writes per acknowledged video view.
     pub row_writes_per_view: Option<f64>,
-    /// Payload of the rows of the database that count, each once, and of the views in the object store.
+    /// Payload size in MB of the database's rows of counts, without replicas, and of the raw video views in
+    /// the object store.
     pub database_mb: f64,
     pub object_store_mb: f64,
-    /// How fast both together grew over the run.
+    /// The combined growth rate of the database and the object store, in MB per hour.
     pub growth_mb_per_hour: f64,
-    /// Stored views by kind of device; none where only counts are stored.
+    /// Number of stored video views per device type; `None` if only counts are stored.
     pub stored_by_device: Option<Vec<u64>>,
-    /// How often a worker went on with a partition from a checkpoint, and was refused one that came too late.
+    /// Number of times that a worker resumed a partition from a checkpoint, and number of late checkpoints
+    /// that were fenced.
     pub resumes: u64,
     pub fenced_checkpoints: u64,
     pub leader_changes: u64,
     pub times_held_back: u64,
     pub times_spilled: u64,
     pub batches_given_up: u64,
-    /// Jobs, where workers do not work all the time.
+    /// Number of batch jobs started, if the workers do not run continuously.
     pub jobs: u64,
-    /// Hours that workers were switched on, all together.
+    /// Total hours for which workers were switched on.
     pub worker_hours: f64,
-    /// For how long pages of one channel showed different names, at most, and rows that were written for new names.
+    /// The longest time for which web pages showed different names for one video channel, and the number of
+    /// rows rewritten for renames.
     pub names_disagreed_ms: f64,
     pub rows_renamed: u64,
-    /// Pages that were shown, and of these the ones that readers remembered. For each of the others: queries to the
-    /// database, and those of them for what stands in another table than the views, a join.
+    /// Number of web pages served, and of those served from a cache. For uncached pages, the mean number of
+    /// database queries and of joins.
     pub pages: u64,
     pub pages_remembered: u64,
     pub queries_per_page: Option<f64>,
     pub joins_per_page: Option<f64>,
 }
 
-/// Views at their source, against what is counted.
+/// The comparison of acknowledged video views with stored counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ViewsReport {
-    /// Viewers were told that they are taken.
+    /// Number of video views acknowledged to their viewers.
     pub taken: u64,
-    /// What the database has.
+    /// Number of video views counted in the database.
     pub counted: u64,
-    /// Taken and not counted, by video and window: still on their way, or lost.
+    /// Number of acknowledged video views that are not counted, summed by video and time window: in flight,
+    /// or lost.
     pub missing: u64,
-    /// Of these: those whose window ended over ten seconds ago, and one job more where workers work in jobs.
+    /// Number of acknowledged video views still uncounted ten seconds after their time window ended. Batch
+    /// workers get one more job interval.
     pub overdue: u64,
-    /// Taken, and held by neither the database, nor a worker, nor the log; overdue or not. Includes the dead letters that were
-    /// taken. None if that is undecided.
+    /// Number of acknowledged video views that no database, worker or log holds, overdue or not. Includes
+    /// acknowledged dead letters. `None` if it cannot be determined.
     pub lost: Option<u64>,
-    /// Further views that may be lost: their sums have lost something, and also had duplicates or unacknowledged views.
+    /// Number of further video views that may be lost: the stored totals are too low, but duplicates or
+    /// unacknowledged views in them make the loss uncertain.
     pub maybe_lost: u64,
-    /// Overdue and still held. None if that is undecided.
+    /// Number of video views that are overdue for counting but that some node still holds. `None` if it
+    /// cannot be determined.
     pub waiting: Option<u64>,
-    /// Counted and never asked for.
+    /// Number of video views counted beyond those submitted.
     pub counted_twice: u64,
-    /// Dropped from the log before they were read.
+    /// Number of video views that the event log dropped before they were consumed.
     pub overtaken: u64,
     pub dead_letters_malformed: u64,
     pub dead_letters_late: u64,
@@ -78,7 +84,7 @@ pub struct ViewsReport {
 const NANOS_PER_HOUR: f64 = 3.6e12;
 
 impl ServiceReport {
-    /// None where there is no service.
+    /// Builds the report of the service that counts video views, or returns `None` if the cluster has none.
     pub fn of(run: &ClusterRun, now: SimTime) -> Option<ServiceReport> {
         let compared = run.compared_views()?;
         let summary = run.recorder().service.as_ref()?.summary();

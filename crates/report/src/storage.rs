@@ -1,35 +1,35 @@
-//! What a report says of a ring's log-structured stores.
+//! The report section for a ring's LSM trees.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::status::{StorageCounts, StorageStatus};
 use serde::Serialize;
 
-/// All stores of a ring, each since its node's last start.
+/// Metrics over all LSM trees of a leaderless store, each counted since its node last started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct StorageReport {
-    /// Sorted tables of the node that has most of them, now.
+    /// The largest current number of SSTables on any node.
     pub tables_max: u64,
     pub flushes: u64,
     pub flushed_mb: f64,
     pub compactions: u64,
-    /// That compactions wrote.
+    /// Megabytes written by compactions.
     pub compacted_mb: f64,
-    /// Bytes written to tables for each byte that was flushed; none before the first flush.
+    /// Bytes written to SSTables per byte flushed; `None` before the first flush.
     pub write_amplification: Option<f64>,
-    /// Tables that a read of a replica looks into on average.
+    /// Mean number of SSTables that a replica consults per read.
     pub tables_per_read: Option<f64>,
-    /// Of the blocks that were needed: those that were in memory.
+    /// The block cache hit ratio.
     pub cache_hits_share: Option<f64>,
-    /// Compactions that are due now, of all nodes.
+    /// Number of compactions currently due, over all nodes.
     pub pending_compactions: u64,
     pub tombstones_dropped: u64,
-    /// Writes that had to wait for a flush, and those of them that waited too long.
+    /// Number of writes that stalled waiting for a flush, and number dropped because they waited too long.
     pub writes_stalled: u64,
     pub writes_dropped: u64,
 }
 
 impl StorageReport {
-    /// None where there are no stores.
+    /// Builds the storage report, or returns `None` if the cluster has no LSM trees.
     pub fn of(run: &ClusterRun) -> Option<StorageReport> {
         let stores: Vec<StorageStatus> =
             run.world().node_ids().filter_map(|node| run.node(node).storage()).collect();

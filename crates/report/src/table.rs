@@ -1,35 +1,36 @@
 //! A report as a table of text, one column per cluster.
 
+use super::consistency::LostReport;
 use super::run_report::{ClusterReport, FaultReport, RunReport};
 use super::service::{ServiceReport, ViewsReport};
 use super::storage::StorageReport;
 use super::transactions::TransactionsReport;
-use super::truth::LostReport;
-use crate::truth::LossReport;
+use crate::consistency::LossReport;
 use faultline_measure::written::{decimals, whole};
 use faultline_texts::text;
 use std::fmt::Write;
 
-/// One row of figures: what they are, and each cluster's.
+/// One row of the report table: a metric's label and its value in each cluster.
 pub struct Row {
-    /// Whether it is a part of the figure above it.
+    /// Whether the row is a sub-item of the metric above it.
     pub is_part: bool,
     pub label: &'static str,
     pub values: Vec<String>,
 }
 
 impl Row {
-    /// Its label, set in where it is a part.
+    /// Returns the row's label, indented if the row is a sub-item.
     pub fn indented(&self) -> String {
         format!("{}{}", if self.is_part { "  " } else { "" }, self.label)
     }
 }
 
-/// What [`Row::is_part`] is.
+/// Readable names for the two values of [`Row::is_part`]: a top-level table row, and a sub-item.
 const WHOLE: bool = false;
 const PART: bool = true;
 
-/// The figures of every cluster, row by row. Causes follow in a list of their own. What no cluster has is left out.
+/// Returns the report table's rows, omitting metrics that no cluster has. Failure causes are listed
+/// separately.
 pub fn rows(report: &RunReport) -> Vec<Row> {
     type Figure = fn(&ClusterReport) -> String;
     let figures: [(bool, &str, Figure); 98] = [
@@ -124,7 +125,7 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
             cluster.writes_waiting.map_or(NONE.to_string(), whole)
         }),
         (WHOLE, text!("report.figure.conflicts"), |cluster| {
-            // Those of two primaries have a line of their own.
+            // Conflicts between two primaries have their own row.
             let of_primaries = cluster.copies.as_ref().map_or(0, |copies| copies.conflicts);
             some(cluster.ledger.map_or(0, |ledger| ledger.conflicted.saturating_sub(of_primaries)))
         }),
@@ -256,10 +257,10 @@ pub fn rows(report: &RunReport) -> Vec<Row> {
 
 const NONE: &str = "–";
 
-/// The least amount in USD that the row of added cost can show.
+/// The smallest added cost that the report table shows, in USD.
 const ADDED_COST_MIN: f64 = 0.0001;
 
-/// A count that most clusters do not have.
+/// Formats a count, showing a dash for zero.
 fn some(count: u64) -> String {
     if count > 0 { whole(count) } else { NONE.to_string() }
 }
@@ -268,38 +269,38 @@ fn any(count: u64) -> Option<u64> {
     (count > 0).then_some(count)
 }
 
-/// A count of transactions.
+/// Formats a transaction counter, or a dash if it has no value.
 fn transacted(cluster: &ClusterReport, figure: fn(&TransactionsReport) -> Option<u64>) -> String {
     cluster.transactions.as_ref().and_then(figure).map_or(NONE.to_string(), whole)
 }
 
-/// Writes that a rule lost.
+/// Formats the number of writes lost to one cause, or a dash for zero.
 fn lost(cluster: &ClusterReport, rule: fn(LostReport) -> u64) -> String {
     some(cluster.ledger.map_or(0, |ledger| rule(ledger.lost)))
 }
 
-/// A figure of log-structured stores.
+/// Formats an LSM tree metric, or a dash if it has no value.
 fn stored(cluster: &ClusterReport, figure: fn(StorageReport) -> Option<f64>) -> String {
     cluster.storage.and_then(figure).map_or(NONE.to_string(), |value| decimals(value, 2))
 }
 
-/// A figure of the views of a service.
+/// Formats a count of video views, or a dash if it has no value.
 fn views(cluster: &ClusterReport, figure: fn(&ViewsReport) -> Option<u64>) -> String {
     let found = cluster.service.as_ref().and_then(|service| figure(&service.views));
     found.map_or(NONE.to_string(), whole)
 }
 
-/// A time of a service.
+/// Formats a counting service's delay in ms, or a dash if it has no value.
 fn served(cluster: &ClusterReport, figure: fn(&ServiceReport) -> Option<f64>) -> String {
     milliseconds(cluster.service.as_ref().and_then(figure))
 }
 
-/// A number of a service.
+/// Formats a counting service's metric to three decimal places, or a dash if it has no value.
 fn counted(cluster: &ClusterReport, figure: fn(&ServiceReport) -> Option<f64>) -> String {
     cluster.service.as_ref().and_then(figure).map_or(NONE.to_string(), |number| decimals(number, 3))
 }
 
-/// The whole report as text.
+/// Formats the whole report as text.
 pub fn text(report: &RunReport) -> String {
     let mut out = String::new();
     let names: Vec<String> = report.clusters.iter().map(|cluster| cluster.name.clone()).collect();
@@ -348,7 +349,7 @@ pub fn text(report: &RunReport) -> String {
     for cluster in &report.clusters {
         bill(&mut out, cluster);
     }
-    // The same for every cluster.
+    // The assumptions are the same for every cluster.
     for table in report.clusters.iter().take(1).flat_map(|cluster| &cluster.bill) {
         let _ = writeln!(out, "\n{}: {}", table.title, table.assumes);
     }
@@ -372,7 +373,7 @@ pub fn text(report: &RunReport) -> String {
     out
 }
 
-/// What a cluster costs, would need and asks for.
+/// Writes a cluster's cost, forecast and effort tables as text.
 fn bill(out: &mut String, cluster: &ClusterReport) {
     for table in &cluster.bill {
         let _ = writeln!(out, "\n{}: {}", cluster.name, table.title);
@@ -384,7 +385,7 @@ fn bill(out: &mut String, cluster: &ClusterReport) {
         for line in lines() {
             let _ = write!(out, "  {}{}", line[0], " ".repeat(widths[0] - width(&line[0])));
             for (cell, column) in line.iter().zip(&widths).skip(1) {
-                // Words begin where the column does, numbers end where it does.
+                // Text is left-aligned, and numbers are right-aligned.
                 let space = if table.head.is_empty() { 0 } else { column - width(cell) };
                 let _ = write!(out, "  {}{cell}", " ".repeat(space));
             }
@@ -396,7 +397,7 @@ fn bill(out: &mut String, cluster: &ClusterReport) {
     }
 }
 
-/// How long it was simulated and how long that took.
+/// Formats a line with the run's simulated time, event count, trace hash and wall-clock time.
 pub fn ran(report: &RunReport) -> String {
     let mut out = text!(
         "report.ran",
@@ -405,14 +406,15 @@ pub fn ran(report: &RunReport) -> String {
         hash = report.trace_hash,
         behaviour = report.behaviour,
     );
-    // The page looks at no clock for it.
+    // The page does not measure wall-clock time.
     if let (Some(wall_ms), Some(speed)) = (report.wall_ms, report.events_per_second) {
         let _ = write!(out, "; took {} ms, {} events a second", decimals(wall_ms, 0), whole(speed as u64));
     }
     out
 }
 
-/// When, where and why a cluster lost writes: a line for each of the first losses, and one for the rest.
+/// Formats a cluster's lost writes: one line with time and cause for each of the first losses, and one line
+/// for the rest.
 fn loss_lines(cluster: &ClusterReport) -> Vec<String> {
     const LISTED_MAX: usize = 6;
     let line = |loss: &LossReport| {
@@ -427,12 +429,13 @@ fn loss_lines(cluster: &ClusterReport) -> Vec<String> {
     cluster.losses.iter().take(LISTED_MAX).map(line).chain(more).collect()
 }
 
-/// A fault and what it touched, in one line.
+/// Formats a fault and its effects as one line.
 pub fn fault_line(fault: &FaultReport) -> String {
     fault_line_for(fault, false)
 }
 
-/// Lost views have no time of their loss, so a run with views leaves lost writes out of this line.
+/// Formats a fault and its effects as one line. With `has_views`, zero counts of lost writes and stale reads
+/// are omitted, because lost video views cannot be attributed to a fault's time range.
 fn fault_line_for(fault: &FaultReport, has_views: bool) -> String {
     let seconds = |ms: f64| decimals(ms / 1_000.0, 1);
     let (begin, label) = (seconds(fault.begin_ms), &fault.label);

@@ -1,4 +1,4 @@
-//! What became of a cluster's transactions.
+//! The report section for a cluster's transactions.
 
 use faultline_check::dependencies::{Findings, Pattern};
 use faultline_cluster::run::ClusterRun;
@@ -6,43 +6,45 @@ use faultline_session::transaction_words::{anomaly_name, describe_cycle, is_phan
 use faultline_workload::operation::{Cause, Number};
 use serde::Serialize;
 
-/// Each attempt at a transaction counts.
+/// The transaction metrics of one cluster. Each attempt counts separately.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct TransactionsReport {
     pub committed: u64,
     pub aborted: u64,
     pub unknown: u64,
-    /// Of the aborted ones.
+    /// Number of transactions aborted by a deadlock.
     pub deadlocks: u64,
     pub serialization_failures: u64,
-    /// Attempts after the first.
+    /// Number of transaction retries.
     pub retries: u64,
-    /// Statements that waited for a lock, all their waiting together, and the longest.
+    /// Number of statements that waited for a lock, with the total and the longest wait.
     pub lock_waits: u64,
     pub lock_wait_ms: f64,
     pub lock_wait_ms_max: f64,
-    /// Prepared parts that asked for their decision or waited more than a second for it, and the longest such wait.
+    /// Number of prepared participants that asked for the commit decision or waited over a second for it, and
+    /// the longest such wait.
     pub in_doubt: u64,
     pub in_doubt_ms_max: f64,
-    /// Requests that were told that only some of their shards have committed.
+    /// Number of requests that reported a commit on only some of their shards.
     pub partial_commits: u64,
     pub compensations: u64,
     pub compensations_failed: u64,
-    /// Sagas that are half done at the end, because their service is down.
+    /// Number of sagas left half done at the end, because their service is down.
     pub sagas_stranded: u64,
-    /// Writes that took effect a second time.
+    /// Number of times that a write took effect again after the first time.
     pub repeated_effects: u64,
     /// The lowest value that any row was given.
     pub lowest_value: Option<Number>,
-    /// Of the rows that have to keep their sum, if there are any.
+    /// The initial sum of the rows whose total must stay constant, and its change. `None` if there are no
+    /// such rows.
     pub total_at_start: Option<i64>,
     pub total_change: Option<i64>,
     pub anomalies: AnomalyCounts,
-    /// The smallest example of each kind, the gravest first.
+    /// The smallest example of each kind of anomaly, most severe first.
     pub cycles: Vec<CycleReport>,
 }
 
-/// Transactions that take part in each anomaly, at least.
+/// A lower bound on the number of transactions involved in each type of anomaly.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct AnomalyCounts {
     pub all: u64,
@@ -56,16 +58,16 @@ pub struct AnomalyCounts {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct CycleReport {
-    /// In the lecture's words, and in Elle's.
+    /// The anomaly's textbook name, and its name in Elle.
     pub anomaly: &'static str,
     pub class: &'static str,
     pub count: u64,
-    /// Such as `T1 ─rw(stock/3)→ T2 ─ww(stock/3)→ T1`.
+    /// The dependency cycle as text, such as `T1 ─rw(stock/3)→ T2 ─ww(stock/3)→ T1`.
     pub cycle: String,
 }
 
 impl TransactionsReport {
-    /// None of a run without transactions.
+    /// Builds the transaction report, or returns `None` for a run without transactions.
     pub fn of(run: &ClusterRun) -> Option<TransactionsReport> {
         let (ledger, audit) = (run.recorder().transactions.as_ref()?, run.audit());
         let counts = ledger.counts;

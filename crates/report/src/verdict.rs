@@ -1,7 +1,7 @@
-//! Whether a run kept what its scenario asks for.
+//! Evaluates a scenario's limits and promises against a run.
 
 use super::bound::Bound;
-use super::promises::{Standing, checked, without_answers};
+use super::promises::{PromiseStatus, checked, without_answers};
 use super::run_report::{ClusterReport, Operations};
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::promise::Promise;
@@ -15,9 +15,9 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
-    /// Every covered operation was judged, and none broke the promise.
+    /// Every relevant operation was checked, and none violated the guarantee.
     Kept,
-    /// No judged operation broke the promise, but some covered operations were not judged.
+    /// No checked operation violated the guarantee, but some relevant operations were not checked.
     Undecided,
     Broken,
 }
@@ -32,23 +32,24 @@ impl Verdict {
     }
 }
 
-/// One limit of the scenario, held against one cluster.
+/// The result of checking one of the scenario's limits or guarantees in one cluster.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Check {
     pub cluster: String,
-    /// Its name in the scenario.
+    /// The check's name in the scenario file.
     pub check: &'static str,
     pub limit: f64,
-    /// None if the run has no such figure. Of an undecided limit on lost writes or stale reads, a lower bound.
+    /// The measured value, or `None` if the run has none. For an undecided limit on lost writes or stale
+    /// reads, a lower bound.
     pub found: Option<f64>,
     /// Whether the verdict is [`Verdict::Kept`].
     pub kept: bool,
     pub verdict: Verdict,
-    /// If it is undecided: the keys of the parts whose operations were not judged.
+    /// For an inconclusive check, the ids of the components whose operations were not examined.
     pub parts: Vec<String>,
-    /// Why it is undecided, or why it is kept without a figure.
+    /// Why the check is undecided, or why it passes without a measurement.
     pub reason: Option<String>,
-    /// The promise, and what was found in words.
+    /// The guarantee being checked, and a description of the measurement.
     #[serde(skip)]
     said: Option<(Promise, String)>,
 }
@@ -93,14 +94,20 @@ impl Check {
         }
     }
 
-    /// A check without a figure: it is undecided, or covers no operation.
-    fn unmeasured(cluster: &ClusterReport, check: &'static str, limit: f64, standing: Standing) -> Check {
+    /// Creates the result of a check that measured nothing, because it was inconclusive or applied to no
+    /// operation.
+    fn unmeasured(
+        cluster: &ClusterReport,
+        check: &'static str,
+        limit: f64,
+        standing: PromiseStatus,
+    ) -> Check {
         let check = Check::new(cluster, check, limit, standing.verdict());
         Check { parts: standing.unjudged_parts, reason: Some(standing.said), ..check }
     }
 }
 
-/// Every limit and every promise of the scenario, for every cluster.
+/// Checks every limit and guarantee of the scenario in every cluster.
 pub fn judge(session: &Session, clusters: &[ClusterReport]) -> Vec<Check> {
     let checks = &session.scenario().checks;
     let mut judged = Vec::new();
@@ -155,8 +162,8 @@ fn judge_limits(checks: &ChecksSection, cluster: &ClusterReport, run: &ClusterRu
     .collect()
 }
 
-/// Of the operations that ended; what was still under way when the run ended is
-/// neither a success nor a failure.
+/// Returns the fraction of finished operations that succeeded. Operations still in flight at the end are
+/// excluded.
 fn success_share(operations: &Operations) -> Option<f64> {
     let ended = operations.invoked - operations.under_way;
     (ended > 0).then(|| operations.ok as f64 / ended as f64)

@@ -1,4 +1,4 @@
-//! What "Why?" shows beside a line of the story about lost, waiting or twice counted views.
+//! The evidence that "Why?" shows for a narration line about lost, waiting or double-counted views.
 
 use super::space_time::svg::seconds;
 use faultline_measure::written::whole;
@@ -8,7 +8,8 @@ use faultline_session::question::Picture;
 use faultline_session::titles::Titles;
 use faultline_texts::text;
 
-/// The figures of the header as a bar and a table, and the warnings of the story that came before the line.
+/// Builds a picture of what became of the video views, as a bar and a table, with the notable narrated events
+/// up to `line`.
 pub(crate) fn picture(session: &Session, line: &Line, titles: &Titles) -> Option<Picture> {
     let run = session.clusters().get(usize::from(line.cluster?))?;
     let outcome = run.audited_views(session.now())?;

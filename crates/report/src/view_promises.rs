@@ -15,10 +15,11 @@ use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
 use faultline_texts::text;
 
-/// The number of views that break a promise, and that number as a clause. The error says why the promise is undecided.
+/// The number of video views that violate a guarantee, with a clause that states it; or an error that says
+/// why the check was inconclusive.
 pub(crate) type Exceptions = Result<(u64, String), &'static str>;
 
-/// Why the number of lost views is unknown, if it is.
+/// Returns why the number of lost video views is unknown, or `None` if it is known.
 pub(crate) fn unjudged_views(run: &ClusterRun) -> Option<Unjudged> {
     let outcome = run.blueprint().counts_writes().then(|| run.view_outcome())??;
     outcome.is_undecided.then(|| Unjudged::because(why_undecided(outcome)))

@@ -1,27 +1,30 @@
-//! Rumours that ride on other messages, each so often.
+//! The queue of rumours that are piggybacked on other messages, each a limited number of times.
 //!
-//! SWIM carries changes of membership on its pings and acknowledgements (DSN 2002,
-//! section 4.1): those that were sent least often first, each a multiple of the
-//! logarithm of the cluster's size (memberlist, `TransmitLimitedQueue`).
+//! SWIM carries membership changes on its pings and acknowledgements (DSN 2002, section 4.1). The least-sent
+//! rumours go first, and each is sent a multiple of the logarithm of the cluster's size times (memberlist,
+//! `TransmitLimitedQueue`).
 
 use super::rumour::Rumour;
 use faultline_engine::order::places_by;
 
-/// Rumours that one message carries at most: a datagram of 1,400 bytes (memberlist, `UDPBufferSize`).
+/// Maximum number of rumours in one message, to fit a datagram of 1,400 bytes (memberlist, `UDPBufferSize`).
 pub const RUMOURS_A_MESSAGE_MAX: usize = 60;
-/// Rumours that wait at most; the one that was sent most often goes.
+/// Maximum number of queued rumours. When the queue is full, the most-sent rumour is dropped.
 const WAITING_MAX: usize = 1_024;
 
-/// A rumour with whom it comes from: who suspects matters, to those who count how many do.
+/// A rumour and the node that originated it. Lifeguard needs the origin to count independent suspicions.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Told {
+pub struct Broadcast {
     pub rumour: Rumour,
     pub by: u16,
 }
 
+#[doc(hidden)]
+pub use self::Broadcast as Told;
+
 #[derive(Clone, Copy, Debug)]
 struct Waiting {
-    told: Told,
+    told: Broadcast,
     sent: u32,
 }
 
@@ -30,8 +33,8 @@ struct Waiting {
 pub struct Broadcasts(Vec<Waiting>);
 
 impl Broadcasts {
-    /// Passes a rumour on from now on; older ones about the same node are void.
-    pub fn add(&mut self, told: Told) {
+    /// Queues a rumour for broadcast, replacing older rumours about the same node.
+    pub fn add(&mut self, told: Broadcast) {
         self.0.retain(|waiting| {
             let other = &waiting.told;
             other.rumour.node != told.rumour.node
@@ -45,9 +48,10 @@ impl Broadcasts {
         self.0.push(Waiting { told, sent: 0 });
     }
 
-    /// The rumours for one message; each is taken `limit` times at most.
-    pub fn take(&mut self, limit: u32) -> Vec<Told> {
-        // Stable: of equally many times, the one that waits longest.
+    /// Returns the rumours to piggyback on one message. A rumour leaves the queue after `limit`
+    /// transmissions.
+    pub fn take(&mut self, limit: u32) -> Vec<Broadcast> {
+        // The sort is stable, so ties go to the rumour that has waited longest.
         let order = places_by(self.0.len(), |at| u64::from(self.0[at].sent));
         self.0 = order.into_iter().map(|at| self.0[at as usize]).collect();
         let taken = self.0.iter_mut().take(RUMOURS_A_MESSAGE_MAX);
@@ -70,7 +74,7 @@ impl Broadcasts {
     }
 }
 
-/// How often a rumour is sent in a cluster of `nodes`: multiplier × ⌈log10(nodes + 1)⌉
+/// Returns how many times a gossip rumour is sent in a cluster of `nodes`: multiplier × ⌈log10(nodes + 1)⌉
 /// (memberlist, `retransmitLimit` in `util.go`).
 pub fn retransmit_limit(multiplier: u32, nodes: usize) -> u32 {
     multiplier * libm::ceil(libm::log10(nodes as f64 + 1.0)) as u32

@@ -2,7 +2,7 @@
 
 use super::hints::Hints;
 use super::paxos::Acceptor;
-use super::place::Places;
+use super::ring_status::RingStatuses;
 use super::row::Row;
 use super::storage::log_disk::{Change, LogDisk};
 use faultline_engine::{DiskImage, Sparse};
@@ -18,61 +18,61 @@ pub struct RingRecord {
     pub content: Content,
 }
 
-/// What a record says of a key.
+/// The payload of a commit log record.
 #[derive(Clone, Debug)]
 pub enum Content {
-    /// A batch enters the batchlog, or leaves it.
+    /// A batch is added to the batchlog.
     Batch(Steps),
     BatchDone(OperationId),
     Row(Row),
-    /// With a store: the same, of a generation of its memtable.
+    /// A write to a log-structured store, with the generation of the memtable that took it.
     Logged {
         generation: u32,
         row: Row,
     },
-    /// A flush or a compaction of a store; it is about no single key.
+    /// A completed flush or compaction. The record's key is unused.
     Tables(Change),
-    /// The tombstone with this stamp is dropped.
+    /// Records that the tombstone with this version fingerprint was purged.
     Purged {
         stamp: u64,
     },
-    /// A write is kept for a replica.
+    /// A hint is stored for the replica `owner`.
     Hint {
         owner: u16,
         row: Row,
     },
-    /// How all stand to the ring.
-    Places(Places),
-    /// A ballot that it takes part in.
+    /// Every node's membership status in the ring, such as joining or leaving.
+    Places(RingStatuses),
+    /// A Paxos ballot that this acceptor has promised.
     Promised {
         ballot: u64,
     },
-    /// A ballot's value.
+    /// A Paxos value that this acceptor has accepted.
     Accepted {
         row: Row,
     },
-    /// It has it.
+    /// Records that the hinted write with this version fingerprint was delivered to `owner`, or dropped.
     HintDone {
         owner: u16,
         stamp: u64,
     },
 }
 
-/// What a ring node finds on its disk: all that was synced of each key, its hints, and its ballots.
+/// The durable state of a ring node: synced rows, hints, logged batches and Paxos state.
 #[derive(Clone, Default)]
 pub struct RingDisk {
     /// The batchlog.
     pub batches: BTreeMap<OperationId, Steps>,
     pub rows: Sparse<Row>,
     pub hints: Option<Hints>,
-    /// How all stand to the ring; none if it has not changed.
-    pub places: Option<Places>,
+    /// The ring status of every node, or `None` if the ring has never changed.
+    pub places: Option<RingStatuses>,
     pub acceptors: Sparse<Acceptor>,
-    /// With a store, in place of the rows.
+    /// The log-structured store's files, which replace `rows`. `None` if rows are kept in memory.
     pub log: Option<LogDisk>,
 }
 
-/// A row with all that hints and ballots know of its key.
+/// Merges the hints and the accepted Paxos value for `key` into `row`, and returns the result.
 pub fn known(mut row: Row, hints: Option<&Hints>, acceptors: &Sparse<Acceptor>, key: KeyId) -> Row {
     if let Some(hints) = hints {
         hints.merge_into(key, &mut row);
@@ -84,7 +84,7 @@ pub fn known(mut row: Row, hints: Option<&Hints>, acceptors: &Sparse<Acceptor>, 
 }
 
 impl RingDisk {
-    /// What is there of a key.
+    /// Returns the durable row for `key`.
     pub fn row(&self, key: KeyId, keys: &KeySpace) -> Row {
         match &self.log {
             Some(log) => log.get(key, keys),
@@ -92,7 +92,7 @@ impl RingDisk {
         }
     }
 
-    /// All that it holds of a key, for whomever it is kept.
+    /// Returns the durable row for `key`, merged with hints for other replicas and the accepted Paxos value.
     pub fn known(&self, key: KeyId, keys: &KeySpace) -> Row {
         known(self.row(key, keys), self.hints.as_ref(), &self.acceptors, key)
     }

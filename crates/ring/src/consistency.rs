@@ -4,32 +4,33 @@
 //! levels of Cassandra (4.1) by their names. A data centre is a region of the
 //! scenario.
 
-/// What an operation asks for.
+/// A consistency level: the replicas that must answer a read or a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ConsistencyLevel {
-    /// So many replicas, wherever they are.
+    /// A fixed number of replicas, in any data centre.
     Count(u8),
-    /// More than half of all.
+    /// A majority of all replicas.
     Quorum,
-    /// One in the coordinator's data centre.
+    /// One replica in the coordinator's data centre.
     LocalOne,
-    /// More than half of those in the coordinator's data centre.
+    /// A majority of the replicas in the coordinator's data centre.
     LocalQuorum,
-    /// More than half of those in each data centre.
+    /// A majority of the replicas in each data centre.
     EachQuorum,
     All,
 }
 
-/// What that is for the replicas of one key. Replicas are bits, by their place among the key's replicas.
+/// A consistency level resolved for one key. Sets of replicas are bit masks, indexed by position in the key's
+/// replica list.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Requirement {
     Count(u8),
-    /// So many of these.
+    /// At least `count` of the replicas in the mask `these`.
     Of {
         these: u16,
         count: u8,
     },
-    /// More than half of those in each data centre, and all of these.
+    /// A majority in each data centre, plus every replica in the mask `and`.
     EachDataCentre {
         and: u16,
     },
@@ -40,8 +41,8 @@ fn majority(count: u32) -> u8 {
 }
 
 impl Requirement {
-    /// For replicas whose data centres are given by place, asked by a coordinator in `own`. Those that are
-    /// `pending`, more than usual while a ring changes, make it need so many more (Cassandra's
+    /// Resolves a consistency level, given each replica's data centre and the coordinator's (`own`). Each
+    /// `pending` replica, added while the ring changes, raises the required count by one (Cassandra's
     /// `ConsistencyLevel.blockForWrite`).
     pub fn of(
         level: ConsistencyLevel,
@@ -50,10 +51,10 @@ impl Requirement {
         pending: u16,
     ) -> Requirement {
         let (mut all, mut local) = (0_u16, 0_u16);
-        for (place, data_centre) in data_centres.enumerate() {
-            all |= 1 << place;
+        for (position, data_centre) in data_centres.enumerate() {
+            all |= 1 << position;
             if data_centre == own {
-                local |= 1 << place;
+                local |= 1 << position;
             }
         }
         let more = pending.count_ones() as u8;
@@ -64,24 +65,24 @@ impl Requirement {
             ConsistencyLevel::Count(count) => Requirement::Count(count + more),
             ConsistencyLevel::Quorum => Requirement::Count(majority(usual) + more),
             ConsistencyLevel::All => Requirement::Count(usual as u8 + more),
-            // A data centre without a replica of the key can give none.
+            // A data centre with no replica of the key cannot meet a local level.
             ConsistencyLevel::LocalOne => of_local(1),
             ConsistencyLevel::LocalQuorum => of_local(majority(usual_local)),
             ConsistencyLevel::EachQuorum => Requirement::EachDataCentre { and: pending },
         }
     }
 
-    /// Whether these replicas are enough.
+    /// Returns whether answers from the replicas in the mask `by` satisfy the consistency level.
     pub fn is_met(self, by: u16, data_centres: impl Iterator<Item = u8>) -> bool {
         match self {
             Requirement::Count(count) => by.count_ones() >= u32::from(count),
             Requirement::Of { these, count } => (by & these).count_ones() >= u32::from(count),
             Requirement::EachDataCentre { and } => {
                 let (mut all, mut answered) = ([0_u32; 256], [0_u32; 256]);
-                let usual = data_centres.enumerate().filter(|(place, _)| and >> place & 1 == 0);
-                for (place, data_centre) in usual {
+                let usual = data_centres.enumerate().filter(|(position, _)| and >> position & 1 == 0);
+                for (position, data_centre) in usual {
                     all[usize::from(data_centre)] += 1;
-                    answered[usize::from(data_centre)] += u32::from(by >> place & 1);
+                    answered[usize::from(data_centre)] += u32::from(by >> position & 1);
                 }
                 by & and == and
                     && all

@@ -12,49 +12,52 @@ use faultline_engine::random::mix;
 use faultline_workload::operation::Number;
 use faultline_workload::version_vector::{Actor, INITIAL_ACTOR};
 
-/// What one actor has added and taken away.
+/// One writer's share of a CRDT counter: its increments and decrements.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 struct Shard {
     actor: Actor,
-    /// How often, each way. Checkers go by these.
+    /// Number of increments (`taken` counts decrements). Correctness checks use these counts.
     added: u32,
     taken: u32,
-    /// What all of that comes to. A script can add more than one at a time.
+    /// Net sum of this writer's changes to the counter. A scripted operation can add more than one.
     sum: i64,
 }
 
-/// The state of one counter at one replica. Restarts of its replicas add an entry each.
+/// One replica's state of a CRDT counter. It gains an entry each time one of its replicas restarts.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Counter {
-    /// By actor, ascending.
+    /// One shard for each actor, sorted by actor.
     shards: Vec<Shard>,
 }
 
-/// Bytes of an entry.
+/// Size of one counter shard, in bytes.
 const SHARD_BYTES: u32 = 16;
 
 impl Counter {
     fn entry(&mut self, actor: Actor) -> &mut Shard {
-        let place = match self.shards.binary_search_by_key(&actor, |shard| shard.actor) {
-            Ok(place) => place,
-            Err(place) => {
-                self.shards.insert(place, Shard { actor, ..Shard::default() });
-                place
+        let position = match self.shards.binary_search_by_key(&actor, |shard| shard.actor) {
+            Ok(position) => position,
+            Err(position) => {
+                self.shards.insert(position, Shard { actor, ..Shard::default() });
+                position
             }
         };
-        &mut self.shards[place]
+        &mut self.shards[position]
     }
 
     fn of(&self, actor: Actor) -> Option<&Shard> {
-        self.shards.binary_search_by_key(&actor, |shard| shard.actor).ok().map(|place| &self.shards[place])
+        self.shards
+            .binary_search_by_key(&actor, |shard| shard.actor)
+            .ok()
+            .map(|position| &self.shards[position])
     }
 
-    /// The actor adds one, or takes one away.
+    /// Increments the actor's shard by one, or decrements it if `takes` is set.
     pub fn count(&mut self, actor: Actor, takes: bool) {
         self.change(actor, if takes { -1 } else { 1 });
     }
 
-    /// The actor adds an amount in one operation.
+    /// Adds a signed amount to the actor's shard as a single operation.
     pub fn change(&mut self, actor: Actor, amount: Number) {
         let shard = self.entry(actor);
         shard.added += u32::from(amount >= 0);
@@ -62,34 +65,34 @@ impl Counter {
         shard.sum += i64::from(amount);
     }
 
-    /// A counter that is there when a run begins.
+    /// Creates a counter that holds `number` at the start of a run.
     pub fn initial(number: Number) -> Counter {
         Counter { shards: vec![Shard { actor: INITIAL_ACTOR, sum: number.into(), ..Shard::default() }] }
     }
 
-    /// What each actor's changes come to.
+    /// Returns each actor with the net sum of its changes.
     pub fn sums(&self) -> impl Iterator<Item = (Actor, i64)> + '_ {
         self.shards.iter().map(|shard| (shard.actor, shard.sum))
     }
 
-    /// How many changes each actor has made.
+    /// Returns each actor with the number of changes that it has made.
     pub(crate) fn counts(&self) -> impl Iterator<Item = (Actor, u64)> + '_ {
         self.shards.iter().map(|shard| (shard.actor, u64::from(shard.added) + u64::from(shard.taken)))
     }
 
-    /// The value that people see. It stops at the ends of its range.
+    /// Returns the counter's value as shown to users, clamped to the range of `Number`.
     pub fn number(&self) -> Number {
         self.sums().map(|(_, sum)| sum).sum::<i64>().clamp(Number::MIN.into(), Number::MAX.into()) as Number
     }
 
-    /// The actor adds so many.
+    /// Records `amount` increments by the actor.
     pub fn add(&mut self, actor: Actor, amount: u32) {
         let shard = self.entry(actor);
         shard.added = shard.added.saturating_add(amount);
         shard.sum += i64::from(amount);
     }
 
-    /// What is sent to the other replicas: the actor's own entry.
+    /// Returns a counter with only the actor's shard, which is the delta sent to other replicas.
     pub fn shard(&self, actor: Actor) -> Counter {
         Counter { shards: self.shards.iter().filter(|shard| shard.actor == actor).copied().collect() }
     }
@@ -103,19 +106,19 @@ impl Counter {
     pub fn merge(&mut self, other: &Counter) {
         for shard in &other.shards {
             let own = self.entry(shard.actor);
-            // One actor's entries follow each other: the later one has at least as much of both.
+            // An actor's shards are totally ordered: both counts only grow.
             if shard.added >= own.added && shard.taken >= own.taken {
                 *own = *shard;
             }
         }
     }
 
-    /// All that was added.
+    /// Returns the total number of increments.
     pub fn added(&self) -> u64 {
         self.shards.iter().map(|shard| u64::from(shard.added)).sum()
     }
 
-    /// All that was taken away.
+    /// Returns the total number of decrements.
     pub fn taken(&self) -> u64 {
         self.shards.iter().map(|shard| u64::from(shard.taken)).sum()
     }
@@ -124,7 +127,7 @@ impl Counter {
         self.added() as i64 - self.taken() as i64
     }
 
-    /// How often it was changed, either way: grows with every change.
+    /// Returns the number of increments plus decrements, which grows with every change.
     pub fn changes(&self) -> u64 {
         self.added() + self.taken()
     }

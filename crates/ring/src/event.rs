@@ -1,54 +1,54 @@
-//! What ring nodes report: it is told to people and counted, and no node hears it.
+//! Events that ring nodes report for narration and statistics. No node receives them.
 
-use super::place::{Move, MoveEnd};
+use super::ring_status::{Move, MoveEnd};
 use faultline_engine::NodeId;
 use faultline_workload::operation::KeyId;
 
-/// Something worth telling.
+/// A notable event at a ring node, reported to observers.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum RingEvent {
-    /// A node believes another one dead.
+    /// `node` now believes that `peer` is dead.
     Convicted { node: NodeId, peer: NodeId },
-    /// A node believes another one alive again.
+    /// `node` believes that `peer` is alive again.
     Trusted { node: NodeId, peer: NodeId },
-    /// A node suspects another one, or heard that others do (SWIM).
+    /// `node` suspects `peer`, or has heard that others suspect it (SWIM).
     Suspected { node: NodeId, peer: NodeId },
-    /// A node heard that it is believed dead, and says that it is not.
+    /// A node refuted a rumour that it is suspected or dead.
     Refuted { node: NodeId },
-    /// A read saw different versions; so many replicas are being brought up to date.
+    /// A read found differing versions, and read repair is updating `replicas` stale replicas.
     Repaired { node: NodeId, key: KeyId, replicas: u8 },
-    /// Digests of a read differed: replicas are asked again, for their data.
+    /// The digests of a read differed, so the coordinator asks the replicas again for full data.
     DigestsDiffered { node: NodeId, key: KeyId },
     /// A node has delivered all hints that it kept for another.
     HandedOff { node: NodeId, peer: NodeId },
-    /// Two replicas compared their trees, and exchange so many leaves.
+    /// Two replicas compared Merkle trees, and exchange the rows of the leaves that differ.
     TreesDiffered { node: NodeId, peer: NodeId, leaves: u32 },
-    /// A node dropped so many tombstones whose grace period was over.
+    /// A node dropped tombstones whose grace period was over.
     Purged { node: NodeId, tombstones: u32 },
-    /// A node begins to join, to leave or to replace another one.
+    /// A node begins to join the ring, to leave it, or to replace another node.
     MoveBegins { node: NodeId, what: Move },
-    /// A node has all rows that it takes: so many were sent to it.
+    /// A node has received all rows of the ranges that it takes over.
     Received { node: NodeId, rows: u32 },
-    /// Reads go by the ring as it will be.
+    /// Reads switch to the new ring during a join, leave or replacement.
     HandsOver { node: NodeId },
-    /// It is over: done, given up, or it could not begin.
+    /// A join, leave or replacement ended: completed, aborted or refused.
     MoveOver { node: NodeId, what: Move, end: MoveEnd },
-    /// Writes wait at a node: its memtable is full and cannot be flushed yet.
+    /// Writes stall at a node because its memtable is full and cannot be flushed yet.
     WritesStall { node: NodeId },
-    /// They go on, after so long; so many had to wait.
+    /// A write stall ended after `for_ms` milliseconds, having delayed `writes` writes.
     WritesGoOn { node: NodeId, writes: u32, for_ms: u32 },
     /// The repair job of a node has gone round the ring; it is complete if every replica answered.
     RepairEnded { node: NodeId, is_complete: bool },
-    /// A repair job reaches a segment that it has not repaired within the grace period.
+    /// A repair job reaches a ring segment that it has not repaired within the tombstone grace period.
     RepairOverdue { node: NodeId },
-    /// A node dropped hints that were older than the grace period.
+    /// A node dropped hinted writes that were older than the tombstone grace period.
     HintsExpired { node: NodeId, hints: u32 },
-    /// A node noticed that it stood still, and convicts nobody for a while.
+    /// A node detected that it was paused itself, and declares no peer dead for a while.
     PauseNoticed { node: NodeId },
 }
 
 impl RingEvent {
-    /// A word for the trace hash.
+    /// Encodes the event as one 64-bit word for the trace hash.
     pub fn word(&self) -> u64 {
         match *self {
             RingEvent::Convicted { node, peer } => 1 << 56 | u64::from(node.0) << 16 | u64::from(peer.0),

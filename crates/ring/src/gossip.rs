@@ -1,28 +1,27 @@
-//! Gossip: what one node has heard of all, and what it tells another one.
+//! Gossip: one node's newest rumour about every node, and the exchange that spreads rumours.
 //!
-//! An exchange is Cassandra's (`Gossiper`: SYN, ACK, ACK2): the first sends
-//! digests (who, generation, version) of all that it has heard of; the second
-//! answers with the rumours that it knows better and asks for those that it knows
-//! worse; the first sends these. Push leaves out the answer's rumours, pull the
-//! asking (Demers et al., "Epidemic algorithms", PODC 1987, section 1.3).
-//! Without deltas everything is sent each time.
+//! The exchange is Cassandra's (`Gossiper`: SYN, ACK, ACK2). The initiator sends a digest (node, generation,
+//! version) of every rumour that it has. The peer replies with its newer rumours, and requests those for
+//! which it is behind. The initiator then sends these. Push omits the rumours in the reply, and pull omits
+//! the request (Demers et al., "Epidemic algorithms", PODC 1987, section 1.3). Without deltas, the full state
+//! is sent each time.
 //!
-//! A node that hears of itself what it has not said overtakes it: it is suspected
-//! and refutes, or it has restarted after its clock was set back and its new
-//! generation is the smaller one. (Cassandra keeps the generation on disk for that:
+//! A node that hears a newer rumour about itself supersedes it with a higher version or generation. This
+//! happens when the node is suspected, or when it restarted after its clock was set back and so has a lower
+//! generation. (Cassandra prevents the latter by keeping the generation on disk:
 //! `SystemKeyspace.incrementAndGetGeneration`.)
 
-use super::rumour::{Rumour, Standing};
+use super::rumour::{Liveness, Rumour};
 use faultline_setting::Settings;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
 /// Bytes of a digest: address 7, generation 4, version 4 (Cassandra 4.0, `GossipDigestSerializer`).
 pub const DIGEST_BYTES: u32 = 15;
-/// Bytes of a rumour without the node's state: a digest, and how many values follow.
+/// Size in bytes of a gossip rumour without the node's full state: a digest and a count of values.
 pub const RUMOUR_BYTES: u32 = 19;
 
-/// Which way rumours go in an exchange, seen from the one who begins it.
+/// The direction of a gossip exchange, seen from the node that starts it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -33,87 +32,87 @@ pub enum GossipMode {
     /// A node asks what the other one has heard.
     #[setting(choice = "in (pull)")]
     Pull,
-    /// Both.
+    /// A node tells what it has heard, and asks what the other one has heard.
     #[setting(choice = "both ways (push-pull)")]
     PushPull,
 }
 
-/// A rumour on its way.
+/// A rumour as sent in a gossip message.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Delta {
     pub rumour: Rumour,
-    /// The state of the node comes along (tokens, zone, address): the other one has not got it.
+    /// Whether the node's full state (tokens, zone, address) is included because the receiver lacks it.
     pub with_state: bool,
 }
 
-/// What one who sent digests has to be told and asked.
+/// The result of comparing a peer's digests with local rumours: which rumours to send, and which to request.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Comparison {
     pub newer: Vec<Delta>,
-    /// With what is known of each.
+    /// The local rumour of each node for which the peer has a newer one.
     pub wanted: Vec<Rumour>,
 }
 
-/// What came of hearing a rumour.
+/// The effect of receiving a rumour.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Heard {
-    /// It was known, or older than what is known.
+    /// The rumour was already known or out of date.
     Nothing,
     News,
-    /// It is about the listener, who has overtaken it.
+    /// The rumour was about the receiving node itself, which has issued a newer one to replace it.
     Overtaken,
 }
 
-/// What one node has heard of all.
+/// One node's gossip state: the newest known rumour about every node.
 #[derive(Clone, Debug)]
 pub struct Gossip {
     own: u16,
-    /// By node.
+    /// The newest known rumours, by node index.
     heard: Vec<Rumour>,
     heard_of: usize,
 }
 
 impl Gossip {
-    /// What node `own` of `nodes` in all has heard at its start: of itself alone.
+    /// Creates the gossip state of node `own` in a ring of `nodes`. At first it knows only itself.
     pub fn new(own: u16, nodes: usize, generation: u64) -> Gossip {
         let mut heard: Vec<Rumour> = (0..nodes).map(|node| Rumour::none(node as u16)).collect();
         heard[usize::from(own)].generation = generation.max(1);
         Gossip { own, heard, heard_of: 1 }
     }
 
-    /// Raises the own heartbeat.
+    /// Increments this node's heartbeat.
     pub fn beat(&mut self) {
         let own = &mut self.heard[usize::from(self.own)];
         own.version = own.version.saturating_add(1);
     }
 
-    /// The newest that it heard of a node; of itself, what it says.
+    /// Returns the newest known rumour about `node`, which may be the local node.
     #[inline]
     pub fn rumour(&self, node: u16) -> Rumour {
         self.heard[usize::from(node)]
     }
 
-    /// Of how many nodes it has heard, itself included.
+    /// Returns the number of nodes known through gossip, including the local node.
     pub fn heard_of(&self) -> usize {
         self.heard_of
     }
 
-    /// All that it has heard, in the order of the nodes.
+    /// Returns all known rumours, in node order.
     pub fn rumours(&self) -> impl Iterator<Item = &Rumour> {
         self.heard.iter().filter(|rumour| !rumour.is_none())
     }
 
-    /// What it has heard, to be compared.
+    /// Returns digests of all known rumours, for a peer to compare.
     pub fn digests(&self) -> Rc<[Rumour]> {
         self.rumours().copied().collect()
     }
 
-    /// What it has heard, with the state of everybody.
+    /// Returns all known rumours, each with the node's full state.
     pub fn everything(&self) -> Rc<[Delta]> {
         self.rumours().map(|rumour| Delta { rumour: *rumour, with_state: true }).collect()
     }
 
-    /// Holds digests, in the order of the nodes, against what it has heard.
+    /// Compares a peer's digests, which must be in node order, with the local rumours.
     pub fn compare(&self, digests: &[Rumour]) -> Comparison {
         let mut comparison = Comparison::default();
         let mut next = digests.iter().peekable();
@@ -130,7 +129,7 @@ impl Gossip {
         comparison
     }
 
-    /// What was asked for, as far as it is newer than what the other one has.
+    /// Returns the requested rumours that are newer than the requester's.
     pub fn answer(&self, wanted: &[Rumour]) -> Rc<[Delta]> {
         let known =
             wanted.iter().filter_map(|theirs| Some((self.heard.get(usize::from(theirs.node))?, theirs)));
@@ -140,7 +139,7 @@ impl Gossip {
             .collect()
     }
 
-    /// Hears a rumour; what was newest is newest.
+    /// Merges a received rumour, keeping the newer of it and the known one.
     pub fn hear(&mut self, rumour: Rumour) -> Heard {
         let Some(known) = self.heard.get_mut(usize::from(rumour.node)) else { return Heard::Nothing };
         if !rumour.is_newer_than(known) {
@@ -160,8 +159,8 @@ impl Gossip {
         Heard::News
     }
 
-    /// Says of another node that it is suspected or dead; the rumour, unless it is no news.
-    pub fn accuse(&mut self, node: u16, standing: Standing) -> Option<Rumour> {
+    /// Marks a peer as suspected or dead. Returns the new rumour, or `None` if nothing changed.
+    pub fn accuse(&mut self, node: u16, standing: Liveness) -> Option<Rumour> {
         let known = &mut self.heard[usize::from(node)];
         if known.is_none() || node == self.own || standing <= known.standing {
             return None;
@@ -171,7 +170,7 @@ impl Gossip {
     }
 }
 
-/// Of the same generation the other one has the state already.
+/// Builds a delta, omitting the node's state if the receiver already knows this generation.
 fn delta(own: &Rumour, theirs: &Rumour) -> Delta {
     Delta { rumour: *own, with_state: own.generation != theirs.generation }
 }

@@ -1,6 +1,6 @@
-//! What nodes of a ring say to each other about who is there, and how long it is.
+//! The messages of gossip and SWIM, and their sizes on the wire.
 
-use super::broadcasts::Told;
+use super::broadcasts::Broadcast;
 use super::gossip::{DIGEST_BYTES, Delta, RUMOUR_BYTES};
 use super::rumour::Rumour;
 use std::rc::Rc;
@@ -8,48 +8,49 @@ use std::rc::Rc;
 /// A message of gossip or of SWIM.
 #[derive(Clone, PartialEq, Debug)]
 pub enum GossipMessage {
-    /// All that the sender has heard, as digests (Cassandra's SYN).
+    /// Digests of all rumours that the sender knows (Cassandra's SYN).
     Digests(Rc<[Rumour]>),
-    /// What the sender knows better, and what it asks for (ACK).
+    /// The sender's newer rumours, and its request for the receiver's newer ones (Cassandra's ACK).
     Comparison {
         newer: Rc<[Delta]>,
         wanted: Rc<[Rumour]>,
     },
-    /// What was asked for (ACK2), or without deltas all that the sender has heard.
+    /// The requested rumours (Cassandra's ACK2), or all known rumours if deltas are off.
     Deltas {
         deltas: Rc<[Delta]>,
         asks_back: bool,
     },
-    /// Are you there?
+    /// A direct SWIM probe, with piggybacked rumours.
     Ping {
         number: u32,
-        told: Rc<[Told]>,
+        told: Rc<[Broadcast]>,
     },
-    /// Ask another node, and tell me what it says.
+    /// Asks the receiver to ping `target` and relay the acknowledgement (SWIM's indirect probe).
     PingRequest {
         number: u32,
         target: u16,
-        told: Rc<[Told]>,
+        told: Rc<[Broadcast]>,
     },
     Acknowledgement {
         number: u32,
-        told: Rc<[Told]>,
+        told: Rc<[Broadcast]>,
     },
-    /// The other node has not answered yet.
+    /// A relay reports that the target of an indirect probe has not answered yet.
     NegativeAcknowledgement {
         number: u32,
     },
 }
 
 impl GossipMessage {
-    /// Bytes without a header; a node's state takes `state_bytes`.
+    /// Returns the message's size in bytes, without the header. Each included node state counts
+    /// `state_bytes`.
     pub fn bytes(&self, state_bytes: u32) -> u32 {
         let deltas = |deltas: &[Delta]| {
             let states = deltas.iter().filter(|delta| delta.with_state).count();
             deltas.len() as u32 * RUMOUR_BYTES + states as u32 * state_bytes
         };
-        // Of a rumour that rides along: its kind, and who says so.
-        let told = |told: &[Told]| told.len() as u32 * (RUMOUR_BYTES + 3);
+        // A piggybacked rumour also carries its kind and its origin.
+        let told = |told: &[Broadcast]| told.len() as u32 * (RUMOUR_BYTES + 3);
         match self {
             GossipMessage::Digests(digests) => digests.len() as u32 * DIGEST_BYTES,
             GossipMessage::Comparison { newer, wanted } => deltas(newer) + wanted.len() as u32 * DIGEST_BYTES,

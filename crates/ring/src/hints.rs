@@ -1,26 +1,26 @@
-//! Hints: writes that are kept for a replica that was not there.
+//! Hints: writes stored on behalf of an unreachable replica.
 //!
-//! Dynamo's hinted handoff (SOSP 2007, section 4.6) and Cassandra's (4.1): a write
-//! that a replica misses is kept elsewhere, for a window of time, and delivered
-//! at a limited rate when it is back. Several writes to a key are kept merged.
+//! This is the hinted handoff of Dynamo (SOSP 2007, section 4.6) and Cassandra (4.1). A write that a replica
+//! misses is stored on another node for a limited window, and delivered at a limited rate when the replica
+//! returns. Several writes to one key are merged.
 
 use super::row::Row;
 use faultline_engine::{SimDuration, SimTime, Sparse};
 use faultline_workload::operation::KeyId;
 use std::collections::VecDeque;
 
-/// Keys with hints for one replica at most.
+/// Maximum number of hinted keys for one replica.
 pub const HINTS_MAX: usize = 65_536;
 
-/// What is kept for one replica.
+/// The hints stored for one replica.
 #[derive(Clone, Default)]
-struct Kept {
+struct HintQueue {
     rows: Sparse<Row>,
-    /// Keys with a hint, in the order in which they came.
+    /// The hinted keys, in arrival order.
     keys: VecDeque<KeyId>,
-    /// When the first was kept.
+    /// When the hint window began: the time at which the first hint was stored.
     since: SimTime,
-    /// So many from the front are on their way, sent last at a time.
+    /// Number of hints at the front of the queue that are in flight. They were last sent at `sent`.
     on_their_way: usize,
     sent: SimTime,
 }
@@ -28,30 +28,32 @@ struct Kept {
 /// All hints of a node, by the replica that they are for.
 #[derive(Clone, Default)]
 pub struct Hints {
-    /// In the order of the replicas, and only of those that ever had a hint: a ring can have a thousand.
-    kept: Vec<(u16, Kept)>,
+    /// Hint queues sorted by replica. Only replicas that ever had a hint are listed, because a ring can have
+    /// a thousand.
+    kept: Vec<(u16, HintQueue)>,
     count: usize,
 }
 
 impl Hints {
-    /// The number of nodes is not needed, here or in [`restarted`](Self::restarted). Released programs pass it.
+    /// Creates an empty hint store. The node count is unused, here and in [`restarted`](Self::restarted), and
+    /// remains for compatibility with released programs.
     pub fn new(_nodes: usize) -> Hints {
         Hints::default()
     }
 
-    fn find(&mut self, owner: u16) -> Option<&mut Kept> {
+    fn find(&mut self, owner: u16) -> Option<&mut HintQueue> {
         self.kept.iter_mut().find(|(other, _)| *other == owner).map(|(_, kept)| kept)
     }
 
-    fn entry(&mut self, owner: u16) -> &mut Kept {
+    fn entry(&mut self, owner: u16) -> &mut HintQueue {
         let place = self.kept.partition_point(|(other, _)| *other < owner);
         if self.kept.get(place).is_none_or(|(other, _)| *other != owner) {
-            self.kept.insert(place, (owner, Kept::default()));
+            self.kept.insert(place, (owner, HintQueue::default()));
         }
         &mut self.kept[place].1
     }
 
-    /// How many there are.
+    /// Returns the number of hints, over all replicas.
     pub fn len(&self) -> usize {
         self.count
     }
@@ -60,14 +62,14 @@ impl Hints {
         self.count == 0
     }
 
-    /// Every hint, whomever it is for.
+    /// Returns the hints for all replicas.
     pub(crate) fn all(&self) -> impl Iterator<Item = (KeyId, &Row)> {
         self.kept
             .iter()
             .flat_map(|(_, kept)| kept.keys.iter().filter_map(|key| Some((*key, kept.rows.get(*key)?))))
     }
 
-    /// Keeps a write for a replica; false if the window is over or there are too many.
+    /// Stores a hint for `owner`. Returns false if the hint window has passed or the queue is full.
     pub fn keep(&mut self, owner: u16, key: KeyId, row: &Row, now: SimTime, window: SimDuration) -> bool {
         let kept = self.entry(owner);
         if kept.keys.is_empty() {
@@ -79,7 +81,7 @@ impl Hints {
         self.put(owner, key, row)
     }
 
-    /// Puts a hint in its place, whenever it was kept.
+    /// Stores a hint without checking the hint window. Returns false if the queue is full.
     pub fn put(&mut self, owner: u16, key: KeyId, row: &Row) -> bool {
         let kept = self.entry(owner);
         let place = kept.rows.entry(key);
@@ -95,13 +97,13 @@ impl Hints {
         true
     }
 
-    /// What is kept of a key, and for which replica.
+    /// Returns the hints for `key`, each with the replica that it is for.
     pub fn of(&self, key: KeyId) -> impl Iterator<Item = (u16, &Row)> {
         let rows = self.kept.iter().filter_map(move |(owner, kept)| Some((*owner, kept.rows.get(key)?)));
         rows.filter(|(_, row)| !row.is_empty())
     }
 
-    /// Adds what is kept of a key for anybody.
+    /// Merges all hints for `key` into `row`.
     pub fn merge_into(&self, key: KeyId, row: &mut Row) {
         let kept = self.kept.iter().map(|(_, kept)| kept).filter(|kept| !kept.keys.is_empty());
         for other in kept.filter_map(|kept| kept.rows.get(key)) {
@@ -109,7 +111,8 @@ impl Hints {
         }
     }
 
-    /// Those for a replica that are to be sent now, so many at most; nothing while others are on their way.
+    /// Returns up to `count` hints to send to `owner`. Returns none while earlier hints are in flight, until
+    /// `again_after` has passed.
     pub fn next(
         &mut self,
         owner: u16,
@@ -127,7 +130,8 @@ impl Hints {
         keys.map(|key| (*key, kept.rows.value(*key))).collect()
     }
 
-    /// A replica has the row with this stamp that was kept for it: whether it is gone from here.
+    /// Removes a delivered hint, unless a newer write has changed it since it was sent. Returns whether the
+    /// hint was removed.
     pub fn delivered(&mut self, owner: u16, key: KeyId, stamp: u64) -> bool {
         let Some(kept) = self.find(owner) else {
             return false;
@@ -137,7 +141,7 @@ impl Hints {
         };
         let row = kept.rows.entry(key);
         if row.stamp() != stamp {
-            // Another write came meanwhile.
+            // A newer write was merged into the hint in the meantime.
             return false;
         }
         *row = Row::default();
@@ -147,13 +151,13 @@ impl Hints {
         true
     }
 
-    /// Replicas for which there is something.
+    /// Returns the replicas that have pending hints, each with its number of hints.
     pub fn owners(&self) -> impl Iterator<Item = (u16, usize)> + '_ {
         let kept = self.kept.iter().filter(|(_, kept)| !kept.keys.is_empty());
         kept.map(|(owner, kept)| (*owner, kept.keys.len()))
     }
 
-    /// As after a restart: nothing is on its way, and windows begin anew.
+    /// Resets the hint queues after a restart: no hint is in flight, and every hint window starts again.
     pub fn restarted(&mut self, _nodes: usize, now: SimTime) {
         for (_, kept) in &mut self.kept {
             kept.on_their_way = 0;

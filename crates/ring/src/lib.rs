@@ -1,12 +1,15 @@
-//! The gossip-based ring.
+//! A Dynamo-style store: a ring of equal nodes that find each other by gossip.
 //!
-//! [`token_ring`] says where a key is, [`view`] which ring a node acts by, made of the [`place`]s that it has
-//! heard of; [`ring_node`] coordinates (by [`consistency`], with [`speculation`]), stores [`row`]s (registers,
-//! [`siblings`] or a [`counter`]), keeps [`hints`], takes part in rounds of [`paxos`] and streams ranges that move;
-//! all in memory or in its [`storage`], where neighbours can be read as a [`slice`];
-//! [`membership`] says who is there: by [`gossip`] of [`rumour`]s over an [`overlay`],
-//! judged by a [`failure_detector`]; [`message`] is what they say to each other, [`event`] what they report,
-//! [`timer`] what they are reminded of, [`commit_log`] what is on their disks, [`settings`] what they are set up with.
+//! Start at [`ring_node`], which is both coordinator and replica.
+//!
+//! - Placement: [`token_ring`] maps keys to replicas. Each node derives its [`view`] of the ring from every
+//!   node's gossiped [`ring_status`].
+//! - Requests: [`consistency`] levels, [`speculation`], [`hints`] and [`paxos`].
+//! - Data: a [`row`] is a register, a set of [`siblings`] or a [`counter`]. Rows are kept in memory or in
+//!   log-structured [`storage`], and adjacent rows can be read as a [`slice`].
+//! - [`membership`]: [`gossip`] spreads each [`rumour`] over an [`overlay`], and a [`failure_detector`]
+//!   convicts peers.
+//! - Interfaces: [`message`], [`event`], [`timer`], [`commit_log`] and [`settings`].
 
 pub mod broadcasts;
 pub mod commit_log;
@@ -21,8 +24,8 @@ pub mod membership;
 pub mod message;
 pub mod overlay;
 pub mod paxos;
-pub mod place;
 pub mod ring_node;
+pub mod ring_status;
 pub mod row;
 pub mod rumour;
 pub mod settings;
@@ -33,3 +36,6 @@ pub mod storage;
 pub mod timer;
 pub mod token_ring;
 pub mod view;
+
+#[doc(hidden)]
+pub use ring_status as place;

@@ -1,20 +1,18 @@
-//! Membership: what one node believes of who is there, and how it keeps it up.
+//! Membership: one node's beliefs about which peers are alive, and the protocols that maintain them.
 //!
-//! A plain value: it is told messages and timers with the time, and gives
-//! [`Action`]s to be carried out. Rounds of [`gossip`](super::gossip) go over the
-//! [`overlay`](super::overlay), or to any node that was heard of; a
-//! [`failure_detector`](super::failure_detector) judges. As in Cassandra, a round
-//! goes now and then to a node that is believed dead, and to a seed, so that two
-//! halves that have lost each other find together again
-//! (`Gossiper.maybeGossipToUnreachableMember`, `maybeGossipToSeed`).
+//! This is a state machine without I/O: it takes messages, timers and the current time, and returns
+//! [`Action`]s. [`gossip`](super::gossip) rounds go to neighbours in the [`overlay`](super::overlay), or to
+//! any known node, and a [`failure_detector`](super::failure_detector) convicts silent peers. As in
+//! Cassandra, a round sometimes also goes to a node that is believed dead, and to a seed, so that a partition
+//! heals (`Gossiper.maybeGossipToUnreachableMember`, `maybeGossipToSeed`).
 //!
-//! Without that, and with rumours going one way only, who is falsely believed dead
-//! stays so: pulled from by nobody, or told nothing that it could refute.
+//! Without those extra rounds, one-way gossip leaves a falsely convicted node convicted: either nobody pulls
+//! from it, or it never hears the rumour that it would refute.
 //!
-//! A node of which nothing was ever heard is taken to be alive: which nodes there are
-//! is configuration here, while who of them is there is learned by rumour only.
+//! A node that was never heard of is assumed alive. The list of nodes is configuration here, and only their
+//! liveness is learned by gossip.
 
-use super::broadcasts::Told;
+use super::broadcasts::Broadcast;
 use super::failure_detector::FailureDetection;
 use super::failure_detector::local_pause::LocalPause;
 use super::failure_detector::phi_accrual::ArrivalWindow;
@@ -24,36 +22,37 @@ pub use super::gossip::GossipMode;
 use super::gossip::{Comparison, Delta, Gossip, Heard};
 use super::gossip_message::GossipMessage;
 use super::overlay::Overlay;
-use super::rumour::{Rumour, Standing};
+use super::rumour::{Liveness, Rumour};
 use faultline_engine::{SimDuration, SimTime, Stream};
 use std::rc::Rc;
 
-/// A node that starts begins an exchange within this, however long its interval is.
+/// Maximum delay from a node's start to its first gossip round, however long the gossip interval is.
 const FIRST_ROUND_WITHIN: SimDuration = SimDuration::from_ms(1_000);
 
-/// Shared by the members of one ring.
+/// Gossip and failure detection settings, shared by all nodes of a ring.
 #[derive(Clone, Debug)]
 pub struct MembershipSettings {
     /// The neighbours of each node.
     pub neighbours: Vec<Vec<u16>>,
-    /// Rounds go to any node that was heard of, not to neighbours only.
+    /// Whether gossip goes to any known node, instead of only to overlay neighbours.
     pub with_everybody: bool,
-    /// The first so many nodes are seeds.
+    /// Number of seed nodes, which are the first in the node list.
     pub seeds: u16,
-    /// Whether a round goes to a node that is believed dead now and then.
+    /// Whether gossip sometimes goes to a node that is believed dead.
     pub with_the_dead: bool,
     pub direction: GossipMode,
-    /// Digests first, and then only what differs.
+    /// Whether nodes exchange digests first, and then only the rumours that differ.
     pub with_deltas: bool,
     pub interval: SimDuration,
-    /// Nodes that one round goes to.
+    /// Number of peers contacted in one gossip round.
     pub fan_out: usize,
     pub detection: FailureDetection,
-    /// The longest pause of its own after which a node judges others at once.
+    /// If this node is paused for longer than this, it declares no peer dead for the same duration. `None`
+    /// disables the guard.
     pub pause_guard: Option<SimDuration>,
 }
 
-/// Something to be carried out.
+/// An effect that the membership protocol asks its host node to perform.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Action {
     Send { to: u16, message: GossipMessage },
@@ -61,7 +60,7 @@ pub enum Action {
     Report(Change),
 }
 
-/// A change of mind.
+/// A change in one node's membership beliefs, reported to observers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Change {
     /// SWIM: a peer may be dead.
@@ -70,13 +69,13 @@ pub enum Change {
     Convicted(u16),
     /// A peer that was believed dead is believed alive again.
     Trusted(u16),
-    /// It heard that it is suspected or dead itself, and says that it is not.
+    /// This node refuted a rumour that it is suspected or dead.
     Refuted,
-    /// It stood still itself, and convicts nobody for a while.
+    /// This node detected that it was paused itself, and declares no peer dead for a while.
     PauseNoticed,
 }
 
-/// What it sets timers for.
+/// The timers of gossip and SWIM.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MembershipTimer {
     Round,
@@ -86,27 +85,27 @@ pub enum MembershipTimer {
     SuspicionEnds { peer: u16, serial: u32 },
 }
 
-/// One peer, as it is judged.
+/// The failure detector's state for one peer.
 #[derive(Clone, Copy, Debug)]
 struct Peer {
     news: ArrivalWindow,
-    /// Whom the newest rumour of it came from.
+    /// The node that delivered the newest rumour about this peer.
     heard_from: u16,
     believed_alive: bool,
 }
 
-/// What one node believes of another one.
+/// One node's belief about whether a peer is alive.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Belief {
     pub is_alive: bool,
-    /// The newest that was heard of it; [`Rumour::none`] if nothing was.
+    /// The newest rumour about the peer, or [`Rumour::none`] if there is none.
     pub rumour: Rumour,
     pub heard_from: u16,
-    /// How much it is suspected, of what convicts it: 0 to 1.
+    /// How strongly the peer is suspected, from 0 to 1. At 1 it is declared dead.
     pub suspicion: f64,
 }
 
-/// One node's beliefs.
+/// One node's membership state: gossip, overlay and failure detector.
 #[derive(Clone, Debug)]
 pub struct Membership {
     settings: Rc<MembershipSettings>,
@@ -119,7 +118,7 @@ pub struct Membership {
 }
 
 impl Membership {
-    /// Node `own`, not started yet: it has nothing in memory.
+    /// Creates the empty membership state of node `own`, which has not started yet.
     pub fn new(settings: Rc<MembershipSettings>, own: u16) -> Membership {
         Membership {
             gossip: Gossip::new(0, 1, 0),
@@ -132,7 +131,8 @@ impl Membership {
         }
     }
 
-    /// Starts; `generation` should be higher at each start, and grows by rumour if it is not.
+    /// Starts gossip and failure detection. `generation` should rise with each start; if it does not, gossip
+    /// corrects it.
     pub fn start(&mut self, generation: u64, now: SimTime, random: &mut Stream, actions: &mut Vec<Action>) {
         let settings = Rc::clone(&self.settings);
         let nodes = settings.neighbours.len();
@@ -140,14 +140,14 @@ impl Membership {
         self.overlay = Overlay::new(&settings.neighbours[usize::from(self.own)]);
         let news = ArrivalWindow::new(now, settings.interval + settings.interval);
         self.peers = vec![Peer { news, heard_from: self.own, believed_alive: true }; nodes];
-        // Rounds of different nodes fall on different moments; who starts does not wait long for its first.
+        // Stagger the rounds of different nodes, but keep the wait for the first round short.
         let first = settings.interval.min(FIRST_ROUND_WITHIN).scaled(random.unit());
         actions.push(Action::SetTimer { after: first, timer: MembershipTimer::Round });
         if let FailureDetection::Swim(swim) = &settings.detection {
             let first = swim.period.scaled(random.unit());
             actions.push(Action::SetTimer { after: first, timer: MembershipTimer::Period });
             let mut swim = Swim::new(swim.clone());
-            swim.broadcasts.add(Told { rumour: self.gossip.rumour(self.own), by: self.own });
+            swim.broadcasts.add(Broadcast { rumour: self.gossip.rumour(self.own), by: self.own });
             self.swim = Some(Box::new(swim));
         }
     }
@@ -156,19 +156,19 @@ impl Membership {
         !self.peers.is_empty()
     }
 
-    // What it believes.
+    // Queries.
 
     #[inline]
     pub fn believes_alive(&self, node: u16) -> bool {
         self.peers.get(usize::from(node)).is_none_or(|peer| peer.believed_alive)
     }
 
-    /// Whom it believes dead.
+    /// Returns the peers that are believed dead.
     pub fn believed_dead(&self) -> impl Iterator<Item = u16> + '_ {
         self.peers.iter().enumerate().filter(|(_, peer)| !peer.believed_alive).map(|(node, _)| node as u16)
     }
 
-    /// What it believes of a node; none before it has started.
+    /// Returns the local belief about `node`, or `None` before membership has started.
     pub fn belief(&self, node: u16, now: SimTime) -> Option<Belief> {
         let peer = self.peers.get(usize::from(node))?;
         let suspicion = match (&self.settings.detection, &self.swim) {
@@ -191,7 +191,7 @@ impl Membership {
         })
     }
 
-    /// How much a peer is suspected by how long it has been silent.
+    /// Returns a peer's phi, the suspicion level that grows with the time since its last heartbeat.
     pub fn phi(&self, node: u16, now: SimTime) -> f64 {
         match self.peers.get(usize::from(node)) {
             Some(peer) if node != self.own => peer.news.phi(now),
@@ -199,7 +199,7 @@ impl Membership {
         }
     }
 
-    /// What it says of itself.
+    /// Returns the rumour that this node spreads about itself.
     pub fn own_rumour(&self) -> Rumour {
         self.gossip
             .rumours()
@@ -208,7 +208,7 @@ impl Membership {
             .unwrap_or(Rumour::none(self.own))
     }
 
-    /// Of how many nodes it has heard, itself included.
+    /// Returns the number of nodes known through gossip, including the local node.
     pub fn heard_of(&self) -> usize {
         self.gossip.heard_of()
     }
@@ -225,13 +225,13 @@ impl Membership {
         &self.settings
     }
 
-    /// Bytes of memory that its beliefs take: in proportion to the number of nodes.
+    /// Returns the memory used by the membership state, in bytes. It is proportional to the number of nodes.
     pub fn memory_bytes(&self) -> usize {
         let swim = self.swim.as_ref().map_or(0, |swim| size_of::<Swim>() + swim.broadcasts.len() * 32);
         self.peers.len() * (size_of::<Peer>() + size_of::<Rumour>()) + swim
     }
 
-    // What it does.
+    // Handlers.
 
     pub fn handle_timer(
         &mut self,
@@ -253,9 +253,9 @@ impl Membership {
             }
             MembershipTimer::SuspicionEnds { peer, serial } => {
                 if self.swim.as_ref().is_some_and(|swim| swim.is_over(peer, serial, now))
-                    && let Some(rumour) = self.gossip.accuse(peer, Standing::Dead)
+                    && let Some(rumour) = self.gossip.accuse(peer, Liveness::Dead)
                 {
-                    self.take_over(Told { rumour, by: self.own }, self.own, now, actions);
+                    self.adopt_rumour(Broadcast { rumour, by: self.own }, self.own, now, actions);
                 }
             }
         }
@@ -270,9 +270,9 @@ impl Membership {
     ) {
         match message {
             GossipMessage::Digests(digests) => {
-                // What is said of it itself it need not ask for.
+                // A node never requests a rumour about itself: the digest is enough to supersede it.
                 if let Some(digest) = digests.iter().find(|digest| digest.node == self.own) {
-                    self.hear(Told { rumour: *digest, by: from }, from, now, actions);
+                    self.receive_rumour(Broadcast { rumour: *digest, by: from }, from, now, actions);
                 }
                 let Comparison { mut newer, mut wanted } = self.gossip.compare(digests);
                 match self.settings.direction {
@@ -284,7 +284,7 @@ impl Membership {
                 actions.push(Action::Send { to: from, message });
             }
             GossipMessage::Comparison { newer, wanted } => {
-                self.hear_all(newer, from, now, actions);
+                self.receive_deltas(newer, from, now, actions);
                 if !wanted.is_empty() {
                     let deltas = self.gossip.answer(wanted);
                     let message = GossipMessage::Deltas { deltas, asks_back: false };
@@ -292,7 +292,7 @@ impl Membership {
                 }
             }
             GossipMessage::Deltas { deltas, asks_back } => {
-                self.hear_all(deltas, from, now, actions);
+                self.receive_deltas(deltas, from, now, actions);
                 if *asks_back {
                     let deltas = self.gossip.everything();
                     let message = GossipMessage::Deltas { deltas, asks_back: false };
@@ -300,20 +300,20 @@ impl Membership {
                 }
             }
             GossipMessage::Ping { number, told } => {
-                self.hear_told(told, from, now, actions);
+                self.receive_piggybacked(told, from, now, actions);
                 let message =
-                    GossipMessage::Acknowledgement { number: *number, told: self.riding_along(from) };
+                    GossipMessage::Acknowledgement { number: *number, told: self.piggybacked_rumours(from) };
                 actions.push(Action::Send { to: from, message });
             }
             GossipMessage::PingRequest { number, target, told } => {
-                self.hear_told(told, from, now, actions);
+                self.receive_piggybacked(told, from, now, actions);
                 self.relay(from, *number, *target, actions);
             }
             GossipMessage::Acknowledgement { number, told } => {
-                self.hear_told(told, from, now, actions);
+                self.receive_piggybacked(told, from, now, actions);
                 let Some(swim) = &mut self.swim else { return };
                 if let Acknowledged::Relayed { asked_by, their_number } = swim.acknowledged(*number) {
-                    let told = self.riding_along(asked_by);
+                    let told = self.piggybacked_rumours(asked_by);
                     let message = GossipMessage::Acknowledgement { number: their_number, told };
                     actions.push(Action::Send { to: asked_by, message });
                 }
@@ -353,7 +353,7 @@ impl Membership {
         actions.push(Action::SetTimer { after: self.settings.interval, timer: MembershipTimer::Round });
     }
 
-    /// Whom a round goes to.
+    /// Chooses the peers for one gossip round.
     fn targets(&mut self, random: &mut Stream) -> Vec<u16> {
         let settings = Rc::clone(&self.settings);
         let (overlay, peers, gossip, own) = (&mut self.overlay, &self.peers, &self.gossip, self.own);
@@ -365,7 +365,7 @@ impl Membership {
         overlay.keep_alive(is_alive, members, random);
         let mut known: Vec<u16> = overlay.now().collect();
         if settings.with_everybody {
-            // A neighbour that was never heard of is known from joining.
+            // A neighbour with no rumour yet is still known from joining.
             known.retain(|node| gossip.rumour(*node).is_none());
             known.extend(members());
         }
@@ -378,7 +378,7 @@ impl Membership {
         if settings.with_the_dead && random.chance(dead.len() as f64 / alive) {
             targets.extend(draw(dead, 1, random));
         }
-        // A round that goes to a seed anyway is enough.
+        // Add a seed only if the round does not already include one.
         let others = (self.peers.len() - 1).max(1) as f64;
         if !targets.iter().any(|node| *node < settings.seeds)
             && random.chance(f64::from(settings.seeds) / others)
@@ -389,38 +389,40 @@ impl Membership {
         targets
     }
 
-    fn hear_all(&mut self, deltas: &[Delta], from: u16, now: SimTime, actions: &mut Vec<Action>) {
+    fn receive_deltas(&mut self, deltas: &[Delta], from: u16, now: SimTime, actions: &mut Vec<Action>) {
         for delta in deltas {
-            // Who began a suspicion is not said here: it counts as the listener's (memberlist, `mergeState`).
-            self.hear(Told { rumour: delta.rumour, by: self.own }, from, now, actions);
+            // A delta does not name a suspicion's origin, so the receiver counts as the accuser (memberlist,
+            // `mergeState`).
+            self.receive_rumour(Broadcast { rumour: delta.rumour, by: self.own }, from, now, actions);
         }
     }
 
-    fn hear(&mut self, told: Told, from: u16, now: SimTime, actions: &mut Vec<Action>) {
-        let told = Told { rumour: told.rumour.passed_on(), ..told };
+    fn receive_rumour(&mut self, told: Broadcast, from: u16, now: SimTime, actions: &mut Vec<Action>) {
+        let told = Broadcast { rumour: told.rumour.passed_on(), ..told };
         match self.gossip.hear(told.rumour) {
-            Heard::News => self.take_over(told, from, now, actions),
+            Heard::News => self.adopt_rumour(told, from, now, actions),
             Heard::Overtaken => {
                 let rumour = self.gossip.rumour(self.own);
                 let Some(swim) = &mut self.swim else { return };
-                swim.broadcasts.add(Told { rumour, by: self.own });
-                if told.rumour.standing != Standing::Alive {
+                swim.broadcasts.add(Broadcast { rumour, by: self.own });
+                if told.rumour.standing != Liveness::Alive {
                     swim.feel(1);
                     actions.push(Action::Report(Change::Refuted));
                 }
             }
-            Heard::Nothing => self.hear_again(told, now, actions),
+            Heard::Nothing => self.receive_known_rumour(told, now, actions),
         }
     }
 
-    /// What is news for this node: it believes it from now on, and passes it on.
-    fn take_over(&mut self, told: Told, from: u16, now: SimTime, actions: &mut Vec<Action>) {
+    /// Adopts a new rumour: updates the belief about the peer and, under SWIM, queues the rumour for
+    /// broadcast.
+    fn adopt_rumour(&mut self, told: Broadcast, from: u16, now: SimTime, actions: &mut Vec<Action>) {
         let (node, standing) = (told.rumour.node, told.rumour.standing);
         let heard_of = self.gossip.heard_of();
         let peer = &mut self.peers[usize::from(node)];
         let was_alive = peer.believed_alive;
         peer.heard_from = from;
-        peer.believed_alive = standing != Standing::Dead;
+        peer.believed_alive = standing != Liveness::Dead;
         match (was_alive, peer.believed_alive) {
             (true, true) => {
                 if let FailureDetection::PhiAccrual { window, .. } = self.settings.detection {
@@ -440,14 +442,14 @@ impl Membership {
         swim.broadcasts.add(told);
         // A suspicion of an older incarnation is void.
         swim.forget(node);
-        if standing == Standing::Suspected {
+        if standing == Liveness::Suspected {
             actions.push(Action::Report(Change::Suspected(node)));
             suspect(swim, told, heard_of, now, actions);
         }
     }
 
-    /// A rumour that is not new can still be another one's suspicion.
-    fn hear_again(&mut self, told: Told, now: SimTime, actions: &mut Vec<Action>) {
+    /// Handles an already known rumour, which may still confirm a suspicion from a new accuser.
+    fn receive_known_rumour(&mut self, told: Broadcast, now: SimTime, actions: &mut Vec<Action>) {
         let Some(known) =
             self.peers.get(usize::from(told.rumour.node)).map(|_| self.gossip.rumour(told.rumour.node))
         else {
@@ -455,7 +457,7 @@ impl Membership {
         };
         let heard_of = self.gossip.heard_of();
         let Some(swim) = &mut self.swim else { return };
-        if told.rumour.standing == Standing::Suspected
+        if told.rumour.standing == Liveness::Suspected
             && known.is_same_as(&told.rumour)
             && suspect(swim, told, heard_of, now, actions)
         {
@@ -463,7 +465,7 @@ impl Membership {
         }
     }
 
-    /// Looks at how long everybody has been silent.
+    /// Declares dead every peer that has been silent for too long.
     fn convict(&mut self, now: SimTime, actions: &mut Vec<Action>) {
         let detection = &self.settings.detection;
         let is_over = |peer: &Peer| match detection {
@@ -485,12 +487,12 @@ impl Membership {
         let Some(swim) = &mut self.swim else { return };
         let suspect = swim.conclude();
         if let Some(peer) = suspect {
-            if let Some(rumour) = self.gossip.accuse(peer, Standing::Suspected) {
-                self.take_over(Told { rumour, by: self.own }, self.own, now, actions);
+            if let Some(rumour) = self.gossip.accuse(peer, Liveness::Suspected) {
+                self.adopt_rumour(Broadcast { rumour, by: self.own }, self.own, now, actions);
             } else {
-                // Others suspect it already: one more who does.
+                // The peer is already suspected, so this counts as a confirmation.
                 let rumour = self.gossip.rumour(peer);
-                self.hear_again(Told { rumour, by: self.own }, now, actions);
+                self.receive_known_rumour(Broadcast { rumour, by: self.own }, now, actions);
             }
         }
         let (gossip, peers, own) = (&self.gossip, &self.peers, self.own);
@@ -501,7 +503,7 @@ impl Membership {
         let begun = swim.begin(is_member, peers.len(), random);
         let (period, timeout) = (swim.period(), swim.timeout());
         if let Some((target, number)) = begun {
-            let message = GossipMessage::Ping { number, told: self.riding_along(target) };
+            let message = GossipMessage::Ping { number, told: self.piggybacked_rumours(target) };
             actions.push(Action::Send { to: target, message });
             actions.push(Action::SetTimer { after: timeout, timer: MembershipTimer::PingTimeOut { number } });
         }
@@ -520,7 +522,7 @@ impl Membership {
         let asked = draw(others, swim.settings().indirect, random);
         swim.asked(asked.len());
         for to in asked {
-            let message = GossipMessage::PingRequest { number, target, told: self.riding_along(to) };
+            let message = GossipMessage::PingRequest { number, target, told: self.piggybacked_rumours(to) };
             actions.push(Action::Send { to, message });
         }
     }
@@ -533,36 +535,42 @@ impl Membership {
         if let Some(after) = swim.nack_after() {
             actions.push(Action::SetTimer { after, timer: MembershipTimer::NackDue { number } });
         }
-        let message = GossipMessage::Ping { number, told: self.riding_along(target) };
+        let message = GossipMessage::Ping { number, told: self.piggybacked_rumours(target) };
         actions.push(Action::Send { to: target, message });
     }
 
-    fn hear_told(&mut self, told: &[Told], from: u16, now: SimTime, actions: &mut Vec<Action>) {
+    fn receive_piggybacked(
+        &mut self,
+        told: &[Broadcast],
+        from: u16,
+        now: SimTime,
+        actions: &mut Vec<Action>,
+    ) {
         for told in told {
-            self.hear(*told, from, now, actions);
+            self.receive_rumour(*told, from, now, actions);
         }
     }
 
-    /// The rumours that ride on a message to a node.
-    fn riding_along(&mut self, to: u16) -> Rc<[Told]> {
+    /// Returns the rumours to piggyback on a message to node `to`.
+    fn piggybacked_rumours(&mut self, to: u16) -> Rc<[Broadcast]> {
         let heard_of = self.gossip.heard_of();
         let Some(swim) = &mut self.swim else { return Rc::new([]) };
         let limit = swim.retransmit_limit(heard_of);
         let mut told = swim.broadcasts.take(limit);
-        // Who is suspected is the first who should know (Lifeguard's buddy system).
+        // Tell a suspect first, so that it can refute (Lifeguard's buddy system).
         let rumour = self.gossip.rumour(to);
         if swim.settings().lifeguard
-            && rumour.standing != Standing::Alive
+            && rumour.standing != Liveness::Alive
             && !told.iter().any(|other| other.rumour.node == to)
         {
-            told.push(Told { rumour, by: self.own });
+            told.push(Broadcast { rumour, by: self.own });
         }
         told.into()
     }
 }
 
-/// Begins or confirms a suspicion; whether there is anything new in it.
-fn suspect(swim: &mut Swim, told: Told, nodes: usize, now: SimTime, actions: &mut Vec<Action>) -> bool {
+/// Starts or confirms a suspicion and sets its timer. Returns whether anything changed.
+fn suspect(swim: &mut Swim, told: Broadcast, nodes: usize, now: SimTime, actions: &mut Vec<Action>) -> bool {
     let peer = told.rumour.node;
     let Some((ends, serial)) = swim.suspect(peer, told.by, nodes, now) else { return false };
     actions.push(Action::SetTimer {
@@ -572,7 +580,7 @@ fn suspect(swim: &mut Swim, told: Told, nodes: usize, now: SimTime, actions: &mu
     true
 }
 
-/// So many of a list, each as likely; all if there are no more.
+/// Draws up to `count` items from `list`, uniformly and without replacement.
 fn draw(mut list: Vec<u16>, count: usize, random: &mut Stream) -> Vec<u16> {
     let count = count.min(list.len());
     for at in 0..count {

@@ -1,9 +1,9 @@
-//! What ring nodes say to each other, and what a process must be able to carry that contains one.
+//! The messages between ring nodes, and the trait that a process needs in order to host a ring node.
 
 use super::commit_log::RingRecord;
 use super::event::RingEvent;
 use super::gossip_message::GossipMessage;
-use super::place::{PLACE_BYTES, Places};
+use super::ring_status::{PLACE_BYTES, RingStatuses};
 use super::row::Row;
 use super::slice::Slice;
 use super::timer::{RingTimer, RingToken};
@@ -14,13 +14,14 @@ use faultline_workload::steps::Steps;
 use faultline_workload::version_vector::VersionVector;
 use std::rc::Rc;
 
-/// The segment of the ring that two replicas compare, by its number; none for the whole ring.
+/// The index of the ring segment that two replicas compare, or `None` for the whole ring.
 pub type Segment = Option<u8>;
 
 /// A message between two ring nodes.
 #[derive(Clone, Debug)]
 pub enum RingMessage {
-    /// Coordinator to a node of the batchlog, and back; later it says that the batch is written.
+    /// Asks a node to store a logged batch in its batchlog. `BatchStored` confirms, and `RemoveBatch` clears
+    /// the entry.
     StoreBatch {
         batch: Steps,
     },
@@ -30,20 +31,21 @@ pub enum RingMessage {
     RemoveBatch {
         batch: OperationId,
     },
-    /// Coordinator to replica.
+    /// A write from a coordinator to a replica.
     Write {
         ticket: Ticket,
         key: KeyId,
         row: Row,
-        /// The replica that it is kept for, if the receiver stands in for one.
+        /// The intended replica if the receiver is a sloppy-quorum stand-in, otherwise `None`.
         owner: Option<u16>,
-        /// The number of the ring that the coordinator acts by.
+        /// The version of the coordinator's view of the ring.
         view: u32,
     },
-    /// The coordinator acts by a ring that is too old: it is told the receiver's places.
+    /// Rejects a write because the coordinator's view of the ring is stale. Carries the replica's newer ring
+    /// statuses.
     Refused {
         ticket: Ticket,
-        places: Places,
+        places: RingStatuses,
     },
     WriteAcknowledged {
         ticket: Ticket,
@@ -53,13 +55,14 @@ pub enum RingMessage {
         key: KeyId,
         is_digest: bool,
     },
-    /// The content, or a digest of it.
+    /// A replica's answer to a read: the row, or only its digest.
     ReadReply {
         ticket: Ticket,
         row: Row,
         is_digest: bool,
     },
-    /// What a replica lacked in its answer; acknowledged if the read waits for it.
+    /// A read repair for a stale replica. It has a ticket, and is acknowledged, only if the read waits for
+    /// it.
     Repair {
         key: KeyId,
         row: Row,
@@ -68,20 +71,20 @@ pub enum RingMessage {
     RepairAcknowledged {
         ticket: Ticket,
     },
-    /// A write that the receiver, a replica of its key, takes in and answers.
+    /// Forwards a client's write to a replica of the key, which coordinates it and answers the client.
     Forward {
         client: NodeId,
         request: Request,
         context: Option<Rc<VersionVector>>,
     },
-    /// A proposer asks to take part in a ballot, and in none before it.
+    /// Paxos prepare: asks an acceptor to promise `ballot` and to reject earlier ballots.
     Prepare {
         ticket: Ticket,
         key: KeyId,
         ballot: u64,
     },
-    /// The latest ballot that was promised; if it is the one that was asked for, also the row of the last
-    /// one that was accepted, or a later committed one.
+    /// Paxos promise, with the acceptor's highest promised ballot. If that equals `ballot`, `row` is the last
+    /// accepted value or a later committed one.
     Promise {
         ticket: Ticket,
         ballot: u64,
@@ -95,40 +98,41 @@ pub enum RingMessage {
         ballot: u64,
         row: Row,
     },
-    /// With the latest ballot that was promised: if it is another one, it was refused.
+    /// The reply to a Paxos proposal. The proposal was rejected if `promised` differs from `ballot`.
     Accepted {
         ticket: Ticket,
         ballot: u64,
         promised: u64,
     },
-    /// Several rows of one partition.
+    /// Asks a replica for a range of rows in one partition.
     ReadSlice {
         ticket: Ticket,
         slice: Slice,
         is_digest: bool,
     },
-    /// All rows of a slice, those never written too, or only a stamp over them (the digest).
+    /// The reply to a slice read: every row of the slice, including unwritten rows, or only a digest
+    /// (`stamp`).
     Slice {
         ticket: Ticket,
         rows: Option<Rc<Vec<Row>>>,
         stamp: u64,
     },
-    /// As `Repair`, of the rows of a slice.
+    /// A read repair for the rows of a slice.
     RepairSlice {
         rows: Rc<Vec<(KeyId, Row)>>,
         ticket: Option<Ticket>,
     },
-    /// A write that was kept for the receiver.
+    /// Delivers a hinted write to the replica that missed it.
     Hint {
         key: KeyId,
         row: Row,
     },
-    /// The one with this stamp.
+    /// Acknowledges the hinted write with this key and version fingerprint.
     HintStored {
         key: KeyId,
         stamp: u64,
     },
-    /// Hash what we share, and send me the leaves of the tree.
+    /// Asks a replica for the Merkle tree leaves over the keys that both nodes share.
     TreeRequest {
         segment: Segment,
     },
@@ -136,22 +140,23 @@ pub enum RingMessage {
         segment: Segment,
         leaves: Rc<Vec<u64>>,
     },
-    /// What the sender has in some leaves; it wants what the receiver has of them, if it names them.
+    /// Anti-entropy data: the sender's rows in the Merkle tree leaves that differ. If `leaves` is set, the
+    /// receiver replies with its own rows in those leaves.
     Sync {
         segment: Segment,
         leaves: Option<Rc<Vec<u32>>>,
         rows: Rc<Vec<(KeyId, Row)>>,
     },
-    /// About who is there; the state of a node that comes along has so many bytes. With it, once the ring
-    /// has changed, how all stand to the ring.
+    /// A gossip or SWIM message. Each included node state counts `state_bytes`. Once the ring has changed,
+    /// `places` carries every node's ring status.
     Gossip {
         message: GossipMessage,
         state_bytes: u32,
-        places: Option<Places>,
+        places: Option<RingStatuses>,
     },
-    /// Send me the next rows.
+    /// Asks a streaming source for the next chunk of rows.
     StreamPull(Pull),
-    /// Some, and the key to go on with; none if these are the last.
+    /// A chunk of streamed rows. `next` is the key to resume from, or `None` after the last chunk.
     StreamChunk {
         pull: Pull,
         rows: Rc<Vec<(KeyId, Row)>>,
@@ -159,14 +164,14 @@ pub enum RingMessage {
     },
 }
 
-/// What a node asks for that takes ranges: the rows of keys, from one on, of which it takes another one's place.
+/// A request to stream rows, starting at `from_key`, for the ranges that one node takes over from another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Pull {
-    /// The change of the ring.
+    /// The id of the ring change that the stream belongs to.
     pub change: u64,
-    /// Who takes.
+    /// The node that takes over the ranges.
     pub to: u16,
-    /// Whose place it takes.
+    /// The replica whose ranges are taken over.
     pub of: u16,
     pub from_key: KeyId,
 }
@@ -175,7 +180,8 @@ pub struct Pull {
 const DIGEST_BYTES: u32 = 16;
 const LEAF_BYTES: u32 = 32;
 
-/// Message classes of the ring. The four legs of a quorum operation have one each.
+/// The lowest message class (a category for display and tracing) that ring nodes use. Read and write requests
+/// and their replies each have their own class.
 pub const FIRST_CLASS: u8 = 20;
 pub const CLASS_WRITE_REQUEST: u8 = FIRST_CLASS;
 pub const CLASS_WRITE_ACKNOWLEDGEMENT: u8 = FIRST_CLASS + 1;
@@ -264,7 +270,7 @@ impl RingMessage {
     }
 }
 
-/// Bytes of rows that share a partition's key: those that were written, each with its own key and time.
+/// Returns the size in bytes of a partition's written rows, each with its own clustering key and timestamp.
 fn bytes_of<'a>(rows: impl Iterator<Item = &'a Row>) -> u32 {
     const ROW_BYTES: u32 = 18;
     let written = rows.filter(|row| !row.is_empty());

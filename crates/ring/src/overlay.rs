@@ -1,29 +1,27 @@
-//! The overlay: whom a node talks to, if it knows up to three others.
+//! The overlay: the few neighbours (up to three) with which each node gossips.
 //!
-//! Peer-to-peer networks are built like this. In Cassandra, ScyllaDB, Riak and memberlist a node talks to any other one;
-//! with that choice, neighbours are only the first nodes that it asks after a start.
+//! Peer-to-peer networks are built like this. In Cassandra, ScyllaDB, Riak and memberlist, a node gossips
+//! with any other node; in that mode, neighbours are only the first contacts after a start.
 //!
-//! Each node has so many neighbours at most, chosen when it joins: it puts itself
-//! into a link between two nodes that know each other, and takes a further one who
-//! has room (as in Bourassa and Holt, "SWAN", 2003). Knowing is mutual, and the
-//! overlay is connected; rumours need a number of rounds that grows with the
-//! logarithm of its size. While a neighbour is believed dead, another node that
-//! was heard of and is believed alive stands in for it.
+//! A node chooses a bounded number of neighbours when it joins: it splices itself into an existing link, and
+//! also links to a node with a free slot (as in Bourassa and Holt, "SWAN", 2003). Links are symmetric and the
+//! overlay is connected, so a rumour spreads in a logarithmic number of rounds. While a neighbour is believed
+//! dead, another known live node stands in for it.
 //!
-//! Simplified: joining itself is not simulated: the overlay is as if all had joined
-//! one after the other before the run, and a node that restarts comes back to the same
-//! neighbours. Standing in is not mutual: whoever is asked answers.
+//! Simplified: joining is not simulated. The overlay is built as if all nodes had joined in turn before the
+//! run, and a restarted node keeps its neighbours. Stand-in links are one-way, but any node answers when
+//! asked.
 
 use faultline_engine::Stream;
 
-/// Whom one node talks to.
+/// One node's gossip neighbours, and the temporary substitutes for those that it believes dead.
 #[derive(Clone, Debug)]
 pub struct Overlay {
-    places: Vec<Place>,
+    places: Vec<NeighbourSlot>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Place {
+struct NeighbourSlot {
     neighbour: u16,
     stand_in: Option<u16>,
 }
@@ -33,22 +31,23 @@ impl Overlay {
         Overlay {
             places: neighbours
                 .iter()
-                .map(|neighbour| Place { neighbour: *neighbour, stand_in: None })
+                .map(|neighbour| NeighbourSlot { neighbour: *neighbour, stand_in: None })
                 .collect(),
         }
     }
 
-    /// Whom it talks to now: the neighbours, or who stands in for them.
+    /// Returns the current gossip partners: each neighbour, or its substitute if it has one.
     pub fn now(&self) -> impl Iterator<Item = u16> + '_ {
         self.places.iter().map(|place| place.stand_in.unwrap_or(place.neighbour))
     }
 
-    /// Each neighbour with who stands in for it.
+    /// Returns each gossip neighbour with the node that substitutes for it while it is believed dead, if any.
     pub fn places(&self) -> impl Iterator<Item = (u16, Option<u16>)> + '_ {
         self.places.iter().map(|place| (place.neighbour, place.stand_in))
     }
 
-    /// Sets someone in for each neighbour that is dead, out of `candidates`, and takes back who returned.
+    /// Picks a substitute from `candidates` for each dead gossip neighbour, and drops the substitutes of
+    /// neighbours that are back.
     pub fn keep_alive(
         &mut self,
         is_alive: impl Fn(u16) -> bool,
@@ -56,7 +55,7 @@ impl Overlay {
         random: &mut Stream,
     ) {
         for at in 0..self.places.len() {
-            let Place { neighbour, stand_in } = self.places[at];
+            let NeighbourSlot { neighbour, stand_in } = self.places[at];
             if is_alive(neighbour) {
                 self.places[at].stand_in = None;
             } else if stand_in.is_none_or(|node| !is_alive(node)) {
@@ -71,7 +70,8 @@ impl Overlay {
     }
 }
 
-/// The neighbours of each of `nodes` that have joined one after the other, `limit` each at most.
+/// Builds an overlay by joining `nodes` nodes in turn. Returns each node's neighbours, at most `limit` of
+/// them.
 pub fn joined(nodes: usize, limit: usize, random: &mut Stream) -> Vec<Vec<u16>> {
     let mut known: Vec<Vec<u16>> = vec![Vec::new(); nodes];
     for new in 1..nodes {
@@ -90,7 +90,7 @@ fn join(known: &mut [Vec<u16>], new: usize, limit: usize, random: &mut Stream) {
             known[node].push(new as u16);
             continue;
         }
-        // Everybody has as many as may be: it goes between two of them.
+        // No node has a free slot, so splice the new node into an existing link.
         let is_between = |node: usize, other: &u16| {
             let fresh = |one: usize| !known[one].contains(&(new as u16));
             usize::from(*other) > node && fresh(node) && fresh(usize::from(*other))
@@ -112,8 +112,8 @@ fn join(known: &mut [Vec<u16>], new: usize, limit: usize, random: &mut Stream) {
     }
 }
 
-/// How many parts an overlay is in, and a part of each node: `links` go from node to node, both ways.
-/// Nodes that are not `there` are in none.
+/// Returns the number of connected components of an overlay, and each node's component. `links` are
+/// undirected. A node that is not `there` has no component.
 pub fn parts(there: &[bool], links: impl Iterator<Item = (u16, u16)>) -> (u16, Vec<Option<u16>>) {
     let mut next: Vec<Vec<u16>> = vec![Vec::new(); there.len()];
     for (from, to) in links.filter(|(from, to)| there[usize::from(*from)] && there[usize::from(*to)]) {

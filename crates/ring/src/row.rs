@@ -1,10 +1,9 @@
-//! What a replica holds of a key: a state that any two replicas can merge.
+//! A replica's state for one key, which any two replicas can merge.
 //!
-//! Merging is commutative, associative and idempotent (a join semilattice; Shapiro
-//! et al., "Conflict-free Replicated Data Types", SSS 2011): whatever a replica
-//! hears, how often and in whatever order, replicas that have heard the same
-//! hold the same. A register keeps its newest version, [`Siblings`] what nobody
-//! has replaced, a [`Counter`] the most that it has heard of each actor.
+//! Merging is commutative, associative and idempotent (a join semilattice; Shapiro et al., "Conflict-free
+//! Replicated Data Types", SSS 2011). Replicas that have received the same writes therefore converge,
+//! regardless of order and duplicates. A register keeps its newest version, [`Siblings`] keeps all concurrent
+//! versions, and a [`Counter`] keeps each actor's latest shard.
 
 use super::counter::Counter;
 use super::siblings::Siblings;
@@ -15,7 +14,7 @@ use std::rc::Rc;
 /// The state of one key at one replica.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Row {
-    /// The newest version wins. With version zero: nothing was ever written.
+    /// A last-write-wins register. Version zero means that the key was never written.
     Register(Cell),
     Siblings(Rc<Siblings>),
     Counter(Rc<Counter>),
@@ -28,12 +27,12 @@ impl Default for Row {
 }
 
 impl Row {
-    /// Nothing was ever written.
+    /// Returns whether the row was never written.
     pub fn is_empty(&self) -> bool {
         matches!(self, Row::Register(cell) if cell.content.version == 0)
     }
 
-    /// Whether the other state has something that this one lacks.
+    /// Returns whether merging `other` would change this row.
     pub fn lacks(&self, other: &Row) -> bool {
         match (self, other) {
             (Row::Register(own), Row::Register(other)) => other.content.is_newer_than(&own.content),
@@ -43,7 +42,7 @@ impl Row {
         }
     }
 
-    /// Takes in what another replica holds.
+    /// Merges another replica's state into this row.
     pub fn merge(&mut self, other: &Row) {
         if !self.lacks(other) {
             return;
@@ -55,7 +54,7 @@ impl Row {
         }
     }
 
-    /// What a reader is shown: the newest version, or the count.
+    /// Returns the value that a reader sees: the newest version, or the counter's total.
     pub fn shown(&self) -> Cell {
         match self {
             Row::Register(cell) => *cell,
@@ -72,7 +71,7 @@ impl Row {
         }
     }
 
-    /// Equal for equal states, different for different ones: a register's version, otherwise a hash.
+    /// Returns a fingerprint for comparing replicas' rows: a register's version, otherwise a hash.
     pub fn stamp(&self) -> u64 {
         match self {
             Row::Register(cell) => cell.content.version,
@@ -81,7 +80,7 @@ impl Row {
         }
     }
 
-    /// A hash for the leaf of a Merkle tree.
+    /// Returns the row's hash for a Merkle tree leaf.
     pub fn hash(&self) -> u64 {
         match self {
             Row::Register(cell) => mix(cell.content.version ^ cell.content.value.rotate_left(32)),
@@ -89,7 +88,7 @@ impl Row {
         }
     }
 
-    /// Bytes on the wire and on disk.
+    /// Returns the row's size in bytes, on the wire and on disk.
     pub fn bytes(&self) -> u32 {
         match self {
             Row::Register(cell) => cell.bytes,
@@ -98,7 +97,7 @@ impl Row {
         }
     }
 
-    /// Whether nothing but deletes is left of it.
+    /// Returns whether the row holds only tombstones.
     pub fn is_tombstone(&self) -> bool {
         match self {
             Row::Register(cell) => cell.is_tombstone(),

@@ -1,41 +1,42 @@
-//! What is said of a node, and which of two things said is the newer.
+//! Rumours: gossiped claims about a node's liveness, and their ordering.
 //!
-//! A rumour has a generation (raised by every start of the node that it is about)
-//! and a version. Where heartbeats are gossiped the node raises its version every
-//! round (Cassandra's `HeartBeatState`); under SWIM the version is the incarnation,
-//! which only the node itself raises, to refute a suspicion (Das, Gupta, Motivala,
-//! "SWIM", DSN 2002, section 4.2). At equal generation and version, dead overrides
-//! suspected and suspected overrides alive: the order of the paper, and what makes
-//! all views end up the same whatever the order in which rumours come.
+//! A rumour has a generation, which rises at each start of its node, and a version. With heartbeat gossip,
+//! the node raises its version every round (Cassandra's `HeartBeatState`). Under SWIM, the version is the
+//! incarnation, which only the node itself raises, to refute a suspicion (Das, Gupta, Motivala, "SWIM", DSN
+//! 2002, section 4.2). At equal generation and version, dead overrides suspected, and suspected overrides
+//! alive. This is the paper's order, and it makes all views converge in whatever order rumours arrive.
 
-/// How a node is said to be.
+/// A node's liveness according to a rumour.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[repr(u8)]
-pub enum Standing {
+pub enum Liveness {
     Alive,
     Suspected,
     Dead,
 }
 
-/// What is said of one node.
+#[doc(hidden)]
+pub use self::Liveness as Standing;
+
+/// A versioned claim that one node is alive, suspected or dead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Rumour {
-    /// Of the start that it is about; 0: nothing was ever heard.
+    /// Identifies one start of the node. Zero means that the node was never heard of.
     pub generation: u64,
-    /// Heartbeat or incarnation.
+    /// The node's heartbeat counter, or its incarnation number under SWIM.
     pub version: u32,
-    /// Whom it is about, by place in the ring's list of nodes.
+    /// Index of the node that the rumour is about.
     pub node: u16,
-    pub standing: Standing,
-    /// How often it was passed on until it came here. Only for show: no real
-    /// protocol carries it, and it costs no bytes.
+    pub standing: Liveness,
+    /// Number of times that the rumour was forwarded. For display only: no real protocol carries it, and it
+    /// costs no bytes.
     pub hops: u8,
 }
 
 impl Rumour {
-    /// Nothing was ever heard of the node.
+    /// Returns the placeholder rumour for a node that was never heard of.
     pub fn none(node: u16) -> Rumour {
-        Rumour { generation: 0, version: 0, node, standing: Standing::Alive, hops: 0 }
+        Rumour { generation: 0, version: 0, node, standing: Liveness::Alive, hops: 0 }
     }
 
     pub fn is_none(&self) -> bool {
@@ -46,12 +47,12 @@ impl Rumour {
         (self.generation, self.version, self.standing) > (other.generation, other.version, other.standing)
     }
 
-    /// Equally new: the same rumour, on whatever way it came.
+    /// Returns whether two rumours are equally new, ignoring their hop counts.
     pub fn is_same_as(&self, other: &Rumour) -> bool {
         !self.is_newer_than(other) && !other.is_newer_than(self)
     }
 
-    /// The same, one hop further.
+    /// Returns the rumour with its hop count incremented.
     pub fn passed_on(self) -> Rumour {
         Rumour { hops: self.hops.saturating_add(1), ..self }
     }

@@ -1,4 +1,4 @@
-//! What ring nodes are set up with.
+//! The settings of ring nodes.
 
 use super::consistency::ConsistencyLevel;
 use super::membership::MembershipSettings;
@@ -10,26 +10,29 @@ use faultline_workload::keys::KeySpace;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
-/// When a write is acknowledged.
+/// When the commit log is synced, relative to acknowledging a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CommitLogSync {
-    /// After an fsync that covers it (Cassandra: `commitlog_sync: batch`).
+    /// A write is acknowledged after an fsync that covers it (Cassandra: `commitlog_sync: batch`).
     EveryWrite,
-    /// At once; an fsync runs at this interval (`periodic`).
+    /// A write is acknowledged at once, and an fsync runs at this interval (Cassandra: `periodic`).
     Interval(SimDuration),
 }
 
-/// Which replicas of a key a coordinator sends an operation to, of those that it believes alive.
+/// How a coordinator chooses which live replicas to contact.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Asked {
-    /// All of them; it answers after the first answers that are enough (Dynamo, Cassandra's writes).
+pub enum ReplicaSelection {
+    /// Contacts all live replicas, and answers as soon as enough have replied (Dynamo, Cassandra's writes).
     All,
-    /// As many as it needs, the nearest first (Cassandra's reads).
+    /// Contacts only as many replicas as needed, nearest first (Cassandra's reads).
     Nearest,
-    /// As many as it needs, drawn for each operation. A replica that is not asked to write never gets
-    /// the value but by repair (quorum systems that do not expand).
+    /// Contacts only as many replicas as needed, at random. A replica that is left out of a write gets it
+    /// only by repair (non-expanding quorums).
     Drawn,
 }
+
+#[doc(hidden)]
+pub use self::ReplicaSelection as Asked;
 
 /// What a read does about replicas that are behind.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, Settings)]
@@ -38,81 +41,84 @@ pub enum Asked {
 pub enum ReadRepair {
     #[setting(choice = "none")]
     None,
-    /// They are brought up to date after the answer.
+    /// Replicas that are behind are brought up to date after the answer.
     #[setting(choice = "after the answer")]
     Background,
-    /// And before it (Cassandra 4: `read_repair = 'BLOCKING'`), so that reads of a quorum do not go backwards.
+    /// Replicas that are behind are brought up to date before the answer (Cassandra 4: `read_repair =
+    /// 'BLOCKING'`), so that reads of a quorum do not go backwards.
     #[setting(choice = "before the answer")]
     Blocking,
 }
 
-/// Writes that are kept for replicas that were not there.
+/// Settings of hinted handoff, which stores writes for unreachable replicas.
 #[derive(Clone, Copy, Debug)]
 pub struct HintedHandoff {
-    /// For so long after the first that was kept (Cassandra 4.1: `max_hint_window: 3h`).
+    /// How long hints are collected for a replica, from the first hint (Cassandra 4.1: `max_hint_window:
+    /// 3h`).
     pub window: SimDuration,
-    /// Delivered to one replica.
+    /// Hints delivered per second to one replica.
     pub rate_per_s: f64,
-    /// Whether hints that are older than the grace period are dropped.
+    /// Whether hinted writes that are older than the tombstone grace period are dropped.
     pub expire: bool,
 }
 
-/// Comparisons by Merkle trees.
+/// Settings of anti-entropy, in which replicas compare Merkle trees.
 #[derive(Clone, Debug)]
 pub struct AntiEntropy {
     pub interval: SimDuration,
-    /// Of the tree: it has two to the power of this many leaves.
+    /// Depth of the Merkle tree, which has 2^depth leaves.
     pub depth: u32,
-    /// Core time to read and hash one key.
+    /// CPU time to read and hash one key for a Merkle tree.
     pub key_service: Distribution,
-    /// The least time that a repair job takes for each key that it compares; none if there are no jobs.
+    /// Minimum time that a repair job spends on each compared key, or `None` if there are no repair jobs.
     pub job_per_key: Option<SimDuration>,
 }
 
-/// What becomes of two writes that did not know of each other.
+/// How concurrent writes to one row are resolved.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Versions {
-    /// The one with the later time stamp stays.
+    /// The write with the later timestamp wins.
     LastWriteWins,
-    /// Both stay, until somebody who has seen both writes.
+    /// Concurrent writes are kept as siblings, until a client that has read them all overwrites them.
     Siblings,
-    /// Rows are counters: both count.
+    /// Rows are counters, so all concurrent increments count.
     Counter,
-    /// There are none: every operation is a round of Paxos.
+    /// Every operation is a round of Paxos, so writes never conflict.
     CompareAndSet,
 }
 
-/// Shared by every node of one ring.
+/// Settings shared by all nodes of a ring.
 #[derive(Clone)]
 pub struct RingSettings {
     pub keys: KeySpace,
     pub atlas: Rc<Atlas>,
-    /// Ring nodes in order, spares last; the ring's indices are places in this list.
+    /// All ring nodes in order, spares last. Node indices refer to this list.
     pub nodes: Vec<NodeId>,
-    /// What one node streams to others, in bytes per nanosecond.
+    /// A node's outbound streaming rate, in bytes per nanosecond.
     pub stream_rate: f64,
     pub membership: Rc<MembershipSettings>,
-    /// Bytes of what is gossiped of a node once for each of its starts: tokens, zone, address.
+    /// Size in bytes of a node's state (tokens, zone, address), which is gossiped once for each start.
     pub state_bytes: u32,
-    /// Neighbouring keys that form one partition, from 1; `keys` has the tokens of the partitions.
+    /// Number of adjacent keys in one partition, at least 1. `keys` has the tokens of the partitions.
     pub rows_per_partition: u32,
-    /// Replicas of a key in each region of the atlas.
+    /// The replication factor: replicas of a key in each region.
     pub n: usize,
     pub read_level: ConsistencyLevel,
     pub write_level: ConsistencyLevel,
     pub versions: Versions,
-    /// Whether a write brings its time stamp, from the clock of its caller.
+    /// Whether a write's timestamp comes from the client's clock instead of the coordinator's.
     pub client_timestamps: bool,
-    /// Who is told when the ring has changed, and whether they ask a key's replicas for it.
+    /// The clients that are notified of ring changes. With `token_aware`, they send requests directly to a
+    /// key's replicas.
     pub clients: Vec<NodeId>,
     pub token_aware: bool,
     /// Whether healthy nodes stand in for replicas that are believed dead.
     pub sloppy_quorum: bool,
-    pub read_from: Asked,
-    pub write_to: Asked,
+    pub read_from: ReplicaSelection,
+    pub write_to: ReplicaSelection,
     /// Whether all but one replica answer a read with a digest.
     pub digest_reads: bool,
-    /// The percentile of reads after which another replica is asked.
+    /// The read latency percentile after which one more replica is asked. `None` disables speculative retry.
     pub speculative_retry: Option<f64>,
     pub hinted_handoff: Option<HintedHandoff>,
     pub anti_entropy: Option<AntiEntropy>,
@@ -123,13 +129,13 @@ pub struct RingSettings {
     pub data_centres: Vec<u8>,
     pub read_repair: ReadRepair,
     pub commit_log_sync: CommitLogSync,
-    /// A log-structured store; without, all is in memory.
+    /// Settings of the log-structured store, or `None` to keep all rows in memory.
     pub storage: Option<Rc<StorageSettings>>,
     pub request_timeout: SimDuration,
     pub in_flight_max: usize,
     pub coordinator_service: Distribution,
     pub read_service: Distribution,
-    /// For each row of a slice, on top.
+    /// Additional CPU time for each row of a slice read.
     pub row_service: Distribution,
     pub write_service: Distribution,
     pub gossip_service: Distribution,

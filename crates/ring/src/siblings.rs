@@ -1,31 +1,29 @@
-//! Siblings: all versions of a row that nobody has replaced, with a version vector.
+//! Siblings: the concurrent versions of a row, with a version vector.
 //!
-//! Dynamo (SOSP 2007, section 4.4) hands a reader every version that is not older
-//! than another, with a context; a write that brings the context back replaces
-//! what its writer had seen, and only that. Each version has a dot, the actor that
-//! took it in and a number (dotted version vectors: Preguiça, Baquero et al.,
-//! "Dotted Version Vectors", 2010), so that two clients that write through one
-//! node make two siblings and not one.
+//! Dynamo (SOSP 2007, section 4.4) gives a reader every version that no other version supersedes, with a
+//! causal context. A write that returns this context replaces exactly the versions that its writer saw. Each
+//! version has a dot, made of the coordinating actor and a sequence number (Preguiça, Baquero et al., "Dotted
+//! Version Vectors", 2010), so two clients that write through one node create two siblings.
 //!
 //! ```text
-//! put(context)  ─►  the versions whose dots are in the context go, one with the next dot comes
-//! merge         ─►  what both have, and what the other one has not yet seen
+//! put(context)  ─►  drop the versions whose dots are in the context, add one with the next dot
+//! merge         ─►  keep versions that both sides have, or that the other side has not seen yet
 //! ```
 //!
-//! A vector that grows beyond [`ACTORS_MAX`] forgets actors of which no version
-//! is left. That loses nothing: at worst a version that was replaced comes back
-//! as a sibling (Riak prunes its vector clocks with the same effect).
+//! A vector that grows beyond [`ACTORS_MAX`] forgets actors with no remaining version. No data is lost: at
+//! worst, a replaced version returns as a sibling (Riak prunes its vector clocks with the same effect).
 
 use faultline_engine::random::mix;
 use faultline_workload::operation::Cell;
 use faultline_workload::version_vector::{Actor, ENTRY_BYTES, VersionVector};
 
-/// Siblings that a write may leave; with so many, writes are refused until somebody merges them.
+/// Maximum number of siblings in a row. A write that would exceed it is refused until a client merges the
+/// siblings.
 pub const SIBLINGS_MAX: usize = 32;
-/// Actors that a version vector remembers.
+/// Maximum number of actors in a version vector before pruning.
 pub const ACTORS_MAX: usize = 64;
 
-/// One version, with its dot.
+/// One version of a row, identified by its dot (actor and sequence number).
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Sibling {
     pub actor: Actor,
@@ -33,10 +31,10 @@ pub struct Sibling {
     pub cell: Cell,
 }
 
-/// All versions of one row that nobody has replaced, as far as a replica knows.
+/// The concurrent versions of one row at one replica.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Siblings {
-    /// By actor and number, ascending.
+    /// The versions, sorted by actor and sequence number.
     versions: Vec<Sibling>,
     seen: VersionVector,
 }
@@ -46,13 +44,14 @@ impl Siblings {
         &self.versions
     }
 
-    /// What a reader brings back with its write.
+    /// Returns the causal context that a reader passes back with its next write.
     pub fn seen(&self) -> &VersionVector {
         &self.seen
     }
 
-    /// Puts a version in the place of those that its writer had seen; false if that left too many. The dot is
-    /// the actor's own, with a number higher than all that it gave before: a vector may have forgotten it.
+    /// Replaces the versions covered by `context` with a new one. Returns false if too many siblings would
+    /// remain. The dot's number must exceed all that the actor issued before, because a pruned vector may
+    /// have forgotten the actor.
     pub fn put(&mut self, (actor, number): (Actor, u32), context: &VersionVector, cell: Cell) -> bool {
         let kept = self.versions.iter().filter(|version| !context.covers(version.actor, version.number));
         if kept.count() >= SIBLINGS_MAX {
@@ -81,14 +80,15 @@ impl Siblings {
         }
     }
 
-    /// Forgets actors of which no version is left, if there are too many.
+    /// Prunes an oversized version vector by forgetting actors with no remaining version.
     fn prune(&mut self) {
         let excess = self.seen.len().saturating_sub(ACTORS_MAX);
         let Siblings { versions, seen } = self;
         seen.forget(excess, |actor| versions.iter().any(|version| version.actor == actor));
     }
 
-    /// Whether the other one has a version, or has seen one replaced, that this one has not.
+    /// Returns whether `other` has a version that is missing here, or has superseded a version that is still
+    /// here.
     pub fn lacks(&self, other: &Siblings) -> bool {
         !self.seen.covers_all(&other.seen)
             || self
@@ -109,7 +109,7 @@ impl Siblings {
         self.prune();
     }
 
-    /// The version with the latest time stamp.
+    /// Returns the sibling version with the latest timestamp.
     pub fn newest(&self) -> Cell {
         let cells = self.versions.iter().map(|version| version.cell);
         cells.max_by_key(|cell| (cell.content.version, cell.content.value)).unwrap_or_default()

@@ -5,16 +5,16 @@ use faultline_engine::random::mix;
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 
-/// Rows that stand together in one partition.
+/// A contiguous range of rows in one partition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Slice {
-    /// Place of the first key in the order of all keys.
+    /// The index of the range's first key in the sorted order of all keys.
     pub first: u32,
     pub rows: u16,
 }
 
 impl Slice {
-    /// The slices of a range of places, both ends included, where a partition has so many rows.
+    /// Splits an inclusive range of keys, given as indices in sorted key order, at partition boundaries.
     pub fn of_range(first: u32, last: u32, rows_per_partition: u32) -> Vec<Slice> {
         let (from, to) = (first / rows_per_partition, last / rows_per_partition);
         (from..=to)
@@ -31,7 +31,7 @@ impl Slice {
     }
 }
 
-/// One stamp for several rows.
+/// Combines the version fingerprints of several rows into one digest.
 pub fn stamp(rows: &[Row]) -> u64 {
     rows.iter().fold(0, |hash, row| mix(hash ^ row.stamp()))
 }

@@ -1,16 +1,16 @@
-//! When a read has taken so long that another replica is asked: at a percentile
-//! of the latest reads (Cassandra 4.1: `speculative_retry = '99p'`).
+//! Speculative retry: one more replica is asked when a read exceeds a percentile of recent read latencies
+//! (Cassandra 4.1: `speculative_retry = '99p'`).
 
 use super::settings::RingSettings;
 use faultline_engine::SimDuration;
 use faultline_engine::order::ascending;
 
-/// Reads that the percentile is taken of.
+/// Number of recent reads over which the latency percentile is computed.
 const REMEMBERED: usize = 256;
-/// After so many it is taken anew.
+/// Number of reads between recomputations of the latency percentile.
 const EVERY: u32 = 32;
 
-/// What a coordinator remembers of its reads.
+/// A coordinator's recent read latencies, which set the delay of speculative retries.
 #[derive(Clone, Default)]
 pub struct Speculation {
     latest: Vec<u64>,
@@ -21,7 +21,7 @@ pub struct Speculation {
 }
 
 impl Speculation {
-    /// A read took so long, in nanoseconds.
+    /// Records the latency of a read, in nanoseconds.
     pub fn took(&mut self, nanoseconds: u64) {
         if self.latest.len() < REMEMBERED {
             self.latest.push(nanoseconds);
@@ -33,7 +33,8 @@ impl Speculation {
         self.is_due |= self.since >= EVERY;
     }
 
-    /// When to ask another replica; none if that is not done, or not enough is known.
+    /// Returns the delay before a speculative retry, or `None` if speculation is off or there are too few
+    /// samples.
     pub fn after(&mut self, settings: &RingSettings) -> Option<SimDuration> {
         let percentile = settings.speculative_retry?;
         if std::mem::take(&mut self.is_due) {

@@ -1,51 +1,51 @@
-//! What a ring node is reminded of: by its timers, and by its disk when that is done.
+//! The timers of a ring node, and the tokens that identify its completed disk and CPU work.
 
 use super::membership::MembershipTimer;
 use super::message::{Pull, Segment};
 use faultline_engine::{NodeId, Ticket};
 use faultline_workload::operation::{KeyId, OperationId};
 
-/// What ring nodes set timers for.
+/// The timers of a ring node.
 #[derive(Clone, Copy, Debug)]
 pub enum RingTimer {
     Membership(MembershipTimer),
     /// The oldest coordinated request may have run out of time.
     TimeOut,
-    /// The commit log goes to disk at an interval.
+    /// The periodic fsync of the commit log is due.
     Sync,
-    /// A read may have taken longer than most.
+    /// A read is due for a speculative retry, if it is still unanswered.
     Speculate {
         ticket: Ticket,
     },
-    /// Hints are delivered.
+    /// The next round of hint delivery is due.
     Handoff,
-    /// Another replica is compared with.
+    /// The next Merkle tree comparison with another replica is due.
     AntiEntropy,
-    /// Old tombstones are dropped.
+    /// The next purge of expired tombstones is due.
     Purge,
-    /// A change of the ring may go on.
+    /// Checks whether a join, leave or replacement can advance.
     Move,
-    /// The next rows may be streamed.
+    /// The streaming throughput limit allows the next chunk.
     Stream,
-    /// A transaction is tried again.
+    /// A lightweight transaction's backoff has ended, so it retries with a new ballot.
     Ballot {
         ticket: Ticket,
     },
     /// The oldest transaction may have run out of time.
     TransactionTimeOut,
-    /// A compaction may go on, as far as its limit is concerned.
+    /// The compaction throughput limit allows the next chunk.
     Compact,
-    /// The batchlog may not have confirmed a batch in time.
+    /// The deadline for the batchlog to confirm a batch.
     StoringBatch {
         batch: OperationId,
     },
-    /// A batch may still be in the batchlog.
+    /// A batch is due for replay, if it is still in the batchlog.
     ReplayBatch {
         batch: OperationId,
     },
 }
 
-/// What completions of disk operations carry.
+/// Identifies a ring node's completed disk operation or CPU work.
 #[derive(Clone, Copy, Debug)]
 pub enum RingToken {
     /// A write is on disk and can be acknowledged.
@@ -53,12 +53,12 @@ pub enum RingToken {
         coordinator: NodeId,
         ticket: Ticket,
     },
-    /// The same of a repair that a read waits for.
+    /// A blocking read repair is on disk and can be acknowledged.
     Repaired {
         coordinator: NodeId,
         ticket: Ticket,
     },
-    /// A promise, and an acceptance, are on disk.
+    /// A Paxos promise is on disk and can be sent.
     Promised {
         coordinator: NodeId,
         ticket: Ticket,
@@ -70,18 +70,18 @@ pub enum RingToken {
         ticket: Ticket,
         ballot: u64,
     },
-    /// The keys that are shared with a peer are hashed.
+    /// The Merkle tree over the keys shared with `peer` has been built.
     TreeBuilt {
         peer: NodeId,
         segment: Segment,
     },
-    /// The rows that are streamed next are read.
+    /// The rows of the next streaming chunk have been read.
     RowsRead(Pull),
-    /// Places up to this number are on disk.
+    /// The nodes' membership statuses up to this ring version are on disk.
     PlacesStored {
         number: u32,
     },
-    /// All that it takes by a change of the ring is on disk.
+    /// All rows streamed to this node for a ring change are on disk.
     RowsStored {
         change: u64,
     },
@@ -94,22 +94,22 @@ pub enum RingToken {
     BlockRead {
         operation: Ticket,
     },
-    /// What was read of tables is merged.
+    /// A read has finished merging the rows from its sorted tables.
     TablesRead {
         operation: Ticket,
     },
     /// The commit log was read, after a crash.
     LogRead,
-    /// And replayed.
+    /// The commit log has been replayed after a crash.
     Replayed,
-    /// A batch is in the batchlog.
+    /// A batch is durable in the batchlog, and can be confirmed.
     BatchStored {
         coordinator: NodeId,
         batch: OperationId,
     },
 }
 
-/// The steps of each chunk of a flush or a compaction, and the last of all.
+/// A step of a flush or compaction: read, merge and write each chunk, then make the result durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
     Read,

@@ -16,48 +16,52 @@ use faultline_engine::random::name_hash;
 use faultline_engine::{Purpose, Stream};
 use std::rc::Rc;
 
-/// Most replicas of a key.
+/// Maximum number of replicas of a key.
 pub const REPLICAS_MAX: usize = 16;
 
-/// How the ring is divided and dealt out: the strategies of Dynamo's section 6.2, in its order.
+/// How the ring is divided into ranges and assigned to nodes: the three strategies of Dynamo's section 6.2,
+/// in order.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Partitioning {
-    /// So many random tokens per node; a range ends at each token.
+    /// Each node has `tokens` random tokens, and a range ends at each token.
     ByToken { tokens: u32 },
-    /// So many random tokens per node, which only say who follows whom: the ring is divided into equal
-    /// partitions, and each is held by the first distinct nodes after its end.
+    /// The ring is divided into equal partitions, each held by the first distinct nodes after its end. Random
+    /// tokens only order the nodes.
     EqualRanges { tokens: u32, partitions: u32 },
-    /// Equal partitions, dealt out at random in equal numbers; each is a token of its node.
+    /// Equal partitions are dealt to the nodes at random, in equal numbers. Each partition acts as a token of
+    /// its node.
     EqualShares { partitions: u32 },
 }
 
 /// A node that is a part of the ring.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Member {
-    /// Its place in the list of all nodes.
+    /// The member's index in the list of all nodes.
     pub node: u16,
-    /// What its tokens are drawn by.
+    /// The seed from which the member's tokens are drawn.
     pub tokens: u64,
     pub zone: u8,
-    /// The region in which its replicas are counted; the same for all if they are counted over the whole ring.
+    /// The member's replication region. All members share one value if replicas are counted over the whole
+    /// ring.
     pub region: u8,
 }
 
-/// The ring and, for each of its ranges, the replicas.
+/// A consistent-hashing ring, with the replicas of each token range.
 #[derive(Clone, Debug)]
 pub struct TokenRing {
-    /// Where ranges end, ascending.
+    /// The end token of each range, ascending.
     ends: Rc<[i64]>,
     /// All nodes' tokens, ascending, and the node of each.
     tokens: Rc<[i64]>,
     owners: Vec<u16>,
-    /// Replicas of each range, `replicas` to a range.
+    /// The preference lists of all ranges, concatenated, with `replicas` nodes in each.
     preference: Vec<u16>,
     replicas: usize,
 }
 
 impl TokenRing {
-    /// A ring of nodes given by name and zone, with `replicas` (at most the number of nodes) per key.
+    /// Builds a token ring from nodes given by name and zone, with `replicas` (at most the number of nodes)
+    /// per key.
     pub fn new(seed: u64, nodes: &[(&str, u8)], partitioning: Partitioning, replicas: usize) -> TokenRing {
         let member = |(node, (name, zone)): (usize, &(&str, u8))| Member {
             node: node as u16,
@@ -69,7 +73,7 @@ impl TokenRing {
         TokenRing::of(seed, &members, partitioning, replicas)
     }
 
-    /// A ring of members in ascending order, with `replicas` per key in each of their regions.
+    /// Builds a token ring from members in ascending order, with `replicas` per key in each of their regions.
     pub fn of(seed: u64, members: &[Member], partitioning: Partitioning, replicas: usize) -> TokenRing {
         let (ends, tokens, owners) = match partitioning {
             Partitioning::ByToken { tokens } => {
@@ -107,8 +111,8 @@ impl TokenRing {
         TokenRing { ends, tokens, owners, preference, replicas }
     }
 
-    /// A ring in one zone with the given tokens, each with its node. The tokens are distinct and ascending, and there is at
-    /// least one.
+    /// Builds a single-zone ring from (token, node) pairs. The tokens must be distinct and ascending, and
+    /// there must be at least one.
     pub fn with_tokens(tokens: &[(i64, u16)], replicas: usize) -> TokenRing {
         let owners: Vec<u16> = tokens.iter().map(|(_, node)| *node).collect();
         let tokens: Rc<[i64]> = tokens.iter().map(|(token, _)| *token).collect();
@@ -120,22 +124,22 @@ impl TokenRing {
         TokenRing { ends: Rc::clone(&tokens), tokens, owners, preference, replicas }
     }
 
-    /// Replicas of each key, in all regions together.
+    /// Returns the number of replicas of each key, over all regions.
     pub fn replicas_per_key(&self) -> usize {
         self.replicas
     }
 
-    /// Where ranges end.
+    /// Returns the end token of each range, ascending.
     pub fn ends(&self) -> impl Iterator<Item = i64> + '_ {
         self.ends.iter().copied()
     }
 
-    /// Whether something is so of the replicas of every range.
+    /// Returns whether a predicate holds for the replica list of every range.
     pub fn all_ranges(&self, is_so: impl Fn(&[u16]) -> bool) -> bool {
         self.preference.chunks(self.replicas).all(is_so)
     }
 
-    /// The nodes that hold a token's key, the first owner first.
+    /// Returns the replicas for a token, with the primary owner first.
     #[inline]
     pub fn replicas(&self, token: i64) -> &[u16] {
         let at = self.ends.partition_point(|end| *end < token);
@@ -143,7 +147,7 @@ impl TokenRing {
         &self.preference[range * self.replicas..(range + 1) * self.replicas]
     }
 
-    /// All nodes, each once, in the order in which they come after a token.
+    /// Returns every node once, in ring order starting at `token`.
     pub fn walk(&self, token: i64) -> impl Iterator<Item = u16> + '_ {
         let first = self.tokens.partition_point(|other| *other < token);
         let owners = (0..self.owners.len()).map(move |step| self.owners[(first + step) % self.owners.len()]);
@@ -157,7 +161,7 @@ impl TokenRing {
         })
     }
 
-    /// Each range with its first replica: where it ends and how long it is, as fractions of the ring.
+    /// Returns each range's primary owner, end and length. End and length are fractions of the ring.
     pub fn ranges(&self) -> impl Iterator<Item = (u16, f64, f64)> + '_ {
         const WHOLE: f64 = 18_446_744_073_709_551_616.0;
         (0..self.ends.len()).map(|at| {
@@ -169,25 +173,25 @@ impl TokenRing {
         })
     }
 
-    /// Share of the ring whose first replica a node is, 0 to 1.
+    /// Returns the fraction of the ring, from 0 to 1, of which a node is the primary owner.
     pub fn share(&self, node: u16) -> f64 {
         self.ranges().filter(|range| range.0 == node).map(|range| range.2).sum()
     }
 
-    /// Of each of so many nodes: the share of the ring whose first replica it is, 0 to 1.
+    /// Returns, for each of `nodes` nodes, the fraction of the ring of which it is the primary owner.
     pub fn shares(&self, nodes: usize) -> Vec<f64> {
         let mut shares = vec![0.0; nodes];
         self.ranges().for_each(|(node, _, length)| shares[usize::from(node)] += length);
         shares
     }
 
-    /// Tokens of a node.
+    /// Returns the number of tokens that a node owns.
     pub fn tokens_of(&self, node: u16) -> usize {
         self.owners.iter().filter(|owner| **owner == node).count()
     }
 }
 
-/// The standard deviation of shares over their mean: 0 if all are equal.
+/// Returns the standard deviation of the nodes' ring shares divided by their mean: 0 if all are equal.
 pub fn coefficient_of_variation(shares: &[f64]) -> f64 {
     let count = shares.len() as f64;
     let mean = shares.iter().sum::<f64>() / count;
@@ -195,7 +199,7 @@ pub fn coefficient_of_variation(shares: &[f64]) -> f64 {
     variance.sqrt() / mean
 }
 
-/// Tokens that every node draws for itself, ascending, and the node of each.
+/// Draws `count` random tokens for each member. Returns the sorted tokens and their owners.
 fn random_tokens(seed: u64, members: &[Member], count: u32) -> (Rc<[i64]>, Vec<u16>) {
     let mut places: Vec<(i64, u16)> = Vec::new();
     for member in members {
@@ -207,13 +211,13 @@ fn random_tokens(seed: u64, members: &[Member], count: u32) -> (Rc<[i64]>, Vec<u
     (tokens, order.iter().map(|at| places[*at as usize].1).collect())
 }
 
-/// Where so many equal partitions end.
+/// Returns the end tokens of `partitions` equal partitions.
 fn equal_ends(partitions: u32) -> Rc<[i64]> {
     let end = |at: u32| (((u128::from(at) + 1) << 64) / u128::from(partitions) - 1) as u64;
     (0..partitions).map(|at| (end(at) ^ 1 << 63) as i64).collect()
 }
 
-/// The node of each partition: as many for each node, as far as that goes.
+/// Deals partitions to the members at random, as evenly as possible. Returns each partition's owner.
 fn dealt(seed: u64, members: &[Member], partitions: u32) -> Vec<u16> {
     let mut stream = Stream::named(seed, Purpose::Token, "partitions");
     let mut owners: Vec<u16> = (0..partitions as usize).map(|at| members[at % members.len()].node).collect();
@@ -224,7 +228,8 @@ fn dealt(seed: u64, members: &[Member], partitions: u32) -> Vec<u16> {
     owners
 }
 
-/// Walks the ring from a token: nodes of new zones first, then the others passed by. Nodes without a zone do not count.
+/// Chooses replicas by walking the ring from token index `at`, preferring nodes in unused zones. Nodes
+/// without a zone are ignored.
 fn replicas_from(at: usize, owners: &[u16], zones: &[Option<u8>], replicas: usize) -> Vec<u16> {
     let replicas = zones.iter().flatten().take(replicas).count();
     let mut zone_exists = [false; 256];
@@ -251,7 +256,7 @@ fn replicas_from(at: usize, owners: &[u16], zones: &[Option<u8>], replicas: usiz
             passed_by.push(node);
             continue;
         }
-        // Once every zone has one, those passed by come first, in ring order.
+        // Once every zone has a replica, the skipped nodes come first, in ring order.
         if zones_used.len() == distinct_zones {
             while chosen.len() < replicas && !passed_by.is_empty() {
                 chosen.push(passed_by.remove(0));

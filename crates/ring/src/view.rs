@@ -1,24 +1,22 @@
-//! Views: the ring that a node acts by, made of the places that it has heard of.
+//! Views: the ring by which a node routes requests, derived from the ring statuses that it knows.
 //!
-//! One change of the ring at a time, the one that was asked for first; others wait.
-//! It goes in steps, and who is one step behind must not be harmed by who is ahead:
+//! The ring makes one change at a time, in the order requested. A change has phases, chosen so that nodes
+//! that are one phase apart stay consistent:
 //!
 //! ```text
-//!             reads      writes
-//! before      old        old            any node may not have heard of the change yet
-//! first step  old        old and new    ranges are streamed once all act by it
-//! second      new        old and new    once all is there
-//! after       new        new            once all act by the second step
+//!               reads      writes
+//! before        old        old            any node may not have heard of the change yet
+//! first phase   old        old and new    ranges are streamed once all nodes have adopted it
+//! second phase  new        old and new    begins once streaming is complete
+//! after         new        new            begins once all nodes have adopted the second phase
 //! ```
 //!
-//! Any R of the old replicas meet any write of the first three rows, any R of the new ones any
-//! write of the last three: a write needs as many acknowledgements more as there
-//! are replicas more. Cassandra up to 5.0 goes from the first step to
-//! the end in one (`TokenMetadata.calculatePendingRanges`), and a read by the old ring can
-//! miss a write by the new one; the order here is that of CEP-21 (Cassandra 5.1:
-//! `StartJoin`, `MidJoin`, `FinishJoin`).
+//! Any R old replicas overlap every write of the first three rows, and any R new replicas overlap every write
+//! of the last three, because each extra replica adds one required acknowledgement. Cassandra up to 5.0 skips
+//! the second phase (`TokenMetadata.calculatePendingRanges`), so a read on the old ring can miss a write on
+//! the new one. The order here is that of CEP-21 (Cassandra 5.1: `StartJoin`, `MidJoin`, `FinishJoin`).
 
-use super::place::{Place, Places, number};
+use super::ring_status::{RingStatus, RingStatuses, number};
 use super::token_ring::{Member, Partitioning, REPLICAS_MAX, TokenRing};
 use faultline_engine::random::mix;
 use faultline_workload::keys::KeySpace;
@@ -28,10 +26,10 @@ use std::cell::RefCell;
 use std::ops::Deref;
 use std::rc::Rc;
 
-/// Views and rings that are remembered, so that nodes that have heard the same share them.
+/// Number of views and token rings that are cached, so that nodes with equal statuses share them.
 const REMEMBERED: usize = 16;
 
-/// The replicas of a key that a write goes to; those that are more than usual stand last.
+/// The replicas of a key. Pending replicas, which also receive writes during a ring change, come last.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Replicas {
     nodes: [u16; REPLICAS_MAX],
@@ -40,7 +38,7 @@ pub struct Replicas {
 }
 
 impl Replicas {
-    /// `more` of those who are not replicas anyway, as far as there is room.
+    /// Lists `nodes`, followed by any other nodes in `more` as pending replicas, up to `REPLICAS_MAX`.
     fn new(nodes: &[u16], more: &[u16]) -> Replicas {
         let mut replicas = Replicas { nodes: [0; REPLICAS_MAX], count: 0, pending: 0 };
         let others = more.iter().filter(|node| !nodes.contains(node));
@@ -52,7 +50,7 @@ impl Replicas {
         replicas
     }
 
-    /// Those that are more than usual, as bits by place.
+    /// Returns the pending replicas, as a bit mask of positions in the replica list.
     pub fn pending(&self) -> u16 {
         let all = (1_u32 << self.count) - 1;
         (all & !((1_u32 << (self.count - self.pending)) - 1)) as u16
@@ -67,33 +65,33 @@ impl Deref for Replicas {
     }
 }
 
-/// A change of the ring that is under way.
+/// A node's join, leave or replacement that is in progress.
 #[derive(Debug)]
 pub struct Change {
-    /// Names this change of this ring.
+    /// A hash that identifies this ring change.
     pub id: u64,
-    /// Who joins or leaves.
+    /// The node that joins or leaves.
     pub mover: u16,
-    /// The ring as it will be.
+    /// The token ring after the change.
     pub next: Rc<TokenRing>,
-    /// Reads go by it already.
+    /// Whether the change is in its second phase, in which reads use the new ring.
     pub is_second: bool,
-    /// Who takes ranges.
+    /// The nodes that take over token ranges in this ring change.
     pub gainers: Vec<u16>,
 }
 
-/// The ring that a node acts by.
+/// One node's view of the ring: the current token ring, and any change in progress.
 #[derive(Debug)]
 pub struct View {
-    /// Changes that it comprises: a later one has more.
+    /// The ring version: the number of status changes that this view includes.
     pub number: u32,
-    places: Places,
+    places: RingStatuses,
     pub current: Rc<TokenRing>,
     pub change: Option<Change>,
 }
 
 impl View {
-    /// The ring by which reads go.
+    /// Returns the token ring that reads use.
     pub fn ring(&self) -> &TokenRing {
         match &self.change {
             Some(change) if change.is_second => &change.next,
@@ -101,12 +99,12 @@ impl View {
         }
     }
 
-    /// Who answers reads of a token.
+    /// Returns the replicas that serve reads of a token.
     pub fn readers(&self, token: i64) -> Replicas {
         Replicas::new(self.ring().replicas(token), &[])
     }
 
-    /// Whom a write of a token goes to.
+    /// Returns the replicas that receive writes of a token, including pending replicas.
     pub fn writers(&self, token: i64) -> Replicas {
         let ring = self.ring();
         let more = match &self.change {
@@ -117,8 +115,8 @@ impl View {
         Replicas::new(ring.replicas(token), more)
     }
 
-    /// Whose place as replica of a token a node takes; none if it takes none. In a region that had too few replicas
-    /// the place is new: then it is the node's own.
+    /// Returns the replica of `token` that `node` displaces, or `None` if `node` does not gain the token.
+    /// Returns `node` itself if its region had too few replicas, so that none is displaced.
     pub fn taken_from(&self, token: i64, node: u16) -> Option<u16> {
         let change = self.change.as_ref()?;
         let (old, new) = (self.current.replicas(token), change.next.replicas(token));
@@ -126,12 +124,12 @@ impl View {
         old.iter().filter(|old| !new.contains(old)).nth(place).copied().or(Some(node))
     }
 
-    /// Whether a node is a part of the ring.
+    /// Returns whether a node is a member of the ring.
     pub fn is_member(&self, node: u16) -> bool {
         is_member(&self.places, node)
     }
 
-    /// Whom clients ask by it, for keys of their owners or for any.
+    /// Builds the routing table for clients: the ring's members and, if `token_aware`, each key's replicas.
     pub fn topology(&self, keys: &KeySpace, token_aware: bool) -> Topology {
         let asked = (0..self.places.len() as u16).filter(|node| self.is_member(*node)).collect();
         let ring = self.ring();
@@ -144,22 +142,23 @@ impl View {
         Topology { number: self.number.into(), asked, owners, ..Topology::default() }
     }
 
-    /// What a node's place was then.
-    pub fn place(&self, node: u16) -> &Place {
+    /// Returns a node's ring status in this view.
+    pub fn place(&self, node: u16) -> &RingStatus {
         &self.places[usize::from(node)]
     }
 }
 
-fn is_member(places: &[Place], node: u16) -> bool {
+fn is_member(places: &[RingStatus], node: u16) -> bool {
     let own = &places[usize::from(node)];
-    let displaces = |place: &Place| {
+    let displaces = |place: &RingStatus| {
         let mut displaced = place.displaced.iter().flat_map(|displaced| displaced.iter());
         displaced.any(|(other, order)| *other == node && *order > own.order)
     };
     own.step.is_member() && !places.iter().any(displaces)
 }
 
-/// Makes views of places: the same of the same, whoever asks.
+/// Computes and caches token assignments from the nodes' membership statuses. Equal statuses give the same
+/// result on every node.
 pub struct Atlas {
     pub seed: u64,
     /// Zones of all nodes.
@@ -167,10 +166,10 @@ pub struct Atlas {
     /// The region in which the replicas of each node are counted ([`Member::region`]).
     pub regions: Vec<u8>,
     pub partitioning: Partitioning,
-    /// Replicas of a key in each region.
+    /// The replication factor: replicas of a key in each region.
     pub replicas: usize,
-    /// As all know them when the run begins.
-    pub first: Places,
+    /// The ring statuses that every node knows at the start of a run.
+    pub first: RingStatuses,
     views: RefCell<Vec<Rc<View>>>,
     rings: RefCell<Vec<(Vec<Member>, Rc<TokenRing>)>>,
 }
@@ -182,24 +181,25 @@ impl Atlas {
         regions: Vec<u8>,
         partitioning: Partitioning,
         replicas: usize,
-        first: Places,
+        first: RingStatuses,
     ) -> Atlas {
         let (views, rings) = (RefCell::default(), RefCell::default());
         Atlas { seed, zones, regions, partitioning, replicas, first, views, rings }
     }
 
-    /// The places at the start.
-    pub fn first(&self) -> &Places {
+    /// Returns the ring statuses at the start of a run.
+    pub fn first(&self) -> &RingStatuses {
         &self.first
     }
 
-    /// Whether the replicas of two nodes are counted together.
+    /// Returns whether two nodes are in the same replication region.
     pub fn share_region(&self, one: u16, other: u16) -> bool {
         self.regions[usize::from(one)] == self.regions[usize::from(other)]
     }
 
-    /// Whether a node is a part of the ring, and its region has enough nodes for all replicas without it.
-    pub fn can_leave(&self, places: &[Place], node: u16) -> bool {
+    /// Returns whether a node can leave the ring: it is a member, and its region has enough other nodes for
+    /// all replicas.
+    pub fn can_leave(&self, places: &[RingStatus], node: u16) -> bool {
         let is_beside = |other: &u16| self.share_region(node, *other) && is_member(places, *other);
         is_member(places, node) && (0..places.len() as u16).filter(is_beside).count() > self.replicas
     }
@@ -214,8 +214,8 @@ impl Atlas {
         })
     }
 
-    /// The ring that follows from places.
-    pub fn view(&self, places: &Places) -> Rc<View> {
+    /// Returns the token ring, and any change in progress, that follow from the given membership statuses.
+    pub fn view(&self, places: &RingStatuses) -> Rc<View> {
         let same = |view: &&Rc<View>| {
             let mut both = view.places.iter().zip(places.iter());
             Rc::ptr_eq(&view.places, places) || both.all(|(one, other)| one.count == other.count)
@@ -228,7 +228,7 @@ impl Atlas {
         })
     }
 
-    fn make(&self, places: &Places) -> View {
+    fn make(&self, places: &RingStatuses) -> View {
         let nodes = 0..places.len() as u16;
         let member = |node: u16, tokens: u64| Member {
             node,
@@ -242,7 +242,7 @@ impl Atlas {
             .map(|node| member(node, places[usize::from(node)].tokens))
             .collect();
         let current = self.ring(members.clone());
-        // Of those who are under way: who is a step ahead, then who asked first.
+        // Choose the active change: one in its second phase, otherwise the earliest requested.
         let mut under_way: Option<(bool, u32, u16, Vec<Member>)> = None;
         for mover in nodes {
             let place = &places[usize::from(mover)];

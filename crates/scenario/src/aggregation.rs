@@ -1,4 +1,5 @@
-//! Workers that add events up (aggregators): which they are, where their sums go, and which writes are events for them.
+//! Finds a design's aggregators (workers that sum events per key and time window), the stores that receive
+//! their sums, and the writes that count as their events.
 
 use crate::design::{Content, Design, Wire};
 use crate::flow::closure;
@@ -11,11 +12,12 @@ use faultline_workload::sums::SumTable;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// How long a cache or a CDN keeps a total, if nothing is said.
+/// The default time to live of an aggregated total in a cache or CDN.
 const TOTAL_TTL_MS: f64 = 1_000.0;
 
-/// Whether workers add up, by their section in a file. A `window_ms` says so, unless the file has it only because it lists every
-/// setting, as those do that were saved before there was a `task`.
+/// Returns whether a `workers` section of a file describes an aggregator. Without a `task`, a `window_ms`
+/// implies aggregation. The exception is a file saved before `task` existed, which lists every setting:
+/// there, only a non-default `window_ms` counts.
 pub fn section_adds_up(workers: &Value) -> bool {
     let is_optional = |field: &&str| ["hot_windows", "enrichment"].contains(field);
     let lists_all = OF_COUNTING_WORKERS.iter().all(|field| is_optional(field) || !workers[*field].is_null());
@@ -26,8 +28,8 @@ pub fn section_adds_up(workers: &Value) -> bool {
     }
 }
 
-/// Nothing removes a total from a cache when an event arrives, so caches and CDNs before sums keep them only briefly. `tree` is the
-/// file, which says where somebody has chosen a time.
+/// Gives a short time to live to caches and CDNs that serve aggregated totals, because no event invalidates a
+/// total. A `ttl_ms` stated in the file (`tree`) is kept.
 pub(crate) fn shorten_ttls(scenario: &mut Scenario, tree: &Value) {
     for (index, cluster) in scenario.clusters.iter_mut().enumerate() {
         let design = Design::of(cluster);
@@ -46,8 +48,9 @@ pub(crate) fn shorten_ttls(scenario: &mut Scenario, tree: &Value) {
 }
 
 impl Scenario {
-    /// The time for which aggregators need windows. A script runs on after `duration_ms`, for its waits and up to a minute of other
-    /// steps. Its time is rounded up to a power of two minutes, so that one more step seldom changes the tables.
+    /// Returns the simulated time that the aggregators' tables of time windows must cover. A script runs
+    /// beyond `duration_ms`, for its waits and up to a minute of other steps. Its length is rounded up to a
+    /// power of two minutes, so that adding a step seldom resizes the tables.
     #[doc(hidden)]
     pub fn windows_span_ms(&self) -> f64 {
         const MINUTE_MS: f64 = 60_000.0;
@@ -59,7 +62,8 @@ impl Scenario {
 }
 
 impl Design {
-    /// The settings of a part, if it is an aggregator. The workers of a counting service are none.
+    /// Returns a part's settings if the part is an aggregator. The workers of a counting service are not
+    /// aggregators.
     pub fn aggregator(&self, part: usize) -> Option<&WorkersSection> {
         match &self.parts[part].content {
             Content::Workers(workers) if workers.task == WorkersTask::AddUp && self.service().is_none() => {
@@ -73,12 +77,13 @@ impl Design {
         self.aggregator(part).is_some()
     }
 
-    /// Whether a part is workers that count: an aggregator, or the workers of a counting service.
+    /// Returns whether a part counts events, as an aggregator or as the workers of a counting service.
     pub fn counts_in(&self, part: usize) -> bool {
         self.adds_up(part) || self.kind_of(part) == Kind::Workers && self.service().is_some()
     }
 
-    /// Whether a part keeps the single events that are counted. It gets them from the workers that count, or from others of their log.
+    /// Returns whether a part stores the raw events that are counted. The events come from the counting
+    /// workers, or from other consumers of the same log.
     pub fn keeps_events(&self, part: usize) -> bool {
         match self.service().map(|service| service.store) {
             Some(Stored::Both) => self.kind_of(part) == Kind::ObjectStore,
@@ -95,7 +100,7 @@ impl Design {
         }
     }
 
-    /// Whether a part keeps sums of events.
+    /// Returns whether a part stores aggregated event counts.
     pub fn keeps_sums(&self, part: usize) -> bool {
         match self.service() {
             Some(service) => service.store != Stored::Events && self.kind_of(part).is_store(),
@@ -107,19 +112,20 @@ impl Design {
         (0..self.parts.len()).filter(|part| self.adds_up(*part))
     }
 
-    /// The settings of all workers that count: aggregators, or those of a counting service.
+    /// Returns the settings of all workers that count events: aggregators, or the workers of a counting
+    /// service.
     pub fn counting_workers(&self) -> impl Iterator<Item = &WorkersSection> {
         let aggregators = (0..self.parts.len()).filter_map(|part| self.aggregator(part));
         self.service().map(|service| &service.workers).into_iter().chain(aggregators)
     }
 
-    /// Whether a run has the figures of counting.
+    /// Returns whether a run of this design reports event-counting metrics.
     pub fn counts_events(&self) -> bool {
         self.service().is_some() || self.audited_aggregator().is_some()
     }
 
-    /// The aggregator whose sums are compared with its events: the first that takes users' writes, or else the first. Its
-    /// main store has to keep them for good.
+    /// Returns the aggregator whose sums are audited against its events: the first that handles users'
+    /// writes, or else the first of all. An aggregator qualifies only if its main store never expires rows.
     pub fn audited_aggregator(&self) -> Option<usize> {
         let lasts = |store: &usize| !matches!(&self.parts[*store].content, Content::Cache(cache) if cache.expire_ms.is_some());
         let stored =
@@ -127,19 +133,21 @@ impl Design {
         stored.min_by_key(|workers| !self.is_writer(*workers))
     }
 
-    /// The aggregator that adds up users' writes of a kind of data. Such data has sums in place of rows.
+    /// Returns the aggregator that sums users' writes to a kind of data. Such data is stored as sums instead
+    /// of rows.
     pub fn aggregator_of(&self, data: &str) -> Option<usize> {
         self.aggregators().next()?;
         let mut workers = self.publishers(data).flat_map(|(_, channel)| self.pipeline(channel, data));
         workers.find(|workers| self.adds_up(*workers))
     }
 
-    /// Whether the writes of a kind of data are the events of the audited aggregator.
+    /// Returns whether writes to a kind of data are the input events of the aggregator whose sums are
+    /// checked.
     pub fn has_audited_sums(&self, data: &str) -> bool {
         self.aggregator_of(data).is_some_and(|workers| Some(workers) == self.audited_aggregator())
     }
 
-    /// The object store in which an aggregator keeps its checkpoints and the single events.
+    /// Returns the object store in which an aggregator keeps its checkpoints and raw events.
     pub fn archive_of(&self, workers: usize) -> Option<usize> {
         let stores = self.called_by(workers).filter(|wire| {
             self.kind_of(wire.to) == Kind::ObjectStore
@@ -151,8 +159,8 @@ impl Design {
             .filter(|_| self.adds_up(workers))
     }
 
-    /// The parts that a sum goes to from a part.
-    fn sums_go_on(&self, part: usize) -> Vec<usize> {
+    /// Returns the parts to which a part forwards an aggregated sum.
+    fn sum_targets(&self, part: usize) -> Vec<usize> {
         use Meaning::{Derives, Indexes, Instead, Notifies, Replicates};
         let passes = |wire: &&Wire| {
             wire.applies_to(true)
@@ -162,13 +170,14 @@ impl Design {
         self.called_by(part).filter(passes).map(|wire| wire.to).chain(self.readers(part)).collect()
     }
 
-    /// All parts that get the sums of an aggregator.
+    /// Returns all parts that receive an aggregator's sums, directly or indirectly.
     pub fn behind_sums(&self, workers: usize) -> BTreeSet<usize> {
-        closure(self.sums_go_on(workers), |part| self.sums_go_on(part))
+        closure(self.sum_targets(workers), |part| self.sum_targets(part))
     }
 
-    /// The stores among them. The first is the main one: it gets the sums first-hand, and users read it if they read any.
-    /// Among equals, it is the one that workers were wired to first.
+    /// Returns the stores that receive an aggregator's sums, main store first. The ranking prefers stores
+    /// that are not replicas, then stores that users read. Ties go to the store that workers were wired to
+    /// first.
     pub fn sum_stores(&self, workers: usize) -> Vec<usize> {
         let mut stores =
             Vec::from_iter(self.behind_sums(workers).into_iter().filter(|part| self.is_store(*part)));
@@ -191,7 +200,8 @@ impl Design {
         stores
     }
 
-    /// Whether workers send nothing but sums: they add up, or all that they read comes from such workers.
+    /// Returns whether workers emit only sums: they are an aggregator, or all their input comes from
+    /// aggregators.
     pub fn sends_sums(&self, workers: usize) -> bool {
         let mut senders: BTreeSet<usize> = self.aggregators().collect();
         loop {
@@ -209,7 +219,8 @@ impl Design {
         }
     }
 
-    /// Users who reach nothing but the sums of other users' events, as those of a dashboard do. They only read.
+    /// Returns a group of users whose requests reach only aggregated sums of other users' events, as on a
+    /// dashboard. Such users only read.
     pub(super) fn readers_of_sums(&self) -> Option<usize> {
         let takes_writes = |workers: &usize| {
             let mut wires = self.channels_read_by(*workers).flat_map(|channel| self.wires_to(channel));
@@ -227,7 +238,7 @@ impl Design {
         })
     }
 
-    /// Whether a cache or a CDN has totals of sums that users read, and no workers remove these.
+    /// Returns whether a cache or CDN serves aggregated totals to users and no wire invalidates those totals.
     fn keeps_totals(&self, part: usize) -> bool {
         let has_sums = |data: &str| {
             let read = self.passed(self.parts_of(Kind::Users), data, false);
@@ -242,7 +253,8 @@ impl Design {
             && self.named_kinds().any(has_sums)
     }
 
-    /// The rows of each aggregator, in their order, after so many other keys.
+    /// Returns the table layout of each aggregator's sums, in part order. The tables' keys are numbered after
+    /// the workload's own keys, of which there are `subjects`.
     pub fn sum_tables(&self, duration_ms: f64, subjects: u32) -> Vec<SumTable> {
         let mut first = subjects;
         let table = |(part, workers): (usize, &WorkersSection)| {
@@ -256,7 +268,7 @@ impl Design {
         self.aggregators().filter_map(|part| Some((part, self.aggregator(part)?))).map(table).collect()
     }
 
-    /// The rows that an aggregator has for one key and window.
+    /// Returns the number of rows (sub-counts) that an aggregator keeps per key and window.
     pub fn sub_counts_of(&self, workers: usize) -> u32 {
         let Some((source, section)) = self.source_of(workers).zip(self.aggregator(workers)) else { return 1 };
         match &self.parts[source].content {
@@ -267,7 +279,7 @@ impl Design {
         }
     }
 
-    /// The number of partitions over which a part spreads the events of a hot key.
+    /// Returns the number of log partitions over which a publisher spreads the events of a hot key.
     pub fn spread(&self, publisher: usize, channel: usize) -> u32 {
         match (&self.parts[publisher].content, &self.parts[channel].content) {
             (Content::Service(service), Content::EventLog(log)) => service.sub_counts.min(log.partitions),

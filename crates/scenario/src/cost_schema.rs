@@ -1,23 +1,25 @@
-//! What a scenario says of money: prices of its own, and what it takes to build and to run a cluster.
+//! Scenario file sections about cost: price overrides, and the engineering effort to build and operate a
+//! cluster.
 
 use super::limits::*;
 use faultline_setting::Settings;
 use serde::{Deserialize, Serialize};
 
-/// An item of the price sheet at another price.
+/// Replaces the price of one item of the price sheet.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PriceOverride {
-    /// As the sheet calls it: `EC2 m6i.large`, `Cross-zone transfer` …
+    /// The item's name in the price sheet, such as `EC2 m6i.large` or `Cross-zone transfer`.
     #[setting(required)]
     pub item: String,
-    /// In the item's unit. What the sheet computes from it follows.
+    /// The new price in USD per unit of the item. Prices that the sheet computes from this item change with
+    /// it.
     #[setting(required, range = 0.0..=1_000_000.0)]
     pub usd: f64,
 }
 
-/// Weights by which the work on a cluster is estimated: to build it, and to keep it running.
+/// Weights for estimating the work to build a cluster and to operate it.
 ///
 /// They are estimates, to be changed. The report of a run says how they are put together.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
@@ -25,7 +27,7 @@ pub struct PriceOverride {
 #[serde(deny_unknown_fields, default)]
 pub struct EffortSection {
     /// The cost of one hour of an engineer: the wage, and all extra costs of the employer.
-    #[setting(default = 100.0, range = EFFORT, label = "Hour of an engineer", unit = "USD")]
+    #[setting(default = 100.0, range = EFFORT, label = "Engineer cost per hour", unit = "USD")]
     pub usd_per_hour: f64,
     /// Hours that are needed once to learn a technology, choose its settings and automate it.
     #[setting(default = 80.0, range = EFFORT, label = "A technology, once", unit = "hours")]
@@ -52,7 +54,8 @@ pub struct EffortSection {
     pub such_runs_per_month: f64,
 }
 
-/// What the bill counts beyond the run: the rest of the system, and data that is kept for longer than a run lasts.
+/// Costs that the bill adds to those of the run: the rest of the system, and data that is kept for longer
+/// than a run lasts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -65,7 +68,7 @@ pub struct ScaleSection {
     pub stored: Vec<StoredData>,
 }
 
-/// Data that the whole system keeps.
+/// An amount of data that the whole system stores, for the bill.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -73,7 +76,7 @@ pub struct StoredData {
     /// A kind of data of the workload, if it has several. Where workers add events up: `events` or `counts`.
     #[serde(default)]
     pub data: String,
-    /// The size of one replica.
+    /// The size of one replica of the stored data, in megabytes.
     #[setting(required, range = 0.0..=1e15)]
     pub megabytes: f64,
 }

@@ -1,13 +1,13 @@
-//! What a cluster is made of, however it was written down: parts, and who calls whom.
+//! The normalized form of a cluster: its parts, and the wires that say which part calls which.
 //!
-//! `sharded_sql` and `gossip_ring` are short for designs that many sites have in common. Whoever builds a cluster, lays
-//! it out, prices it or names its nodes works with a [`Design`], and knows of no short forms.
+//! In a file, `sharded_sql` and `gossip_ring` are shorthands for common designs. Code that builds, lays out
+//! or prices a cluster, or names its nodes, works with a [`Design`] and never sees the shorthands.
 
 use super::design_schema::{
     BoardSection, Caching, CountingSection, DesignSection, PartSection, UsersSection, WireSection,
 };
 use super::meaning::{Meaning, Operations};
-use super::names::{Post, Seat};
+use super::names::{NodeRole, NodeSlot};
 use super::schema::{
     ClusterSection, DiskSection, FrameSection, MachineSection, PlacementSection, RateLimitSection,
     RingSection, Scenario, ServiceSection, SqlSection, VersionsMode, WorkloadSection,
@@ -18,69 +18,76 @@ pub use crate::kind::variants::Content;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// The share of the events that goes round a loop again, if its wire states none.
+/// The default share of events for which workers send a follow-up event back to their own input, over a
+/// `requeue` wire.
 const REQUEUED_SHARE: f64 = 0.5;
 
-/// A cluster as it is built.
+/// A cluster in normalized form: its parts, and its wires with their meanings resolved.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Design {
     pub name: String,
-    /// `sharded_sql`, `gossip_ring` or `design`, as the file has it.
+    /// The cluster's kind in the file: `sharded_sql`, `gossip_ring` or `design`.
     pub kind: &'static str,
-    /// In the order in which their nodes are built.
+    /// The design's parts, in the order in which their nodes are built.
     pub parts: Vec<Part>,
     pub wires: Vec<Wire>,
-    /// Settings of the counting service, whose parts come together.
+    /// The settings of the counting service; `None` unless the design has all of that service's parts.
     counting: Option<Box<ServiceSection>>,
     pub placement: Vec<PlacementSection>,
     pub regions: Vec<FrameSection>,
-    /// Where no wire names data and requests reach several stores, each has a kind of its own, which is called after it.
+    /// Implicit kinds of data, one per store and named after that store. They exist when requests reach
+    /// several stores and no wire names a kind of data.
     pub(super) own_kinds: Vec<String>,
     pub(super) own_shares: Vec<f64>,
     board: BoardSection,
 }
 
-/// One box of a design.
+/// One component of a design, such as a service or a database. The board draws it as a box.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Part {
-    /// Unique in its design.
+    /// The part's identifier, unique within its design.
     pub key: String,
-    /// What the names of its nodes begin with.
+    /// The prefix of the names of the part's nodes, such as `db-`.
     prefix: String,
     pub content: Content,
 }
 
-/// Who calls whom, by places among the parts.
+/// A connection from a calling part to a called part. Both ends are indices into [`Design::parts`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct Wire {
     pub from: usize,
     pub to: usize,
-    /// To a cache: what is done with it.
+    /// The caching strategy that the scenario file sets for a wire to a cache.
     pub cache: Option<Caching>,
-    /// Kinds of data that it is for; if it names none, all that no other wire of its caller names.
+    /// The kinds of data that the wire carries. If empty, the wire carries every kind that no other wire of
+    /// its caller names.
     pub(super) data: Vec<String>,
     pub meaning: Meaning,
-    /// Whether the file says so.
+    /// Whether the file states the wire's meaning explicitly.
     pub is_stated: bool,
-    /// Of workers that write rows of their own: how many for each event, and of which kind of data.
+    /// For workers that write derived rows: the number of rows per event. `into` names the rows' kind of
+    /// data.
     pub fan_out: Option<u32>,
     pub into: Option<String>,
-    /// The operations that it is for, and the share of them that takes it, if those are not the usual ones.
+    /// The operations that the wire applies to; `None` for the default of its meaning. `share` is the
+    /// fraction of them that takes the wire.
     pub on: Option<Operations>,
     pub share: Option<f64>,
-    /// Whether it is drawn from a log or a queue to workers. The workers are still the ones that call.
+    /// Whether the arrow is drawn from a log or queue to workers. The workers are still the caller.
     pub(super) is_reversed: bool,
-    /// Whether its meaning is settled: by the file, by its direction, or by its place in a loop.
+    /// Whether the wire's meaning is final and must not be inferred: the file, the arrow's direction or a
+    /// correction (such as for a loop) has decided it.
     pub(super) is_fixed: bool,
 }
 
 impl Wire {
-    /// The parts at the tail and at the head of its arrow.
+    /// Returns the indices of the parts at the tail and at the head of the wire's arrow.
     pub fn drawn(&self) -> (usize, usize) {
         if self.is_reversed { (self.to, self.from) } else { (self.from, self.to) }
     }
 
-    /// Whether it applies to writes, or to reads. Unless it says otherwise, only writes are notified.
+    /// Returns whether the wire applies to writes (if `is_write`) or to reads. By default, a `notify` wire
+    /// applies only to writes.
     pub fn applies_to(&self, is_write: bool) -> bool {
         match self.on {
             Some(Operations::Reads) => !is_write,
@@ -90,19 +97,20 @@ impl Wire {
         }
     }
 
-    /// The share of the requests or events that it gets, where it is not one of several routes.
+    /// Returns the fraction of requests or events that the wire samples. Not meant for a wire that is one of
+    /// several alternative routes.
     pub fn sampled_share(&self) -> f64 {
         self.share.unwrap_or(if self.meaning == Meaning::Requeues { REQUEUED_SHARE } else { 1.0 })
     }
 
-    /// The kinds of data that it names.
+    /// Returns the kinds of data that the wire names.
     pub fn data(&self) -> &[String] {
         &self.data
     }
 }
 
 impl Part {
-    /// What people read: its own name, or the one by which wires know it.
+    /// Returns the part's display name, or its key if it has none.
     pub fn name(&self) -> &str {
         let name = self.content.section().name();
         if name.is_empty() { &self.key } else { name }
@@ -110,7 +118,8 @@ impl Part {
 }
 
 impl Design {
-    /// What a cluster of a scenario is made of. Wires that lead nowhere are left out: a valid one has none.
+    /// Builds the design of a scenario's cluster. Wires to unknown parts are dropped; a valid scenario has
+    /// none.
     pub fn of(cluster: &ClusterSection) -> Design {
         let drawn = as_drawn(cluster);
         let part = |(key, part): (&String, &PartSection)| Part {
@@ -163,13 +172,14 @@ impl Design {
         design
     }
 
-    /// How it is drawn.
+    /// Returns how the design is drawn on the board: positions, notes and node titles.
     pub fn board(&self) -> &BoardSection {
         &self.board
     }
 
-    /// The finished system that it is, as files call it; `design` if it is none. One that was written out stays what it
-    /// was as long as it has the same kinds of part.
+    /// Returns the identifier of the design's built-in architecture (`sharded_sql` or `gossip_ring`), or else
+    /// `design`. A built-in architecture that was expanded into parts keeps its identifier until a part is
+    /// added.
     pub fn system(&self) -> &'static str {
         let is_added = |part: &Part| {
             let kind = part.content.kind();
@@ -185,12 +195,12 @@ impl Design {
         }
     }
 
-    /// What the nodes of a part are called, and everybody who names one.
-    pub fn node_name(&self, seat: Seat) -> String {
+    /// Returns a node's name, such as `db-mysql-1-1`. Faults and scripts refer to nodes by this name.
+    pub fn node_name(&self, seat: NodeSlot) -> String {
         format!("{}{}", self.parts[usize::from(seat.part)].prefix, seat.post.name())
     }
 
-    /// The settings of a part.
+    /// Returns the settings of a part.
     pub(crate) fn section_of(&self, part: usize) -> &dyn Section {
         match (&self.parts[part].content, self.service()) {
             (Content::Collectors(_), Some(service)) => &service.collectors,
@@ -199,55 +209,60 @@ impl Design {
         }
     }
 
-    /// The machine that is billed for a node, and its disk where it has one of its own.
-    pub fn machine_of(&self, seat: Seat) -> Option<(&MachineSection, Option<&DiskSection>)> {
-        if matches!(seat.post, Post::Client(_) | Post::BackupStore | Post::ObjectStore | Post::Autoscaler) {
+    /// Returns the machine that is billed for a node, and the node's disk if it has its own. `None` if no
+    /// machine is billed.
+    pub fn machine_of(&self, seat: NodeSlot) -> Option<(&MachineSection, Option<&DiskSection>)> {
+        if matches!(
+            seat.post,
+            NodeRole::Client(_) | NodeRole::BackupStore | NodeRole::ObjectStore | NodeRole::Autoscaler
+        ) {
             return None;
         }
         let host = self.section_of(usize::from(seat.part)).host_of(seat.post);
         Some((host.machine?, host.disk))
     }
 
-    /// How long the process of a node needs to start.
-    pub fn start_ms_of(&self, seat: Seat) -> f64 {
+    /// Returns the start-up time of a node's process.
+    pub fn start_ms_of(&self, seat: NodeSlot) -> f64 {
         self.section_of(usize::from(seat.part)).host_of(seat.post).start_ms
     }
 
-    /// Places of the parts that a part calls, in the order of its wires.
+    /// Returns the outgoing wires of a part, in file order.
     pub fn called_by(&self, part: usize) -> impl Iterator<Item = &Wire> {
         self.wires.iter().filter(move |wire| wire.from == part)
     }
 
-    /// The wire from a cache to its store, if it writes behind.
+    /// Returns the wire from a write-behind cache to its store; `None` for any other part.
     pub fn behind(&self, cache: usize) -> Option<&Wire> {
         let is_cache = matches!(self.parts[cache].content, Content::Cache(_));
         let wire = self.called_by(cache).next().filter(|wire| wire.meaning != Meaning::ReadsThrough);
         wire.filter(|_| is_cache && self.callers_of(cache).next().is_some())
     }
 
-    /// Whether a part is a cache that fetches rows from its store itself.
+    /// Returns whether a part is a read-through cache, which fetches missing rows from its store.
     pub fn reads_through(&self, cache: usize) -> bool {
         self.called_by(cache).any(|wire| wire.meaning == Meaning::ReadsThrough)
     }
 
-    /// Whether a part is an event log that users call, which they do through HTTP proxies.
+    /// Returns whether a part is an event log that users call directly, which they do through HTTP proxies.
     pub fn has_ingest_proxies(&self, part: usize) -> bool {
         self.kind_of(part) == Kind::EventLog
             && self.callers_of(part).any(|caller| self.kind_of(caller) == Kind::Users)
     }
 
-    /// What is done with the cache that a wire leads to. If nothing is said, one that has a wire to a store writes behind.
+    /// Returns the caching strategy of a wire to a cache. The default is write-behind if the cache is wired
+    /// to a store, and otherwise cache-aside.
     pub fn caching(&self, wire: &Wire) -> Caching {
         let usual = if self.behind(wire.to).is_some() { Caching::WriteBehind } else { Caching::Aside };
         wire.cache.unwrap_or(usual)
     }
 
-    /// The wires that lead to a part.
+    /// Returns the incoming wires of a part.
     pub fn wires_to(&self, part: usize) -> impl Iterator<Item = &Wire> {
         self.wires.iter().filter(move |wire| wire.to == part)
     }
 
-    /// Places of the parts that call a part.
+    /// Returns the indices of the parts that call a part.
     pub fn callers_of(&self, part: usize) -> impl Iterator<Item = usize> + '_ {
         self.wires_to(part).map(|wire| wire.from)
     }
@@ -256,7 +271,7 @@ impl Design {
         self.parts[part].content.kind()
     }
 
-    /// The places of all parts of a kind.
+    /// Returns the indices of all parts of a kind.
     pub fn parts_of(&self, kind: Kind) -> impl Iterator<Item = usize> + '_ {
         (0..self.parts.len()).filter(move |part| self.kind_of(*part) == kind)
     }
@@ -269,22 +284,22 @@ impl Design {
         }
     }
 
-    /// The cache that a part would count a shared rate limit in.
+    /// Returns the cache that would hold the counters of a part's shared rate limit.
     pub fn counter_of(&self, part: usize) -> Option<usize> {
         let caches = self.called_by(part).filter(|wire| self.kind_of(wire.to) == Kind::Cache);
         caches.min_by_key(|wire| wire.meaning != Meaning::Counts).map(|wire| wire.to)
     }
 
-    /// Whether a part is a database with a connector that reads its binlog.
+    /// Returns whether a part is a database with a change-data-capture connector that reads its binlog.
     pub fn has_connector(&self, part: usize) -> bool {
         self.kind_of(part) == Kind::Database && self.called_by(part).next().is_some()
     }
 
-    /// Whether a part keeps rows.
+    /// Returns whether a part acts as a store of rows in this design.
     pub fn is_store(&self, part: usize) -> bool {
         match self.parts[part].content {
             Content::Ring(_) | Content::Database(_) => true,
-            // That of a counting service has what workers put aside.
+            // A counting service's object store holds only the workers' checkpoints and archives.
             Content::ObjectStore(_) => self.counting.is_none(),
             Content::Cache(_) => {
                 !self.reads_through(part)
@@ -294,7 +309,7 @@ impl Design {
         }
     }
 
-    /// The ring that has the last word on what is in a row, if it is one.
+    /// Returns the settings of the design's source of truth if that store is a ring.
     pub fn record_ring(&self) -> Option<&RingSection> {
         match &self.parts[self.record()?].content {
             Content::Ring(ring) => Some(ring),
@@ -302,7 +317,7 @@ impl Design {
         }
     }
 
-    /// Its rings, with their places among the parts.
+    /// Returns the design's rings, each with its part index.
     pub fn rings(&self) -> impl Iterator<Item = (usize, &RingSection)> + Clone {
         self.parts.iter().enumerate().filter_map(|(place, part)| match &part.content {
             Content::Ring(ring) => Some((place, &**ring)),
@@ -310,7 +325,7 @@ impl Design {
         })
     }
 
-    /// Its databases, with their places among the parts.
+    /// Returns the design's SQL databases, each with its part index.
     pub fn databases(&self) -> impl Iterator<Item = (usize, &SqlSection)> + Clone {
         self.parts.iter().enumerate().filter_map(|(place, part)| match &part.content {
             Content::Database(sql) => Some((place, &**sql)),
@@ -318,14 +333,14 @@ impl Design {
         })
     }
 
-    /// The ring that is asked first, or the first one.
+    /// Returns the part index of the ring that is the source of truth, or else of the first ring.
     pub fn main_ring(&self) -> Option<usize> {
         let record = self.record();
         let mut rings = self.rings().map(|(place, _)| place);
         rings.clone().find(|place| Some(*place) == record).or_else(|| rings.next())
     }
 
-    /// The same of databases.
+    /// Returns the part index of the database that is the source of truth, or else of the first database.
     pub fn main_database(&self) -> Option<usize> {
         let record = self.record();
         let mut databases = self.databases().map(|(place, _)| place);
@@ -342,19 +357,20 @@ impl Design {
         self.databases().find(|(place, _)| *place == main).map(|(_, sql)| sql)
     }
 
-    /// The counting service, if there is one.
+    /// Returns the settings of the design's counting service, if it has one.
     pub fn service(&self) -> Option<&ServiceSection> {
         self.counting.as_deref()
     }
 
-    /// Whether its rows are counters that replicas add to.
+    /// Returns whether the design's source of truth is a ring of replicated counters (G-counter or
+    /// PN-counter).
     pub fn has_counters(&self) -> bool {
         self.record_ring()
             .is_some_and(|ring| matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter))
     }
 
-    /// The numbers of the clients that each part of users has, from 1. A group's clients go to the parts that name it, or else to
-    /// those that name none, or else to all.
+    /// Returns the client numbers (from 1) of each users part. A workload group's clients go to the parts
+    /// that name the group, or else to the parts that name no group, or else to all users parts.
     pub(super) fn clients(&self, workload: &WorkloadSection) -> Vec<Vec<u32>> {
         let users = self.parts.iter().filter_map(|part| match &part.content {
             Content::Users(users) => Some(users),
@@ -376,8 +392,9 @@ impl Design {
         numbers
     }
 
-    /// The factor on the rate of one of a part's clients that gives the part its share of the load, which whole clients may not do.
-    /// `group` has the numbers, from 0, of the clients that share one load with that client.
+    /// Returns the multiplier for a client's request rate that gives its users part exactly its share of the
+    /// load, which a whole number of clients may miss. `group` holds the indices (from 0) of the clients that
+    /// share one load with that client.
     pub fn client_rate_factor(&self, workload: &WorkloadSection, users: usize, group: Range<u32>) -> f64 {
         let (mut own, mut shares) = ((1.0, 0), 0.0);
         for (part, clients) in self.parts_of(Kind::Users).zip(self.clients(workload)) {
@@ -393,7 +410,8 @@ impl Design {
     }
 }
 
-/// So many clients, by shares. Every share has one at least, if there are enough.
+/// Splits the clients into consecutive ranges in proportion to `shares`. Every range gets at least one
+/// client, if there are enough.
 fn divided(clients: u32, shares: &[f64]) -> Vec<Range<u32>> {
     let all: f64 = shares.iter().sum();
     let mut ranges = Vec::new();
@@ -409,7 +427,7 @@ fn divided(clients: u32, shares: &[f64]) -> Vec<Range<u32>> {
     ranges
 }
 
-/// The settings of a counting service, if all its parts are there.
+/// Collects the settings of a counting service from its parts; `None` if one of the parts is missing.
 fn counting(drawn: &DesignSection) -> Option<ServiceSection> {
     let mut service = ServiceSection::default();
     let (mut database, mut has_ring) = (None, false);
@@ -432,14 +450,15 @@ fn counting(drawn: &DesignSection) -> Option<ServiceSection> {
     Kind::COUNTING.iter().all(|kind| drawn.parts.values().any(|part| part.kind() == *kind)).then_some(service)
 }
 
-/// Writes every cluster of a scenario out as parts and wires. A run of it has the same trace hash.
+/// Expands every cluster of a scenario into parts and wires. The run's trace hash does not change.
 pub fn draw(scenario: &mut Scenario) {
     for cluster in &mut scenario.clusters {
         *cluster = ClusterSection::Design(Box::new(as_drawn(cluster)));
     }
 }
 
-/// The same cluster as somebody could have drawn it. Its store shows its nodes.
+/// Returns a cluster as explicit parts and wires. The store of a built-in architecture is drawn expanded,
+/// showing its nodes.
 pub fn as_drawn(cluster: &ClusterSection) -> DesignSection {
     match cluster {
         ClusterSection::ShardedSql(sql) => {

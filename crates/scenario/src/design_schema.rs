@@ -1,7 +1,7 @@
-//! The part of the scenario file about a design that somebody drew: parts, and wires between them.
+//! Scenario file sections for a drawn design: parts, and the wires between them.
 //!
-//! A part takes the fields of the section that a finished cluster has for it, under the same names. What is left out
-//! of it is the simplest that there is ([`simplest`](super::simplest)).
+//! A part has the same fields as the matching section of a built-in cluster. Omitted fields default to the
+//! simplest setup ([`drawn_defaults`](super::drawn_defaults)).
 
 use super::limits::*;
 use super::schema::{MachineSection, PlacementSection, SyncPolicy, lognormal};
@@ -22,65 +22,68 @@ use std::collections::BTreeMap;
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct DesignSection {
-    /// Unique in the scenario.
+    /// The design's name, unique in the scenario.
     #[setting(default = "Mine", range = characters(1, NAME_CHARS_MAX))]
     pub name: String,
-    /// By name: lower-case letters, digits and hyphens. The nodes of a part are called after it.
+    /// The design's parts by key: lower-case letters, digits and hyphens. The nodes of a part are named after
+    /// its key.
     pub parts: BTreeMap<String, PartSection>,
-    /// Who calls whom: `["app", "db"]`, or an object where more is to be said.
+    /// The wires that say which part calls which: `["app", "db"]`, or an object with further fields.
     #[setting(range = entries(0, WIRES_MAX, "wires"))]
     pub wires: Vec<WireSection>,
-    /// What workers make of views, where there is a counting service.
+    /// How a counting service stores views, if the design has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub counting: Option<CountingSection>,
-    /// Which parts stand in which region. A part that several regions name has nodes in each of them in turn.
+    /// Assigns parts to regions. The nodes of a part that several regions name are spread over them in turn.
     #[setting(range = entries(0, ZONES_MAX, "regions"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub regions: Vec<FrameSection>,
-    /// Nodes that stand elsewhere than in turn.
+    /// Puts nodes into given zones. All other nodes are spread over the zones in turn.
     #[setting(range = entries(0, 64, "entries"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub placement: Vec<PlacementSection>,
-    /// Nodes are called as in a finished cluster: `mysql-1-1` in place of `db-mysql-1-1`. Only where no two parts
-    /// would have a name in common.
+    /// Nodes get short names, as in a ready-made cluster: `mysql-1-1` instead of `db-mysql-1-1`. Allowed only if no two
+    /// nodes then have the same name.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub plain_names: bool,
-    /// How it is drawn; it changes nothing in a run.
+    /// How the design is drawn on the board; this changes nothing in a run.
     #[serde(skip_serializing_if = "BoardSection::is_empty")]
     pub board: BoardSection,
 }
 
-/// The parts of a design that stand in one region.
+/// The parts of a design that are placed in one region.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct FrameSection {
-    /// A region that the scenario lacks is added to it.
+    /// The region's name. A region that the scenario lacks is added to the scenario.
     #[setting(required, range = characters(1, PART_CHARS_MAX))]
     pub name: String,
-    /// Names of parts.
+    /// The keys of the parts in this region.
     #[setting(required, range = entries(0, PARTS_MAX, "parts"))]
     pub parts: Vec<String>,
 }
 
-/// People. All parts of them divide the workload's clients.
+/// Users who send requests. The workload's clients are divided among all users parts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct UsersSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title")]
     pub name: String,
     /// How many of the clients belong to these users, compared with the other groups of users.
     #[setting(default = 1.0, range = above_zero(1_000.0), label = "Their share of the requests")]
     pub share: f64,
-    /// Which of `workload.groups` they are. Users without one are all groups that no part names.
+    /// The entry of `workload.groups` that these users belong to. If empty, they stand for all groups that no
+    /// part names.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub group: String,
-    /// When nothing in their own region answers for this long, users turn to another region.
-    #[setting(default = 5_000.0, range = PAUSE_MS, label = "Turn to another region after")]
+    /// Users switch to another region when their own region has not answered for this long.
+    #[setting(default = 5_000.0, range = PAUSE_MS, label = "Switch region after")]
     pub failover_ms: f64,
-    /// Users also leave a region whose health checks get errors (an HTTP check); otherwise they leave only a silent one (a TCP check).
+    /// Users also leave a region that answers health checks with errors (HTTP check); otherwise they leave only a
+    /// region that does not answer (TCP check).
     #[setting(default = true, label = "Leave a region that answers with errors")]
     pub failover_on_errors: bool,
 }
@@ -90,7 +93,7 @@ pub struct UsersSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct BalancerSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title")]
     pub name: String,
     /// How many load balancers there are; users go to any of them.
@@ -123,7 +126,7 @@ pub struct BalancerSection {
     /// A refused connection is tried again at once, at another node (HAProxy calls this redispatch).
     #[setting(label = "Retries go to another", when = "connect_retries")]
     pub redispatch: bool,
-    /// Each client may send only so many requests, and further ones are rejected.
+    /// Limits the request rate of each client; requests above the limit are rejected.
     #[setting(label = "Rate limit")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate_limit: Option<RateLimitSection>,
@@ -132,16 +135,16 @@ pub struct BalancerSection {
     pub start_ms: f64,
     /// The machine that each load balancer runs on; a larger machine costs more.
     #[setting(
-        label = "Machine of load balancers", choices(super::offered::ec2_machines()), named = "{} of load balancers",
+        label = "Machine of load balancers", choices(super::choices::ec2_machines()), named = "{} of load balancers",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
-    /// How long one core works on one request.
+    /// CPU time for one request.
     #[setting(default = lognormal(0.02, 0.3), label = "Core time per request")]
     pub service: Distribution,
 }
 
-/// How a load balancer finds out who is there.
+/// The health checks by which a load balancer finds out which nodes are alive.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -161,12 +164,12 @@ pub struct BalancerCheckSection {
     pub http: bool,
 }
 
-/// A service without data of its own.
+/// A stateless application service.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct AppSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title")]
     pub name: String,
     /// How many equal processes the service has, each on its own machine.
@@ -193,7 +196,8 @@ pub struct AppSection {
     /// After a deadlock or a serialization failure, the service begins a transaction again, at most this many times.
     #[setting(default = 3, range = 0..=20, label = "Retries of a transaction")]
     pub transaction_retries: u32,
-    /// A call that failed is made again, each time after a longer wait. Without it, none is.
+    /// The service retries a failed call, and waits longer before each retry. Without this setting, there are no
+    /// retries.
     #[setting(label = "Retries")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retries: Option<RetriesSection>,
@@ -205,17 +209,18 @@ pub struct AppSection {
     /// When a write to an event log counts as done (in Kafka, this setting is called acks).
     #[setting(default = PublishAcks::All, label = "A log's acknowledgement")]
     pub acks: PublishAcks,
-    /// The services that it consults, and the parts that it tells of a write, are called at the same time instead of in turn.
+    /// The service calls the services that it consults, and the parts that it notifies of a write, in parallel instead
+    /// of one after the other.
     #[setting(label = "Call others at once")]
     pub calls_at_once: bool,
-    /// Each client may send only so many requests, and further ones are rejected.
+    /// Limits the request rate of each client; requests above the limit are rejected.
     #[setting(label = "Rate limit")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rate_limit: Option<RateLimitSection>,
     /// A busy service refuses the requests that matter least: those of users with low priority, or else reads.
     #[setting(
         range = above_zero(1.0), label = "Shed by priority", on = 0.7, step = 0.05,
-        amount("Shed from", "The share of its room for requests from which on the service sheds load.")
+        amount("Shed from", "The service starts to shed load when this share of its capacity for requests is in use.")
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shed_above: Option<f64>,
@@ -223,11 +228,11 @@ pub struct AppSection {
     #[setting(label = "Autoscaling")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub autoscaling: Option<AutoscalingSection>,
-    /// Where workers add events up, a read returns the total of this many of the latest windows.
+    /// If workers aggregate events, a read returns the sum over this many of the latest time windows.
     #[setting(default = 12, range = 1..=1_000, label = "A count covers", unit = "windows")]
     pub range_windows: u32,
-    /// Where workers add up the events of a log, those of a very popular (hot) row are spread over this many partitions; 1 means no
-    /// spreading.
+    /// If workers aggregate the events of a log, the events of a very popular (hot) row are spread over this many
+    /// partitions; 1 means no spreading.
     #[setting(default = 1, range = 1..=64, label = "Sub-counts of hot rows")]
     pub sub_counts: u32,
     /// A row is hot if it has more than this share of the events that one process publishes.
@@ -238,21 +243,21 @@ pub struct AppSection {
     pub start_ms: f64,
     /// The machine that each process runs on; a larger machine costs more.
     #[setting(
-        label = "Machine of the service", choices(super::offered::ec2_machines()), named = "{} of the service",
+        label = "Machine of the service", choices(super::choices::ec2_machines()), named = "{} of the service",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
-    /// How long one core works on one request, without the time for calls to other parts.
+    /// CPU time for one request, without the time for calls to other parts.
     #[setting(default = lognormal(0.5, 0.4), label = "Core time per request")]
     pub service: Distribution,
 }
 
-/// A cache that services look into.
+/// A cache that services look rows up in.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct CachePartSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title")]
     pub name: String,
     /// How many nodes the cache has; each holds a part of the keys, chosen by consistent hashing.
@@ -280,20 +285,20 @@ pub struct CachePartSection {
     /// With write-behind, the cache waits this long after a failed write to the store before it tries again.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Write again after", system("Hazelcast", 1_000))]
     pub write_retry_ms: f64,
-    /// Where the cache is the store itself, it can write every change to a file, and read that file after a restart.
-    #[setting(label = "Append-only file", choices(super::offered::cache_syncs()))]
+    /// If the cache is used as the database, it can write every change to a file, and read that file after a restart.
+    #[setting(label = "Append-only file", choices(super::choices::cache_syncs()))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub persistence: Option<SyncPolicy>,
-    /// Where the cache is the store itself, each node has a replica that takes over when it fails.
+    /// If the cache is used as the database, each node has a replica that takes over when the node fails.
     #[setting(label = "Replica")]
     pub replica: bool,
-    /// A primary counts as down when it has been silent for this long; one that is back sooner stays the primary.
+    /// A primary counts as down when it has not answered for this long; if it returns sooner, it stays the primary.
     #[setting(default = 3_000.0, range = between(500.0, 600_000.0), label = "Counts as down after", when = "replica", system("Redis Sentinel", 30_000))]
     pub failover_ms: f64,
     /// Once a primary counts as down, it takes this long to agree on the failover and to promote the replica.
     #[setting(default = 1_200.0, range = PAUSE_MS, label = "Time to promote", when = "replica", system("Redis Sentinel", 1_200))]
     pub promotion_ms: f64,
-    /// Where the cache is the store itself, a row is removed some time after its last write.
+    /// If the cache is used as the database, a row expires some time after its last write.
     #[setting(
         range = TIMEOUT_MS, label = "Rows expire", on = 10_000,
         amount("Expire after", "The time from the last write of a row until it is removed.")
@@ -305,16 +310,16 @@ pub struct CachePartSection {
     pub start_ms: f64,
     /// The machine that each node runs on; a larger machine costs more.
     #[setting(
-        label = "Machine of the cache", choices(super::offered::ec2_machines()), named = "{} of the cache",
+        label = "Machine of the cache", choices(super::choices::ec2_machines()), named = "{} of the cache",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
-    /// How long one core works on one request.
+    /// CPU time for one request.
     #[setting(default = lognormal(0.01, 0.3), label = "Core time per request")]
     pub service: Distribution,
 }
 
-/// What workers make of views.
+/// How the workers of a counting service store the views that they count.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -327,7 +332,7 @@ pub struct CountingSection {
     /// a page needs.
     #[setting(default = ModelMode::Denormalized, label = "Data model")]
     pub model: ModelMode,
-    /// One in this many views of a viewer is followed, to measure how soon reads show it; 0 follows none.
+    /// One in this many views is tracked, to measure how soon reads show it; 0 turns tracking off.
     #[setting(default = 100, range = 0..=1_000_000, label = "Views followed", unit = "views apart")]
     pub follow_every: u32,
 }
@@ -336,38 +341,39 @@ pub struct CountingSection {
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, Settings)]
 #[serde(deny_unknown_fields)]
 pub struct WireSection {
-    /// The part that calls.
+    /// The key of the calling part.
     #[setting(required)]
     pub from: String,
-    /// The part that it calls.
+    /// The key of the called part.
     #[setting(required)]
     pub to: String,
-    /// To a cache: what is done with it.
+    /// The caching strategy, for a wire to a cache.
     #[serde(default)]
     pub cache: Option<Caching>,
-    /// Kinds of data (`workload.data`) that go along it. If it names none: all that no other wire of its caller names.
+    /// The kinds of data (`workload.data`) that the wire carries. If empty, it carries all kinds that no
+    /// other wire of its caller names.
     #[serde(default)]
     pub data: Vec<String>,
-    /// What it does, where that is not the usual thing between its two parts.
+    /// The wire's meaning, if that is not the usual one between its two parts.
     #[serde(default, rename = "as")]
     pub meaning: Option<Meaning>,
-    /// From workers to a store: each event writes so many rows of its own.
+    /// For a wire from workers to a store: how many derived rows are written for each event.
     #[setting(range = 1..=FAN_OUT_MAX)]
     #[serde(default)]
     pub fan_out: Option<u32>,
-    /// The kind of data that those rows are of. Without it, no user asks for them.
+    /// The kind of data that the workers' derived rows belong to. Without it, no user reads those rows.
     #[serde(default)]
     pub into: Option<String>,
-    /// Whether it applies to reads, to writes or to both, where that is not the usual for its meaning.
+    /// Whether the wire applies to reads, writes or both. The default depends on the wire's meaning.
     #[serde(default)]
     pub on: Option<Operations>,
-    /// The share of the requests or events that goes along it.
+    /// The share of the requests or events that takes this wire.
     #[setting(range = above_zero(1.0))]
     #[serde(default)]
     pub share: Option<f64>,
 }
 
-/// As a pair, where nothing else is said of it.
+/// Serializes a wire as a pair `[from, to]` if it has no other field, and otherwise as an object.
 impl Serialize for WireSection {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let said = [
@@ -441,29 +447,29 @@ impl schemars::JsonSchema for WireSection {
     }
 }
 
-/// How a design is drawn.
+/// How a design is drawn on the board: positions, expanded parts, notes and node titles.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct BoardSection {
-    /// Middle of each part, from the left and from the top of a board 884 wide and 520 high. Parts that are not named
-    /// stand where a tidy layout puts them.
-    pub places: BTreeMap<String, Place>,
-    /// Parts that show their nodes.
+    /// The centre of each part, measured from the top left of a board 884 wide and 520 high. Parts without an
+    /// entry are laid out automatically.
+    pub places: BTreeMap<String, BoardPosition>,
+    /// The keys of the parts that are expanded to show their nodes.
     #[setting(range = entries(0, PARTS_MAX, "parts"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub open: Vec<String>,
-    /// Words on the board.
+    /// Text notes on the board.
     #[setting(range = entries(0, NOTES_MAX, "notes"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<NoteSection>,
-    /// What the page calls single nodes. All others are called after their part: `Posts, copy 2`.
+    /// Display names of single nodes. All other nodes are named after their part: `Posts, copy 2`.
     #[setting(range = entries(0, NOTES_MAX, "names"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<NodeNameSection>,
 }
 
-/// What the page calls one node.
+/// The display name of one node on the page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -471,12 +477,12 @@ pub struct NodeNameSection {
     /// The node, as faults name it: `db-mysql-1-2`. An entry for a node that the design lacks does nothing.
     #[setting(required, range = characters(1, SENTENCE_CHARS_MAX))]
     pub node: String,
-    /// What people read.
+    /// The name that the page shows for the node.
     #[setting(required, range = characters(1, NODE_TITLE_CHARS_MAX))]
     pub name: String,
 }
 
-/// A longer name would have no room below its node.
+/// The longest display name that fits below a node, in characters.
 const NODE_TITLE_CHARS_MAX: usize = 24;
 
 impl BoardSection {
@@ -485,18 +491,21 @@ impl BoardSection {
     }
 }
 
-/// A point of the board.
-pub type Place = [f64; 2];
+/// A position on the board: x and y from the top left corner.
+pub type BoardPosition = [f64; 2];
 
-/// A few words on the board.
+#[doc(hidden)]
+pub use self::BoardPosition as Place;
+
+/// A short text note on the board.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NoteSection {
-    /// Where they begin.
+    /// The position at which the note's text begins.
     #[setting(required)]
-    pub at: Place,
-    /// What they say.
+    pub at: BoardPosition,
+    /// The note's text.
     #[setting(required, range = characters(1, SENTENCE_CHARS_MAX))]
     pub text: String,
 }

@@ -1,11 +1,11 @@
-//! What is drawn on the board and does not run yet.
+//! Drafts: drawings on the board that cannot run yet.
 //!
-//! The board refuses no step on the way to a design. While a drawing cannot run, all of it that has a meaning runs (`idle.rs`),
-//! or else the last one that could goes on. The drawing stands beside it in the scenario's `draft`. So whatever keeps a scenario (a link, a file, the browser) keeps the
-//! whole board. No run reads a draft.
+//! The board accepts every intermediate edit. While a drawing is invalid, its valid subset runs (`idle.rs`),
+//! or else the last valid drawing keeps running. The drawing itself is kept in the scenario's `draft`, so a
+//! link, a file or the browser's storage preserves the whole board. No run reads a draft.
 //!
-//! A draft holds fields of a scenario as JSON, since it may have any mistake in it, even a text in place of a number. Only what
-//! it takes to show it is checked.
+//! A draft holds scenario fields as raw JSON, because it may contain any mistake, even a string in place of a
+//! number. Validation checks only that the board can display it.
 
 use super::document::{parse_tree, read_closed};
 use super::error::{ScenarioError, shortened};
@@ -20,17 +20,18 @@ use faultline_setting::{Shape, Type};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-/// Wires of one design in a draft: more than can run, and as many as can be drawn.
+/// Maximum number of wires per design in a draft (an unfinished drawing). This is more than a runnable design
+/// may have.
 pub const DRAFT_WIRES_MAX: usize = PARTS_MAX * PARTS_MAX;
 
-/// Fields that take the place of the scenario's own on the board; null stands for one that is left out. `clusters` is always
-/// there, with a `design` for each cluster of the scenario.
+/// Fields that replace the scenario's own fields on the board; null marks a field that is left out.
+/// `clusters` is always present, with a `design` for each cluster of the scenario.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(transparent)]
 pub struct Draft(Map<String, Value>);
 
-/// Nothing in it is a setting.
+/// A draft contains no settings, so there are no ranges to check.
 impl Settings for Draft {
     fn check(&self, _: &mut Check) {}
 
@@ -41,7 +42,7 @@ impl Settings for Draft {
 }
 
 impl Draft {
-    /// The `design` of each cluster, in order.
+    /// Returns the unfinished drawing of each cluster's design, in order.
     pub fn designs(&self) -> impl Iterator<Item = &Value> {
         self.clusters().iter().map(|cluster| &cluster["design"])
     }
@@ -50,7 +51,7 @@ impl Draft {
         self.0.get("clusters").and_then(Value::as_array).map_or(&[], Vec::as_slice)
     }
 
-    /// Checks that a board can show it in the place of so many clusters.
+    /// Checks that the board can display the draft for a scenario with `clusters` clusters.
     pub(super) fn validate(&self, clusters: usize) -> Result<(), ScenarioError> {
         if let Some(field) = ["version", "draft"].into_iter().find(|field| self.0.contains_key(*field)) {
             return Err(ScenarioError::wrong(
@@ -63,20 +64,20 @@ impl Draft {
                 format!("must be a list with one design for each cluster of the scenario: {clusters}");
             return Err(ScenarioError::wrong("draft.clusters", problem));
         }
-        self.designs()
-            .enumerate()
-            .try_for_each(|(index, design)| can_be_shown(&format!("draft.clusters[{index}].design"), design))
+        self.designs().enumerate().try_for_each(|(index, design)| {
+            check_displayable(&format!("draft.clusters[{index}].design"), design)
+        })
     }
 }
 
-fn can_be_shown(path: &str, design: &Value) -> Result<(), ScenarioError> {
+fn check_displayable(path: &str, design: &Value) -> Result<(), ScenarioError> {
     let wrong = |field: &str, problem: String| Err(ScenarioError::wrong(format!("{path}.{field}"), problem));
     let Some(parts) = design["parts"].as_object().filter(|parts| parts.len() <= PARTS_MAX) else {
         return wrong("parts", format!("must be an object with at most {PARTS_MAX} parts"));
     };
     let is_part = |key: &str| kind_and_section(&parts[key]).is_some_and(|(_, section)| section.is_object());
     if let Some(key) = parts.keys().find(|key| !is_part(key)) {
-        let problem = "is no part; it must be an object such as {\"database\": {}}";
+        let problem = "is not a part; it must be an object such as {\"database\": {}}";
         return wrong(&format!("parts.{}", shortened(key)), problem.to_string());
     }
     if design["wires"].as_array().is_some_and(|wires| wires.len() > DRAFT_WIRES_MAX) {
@@ -91,7 +92,7 @@ fn can_be_shown(path: &str, design: &Value) -> Result<(), ScenarioError> {
     }
 }
 
-/// A scenario (JSON) as its board shows it: the fields of its draft, if it has one, stand in the place of its own.
+/// Returns a scenario (JSON) as the board shows it: the fields of its draft, if any, replace its own.
 pub fn as_on_board(scenario: &Value) -> Value {
     let mut scenario = scenario.clone();
     if let Value::Object(fields) = &mut scenario
@@ -104,7 +105,8 @@ pub fn as_on_board(scenario: &Value) -> Value {
 }
 
 impl Scenario {
-    /// The same run, with this scenario (JSON) on its board. The error says why no board can show that, or no file hold it.
+    /// Returns this scenario with `drawn` (a scenario as JSON) as its draft. Fails if the board could not
+    /// display the draft, or if the file would be too large.
     pub fn with_draft(&self, drawn: &Value) -> Result<Scenario, ScenarioError> {
         let running = self.without_draft();
         let own = running.tree();
@@ -119,17 +121,18 @@ impl Scenario {
         }
     }
 
-    /// Only what runs.
+    /// Returns a copy of the scenario without its draft.
     pub fn without_draft(&self) -> Scenario {
         Scenario { draft: None, ..self.clone() }
     }
 
-    /// Why its draft cannot run; none without a draft, or if it can.
+    /// Returns why the scenario's draft cannot run; `None` if there is no draft or the draft is valid.
     pub fn draft_error(&self) -> Option<ScenarioError> {
         self.draft.as_ref().and_then(|_| from_tree(&as_on_board(&self.tree()), None).err())
     }
 
-    /// Its draft without what is idle there; none without a draft, or if that cannot run either.
+    /// Returns the runnable remainder of the scenario's unfinished drawing, without its invalid parts and
+    /// wires. `None` if there is no such drawing, or the remainder cannot run either.
     pub fn rest_of_draft(&self) -> Option<Scenario> {
         self.draft.as_ref().and_then(|_| Some(without_idle(&as_on_board(&self.tree())).ok()?.0))
     }

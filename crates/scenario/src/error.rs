@@ -1,53 +1,53 @@
-//! What can be wrong with a scenario, said so that it can be mended: what is
-//! wrong, where, and what would be right.
+//! Scenario errors. Each message says what is wrong, where, and what would be right.
 //!
-//! No variant leaves anything changed: a scenario that is refused was never used.
+//! No error leaves any state changed, because a rejected scenario is never used.
 
 use super::limits::TEXT_BYTES_MAX;
 use super::schema::SCENARIO_VERSION;
-use faultline_setting::Outside;
+use faultline_setting::OutOfRange;
 pub use faultline_setting::shortened;
+use faultline_texts::text;
 use std::fmt;
 use thiserror::Error;
 
-/// Possible names that a message lists at most.
+/// Maximum number of valid names that an error message lists.
 const POSSIBLE_SHOWN_MAX: usize = 24;
-/// Longest name that is compared with the possible ones, in bytes: none of them is that long.
+/// Maximum length in bytes of an unknown name for which a suggestion is computed. No valid name is that long.
 const COMPARED_BYTES_MAX: usize = 320;
 
 /// Why a scenario cannot be used.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum ScenarioError {
-    /// Refused before it was read.
+    /// The text exceeds the size limit, and was not parsed.
     #[error("the scenario has {bytes} bytes; at most {TEXT_BYTES_MAX} are allowed")]
     TooLarge { bytes: usize },
     /// The text is not JSON.
     #[error("the scenario is not readable as JSON: {problem} (line {line}, column {column})")]
     Unreadable { problem: String, line: usize, column: usize },
-    /// No version, or one that this program does not know.
+    /// The format version is missing or unsupported.
     #[error("{0}; this program reads version {SCENARIO_VERSION}")]
     Version(String),
-    /// A field's value is out of its range, of the wrong type, missing or double.
+    /// A field is out of range, of the wrong type, missing or duplicated.
     #[error("{}: {problem}{}", At(field), Line(*line))]
     WrongField {
-        /// Such as `clusters[0].sharded_sql.shards[1].from`; empty for the scenario itself.
+        /// The field's path, such as `clusters[0].sharded_sql.shards[1].from`; empty for the whole scenario.
         field: String,
-        /// Continues the field's name: what it is, and what it must be.
+        /// The message that follows the field's path: the value found, and what it must be.
         problem: String,
         line: Option<usize>,
     },
-    /// Something is named that does not exist: a field, a kind, a zone, a node …
+    /// The file names a field, kind, zone, node or other item that does not exist.
     #[error("{}: {}{}", At(field), unknown, Line(*line))]
     UnknownName { field: String, unknown: Box<UnknownName>, line: Option<usize> },
 }
 
-/// A name that does not exist, with the ones that do.
+/// An unknown name, together with the valid names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnknownName {
-    /// What it should name: `field`, `zone`, `machine type` …
+    /// The kind of item that the name should refer to, such as `field`, `zone` or `machine type`.
     pub what: &'static str,
     pub name: String,
-    /// The possible name that is most like it, if one is like it at all.
+    /// The most similar valid name; `None` if no name is similar enough.
     pub nearest: Option<String>,
     pub possible: Vec<String>,
 }
@@ -99,7 +99,7 @@ impl ScenarioError {
         }
     }
 
-    /// The same of a field that stands elsewhere in the file.
+    /// Returns the error with its field path rewritten by `to`.
     pub fn moved(mut self, to: impl FnOnce(&str) -> String) -> ScenarioError {
         if let ScenarioError::WrongField { field, .. } | ScenarioError::UnknownName { field, .. } = &mut self
         {
@@ -108,7 +108,7 @@ impl ScenarioError {
         self
     }
 
-    /// The field that is wrong, where one is.
+    /// Returns the path of the offending field, if the error has one.
     pub fn field(&self) -> Option<&str> {
         match self {
             ScenarioError::WrongField { field, .. } | ScenarioError::UnknownName { field, .. } => Some(field),
@@ -117,13 +117,36 @@ impl ScenarioError {
     }
 }
 
-impl From<Outside> for ScenarioError {
-    fn from(Outside { field, problem }: Outside) -> ScenarioError {
-        ScenarioError::WrongField { field, problem, line: None }
+impl From<OutOfRange> for ScenarioError {
+    fn from(OutOfRange { field, problem }: OutOfRange) -> ScenarioError {
+        ScenarioError::WrongField {
+            field,
+            problem: translated_range(&problem).unwrap_or(problem),
+            line: None,
+        }
     }
 }
 
-/// The possible name that is most like `name`: by edits, and by common beginning.
+/// Translates the message of a number's range check, or returns `None` for any other message.
+/// `faultline-setting` words it in English, because protocols use that crate and must not depend on texts.
+fn translated_range(problem: &str) -> Option<String> {
+    let (value, rule) = problem.strip_prefix("is ")?.split_once("; it must be ")?;
+    let whole = rule.contains("a whole number ");
+    let Some((before, range)) = rule.split_once(if whole { "a whole number " } else { "a number " }) else {
+        let (least, rest) = rule.strip_prefix("0, ")?.split_once(" or ")?;
+        let (most, because) = rest.split_once(": ")?;
+        return Some(text!("refusal.range-only", value, least, most, because));
+    };
+    if let Some(range) = range.strip_prefix("greater than ").filter(|_| before.is_empty()) {
+        let (least, most) = range.split_once(" and at most ")?;
+        return Some(text!("refusal.range-above", value, whole, least, most));
+    }
+    let (least, most) = range.strip_prefix("from ")?.split_once(" to ")?;
+    let or_zero = before == "0, or ";
+    (or_zero || before.is_empty()).then(|| text!("refusal.range", value, or_zero, whole, least, most))
+}
+
+/// Returns the candidate most similar to `name`, by Jaro-Winkler similarity.
 fn nearest<'a>(name: &str, possible: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     const LIKENESS_MIN: f64 = 0.7;
     // Comparing takes time by the product of the lengths.

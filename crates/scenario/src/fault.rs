@@ -1,8 +1,7 @@
-//! Faults as a scenario file or a user names them, before they meet a cluster.
+//! Faults as a scenario file or a user specifies them, before they are resolved against a cluster.
 //!
-//! A fault names nodes, zones or roles. Every cluster of a run gets the same
-//! script and picks what it has: a crash of `ring-1` does nothing to a cluster
-//! without such a node, and says so.
+//! A fault names nodes, zones or roles. Every cluster of a run gets the same schedule and applies the faults
+//! that match: a crash of `ring-1` has no effect on a cluster without that node, and the run reports this.
 
 use super::limits::*;
 use super::names::ring_node_number;
@@ -11,37 +10,37 @@ use faultline_setting::{Settings, above_zero, entries};
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// Which nodes: all that any of its parts names.
+/// Selects nodes: every node that matches any of the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Selector {
-    /// By zone name.
+    /// Selects the nodes in these zones.
     #[setting(range = entries(0, SELECTED_MAX, "names"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub zones: Vec<String>,
-    /// By region name.
+    /// Selects the nodes in these regions.
     #[setting(range = entries(0, SELECTED_MAX, "names"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub regions: Vec<String>,
-    /// By node name.
+    /// Selects the nodes with these names.
     #[setting(range = entries(0, SELECTED_MAX, "names"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub nodes: Vec<String>,
-    /// By role name (`mysql`, `ring-node`, …).
+    /// Selects the nodes with these roles (`mysql`, `ring-node`, …).
     #[setting(range = entries(0, SELECTED_MAX, "names"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub roles: Vec<String>,
-    /// By name of a part of a drawn design.
+    /// Selects the nodes of these parts of a drawn design.
     #[setting(range = entries(0, SELECTED_MAX, "names"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub parts: Vec<String>,
-    /// Everything.
+    /// Selects every node.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub all: bool,
 }
 
-/// The description of a selector names at most so many zones, parts and nodes.
+/// Maximum number of zones, parts and nodes that a selector's description lists.
 const NAMED_MAX: usize = 3;
 
 impl Selector {
@@ -62,7 +61,7 @@ impl Selector {
         !self.all && lists.into_iter().all(Vec::is_empty)
     }
 
-    /// In words: `zone a`, `r3 and r4`, `everything`.
+    /// Returns a description of the selected nodes, such as `zone a`, `r3 and r4` or `everything`.
     pub fn describe(&self) -> String {
         if self.all {
             return text!("said.fault.everything").to_string();
@@ -87,9 +86,9 @@ impl Selector {
     }
 }
 
-/// Something that an operator has done to a shard or to a node of a ring, and that is then over.
+/// An administrative operation on a shard or a ring node, which ends by itself when it completes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Undertaking {
+pub enum AdminOperation {
     Move,
     SchemaChange,
     Restore,
@@ -98,50 +97,55 @@ pub enum Undertaking {
     Replace,
 }
 
-impl Undertaking {
-    /// Whether it is done to a node of a ring, not to a shard.
+#[doc(hidden)]
+pub use self::AdminOperation as Undertaking;
+
+impl AdminOperation {
+    /// Returns whether the operation targets a ring node rather than a shard.
     pub fn is_of_ring(self) -> bool {
-        matches!(self, Undertaking::Join | Undertaking::Leave | Undertaking::Replace)
+        matches!(self, AdminOperation::Join | AdminOperation::Leave | AdminOperation::Replace)
     }
 }
 
-/// What a fault does.
+/// The kind and parameters of a fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum FaultSpec {
-    /// The machine dies and is silent. It loses its memory and all that it had not synced or sent; it starts again when lifted.
+    /// The machine dies and is silent. It loses its memory and all data that it had not synced or sent; it restarts
+    /// when the fault is lifted.
     Crash {
         nodes: Selector,
-        /// Whether it comes back with an empty disk.
+        /// Whether the machine comes back with an empty disk.
         #[serde(default)]
         disk_lost: bool,
     },
-    /// The process dies and its machine lives: connections are reset and refused at once, and what it had written stays.
-    /// It starts again when lifted.
+    /// The process dies, but its machine keeps running: connections are reset and refused at once, and written data is
+    /// kept. The process restarts when the fault is lifted.
     Kill { nodes: Selector },
     /// The process is killed and started again at once; it is back after its `start_ms`.
     Restart { nodes: Selector },
-    /// Stands still; resumes when lifted.
+    /// The process is frozen; it resumes when the fault is lifted.
     Pause { nodes: Selector },
-    /// Service times `factor` times as long.
+    /// Work on the machine's cores takes `factor` times as long.
     SlowMachine {
         nodes: Selector,
         #[setting(range = SLOWNESS)]
         factor: f64,
     },
-    /// Disk times `factor` times as long.
+    /// Disk operations take `factor` times as long.
     SlowDisk {
         nodes: Selector,
         #[setting(range = SLOWNESS)]
         factor: f64,
     },
-    /// Nothing passes between groups. Nodes in no group reach everybody. As the last group, `all` is everything else.
+    /// No message passes between the groups of nodes. Nodes in no group reach every node. As the last group,
+    /// `all` means all other nodes.
     Partition {
         #[setting(range = entries(2, 16, "groups"))]
         groups: Vec<Selector>,
     },
-    /// Nothing passes from one set to the other; the way back stays open.
+    /// No message passes from one set of nodes to the other; the opposite direction stays open.
     OneWayCut { from: Selector, to: Selector },
     /// Each message is lost with `probability`.
     Loss {
@@ -152,7 +156,7 @@ pub enum FaultSpec {
         #[setting(range = SHARE)]
         probability: f64,
     },
-    /// Each message takes longer.
+    /// Each message is delayed by `extra`.
     Delay {
         #[serde(default = "Selector::all")]
         from: Selector,
@@ -175,7 +179,7 @@ pub enum FaultSpec {
         #[setting(range = -SPAN_MS_MAX..=SPAN_MS_MAX)]
         offset_ms: f64,
     },
-    /// Clients send `factor` times as much.
+    /// Clients send `factor` times as many requests.
     LoadSpike {
         #[setting(range = 0.0..=100.0)]
         factor: f64,
@@ -185,94 +189,99 @@ pub enum FaultSpec {
         #[setting(range = SHARE)]
         share: f64,
     },
-    /// The part of a shard from a place on moves to a shard that stands by; lifted, it is given up if it is not done.
+    /// Splits a shard: the keys from `at` onward move to a spare shard. Lifting the fault cancels an
+    /// unfinished split.
     Split {
         /// The shard's number, from 1.
         #[setting(range = SHARD)]
         shard: u16,
-        /// Where the names begin that move, such as G or K5; in a cluster sharded by hash, the first digits of the hash, such as 80.
+        /// The first key name that moves, such as G or K5; in a cluster sharded by hash, the first digits of
+        /// the hash, such as 80.
         at: String,
     },
-    /// All that a shard has moves to a neighbour; lifted, it is given up if it is not done.
+    /// Moves all keys of a shard to a neighbouring shard. Lifting the fault cancels an unfinished merge.
     Merge {
         /// The shard's number, from 1.
         #[setting(range = SHARD)]
         shard: u16,
-        /// The neighbour's number.
+        /// The number of the neighbouring shard that receives the keys.
         #[setting(range = SHARD)]
         into: u16,
     },
-    /// The schema of a shard's table changes; lifted, it is given up if it is not done.
+    /// Changes the schema of a shard's table. Lifting the fault cancels an unfinished change.
     SchemaChange {
         /// The shard's number, from 1.
         #[setting(range = SHARD)]
         shard: u16,
     },
-    /// A shard is restored from its backups; lifted, it is given up if it has not begun.
+    /// Restores a shard from its backups. Lifting the fault cancels a restore that has not begun.
     Restore {
         /// The shard's number, from 1.
         #[setting(range = SHARD)]
         shard: u16,
-        /// As it was so long before; without it, as the newest backup has it.
+        /// Restores the state from this long ago; without it, the state of the newest backup.
         #[setting(range = 0.0..=DURATION_MS_MAX)]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         back_ms: Option<f64>,
     },
-    /// This share of the views or writes makes no sense to the workers that are to process it.
+    /// This share of the views or writes are poison messages, which the workers cannot process.
     Poison {
         #[setting(range = SHARE)]
         share: f64,
     },
-    /// A version of the workers goes out that leaves the views of one kind of device out; lifted, one that does not.
+    /// Deploys a faulty version of the workers that skips the views of one kind of device. Lifting the fault
+    /// deploys a correct version.
     CountingBug {
-        /// Its number, from 0.
+        /// The kind of device whose views are skipped, from 0.
         #[setting(range = 0..=3)]
         device: u8,
     },
     /// Workers count everything again from the views in the object store.
     Recount {},
-    /// All partitions of the log are dealt out to workers anew.
+    /// All partitions of the log are reassigned to the workers.
     Rebalance {},
-    /// So many workers run from now on, the first ones; lifted, as many as in the beginning.
+    /// Changes the number of running workers; the first ones run. Lifting the fault restores the original
+    /// number.
     ScaleWorkers {
-        /// At least 1; more than `workers.nodes` are there if `workers.spares` stand by.
+        /// The number of workers that run: at least 1, and at most `workers.nodes` plus `workers.spares`.
         #[setting(range = SERVICE_NODES)]
         workers: u32,
     },
-    /// Workers write rows with a field more; readers learn of it later, one after the other.
+    /// Workers start to write rows with an extra field; the readers are upgraded later, one after the other.
     AddField {
         /// How much later the first reader gets its new version.
         #[setting(default = 10_000.0, range = SPAN_MS)]
         #[serde(default = "FaultSpec::default_readers_after_ms")]
         readers_after_ms: f64,
     },
-    /// A channel gets another name.
+    /// A video channel is renamed.
     Rename {
-        /// From 0; there are as many as a twentieth of the videos.
+        /// The channel's number, from 0; there is one channel for every twenty videos.
         #[setting(range = 0..=KEYS_MAX)]
         channel: u32,
     },
-    /// A node joins a ring that it is no part of; lifted, it is given up if reads do not go to it yet.
+    /// A new node joins a ring. Lifting the fault cancels the join if the node does not serve reads yet.
     Join {
-        /// By name; see `spares`.
+        /// The name of the joining node; see `spares`.
         node: String,
     },
-    /// A node leaves its ring; lifted, it is given up if reads do not go to others yet.
+    /// A node leaves its ring. Lifting the fault cancels this if its reads have not moved to other nodes yet.
     Leave {
-        /// By name.
+        /// The name of the leaving node.
         node: String,
     },
-    /// A node takes the place of one that is believed dead; lifted, it is given up as a join is.
+    /// A node replaces a ring node that is believed dead. Lifting the fault cancels this if the new node does
+    /// not serve reads yet.
     Replace {
-        /// The dead one, by name.
+        /// The name of the dead node.
         node: String,
-        /// Who takes its place, by name; see `spares`.
+        /// The name of the replacement node; see `spares`.
         by: String,
     },
-    /// A person makes a server the primary of its shard, and points everybody to it: for a database without a configuration
-    /// service. A Raft leader hands its role to that server.
+    /// An operator promotes a server to primary of its shard and redirects all callers to it, in a database without a
+    /// configuration service. A Raft leader hands its role to that server.
     Promote {
-        /// By name.
+        /// The name of the server to promote.
         node: String,
     },
     /// The configuration service, or a Raft leader, moves the role of the primary to a replica, without losing a write.
@@ -305,16 +314,16 @@ pub enum FaultSpec {
         #[setting(range = 0.01..=100.0)]
         rate: f64,
     },
-    /// The election timers of Raft servers run out now, so they stand for election.
+    /// The election timers of the Raft servers expire now, so these servers start an election.
     ElectionTimeout { nodes: Selector },
-    /// An operator takes a server of a Raft shard out of the voters; lifted, it is added again.
+    /// An operator removes a server from the voters of a Raft shard. Lifting the fault adds the server again.
     RemoveVoter {
-        /// By name.
+        /// The name of the server to remove.
         node: String,
     },
 }
 
-/// The selectors of a fault, to be read (`iter`) or changed (`iter_mut`).
+/// Collects the node selectors of a fault, by shared (`iter`) or mutable (`iter_mut`) reference.
 macro_rules! selectors {
     ($fault:expr, $iter:ident) => {
         match $fault {
@@ -359,7 +368,7 @@ macro_rules! selectors {
 }
 
 impl FaultSpec {
-    /// In plain words, as bands and captions show it.
+    /// Returns a plain-language description of the fault, for timelines and captions.
     pub fn describe(&self) -> String {
         match self {
             FaultSpec::Crash { nodes, disk_lost } => {
@@ -444,7 +453,7 @@ impl FaultSpec {
         }
     }
 
-    /// Its name in scenario files.
+    /// Returns the fault's name in scenario files.
     pub fn name(&self) -> &'static str {
         match self {
             FaultSpec::Crash { .. } => "crash",
@@ -486,7 +495,7 @@ impl FaultSpec {
         }
     }
 
-    /// Whether it is over as soon as it has begun.
+    /// Returns whether the fault is instantaneous, and so has no duration.
     pub fn is_instant(&self) -> bool {
         matches!(
             self,
@@ -501,17 +510,18 @@ impl FaultSpec {
         )
     }
 
-    /// What an operator asks for that is over when it is done, and of which shard or ring node (from 1).
-    pub fn operation(&self) -> Option<(Undertaking, u16)> {
+    /// Returns the administrative operation that the fault starts, with the number (from 1) of its shard or
+    /// ring node. `None` for all other faults.
+    pub fn operation(&self) -> Option<(AdminOperation, u16)> {
         match self {
             FaultSpec::Split { shard, .. } | FaultSpec::Merge { shard, .. } => {
-                Some((Undertaking::Move, *shard))
+                Some((AdminOperation::Move, *shard))
             }
-            FaultSpec::SchemaChange { shard } => Some((Undertaking::SchemaChange, *shard)),
-            FaultSpec::Restore { shard, .. } => Some((Undertaking::Restore, *shard)),
-            FaultSpec::Join { node } => Some((Undertaking::Join, numbered(node))),
-            FaultSpec::Leave { node } => Some((Undertaking::Leave, numbered(node))),
-            FaultSpec::Replace { by, .. } => Some((Undertaking::Replace, numbered(by))),
+            FaultSpec::SchemaChange { shard } => Some((AdminOperation::SchemaChange, *shard)),
+            FaultSpec::Restore { shard, .. } => Some((AdminOperation::Restore, *shard)),
+            FaultSpec::Join { node } => Some((AdminOperation::Join, numbered(node))),
+            FaultSpec::Leave { node } => Some((AdminOperation::Leave, numbered(node))),
+            FaultSpec::Replace { by, .. } => Some((AdminOperation::Replace, numbered(by))),
             FaultSpec::Crash { .. }
             | FaultSpec::Kill { .. }
             | FaultSpec::Restart { .. }
@@ -544,13 +554,13 @@ impl FaultSpec {
         }
     }
 
-    /// Whether it names a zone or a region.
+    /// Returns whether the fault names a zone or a region.
     #[doc(hidden)]
     pub fn names_places(&self) -> bool {
         self.selectors().iter().any(|nodes| !nodes.zones.is_empty() || !nodes.regions.is_empty())
     }
 
-    /// Every set of nodes that it names.
+    /// Returns all node selectors of the fault.
     pub fn selectors(&self) -> Vec<&Selector> {
         selectors!(self, iter)
     }
@@ -560,7 +570,8 @@ impl FaultSpec {
         selectors!(self, iter_mut)
     }
 
-    /// Leaves out all nodes that are not among these names and roles; false if nobody is left where somebody was.
+    /// Removes the nodes and roles that are not in `names` and `roles` from the fault's selectors. Returns
+    /// false if a selector ends up empty.
     pub fn retain_nodes(&mut self, names: &[String], roles: &[&str]) -> bool {
         self.selectors_mut().into_iter().all(|selector| {
             selector.nodes.retain(|node| names.contains(node));
@@ -574,7 +585,7 @@ fn numbered(node: &str) -> u16 {
     ring_node_number(node).and_then(|number| u16::try_from(number).ok()).unwrap_or(0)
 }
 
-/// A fault of messages, with the way on which it meets them.
+/// Adds the affected senders and receivers to the description of a message fault.
 fn on_way(fault: String, from: &Selector, to: &Selector) -> String {
     match (from.all, to.all) {
         (true, true) => fault,
@@ -590,19 +601,19 @@ fn percent(probability: f64) -> f64 {
     (probability * 1000.0).round() / 10.0
 }
 
-/// A fault with its time, as the scenario schedules it.
+/// A fault with its start time and duration, as the scenario schedules it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ScheduledFault {
-    /// Milliseconds from the start of the run.
+    /// When the fault begins, in milliseconds from the start of the run.
     #[setting(required, range = 0.0..=DURATION_MS_MAX)]
     pub at_ms: f64,
-    /// How long it lasts; without it, to the end of the run.
+    /// How long the fault lasts; without it, until the end of the run.
     #[setting(range = above_zero(DURATION_MS_MAX))]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub for_ms: Option<f64>,
-    /// What it does.
+    /// The fault to inject.
     #[setting(required)]
     #[serde(rename = "do")]
     pub fault: FaultSpec,

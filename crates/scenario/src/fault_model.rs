@@ -29,7 +29,7 @@ use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// Faults of one schedule, at most.
+/// Upper limit on the number of faults in one schedule.
 pub const FAULTS_MAX: u32 = 8;
 /// The longest fault that a model can allow: ten minutes.
 pub const LONGEST_MS_MAX: f64 = 600_000.0;
@@ -55,7 +55,7 @@ use Kind::*;
 impl Kind {
     pub const ALL: [Kind; 10] = [Crash, Kill, Pause, Cut, OneWayCut, Loss, Slow, Clock, Spike, DiskLost];
 
-    /// None for a fault that no model has, such as the work of an operator.
+    /// Returns the kind of a fault; `None` if no fault model covers the fault, as for operator actions.
     pub fn of(fault: &FaultSpec) -> Option<Kind> {
         Some(match fault {
             FaultSpec::Crash { disk_lost: false, .. } => Crash,
@@ -72,12 +72,12 @@ impl Kind {
         })
     }
 
-    /// Whether it acts on the network between two sides.
+    /// Returns whether faults of this kind act on the network between two sets of nodes.
     pub fn has_sides(self) -> bool {
         matches!(self, Cut | OneWayCut | Loss)
     }
 
-    /// In the plural: `crashes`.
+    /// Returns the fault kind's display name in the plural, such as `crashes`.
     pub fn describe(self) -> &'static str {
         match self {
             Crash => text!("model.kind.crash"),
@@ -94,20 +94,21 @@ impl Kind {
     }
 }
 
-/// What may happen. A file has these fields, or the name of a ready-made model.
+/// The faults that a search may inject. A file gives either these fields or the name of a built-in model.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self", deny_unknown_fields, default)]
 pub struct FaultModel {
     pub kinds: Vec<Kind>,
-    /// Faults that last at the same moment, at most.
+    /// Maximum number of simultaneous faults.
     pub at_a_time: u32,
-    /// Faults of a schedule, at most.
+    /// Maximum number of faults in one schedule.
     pub in_all: u32,
     /// Whether every fault hits a whole zone.
     pub zones: bool,
     /// Parts, roles or nodes that faults may hit; all, if the list is empty.
     pub only: Vec<String>,
-    /// Parts, roles or nodes that no fault is aimed at. They can still stand on the other side of a cut.
+    /// Parts, roles or nodes that no fault targets. They can still be on the other side of a network
+    /// partition.
     pub spare: Vec<String>,
     pub shortest_ms: f64,
     pub longest_ms: f64,
@@ -129,7 +130,7 @@ impl Default for FaultModel {
 }
 
 impl FaultModel {
-    /// The ready-made models, each with its name and its title. The first is the default.
+    /// Returns the built-in fault models, each with its name and title. The first is the default.
     pub fn ready_made() -> [(&'static str, &'static str, FaultModel); 8] {
         let of = |kinds: &[Kind], at_a_time, in_all| FaultModel {
             kinds: kinds.to_vec(),
@@ -149,7 +150,7 @@ impl FaultModel {
         ]
     }
 
-    /// A ready-made model. `one-machine` is short for `one-machine-at-a-time`.
+    /// Returns the built-in fault model with this name. `one-machine` is short for `one-machine-at-a-time`.
     pub fn named(name: &str) -> Result<FaultModel, String> {
         let all = FaultModel::ready_made();
         let found = all.iter().find(|(own, ..)| *own == name || own.strip_suffix("-at-a-time") == Some(name));
@@ -159,13 +160,13 @@ impl FaultModel {
         })
     }
 
-    /// A model of the kinds in a list such as `crash,cut`, with the default's numbers.
+    /// Parses a list of fault kinds such as `crash,cut` into a model with the default limits.
     pub fn of_kinds(list: &str) -> Result<FaultModel, String> {
         let kinds = read(&list.split(',').map(str::trim).collect()).map_err(|error| error.message)?;
         Ok(FaultModel { kinds, ..FaultModel::default() })
     }
 
-    /// Says what is wrong with its numbers. Names are checked when the model meets a design.
+    /// Validates the model's counts and durations. Names are checked later, against a design.
     pub fn check(&self) -> Result<(), String> {
         if self.kinds.is_empty() {
             return Err(text!("model.no-kinds").to_string());
@@ -187,7 +188,7 @@ impl FaultModel {
         Ok(())
     }
 
-    /// All that it allows, in sentences.
+    /// Returns sentences that describe the faults which the model allows.
     pub fn describe(&self) -> String {
         let kinds: Vec<&str> = self.kinds.iter().map(|kind| kind.describe()).collect();
         let mut said = vec![text!(
@@ -206,7 +207,8 @@ impl FaultModel {
     }
 }
 
-/// Names of parts, nodes and roles. A role that stands for a kind of part is called as on the board.
+/// Joins names of parts, nodes and roles for display. A role that stands for a kind of part gets that kind's
+/// title on the board.
 fn in_words(list: &[String]) -> String {
     let untitled = [names::CLIENT, names::COLLECTOR, names::READER, names::OBJECT_STORE, names::INDEX_NODE];
     let title = |name: &str| {

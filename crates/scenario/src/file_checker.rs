@@ -1,18 +1,19 @@
-//! Checks that challenges, incidents and interview questions share. Each format has its own rules, and states them with these.
+//! Validation helpers shared by the file formats of challenges, incidents and interview questions.
 //!
-//! A field is named by its path, such as `goals[2].figure`; a remark may follow after a space. Every error has the field's line.
+//! A field is identified by its path, such as `goals[2].figure`; a remark may follow after a space. Every
+//! error carries the field's line number.
 
 use super::document::{Step, line_of, parse_tree, read};
 use super::error::{ScenarioError, UnknownName};
 use serde_json::Value;
 
-/// The outcome of one check.
+/// The result of one validation check.
 pub type Checked = Result<(), ScenarioError>;
 
 /// A JSON file that is being checked.
 pub struct FileChecker<'a> {
     pub text: &'a str,
-    /// Null if the text is not JSON, which [`read_file`](super::parse::read_file) reports.
+    /// The parsed file; null if the text is not JSON, which [`read_file`](super::parse::read_file) reports.
     pub tree: Value,
 }
 
@@ -21,24 +22,25 @@ impl<'a> FileChecker<'a> {
         FileChecker { text, tree: parse_tree(text.trim_start_matches('\u{feff}')).unwrap_or_default() }
     }
 
-    /// The line of a field, from 1. A missing field has the line of the value that should hold it.
+    /// Returns the line (from 1) of a field. For a missing field, returns the line of the enclosing value.
     pub fn line(&self, field: &str) -> usize {
         line_of(self.text.trim_start_matches('\u{feff}'), &steps_of(field))
     }
 
-    /// Fails with a problem, whose words continue the field's name.
+    /// Returns an error for a field. `problem` is worded to follow the field's path.
     pub fn wrong<T>(&self, field: &str, problem: impl Into<String>) -> Result<T, ScenarioError> {
         let line = Some(self.line(field));
         Err(ScenarioError::WrongField { field: field.to_string(), problem: problem.into(), line })
     }
 
-    /// Fails with a name that is not among the possible ones.
+    /// Returns an error for a name that is not among the `possible` names.
     pub fn unknown(&self, field: &str, what: &'static str, name: &str, possible: Vec<String>) -> Checked {
         let unknown = Box::new(UnknownName::new(what, name, possible));
         Err(ScenarioError::UnknownName { field: field.to_string(), unknown, line: Some(self.line(field)) })
     }
 
-    /// Refuses another version. Check this before reading the file: another version has other fields.
+    /// Rejects an unsupported format version. Call this before deserializing, because other versions have
+    /// other fields.
     pub fn version(&self, supported: u32) -> Checked {
         let found = &self.tree["version"];
         if found.is_number() && read(found) != Ok(supported) {
@@ -47,7 +49,7 @@ impl<'a> FileChecker<'a> {
         Ok(())
     }
 
-    /// Requires a name that can stand in an address.
+    /// Requires a name that is safe in a URL: lower-case words joined by hyphens, at most 64 bytes.
     pub fn name(&self, field: &str, name: &str) -> Checked {
         let is_word = |word: &str| {
             !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit())

@@ -1,4 +1,5 @@
-//! Where each kind of data goes in a design: who is asked for it, which store has the last word on it, and who has derived copies.
+//! Data flow through a design: for each kind of data, the parts that requests pass, the source of truth, and
+//! the derived copies.
 
 use crate::design::{Content, Design, Wire};
 use crate::kind::Kind;
@@ -9,7 +10,8 @@ use faultline_workload::program::{Instruction, Verb};
 use std::collections::BTreeSet;
 
 impl Design {
-    /// The names of its kinds of data: those of the workload, unless it has divided the rows itself.
+    /// Returns the names of the design's kinds of data: its implicit per-store kinds if it has any, or else
+    /// the workload's.
     pub fn kinds<'d>(&'d self, workload: &'d WorkloadSection) -> impl Iterator<Item = &'d str> + Clone {
         self.own_kinds
             .iter()
@@ -17,24 +19,27 @@ impl Design {
             .chain(workload.kinds_of_data().filter(|_| self.own_kinds.is_empty()))
     }
 
-    /// The share of the rows that each of its [own kinds](Design::own_kinds) has.
+    /// Returns the share of the rows in each of the design's [implicit kinds of data](Design::own_kinds).
     #[doc(hidden)]
     pub fn own_shares(&self) -> &[f64] {
         &self.own_shares
     }
 
-    /// Whether it has divided the rows among its stores itself.
+    /// Returns whether the design divides the rows among its stores automatically, because no wire says which
+    /// kind of data it carries.
     pub fn has_own_kinds(&self) -> bool {
         !self.own_kinds.is_empty()
     }
 
-    /// The kinds into which it has divided the rows itself; empty if it uses those of the workload.
+    /// Returns the design's implicit kinds of data, one per store; empty if the design uses the workload's
+    /// kinds.
     #[doc(hidden)]
     pub fn own_kinds(&self) -> &[String] {
         &self.own_kinds
     }
 
-    /// One without a name for all that no wire names, and then those that wires name.
+    /// Returns the names of the kinds of data that wires are restricted to, preceded by an empty name that
+    /// stands for all other data.
     #[doc(hidden)]
     pub fn named_kinds(&self) -> impl Iterator<Item = &str> {
         let named: Vec<&str> = self.wires.iter().flat_map(Wire::data).map(String::as_str).collect();
@@ -43,20 +48,20 @@ impl Design {
             .chain(named.iter().enumerate().filter(is_first).map(|(_, data)| *data).collect::<Vec<_>>())
     }
 
-    /// A part, and all that some wires lead to from it.
+    /// Returns `part` and all parts reachable from it over the wires that `follows` accepts.
     pub(super) fn reach(&self, part: usize, follows: impl Fn(&Wire) -> bool) -> BTreeSet<usize> {
         closure([part], |part| {
             self.called_by(part).filter(|wire| follows(wire)).map(|wire| wire.to).collect()
         })
     }
 
-    /// The parts that users' requests and the events of those can get to.
+    /// Returns the parts that users' requests, or events caused by those requests, can reach.
     pub fn reached(&self) -> BTreeSet<usize> {
         if self.service().is_some() {
-            // Its shape is fixed, and its wires have no meanings.
+            // A counting service has a fixed topology, and its wires have no meanings.
             return (0..self.parts.len()).collect();
         }
-        // Nothing is passed on of a row that is removed from a cache, or that was made of another write.
+        // Invalidations and derived writes are not propagated further.
         let ends = |wire: &Wire| {
             wire.meaning == Meaning::Invalidates
                 || matches!(wire.meaning, Meaning::Replicates | Meaning::Derives | Meaning::Consults)
@@ -73,7 +78,8 @@ impl Design {
         passed.iter().flat_map(|part| self.called_by(*part).map(|wire| wire.to).chain([*part])).collect()
     }
 
-    /// The parts that a message of a log or a queue can reach, through any number of workers, services and further channels.
+    /// Returns the parts that a message in a log or queue can reach, through any number of workers, services
+    /// and further channels.
     pub fn downstream_of(&self, channel: usize) -> BTreeSet<usize> {
         let further = |part: usize| {
             let called = self.called_by(part).filter(|wire| wire.meaning != Meaning::Reads);
@@ -82,10 +88,11 @@ impl Design {
         closure([channel], further)
     }
 
-    /// Whether a kind of data goes along a wire.
+    /// Returns whether a wire carries a kind of data.
     pub fn carries(&self, wire: &Wire, data: &str) -> bool {
         let names_it = |wire: &Wire| wire.data.iter().any(|named| named == data);
-        // What a cache or an event log is for says nothing of where the data is.
+        // Only routes claim a kind of data. Naming it on a wire to a cache or log does not take it from other
+        // wires.
         let is_elsewhere = || {
             self.is_route(wire)
                 && self.called_by(wire.from).any(|other| self.is_route(other) && names_it(other))
@@ -93,14 +100,15 @@ impl Design {
         names_it(wire) || wire.data.is_empty() && !is_elsewhere()
     }
 
-    /// Those that a part asks for a kind of data, in the order of its wires.
+    /// Returns the parts to which a part routes requests for a kind of data, in wire order.
     pub fn asked_for<'d>(&'d self, part: usize, data: &'d str) -> impl Iterator<Item = usize> + 'd {
         self.called_by(part)
             .filter(move |wire| self.is_route(wire) && self.carries(wire, data))
             .map(|wire| wire.to)
     }
 
-    /// The stores that a part asks for a kind of data, itself or through others; or the part, if it is one.
+    /// Returns the stores that a part reaches for a kind of data, directly or indirectly. Includes the part
+    /// itself if it is a store.
     pub(super) fn stores_behind(&self, part: usize, data: &str) -> Vec<usize> {
         closure([part], |part| self.asked_for(part, data).collect())
             .into_iter()
@@ -108,7 +116,8 @@ impl Design {
             .collect()
     }
 
-    /// Whether a service has an index that others fill, and nowhere to bring a write. Every read that it gets is a search.
+    /// Returns whether a service only searches an index that others fill, and has nowhere to send writes.
+    /// Every read that such a service gets is a search.
     pub fn only_searches(&self, service: usize) -> bool {
         let is_for_reads =
             |wire: &Wire| matches!(wire.meaning, Meaning::Searches | Meaning::Consults | Meaning::Counts);
@@ -121,8 +130,8 @@ impl Design {
         !ends.is_empty() && ends.into_iter().all(|end| self.only_searches(end))
     }
 
-    /// Whether requests add to rows of a kind in a store that cannot add. A service then reads the row and writes the sum, so
-    /// that additions can overwrite each other.
+    /// Returns whether requests increment a kind of data in a store without atomic increments. A service then
+    /// does a read-modify-write, so concurrent increments can be lost.
     pub fn adds_by_overwriting(&self, data: &str, workload: &WorkloadSection) -> bool {
         let overwrites = |store: usize| match &self.parts[store].content {
             Content::Ring(ring) => ring.versions == VersionsMode::LastWriteWins,
@@ -138,8 +147,8 @@ impl Design {
 
     // The source of truth.
 
-    /// The part that has the last word on what is in the rows of a design, if there is one for all of them; else on the first
-    /// kind of data.
+    /// Returns the design's source of truth. If kinds of data have different sources, returns that of the
+    /// first kind.
     pub fn record(&self) -> Option<usize> {
         if self.service().is_some() {
             return (0..self.parts.len()).find(|part| self.is_store(*part));
@@ -147,15 +156,16 @@ impl Design {
         self.named_kinds().find_map(|data| self.record_of(data))
     }
 
-    /// The part that has the last word on what is in rows of a kind: the store that is asked first. A service writes to
-    /// further ones, but reads from this one.
+    /// Returns the source of truth for a kind of data: the first store that requests reach. A service may
+    /// also write to other stores, but reads from this one.
     pub fn record_of(&self, data: &str) -> Option<usize> {
         self.parts_of(Kind::Users)
             .flat_map(|users| self.asked_first(users, data))
             .find(|part| self.is_store(*part) && !self.is_read_model(*part))
     }
 
-    /// Where the ways end on which a part is answered: at the first store of each, or at a service, a log or a queue that has none.
+    /// Returns the parts at which the request paths from `part` end: the first store on each path, or a
+    /// service, log or queue without a store.
     pub fn asked_first(&self, part: usize, data: &str) -> BTreeSet<usize> {
         let is_end = |part: &usize| {
             let kind = self.kind_of(*part);
@@ -165,7 +175,7 @@ impl Design {
         closure([part], |part| self.asked_next(part, data)).into_iter().filter(is_end).collect()
     }
 
-    /// The next parts on those ways.
+    /// Returns the next hops on the request paths from a part to its first stores.
     pub(super) fn asked_next(&self, part: usize, data: &str) -> Vec<usize> {
         let wire = |to: usize| self.called_by(part).find(|wire| wire.to == to);
         let answers_some = |to: &usize| {
@@ -186,7 +196,8 @@ impl Design {
         }
     }
 
-    /// Those that can answer what a part asks of a kind of data. What goes through a log or a queue is where its workers write it.
+    /// Returns the parts that can answer a part's requests for a kind of data. Data published to a log or
+    /// queue is found where its workers write it.
     fn answering(&self, part: usize, data: &str) -> Vec<usize> {
         let asked: Vec<usize> = self.asked_for(part, data).collect();
         let channel = self.published_to(part, data);
@@ -201,13 +212,13 @@ impl Design {
         if both.is_empty() { written } else { both }
     }
 
-    /// Whether a store repeats the writes of another one, and sends none back.
+    /// Returns whether a store replicates the writes of another store and sends none back.
     pub(super) fn is_follower(&self, store: usize, data: &str) -> bool {
         let repeats = |wire: &Wire| wire.meaning == Meaning::Replicates && self.carries(wire, data);
         self.wires_to(store).any(|wire| repeats(wire) && !self.reach(store, repeats).contains(&wire.from))
     }
 
-    /// Whether two stores send each other their writes, or one gets the writes of the other.
+    /// Returns whether two stores hold the same data: one replicates to the other, or one is a read model.
     pub fn are_peers(&self, one: usize, other: usize) -> bool {
         let leads = |from: usize, to: usize| {
             self.reach(from, |wire| wire.meaning == Meaning::Replicates).contains(&to)
@@ -215,8 +226,8 @@ impl Design {
         leads(one, other) || leads(other, one) || self.is_read_model(one) || self.is_read_model(other)
     }
 
-    /// The sources of truth of a kind of data: the first stores that users' writes reach. There are several where primaries
-    /// replicate to each other. A follower that only answers reads is none.
+    /// Returns the sources of truth for a kind of data: the first stores that users' writes reach. There are
+    /// several if primaries replicate to each other. Read-only followers are excluded.
     pub fn sources_of(&self, data: &str) -> Vec<usize> {
         let users = || self.parts_of(Kind::Users);
         let (first, written) =
@@ -226,7 +237,8 @@ impl Design {
         if sources.is_empty() { Vec::from_iter(self.record_of(data)) } else { Vec::from_iter(sources) }
     }
 
-    /// Whether users can read rows of a kind in a store that a connector or workers fill with the writes of another one.
+    /// Returns whether users can read a kind of data from a store that a connector or workers fill with
+    /// another store's writes.
     pub fn is_replicated(&self, data: &str) -> bool {
         let first: BTreeSet<usize> =
             self.parts_of(Kind::Users).flat_map(|users| self.asked_first(users, data)).collect();
@@ -240,13 +252,14 @@ impl Design {
         })
     }
 
-    /// Whether rows of a kind are kept in a store. Checkers judge no others.
+    /// Returns whether a kind of data is kept in a store. The checkers ignore all other data.
     pub fn is_judged(&self, data: &str) -> bool {
         self.record_of(data).is_some() || self.has_audited_sums(data)
     }
 
-    /// Where the ways of a router end at different stores for a kind of data, and a wire further down one way names that kind, the
-    /// router sends it there. So a feed service gets the timelines that it reads, and the service beside it gets the rest.
+    /// Infers which kinds of data the wires of a router, such as a load balancer, carry. If its paths end at
+    /// different stores, and a later wire on one path names a kind, that kind takes that path. For example,
+    /// timelines go to the feed service that reads them, and other data to its sibling service.
     pub(super) fn route_named_data(&mut self) {
         let kinds = |wire: &Wire| -> Vec<String> {
             let is_plain = self.called_by(wire.from).all(|other| other.data.is_empty());
@@ -271,8 +284,8 @@ impl Design {
         self.wires.iter_mut().zip(named).for_each(|(wire, data)| wire.data = data);
     }
 
-    /// Where no wire names data and requests end at several stores, gives each of them a share of the rows. The shares are
-    /// equal, unless wires state them.
+    /// Divides the rows among the stores if requests end at several stores and no wire names a kind of data.
+    /// The shares are equal unless wires state them.
     pub(super) fn divide_data(&mut self) {
         if self.service().is_some()
             || self.wires.iter().any(|wire| !wire.data.is_empty() || wire.into.is_some())
@@ -325,7 +338,8 @@ impl Design {
 
     // Derived copies.
 
-    /// Whether a write, or an event that stands for a read, can go along a wire with its identity.
+    /// Returns whether a write (or an event that reports a read) is still the same write after it travels
+    /// along a wire, rather than a new derived one.
     pub fn passes_writes(&self, wire: &Wire) -> bool {
         match wire.meaning {
             _ if self.adds_up(wire.from) => false,
@@ -340,7 +354,7 @@ impl Design {
         }
     }
 
-    /// The wires along which each write of a kind of data has to reach a derived copy.
+    /// Returns the wires over which every write to a kind of data must reach a derived copy.
     pub fn copies_of<'d>(&'d self, data: &'d str) -> Vec<&'d Wire> {
         let sends = |wire: &&Wire| {
             self.carries(wire, data) && self.passes_writes(wire) && wire.meaning != Meaning::Caches
@@ -350,7 +364,7 @@ impl Design {
                 return self.routes(part, data, true);
             }
             let is_replaced = |wire: &Wire| wire.meaning.asks() && self.published_to(part, data).is_some();
-            // A write that was made of another one goes no further.
+            // A derived write is not propagated further.
             let wires = self.called_by(part).filter(sends).filter(|wire| {
                 !is_replaced(wire)
                     && !matches!(wire.meaning, Meaning::Derives | Meaning::Replicates | Meaning::Invalidates)
@@ -374,7 +388,7 @@ impl Design {
     }
 }
 
-/// Some parts, and all that can be reached from them.
+/// Returns the transitive closure of the parts in `first` under the successor function `further`.
 pub(super) fn closure(
     first: impl IntoIterator<Item = usize>,
     further: impl Fn(usize) -> Vec<usize>,

@@ -1,4 +1,5 @@
-//! Runs what can run of a drawing. A part or a wire that has no meaning is left out, and says why.
+//! Runs the valid subset of a drawing. Each part or wire that validation rejects is left out, with the
+//! reason.
 
 use crate::error::ScenarioError;
 use crate::kind::{Kind, kind_and_section};
@@ -7,18 +8,20 @@ use crate::schema::Scenario;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
-/// A part or a wire that is left out.
+/// A part or wire that is left out of the run because validation rejects it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Idle {
     pub cluster: usize,
-    /// The part, or the one that the wire leads from.
+    /// The key of the part that is left out of the run, or of the start of the wire that is left out.
     pub part: String,
-    /// Where the wire leads, if only that is left out.
+    /// The key of the part at the end of the wire that is left out of the run; `None` if a whole part is left
+    /// out.
     pub to: Option<String>,
     pub why: ScenarioError,
 }
 
-/// The scenario without all that has no meaning. The error is the first one, if a setting is wrong or no users would be left.
+/// Removes invalid parts and wires until the scenario validates, and returns the scenario with the list of
+/// removals. Returns the first error if a setting is wrong or no users would remain.
 pub fn without_idle(tree: &Value) -> Result<(Scenario, Vec<Idle>), ScenarioError> {
     let (mut tree, mut idle) = (tree.clone(), Vec::<Idle>::new());
     // Each round takes a part or a wire away.
@@ -38,12 +41,13 @@ pub fn without_idle(tree: &Value) -> Result<(Scenario, Vec<Idle>), ScenarioError
     }
 }
 
-/// The same of a text. An error names its line.
+/// Parses JSON text, and then removes invalid parts and wires as [`without_idle`] does. An error includes its
+/// line number.
 pub fn parse_without_idle(json: &str) -> Result<(Scenario, Vec<Idle>), ScenarioError> {
     without_idle(&tree_of(json)?.0).map_err(|error| parse(json).err().unwrap_or(error))
 }
 
-/// The groups of the workload that a part of users names, in any design.
+/// Returns the workload groups that any users part of any design names.
 #[doc(hidden)]
 pub fn named_groups(tree: &Value) -> BTreeSet<String> {
     let designs = tree["clusters"].as_array().into_iter().flatten();
@@ -51,7 +55,8 @@ pub fn named_groups(tree: &Value) -> BTreeSet<String> {
     parts.filter_map(|part| part["users"]["group"].as_str().map(str::to_string)).collect()
 }
 
-/// Takes a group out of the workload with its requests, which would otherwise be sent by the users who are left.
+/// Removes a group and its share of the request rate from the workload. The remaining users would otherwise
+/// send that load.
 fn withhold_load(tree: &mut Value, group: &str) -> Option<()> {
     let rate = tree["workload"]["rate_per_s"].as_f64()?;
     let groups = tree.pointer_mut("/workload/groups")?.as_object_mut().filter(|groups| groups.len() > 1)?;

@@ -1,8 +1,8 @@
 //! The scenario format as a JSON Schema (draft 2020-12), for editors and other programs.
 //!
-//! Fields, kinds, defaults and descriptions come from the types themselves, the ranges from what is
-//! written at their fields (`crates/setting/src`). What a schema cannot say (r at most n, shards that cover the
-//! alphabet, nodes that exist) is left to `validate`, and stands in the descriptions.
+//! Fields, variants, defaults and descriptions are derived from the types, and ranges from the `#[setting]`
+//! attributes (`crates/setting/src`). Constraints that a schema cannot express (r at most n, shards that
+//! cover the alphabet, nodes that exist) are checked by `validate` and mentioned in the descriptions.
 
 use super::schema::Scenario;
 use faultline_setting::{Content, Field, Settings, Shape, Type};
@@ -10,7 +10,7 @@ use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
-/// The schema of a scenario file.
+/// Returns the JSON Schema of a scenario file.
 pub fn json_schema() -> Value {
     let schema = SchemaSettings::draft2020_12().into_generator().into_root_schema_for::<Scenario>();
     let mut schema = schema.to_value();
@@ -33,7 +33,7 @@ pub fn json_schema() -> Value {
     schema
 }
 
-/// Of a type and all that it is made of, each once.
+/// Adds the allowed values of a type and of all its nested types to the JSON Schema, visiting each type once.
 fn add_ranges(schema: &mut Value, of: &Type, known: &mut BTreeSet<&'static str>) {
     match &of.shape {
         Shape::Optional(of) | Shape::List(of) => add_ranges(schema, of, known),
@@ -77,7 +77,8 @@ fn add(schema: &mut Value, holder: &str, name: &str, field: &Field) {
     }
 }
 
-/// One field's schema. An empty holder is the scenario itself; `FaultSpec/crash` a kind.
+/// Returns the schema of one field. `holder` names the enclosing type: empty for the scenario, or a variant
+/// such as `FaultSpec/crash`.
 fn property<'a>(schema: &'a mut Value, holder: &str, field: &str) -> Option<&'a mut Map<String, Value>> {
     let holder = match holder.split_once('/') {
         None if holder.is_empty() => schema,

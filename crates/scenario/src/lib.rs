@@ -1,19 +1,28 @@
-//! The scenario file: what a run starts from.
+//! The scenario file format: everything that a run starts from.
 //!
-//! [`schema`] is the format, with `design_schema`, `sql_schema`, `ring_schema`, `membership_schema` and `service_schema` for
-//! the clusters and `cost_schema` for money; [`design`] is what every cluster is made of, [`fault`] what can be done to a run. What is right for a setting
-//! stands at its field, [`limits`] has what several share. [`parse::parse`] reads a file and [`validate`]
-//! checks what settings have to do with each other; what is wrong is an [`error::ScenarioError`]. [`names`]
-//! says what the nodes are called that faults name, [`prices`] what machines cost, [`requests`] reads what requests are made of, and [`alike`] tells a design that runs otherwise from one that is only drawn otherwise.
-//! A [`script`] sends single requests. [`draft`] keeps what is drawn and does not run yet. [`meaning`] says what a wire does, and [`idle`] leaves out what has no meaning. [`file_checker`] checks the other JSON files, such as challenges.
+//! - [`schema`] defines the format; its sections are in the `*_schema.rs` files. A setting's range is
+//!   declared at its field, and [`limits`] holds the shared ranges.
+//! - [`parse::parse`] reads a file, and [`validate`] checks the constraints between settings. Both return an
+//!   [`error::ScenarioError`].
+//! - [`design`] is the normalized form of a cluster, [`meaning`] says what its wires do, and [`names`] names
+//!   its nodes.
+//! - [`fault`] defines faults, [`requests`] parses the steps of requests, [`script`] sends single requests,
+//!   and [`prices`] has the price sheets.
+//! - [`draft`] keeps drawings that cannot run yet, and [`idle`] removes their invalid parts. [`equivalence`]
+//!   decides whether an edit changes a run.
+//! - [`file_checker`] validates the other JSON files, such as challenges.
 
+mod active_parts;
 pub mod aggregation;
-pub mod alike;
+#[cfg(not(target_arch = "wasm32"))]
+mod choices;
 mod cost_schema;
 pub mod design;
 mod design_schema;
 pub mod document;
 pub mod draft;
+pub mod drawn_defaults;
+pub mod equivalence;
 pub mod error;
 pub mod fault;
 pub mod fault_model;
@@ -26,10 +35,8 @@ pub mod kind;
 pub mod limits;
 pub mod meaning;
 mod membership_schema;
-mod moved;
+mod migration;
 pub mod names;
-#[cfg(not(target_arch = "wasm32"))]
-mod offered;
 pub mod parse;
 mod parts_schema;
 mod pipelines;
@@ -45,22 +52,27 @@ mod service_schema;
 pub mod service_tables;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod settings;
-pub mod simplest;
-pub mod slip;
 mod sql_raft_schema;
 mod sql_schema;
 mod sql_transaction_schema;
 mod sql_upkeep_schema;
 #[cfg(not(target_arch = "wasm32"))]
-mod switch_parts;
+mod switch_groups;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod switches;
 pub mod systems;
 mod traffic_schema;
+pub mod typos;
 mod usual_meanings;
 pub mod validate;
-mod work;
 
 pub use error::ScenarioError;
 pub use parse::parse;
 pub use schema::Scenario;
+
+#[doc(hidden)]
+pub use drawn_defaults as simplest;
+#[doc(hidden)]
+pub use equivalence as alike;
+#[doc(hidden)]
+pub use typos as slip;

@@ -1,21 +1,25 @@
-//! What a wire does. Each has a usual meaning for the two parts that it joins, which depends on what else they are wired to.
+//! The meanings of wires. A wire's default meaning depends on the two parts that it joins, and on their other
+//! wires.
 //!
-//! **To add a meaning of a wire.** Its variant, and its place in `kind/table.rs`; `usual_meanings.rs` says when a plain wire takes it. `flow.rs` follows
-//! data along it, and `crates/cluster/src/building/front_settings.rs` or `consumer_settings.rs` tells the nodes. Test: `crates/report/tests/suite/architectures.rs`.
+//! **To add a meaning of a wire.** Add its variant, and list it in `kind/table.rs`; `usual_meanings.rs`
+//! decides when a plain wire takes it. `flow.rs` follows data along it, and
+//! `crates/cluster/src/building/front_settings.rs` or `consumer_settings.rs` configures the nodes. Test:
+//! `crates/report/tests/suite/architectures.rs`.
 
 use crate::kind::Kind;
 use faultline_setting::Settings;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// What a wire does.
+/// What a wire does between the two parts that it joins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 pub enum Meaning {
-    /// It asks the part for rows.
+    /// The caller sends its reads and writes to the called part.
     #[serde(rename = "ask")]
     Asks,
-    /// The same, and the part has data of its own, which no other store of the service gets.
+    /// The caller sends reads and writes to a part that has data of its own, which no other store of the
+    /// service gets.
     #[serde(rename = "own_data")]
     OwnData,
     /// A service asks another one to agree before each request, or workers ask a service or a store before they write.
@@ -27,16 +31,16 @@ pub enum Meaning {
     /// A service keeps its rows in a cache, and nowhere else.
     #[serde(rename = "store")]
     Stores,
-    /// A rate limit counts in a cache.
+    /// A rate limiter keeps its counters in a cache.
     #[serde(rename = "count")]
     Counts,
-    /// A cache brings writes to its store later.
+    /// A cache takes writes, and sends them to its store later (write-behind).
     #[serde(rename = "write_behind")]
     WritesBehind,
-    /// A log or a queue takes writes in place of the stores, and workers bring them there.
+    /// A log or a queue takes writes instead of the stores, and workers apply the writes to the stores later.
     #[serde(rename = "instead")]
     Instead,
-    /// The part is told of each write, after the stores have taken it.
+    /// The called part is notified of each write, after the stores have taken it.
     #[serde(rename = "notify")]
     Notifies,
     /// A service searches an index that others write to.
@@ -51,7 +55,7 @@ pub enum Meaning {
     /// Workers write the row of each event.
     #[serde(rename = "write")]
     Writes,
-    /// Workers write rows of their own for each event.
+    /// Workers write derived rows for each event.
     #[serde(rename = "derive")]
     Derives,
     /// The row of each event is removed from a cache or a CDN.
@@ -60,7 +64,7 @@ pub enum Meaning {
     /// A connector reads the binlog of a database, and sends each write on (change data capture).
     #[serde(rename = "capture")]
     Captures,
-    /// The same, to another store.
+    /// A connector reads the binlog of a database, and applies each write to another store.
     #[serde(rename = "replicate")]
     Replicates,
     /// A cache fetches the rows that it lacks from its store, and passes writes on to it.
@@ -69,10 +73,10 @@ pub enum Meaning {
     /// Workers drop an event that a cache has seen before.
     #[serde(rename = "deduplicate")]
     Deduplicates,
-    /// Workers send a follow-up event round a loop for a share of their events.
+    /// For a share of their events, workers send a follow-up event back to be processed.
     #[serde(rename = "requeue")]
     Requeues,
-    /// Workers that add events up keep the single events, and their checkpoints, in an object store.
+    /// Workers that aggregate events keep the raw events and their checkpoints in an object store.
     #[serde(rename = "archive")]
     Archives,
 }
@@ -83,18 +87,18 @@ pub enum Meaning {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Operations {
-    /// Only reads.
+    /// The wire carries only reads.
     Reads,
-    /// Only writes.
+    /// The wire carries only writes.
     Writes,
-    /// Reads and writes.
+    /// The wire carries reads and writes.
     Both,
 }
 
 impl Operations {
     pub const ALL: [Operations; 3] = [Operations::Both, Operations::Reads, Operations::Writes];
 
-    /// As files write it.
+    /// Returns the value of a wire's `on` field in scenario files.
     pub fn name(self) -> &'static str {
         match self {
             Operations::Reads => "reads",
@@ -103,7 +107,7 @@ impl Operations {
         }
     }
 
-    /// As the board writes it.
+    /// Returns the board's translated label for these operations.
     pub fn words(self) -> &'static str {
         match self {
             Operations::Reads => text!("wire.on.reads"),
@@ -114,7 +118,7 @@ impl Operations {
 }
 
 impl Meaning {
-    /// As files write it.
+    /// Returns the meaning's name in scenario files.
     pub fn name(self) -> &'static str {
         match self {
             Meaning::Asks => "ask",
@@ -141,7 +145,7 @@ impl Meaning {
         }
     }
 
-    /// What the board writes on a wire, and the sentence that explains it.
+    /// Returns the board's label for a wire with this meaning, and a sentence of help.
     pub fn words(self) -> (&'static str, &'static str) {
         match self {
             Meaning::Asks => (text!("wire.ask"), text!("wire.ask.help")),
@@ -168,7 +172,8 @@ impl Meaning {
         }
     }
 
-    /// The same for an arrow that begins at a kind of part. A log or a queue delivers what workers read.
+    /// Returns a wire's label and help, given the kind of part at the arrow's tail. An arrow from a log or
+    /// queue to workers is labelled as delivering rather than reading.
     pub fn words_from(self, tail: Option<Kind>) -> (&'static str, &'static str) {
         match self {
             Meaning::Reads if tail.is_some_and(Kind::is_channel) => {
@@ -178,7 +183,8 @@ impl Meaning {
         }
     }
 
-    /// Whether the part at its end gets the rows themselves, and may have the last word on them.
+    /// Returns whether the called part gets the requests for rows themselves, and so may be their source of
+    /// truth.
     pub fn asks(self) -> bool {
         matches!(
             self,
@@ -191,7 +197,8 @@ impl Meaning {
         )
     }
 
-    /// Whether a wire with this meaning from a kind of part can be only for reads or only for writes.
+    /// Returns whether a wire with this meaning, from this kind of part, can be restricted to reads or to
+    /// writes.
     pub fn takes_operations(self, from: Kind) -> bool {
         match self {
             Meaning::Asks => true,
@@ -200,14 +207,15 @@ impl Meaning {
         }
     }
 
-    /// Whether such a wire can be for a share of the requests or events.
+    /// Returns whether a wire with this meaning, from this kind of part, can be restricted to a share of the
+    /// requests or events.
     pub fn takes_share(self, from: Kind) -> bool {
         use Meaning::{Asks, Consults, Derives, Notifies, Requeues, Writes};
         from == Kind::Users || matches!(self, Asks | Consults | Notifies | Derives | Writes | Requeues)
     }
 }
 
-/// What a wire between two kinds of part can mean; nothing if there can be no such wire.
+/// Returns the possible meanings of a wire between two kinds of part; empty if no such wire is allowed.
 pub fn meanings(from: Kind, to: Kind) -> &'static [Meaning] {
     let mut wires = to.spec().wires_from.iter();
     wires.find(|(tails, _)| tails.contains(&from)).map_or(&[], |(_, meanings)| meanings)

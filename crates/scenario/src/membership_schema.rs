@@ -1,11 +1,11 @@
-//! The part of the scenario file about who is there in a gossip-based ring: gossip, and failure detection.
+//! Scenario file sections about membership in a gossip-based ring: gossip and failure detection.
 
 use super::limits::*;
 pub use faultline_ring::membership::GossipMode;
 use faultline_setting::{Settings, above_zero};
 use serde::{Deserialize, Serialize};
 
-/// How nodes learn of each other.
+/// The gossip by which the nodes of a ring learn of each other.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -33,7 +33,7 @@ pub struct GossipSection {
     #[setting(default = 1, range = 0..=RING_NODES_MAX, label = "Seeds", unit = "nodes")]
     pub seeds: u32,
     /// Now and then a node talks to a node that it believes dead, to find out whether that node is alive after all.
-    #[setting(default = true, label = "Talk to the dead")]
+    #[setting(default = true, label = "Gossip to dead nodes")]
     pub unreachable: bool,
     /// Nodes first compare version numbers, and send only the news that differs; without this, each message carries
     /// everything.
@@ -53,31 +53,31 @@ pub struct GossipSection {
     pub pause_guard_ms: Option<f64>,
 }
 
-/// Whom rounds of gossip go to.
+/// Which nodes a node gossips with.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum GossipPeers {
-    /// The few that a node knows.
+    /// A node gossips only with its few neighbours.
     #[setting(choice = "knows up to three (peer-to-peer)")]
     Neighbours,
-    /// Any node that it has heard of, as in Cassandra and memberlist.
+    /// A node gossips with any node that it has heard of, as in Cassandra and memberlist.
     #[setting(choice = "knows all (Cassandra, ScyllaDB, Riak)")]
     Everybody,
 }
 
-/// How a node comes to believe another one dead.
+/// How a node decides that another node is dead.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum FailureDetectionSection {
-    /// By how unlikely it is that news is merely late; Cassandra's way.
+    /// A node counts as dead when it is very unlikely that its heartbeat is only late, as in Cassandra.
     #[setting(choice = "phi accrual")]
     PhiAccrual(PhiAccrualSection),
-    /// By how long there was no news.
+    /// A node counts as dead when no news of it has arrived for a fixed time.
     #[setting(choice = "time-out")]
     TimeOut(TimeOutSection),
-    /// By asking, with suspicions that can be refuted; memberlist's way.
+    /// Nodes ping each other, and a suspected node can refute the suspicion, as in memberlist.
     #[setting(choice = "SWIM")]
     Swim(SwimSection),
 }
@@ -108,7 +108,7 @@ pub struct PhiAccrualSection {
     pub window: u32,
 }
 
-/// A plain time-out.
+/// A failure detector with a fixed time-out.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -118,7 +118,7 @@ pub struct TimeOutSection {
     pub after_ms: f64,
 }
 
-/// SWIM. memberlist's defaults are those for a local network.
+/// The SWIM failure detector. The memberlist defaults quoted here are those for a local network.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -148,7 +148,7 @@ pub struct SwimSection {
         default = 4, range = MULTIPLIER, label = "Suspicion lasts", unit = "periods", system("memberlist", 4)
     )]
     pub suspicion_multiplier: u32,
-    /// With Lifeguard, a suspicion lasts this many times longer if no other node shares it.
+    /// With Lifeguard, a suspicion lasts this many times longer if no other node confirms it.
     #[setting(
         default = 6, range = MULTIPLIER, label = "Unshared suspicion", unit = "times longer",
         system("memberlist", 6)
@@ -165,15 +165,15 @@ pub struct SwimSection {
     pub lifeguard: bool,
 }
 
-/// Whom the next ping goes to.
+/// How SWIM chooses the next node to ping.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ProbeOrder {
-    /// Any, each as likely.
+    /// The next node to ping is chosen at random.
     #[setting(choice = "any")]
     Random,
-    /// The next of a shuffled list.
+    /// The next node to ping comes from a shuffled list.
     #[setting(choice = "one after the other")]
     RoundRobin,
 }

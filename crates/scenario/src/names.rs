@@ -1,7 +1,7 @@
-//! What every node of a cluster is called, and which zone it stands in.
+//! The name and zone of every node of a cluster.
 //!
-//! Faults name nodes, so the names are part of the scenario format: whoever
-//! builds a cluster and whoever checks a scenario take them from here.
+//! Faults name nodes, so the names are part of the scenario format. Both the
+//! cluster builder and scenario validation take them from here.
 //!
 //! ```text
 //! clients        client-1 …         zones in turn: a, b, c, a …
@@ -20,16 +20,16 @@
 //!                its spares         numbered on, zones in turn
 //! ```
 //!
-//! In a drawn design the name of the part goes before: `db-mysql-1-1`.
+//! In a drawn design, the part's key is a prefix: `db-mysql-1-1`.
 //!
-//! A ring's neighbours by number share a zone, so that cutting a zone off cuts
-//! a stretch of the picture; its tokens lie anywhere.
+//! Consecutively numbered ring nodes share a zone, so cutting off a zone affects
+//! one arc of the picture. Their tokens are placed independently of this.
 
 use super::design::{Content, Design};
 use super::kind::Kind;
 use super::schema::WorkloadSection;
 
-/// Role names, as selectors and frames use them.
+/// The role name of clients. Node selectors and the UI identify roles by this and the following constants.
 pub const CLIENT: &str = "client";
 pub const QUERY_PROXY: &str = "query-proxy";
 pub const CONFIG: &str = "config";
@@ -52,7 +52,7 @@ pub const THIRD_PARTY: &str = "third-party";
 pub const CONNECTOR: &str = "connector";
 pub const AUTOSCALER: &str = "autoscaler";
 
-/// The roles that have a variant of [`Post`] to themselves. [`roles`] adds those of [`Post::Node`].
+/// The roles that have their own variant of [`NodeRole`]. [`roles`] adds the roles of [`NodeRole::Node`].
 pub const ROLES: [&str; 21] = [
     CLIENT,
     LOAD_BALANCER,
@@ -77,40 +77,44 @@ pub const ROLES: [&str; 21] = [
     AUTOSCALER,
 ];
 
-/// Every role there is.
+/// Returns the names of all node roles.
 pub fn roles() -> Vec<&'static str> {
     let of_kinds = Kind::ALL.into_iter().map(|kind| kind.spec().role);
     ROLES.into_iter().chain(of_kinds.filter(|role| !ROLES.contains(role))).collect()
 }
 
-/// Whether nodes of a role have machines that can crash or be slow. Others can only be cut off.
+/// Returns whether nodes of a role have machines that can crash or be slow. Other nodes can only be cut off.
 pub fn role_has_machine(role: &str) -> bool {
     ![CLIENT, OBJECT_STORE, THIRD_PARTY, AUTOSCALER].contains(&role)
 }
 
-/// Whether nodes of a role can crash, be killed or be frozen. A provider can, although its machines are not simulated.
+/// Returns whether nodes of a role can crash, be killed or be frozen. A provider can, although its machines
+/// are not simulated.
 pub fn role_can_be_down(role: &str) -> bool {
     role_has_machine(role) || role == THIRD_PARTY
 }
 
-/// A node's place in its cluster: the part that it belongs to, and what it is there.
+/// Identifies a node within its cluster: the part that the node belongs to, and its role there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Seat {
-    /// By its place among the parts of the [`Design`].
+pub struct NodeSlot {
+    /// The index of the node's part in [`Design::parts`].
     pub part: u8,
-    pub post: Post,
+    pub post: NodeRole,
 }
 
-impl Seat {
+#[doc(hidden)]
+pub use self::NodeSlot as Seat;
+
+impl NodeSlot {
     pub fn role(self) -> &'static str {
         self.post.role()
     }
 }
 
-/// What a node is in its part. Numbers count from 1, as the names do.
+/// A node's role and number within its part. Numbers start at 1, as in node names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Post {
-    /// Numbered over all parts: they divide the workload's clients.
+pub enum NodeRole {
+    /// A client. Clients are numbered across all users parts, which share the workload's clients.
     Client(u32),
     QueryProxy(u32),
     Config(u32),
@@ -119,7 +123,7 @@ pub enum Post {
         shard: u32,
         member: u32,
     },
-    /// Member 1 is the shard's first primary.
+    /// A MySQL server. Member 1 is the shard's initial primary.
     Mysql {
         shard: u32,
         member: u32,
@@ -132,147 +136,157 @@ pub enum Post {
     ObjectStore,
     LoadBalancer(u32),
     Service(u32),
-    /// Where a cache has replicas, every second node is one.
+    /// A cache node. If the cache has replicas, every second node is a replica.
     Cache(u32),
     Edge(u32),
     Queue,
     IndexNode(u32),
     ThirdParty,
-    /// It reads the binlog of its database.
+    /// The change-data-capture connector that reads its database's binlog.
     Connector,
     Autoscaler,
-    /// One of the equal nodes of a part that needs no variant of its own. The table of kinds has its role.
+    /// One of the identical nodes of a part that needs no variant of its own. The kind's `Spec` gives the
+    /// role.
     Node(Kind, u32),
 }
 
-impl Post {
-    /// Unique in its part.
+#[doc(hidden)]
+pub use self::NodeRole as Post;
+
+impl NodeRole {
+    /// Returns the node's name without its part's prefix, such as `mysql-1-2`. The name is unique within the
+    /// part.
     pub fn name(self) -> String {
         match self {
-            Post::Client(number) => format!("client-{number}"),
-            Post::QueryProxy(number) => format!("query-proxy-{number}"),
-            Post::Config(number) => format!("config-{number}"),
-            Post::BackupStore => BACKUP_STORE.to_string(),
-            Post::ShardProxy { shard, member: 1 } => format!("shard-proxy-{shard}"),
-            Post::ShardProxy { shard, member } => format!("shard-proxy-{shard}-{member}"),
-            Post::Mysql { shard, member } => format!("mysql-{shard}-{member}"),
-            Post::RingNode(number) => format!("ring-{number}"),
-            Post::Collector(number) => format!("collector-{number}"),
-            Post::Broker(number) => format!("broker-{number}"),
-            Post::Worker(number) => format!("worker-{number}"),
-            Post::Reader(number) => format!("reader-{number}"),
-            Post::ObjectStore => OBJECT_STORE.to_string(),
-            Post::LoadBalancer(number) => format!("load-balancer-{number}"),
-            Post::Service(number) => format!("service-{number}"),
-            Post::Cache(number) => format!("cache-{number}"),
-            Post::Edge(number) => format!("edge-{number}"),
-            Post::IndexNode(number) => format!("index-{number}"),
-            Post::Node(_, number) => format!("{}-{number}", self.role()),
-            Post::Queue | Post::ThirdParty | Post::Connector | Post::Autoscaler => self.role().to_string(),
+            NodeRole::Client(number) => format!("client-{number}"),
+            NodeRole::QueryProxy(number) => format!("query-proxy-{number}"),
+            NodeRole::Config(number) => format!("config-{number}"),
+            NodeRole::BackupStore => BACKUP_STORE.to_string(),
+            NodeRole::ShardProxy { shard, member: 1 } => format!("shard-proxy-{shard}"),
+            NodeRole::ShardProxy { shard, member } => format!("shard-proxy-{shard}-{member}"),
+            NodeRole::Mysql { shard, member } => format!("mysql-{shard}-{member}"),
+            NodeRole::RingNode(number) => format!("ring-{number}"),
+            NodeRole::Collector(number) => format!("collector-{number}"),
+            NodeRole::Broker(number) => format!("broker-{number}"),
+            NodeRole::Worker(number) => format!("worker-{number}"),
+            NodeRole::Reader(number) => format!("reader-{number}"),
+            NodeRole::ObjectStore => OBJECT_STORE.to_string(),
+            NodeRole::LoadBalancer(number) => format!("load-balancer-{number}"),
+            NodeRole::Service(number) => format!("service-{number}"),
+            NodeRole::Cache(number) => format!("cache-{number}"),
+            NodeRole::Edge(number) => format!("edge-{number}"),
+            NodeRole::IndexNode(number) => format!("index-{number}"),
+            NodeRole::Node(_, number) => format!("{}-{number}", self.role()),
+            NodeRole::Queue | NodeRole::ThirdParty | NodeRole::Connector | NodeRole::Autoscaler => {
+                self.role().to_string()
+            }
         }
     }
 
-    /// Its shard, if it belongs to one, and its number among its equals there.
+    /// Returns the node's shard, if it has one, and its number among the nodes of the same role there.
     pub fn numbers(self) -> (Option<u32>, u32) {
         match self {
-            Post::Client(number)
-            | Post::QueryProxy(number)
-            | Post::Config(number)
-            | Post::RingNode(number)
-            | Post::Collector(number)
-            | Post::Broker(number)
-            | Post::Worker(number)
-            | Post::Reader(number)
-            | Post::LoadBalancer(number)
-            | Post::Service(number)
-            | Post::Edge(number)
-            | Post::IndexNode(number)
-            | Post::Node(_, number)
-            | Post::Cache(number) => (None, number),
-            Post::BackupStore
-            | Post::ObjectStore
-            | Post::Queue
-            | Post::ThirdParty
-            | Post::Connector
-            | Post::Autoscaler => (None, 1),
-            Post::ShardProxy { shard, member } | Post::Mysql { shard, member } => (Some(shard), member),
+            NodeRole::Client(number)
+            | NodeRole::QueryProxy(number)
+            | NodeRole::Config(number)
+            | NodeRole::RingNode(number)
+            | NodeRole::Collector(number)
+            | NodeRole::Broker(number)
+            | NodeRole::Worker(number)
+            | NodeRole::Reader(number)
+            | NodeRole::LoadBalancer(number)
+            | NodeRole::Service(number)
+            | NodeRole::Edge(number)
+            | NodeRole::IndexNode(number)
+            | NodeRole::Node(_, number)
+            | NodeRole::Cache(number) => (None, number),
+            NodeRole::BackupStore
+            | NodeRole::ObjectStore
+            | NodeRole::Queue
+            | NodeRole::ThirdParty
+            | NodeRole::Connector
+            | NodeRole::Autoscaler => (None, 1),
+            NodeRole::ShardProxy { shard, member } | NodeRole::Mysql { shard, member } => {
+                (Some(shard), member)
+            }
         }
     }
 
     pub fn role(self) -> &'static str {
         match self {
-            Post::Client(_) => CLIENT,
-            Post::QueryProxy(_) => QUERY_PROXY,
-            Post::Config(_) => CONFIG,
-            Post::BackupStore => BACKUP_STORE,
-            Post::ShardProxy { .. } => SHARD_PROXY,
-            Post::Mysql { .. } => MYSQL,
-            Post::RingNode(_) => RING_NODE,
-            Post::Collector(_) => COLLECTOR,
-            Post::Broker(_) => BROKER,
-            Post::Worker(_) => WORKER,
-            Post::Reader(_) => READER,
-            Post::ObjectStore => OBJECT_STORE,
-            Post::LoadBalancer(_) => LOAD_BALANCER,
-            Post::Service(_) => SERVICE,
-            Post::Cache(_) => CACHE,
-            Post::Edge(_) => EDGE,
-            Post::Queue => QUEUE,
-            Post::IndexNode(_) => INDEX_NODE,
-            Post::ThirdParty => THIRD_PARTY,
-            Post::Connector => CONNECTOR,
-            Post::Autoscaler => AUTOSCALER,
-            Post::Node(kind, _) => kind.spec().role,
+            NodeRole::Client(_) => CLIENT,
+            NodeRole::QueryProxy(_) => QUERY_PROXY,
+            NodeRole::Config(_) => CONFIG,
+            NodeRole::BackupStore => BACKUP_STORE,
+            NodeRole::ShardProxy { .. } => SHARD_PROXY,
+            NodeRole::Mysql { .. } => MYSQL,
+            NodeRole::RingNode(_) => RING_NODE,
+            NodeRole::Collector(_) => COLLECTOR,
+            NodeRole::Broker(_) => BROKER,
+            NodeRole::Worker(_) => WORKER,
+            NodeRole::Reader(_) => READER,
+            NodeRole::ObjectStore => OBJECT_STORE,
+            NodeRole::LoadBalancer(_) => LOAD_BALANCER,
+            NodeRole::Service(_) => SERVICE,
+            NodeRole::Cache(_) => CACHE,
+            NodeRole::Edge(_) => EDGE,
+            NodeRole::Queue => QUEUE,
+            NodeRole::IndexNode(_) => INDEX_NODE,
+            NodeRole::ThirdParty => THIRD_PARTY,
+            NodeRole::Connector => CONNECTOR,
+            NodeRole::Autoscaler => AUTOSCALER,
+            NodeRole::Node(kind, _) => kind.spec().role,
         }
     }
 
-    /// Whether it has a machine that can crash or be slow.
+    /// Returns whether the node has a machine that can crash or be slow.
     pub fn has_machine(self) -> bool {
         role_has_machine(self.role())
     }
 }
 
-/// Every node of a cluster, in the order in which it is built: part after part. Of a database, its query proxies,
-/// configuration service, backup store and, per shard, proxies and servers.
-pub fn seats(design: &Design, workload: &WorkloadSection) -> Vec<Seat> {
+/// Returns every node of a cluster in build order, part by part. A database's order is: query proxies,
+/// configuration service, backup store, and then each shard's proxies and servers.
+pub fn seats(design: &Design, workload: &WorkloadSection) -> Vec<NodeSlot> {
     let mut seats = Vec::new();
     let mut clients = design.clients(workload).into_iter();
     for (part, content) in design.parts.iter().map(|part| &part.content).enumerate() {
         let posts = match content {
-            Content::Users(_) => clients.next().into_iter().flatten().map(Post::Client).collect(),
+            Content::Users(_) => clients.next().into_iter().flatten().map(NodeRole::Client).collect(),
             _ => design.section_of(part).posts(design, part),
         };
-        seats.extend(posts.into_iter().map(|post| Seat { part: part as u8, post }));
+        seats.extend(posts.into_iter().map(|post| NodeSlot { part: part as u8, post }));
     }
     seats
 }
 
-/// Name and role of every node, in the order of [`seats`].
+/// Returns the name and role of every node, in the order of [`seats`].
 pub fn node_names(design: &Design, workload: &WorkloadSection) -> Vec<(String, &'static str)> {
     let seats = seats(design, workload).into_iter();
     seats.map(|seat| (design.node_name(seat), seat.role())).collect()
 }
 
-/// The number of the ring node with this name, whatever part it belongs to.
+/// Parses the node number from a ring node's name, with or without a part prefix. `None` for other names.
 pub fn ring_node_number(name: &str) -> Option<u32> {
     let (before, number) = name.rsplit_once('-')?;
     let is_ring = before == "ring" || before.ends_with("-ring");
     number.parse().ok().filter(|_| is_ring)
 }
 
-/// The zone of a node, as an index into the scenario's zones (at least one): where its cluster
-/// places it, or else in turn.
-pub fn zone_of(design: &Design, seat: Seat, zones: &[String]) -> u8 {
+/// Returns a node's zone as an index into `zones`, which must not be empty. The cluster's `placement`
+/// decides, or else round-robin assignment.
+pub fn zone_of(design: &Design, seat: NodeSlot, zones: &[String]) -> u8 {
     zone_among(design, seat, zones, None)
 }
 
-/// The same, where the turn is among the zones of one region.
-pub(super) fn zone_among(design: &Design, mut seat: Seat, zones: &[String], region: Option<&[u8]>) -> u8 {
+/// Returns a node's zone index like [`zone_of`], but limits round-robin assignment to the zones of `region`,
+/// if given.
+pub(super) fn zone_among(design: &Design, mut seat: NodeSlot, zones: &[String], region: Option<&[u8]>) -> u8 {
     // A tablet stands where its server stands.
-    if let Post::ShardProxy { shard, member } = seat.post
+    if let NodeRole::ShardProxy { shard, member } = seat.post
         && matches!(&design.parts[usize::from(seat.part)].content, Content::Database(sql) if sql.tablets)
     {
-        seat.post = Post::Mysql { shard, member };
+        seat.post = NodeRole::Mysql { shard, member };
     }
     let name = design.node_name(seat);
     let placement = &design.placement;
@@ -281,20 +295,20 @@ pub(super) fn zone_among(design: &Design, mut seat: Seat, zones: &[String], regi
         placed.or_else(|| placement.iter().find(|place| place.roles.iter().any(|role| role == seat.role())));
     let at = placed.and_then(|place| zones.iter().position(|zone| *zone == place.zone));
     let in_turn = || match region {
-        Some(region) => region[usize::from(zone_in_turn(design, seat, region.len()))],
-        None => zone_in_turn(design, seat, zones.len()),
+        Some(region) => region[usize::from(round_robin_zone(design, seat, region.len()))],
+        None => round_robin_zone(design, seat, zones.len()),
     };
     at.map_or_else(in_turn, |at| at as u8)
 }
 
-fn zone_in_turn(design: &Design, seat: Seat, zone_count: usize) -> u8 {
+fn round_robin_zone(design: &Design, seat: NodeSlot, zone_count: usize) -> u8 {
     let zones = zone_count.max(1) as u64;
     let (shard, number) = seat.post.numbers();
     let in_turn = (u64::from(shard.unwrap_or(1)) + u64::from(number) - 2) % zones;
     let zone = match seat.post {
-        Post::BackupStore | Post::ObjectStore | Post::ThirdParty => zones - 1,
-        Post::Config(_) => zones - 1 - in_turn,
-        Post::RingNode(number) => match &design.parts[usize::from(seat.part)].content {
+        NodeRole::BackupStore | NodeRole::ObjectStore | NodeRole::ThirdParty => zones - 1,
+        NodeRole::Config(_) => zones - 1 - in_turn,
+        NodeRole::RingNode(number) => match &design.parts[usize::from(seat.part)].content {
             Content::Ring(ring) => match number.checked_sub(ring.nodes + 1) {
                 Some(spare) => u64::from(spare) % zones,
                 None => (u64::from(number) - 1) * zones / u64::from(ring.nodes.max(1)),

@@ -1,34 +1,33 @@
-//! From text to a [`Scenario`] that can be run.
+//! Parses JSON text into a validated [`Scenario`].
 //!
-//! In this order, so that each message speaks of the first thing to mend:
-//! size, JSON, version, fields and their types, ranges.
+//! The checks run in this order, so that each message reports the first thing to fix: size, JSON syntax,
+//! version, fields and their types, ranges.
 //!
-//! serde says what was wrong in words for programmers ("invalid type: string,
-//! expected f64"). [`reworded`] turns them into words for whoever wrote the
-//! file, with the path of the field and the nearest name that would be right.
+//! serde's messages are written for programmers ("invalid type: string, expected f64"). [`reworded`] rewrites
+//! them for the file's author, with the field's path and the nearest valid name.
 //!
-//! **To change the scenario format.** A new field is a setting (see `CONTRIBUTING.md`). If an old file would be read
-//! differently: raise `SCENARIO_VERSION` and migrate it in this file. Tests:
+//! **To change the scenario format.** A new field is a setting (see `CONTRIBUTING.md`). If an old file would
+//! be read differently, raise `SCENARIO_VERSION` and migrate it in this file. Tests:
 //! `crates/scenario/tests/suite/scenario_errors.rs`, `crates/scenario/tests/suite/json_schema.rs`.
 
 use super::document::{EXACT_MAX, ReadError, Step, at, line_of, parse_tree, read, read_closed};
+use super::drawn_defaults::written_out;
 use super::error::{ScenarioError, UnknownName, shortened};
 use super::limits::TEXT_BYTES_MAX;
-use super::moved::to_present;
+use super::migration::migrate_moved_fields;
 use super::schema::{SCENARIO_VERSION, Scenario};
 use super::script;
-use super::simplest::written_out;
 use super::validate::validate;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-/// Reads a scenario file and checks all of it.
+/// Parses and validates a scenario file.
 pub fn parse(json: &str) -> Result<Scenario, ScenarioError> {
     let (tree, json) = tree_of(json)?;
     from_tree(&tree, Some(json))
 }
 
-/// A text as a tree, and the text without its byte order mark.
+/// Parses JSON text, and returns the tree together with the text stripped of its byte order mark.
 pub(crate) fn tree_of(json: &str) -> Result<(Value, &str), ScenarioError> {
     if json.len() > TEXT_BYTES_MAX {
         return Err(ScenarioError::TooLarge { bytes: json.len() });
@@ -37,8 +36,8 @@ pub(crate) fn tree_of(json: &str) -> Result<(Value, &str), ScenarioError> {
     Ok((parse_tree(json).map_err(|error| unreadable(error, json))?, json))
 }
 
-/// Reads a scenario that is parsed already, and checks all of it. Messages name
-/// lines of the text, if it is there.
+/// Deserializes and validates a scenario from a JSON tree. If the source text is given, errors include line
+/// numbers.
 pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioError> {
     match version(tree)? {
         SCENARIO_VERSION => {}
@@ -52,7 +51,7 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
         tree.as_object_mut().map(|fields| fields.remove("$schema"));
         return from_tree(&tree, json);
     }
-    if let Some(present) = to_present(tree) {
+    if let Some(present) = migrate_moved_fields(tree) {
         return from_tree(&present, None);
     }
     let completed = script::completed(tree);
@@ -61,7 +60,7 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     let tree = written_out.as_ref().unwrap_or(tree);
     let mut scenario: Scenario = read_closed(tree).map_err(|error| reworded(&error, json, tree))?;
     scenario.add_named_regions();
-    super::usual_meanings::keep_former(&mut scenario);
+    super::usual_meanings::keep_legacy_meanings(&mut scenario);
     validate(&scenario)?;
     super::aggregation::shorten_ttls(&mut scenario, tree);
     if let Some(draft) = &mut scenario.draft {
@@ -72,8 +71,8 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     Ok(scenario)
 }
 
-/// Reads another data file of ours, with messages as for scenarios. `kinds` names what may stand at a path where a
-/// kind is expected.
+/// Deserializes another Faultline data file, with the same style of errors as for scenarios. `kinds` lists
+/// the enum variants that are valid at a path.
 pub fn read_file<T: DeserializeOwned>(
     json: &str,
     kinds: fn(&[Step]) -> Vec<String>,
@@ -88,12 +87,12 @@ pub fn read_file<T: DeserializeOwned>(
 
 fn unreadable(error: serde_json::Error, json: &str) -> ScenarioError {
     if let Some(name) = quoted(&words(&error), "duplicate field ") {
-        let problem = format!("the field `{name}` stands twice; it must stand once");
+        let problem = format!("the field `{name}` appears twice; it must appear only once");
         return ScenarioError::WrongField { field: String::new(), problem, line: Some(error.line()) };
     }
     // A string that is not closed is noticed behind the end of its line.
     let line = json.split('\n').nth(error.line().saturating_sub(1 + usize::from(error.column() == 0)));
-    let slip = super::slip::other_language(json).or_else(|| super::slip::in_line(line?, true));
+    let slip = super::typos::other_language(json).or_else(|| super::typos::in_line(line?, true));
     ScenarioError::Unreadable {
         problem: slip.map_or_else(|| words(&error), str::to_string),
         line: error.line(),
@@ -101,7 +100,7 @@ fn unreadable(error: serde_json::Error, json: &str) -> ScenarioError {
     }
 }
 
-/// The version, before anything else is looked at: an older or newer file has other fields.
+/// Reads the format version. This comes before all other checks, because other versions have other fields.
 fn version(tree: &Value) -> Result<u32, ScenarioError> {
     let Value::Object(fields) = tree else {
         return Err(ScenarioError::wrong("", format!("is {}; it must be an object", kind(Some(tree)))));
@@ -115,14 +114,15 @@ fn version(tree: &Value) -> Result<u32, ScenarioError> {
     }
 }
 
-/// serde_json's message without its place, which stands in fields of its own.
+/// Returns serde_json's error message without the line and column, which are reported separately.
 fn words(error: &serde_json::Error) -> String {
     let place = format!(" at line {} column {}", error.line(), error.column());
     let text = error.to_string();
     text.strip_suffix(&place).unwrap_or(&text).to_string()
 }
 
-/// What could not be read from a tree, in the words of whoever wrote it. Names lines of the text, if it is there.
+/// Converts a deserialization error into a message for the file's author. If the source text is given, the
+/// error includes a line number.
 pub fn reworded(error: &ReadError, json: Option<&str>, tree: &Value) -> ScenarioError {
     reworded_with(error, json, tree, variants)
 }
@@ -151,7 +151,7 @@ fn reworded_with(
         )
     };
     if let Some((name, possible)) = unknown(text, "unknown variant") {
-        // Several entries: that only one may stand there is the first thing to know.
+        // With several entries, first report that only one is allowed.
         if found.and_then(Value::as_object).is_some_and(|entries| entries.len() != 1) {
             return wrong(field, entry(possible));
         }
@@ -194,7 +194,7 @@ fn reworded_with(
         return wrong(field, entry(kinds(path)));
     }
     match text.rsplit_once(", expected ") {
-        // So large that a float stands for its neighbours too.
+        // The float is too large to identify one integer.
         Some((_, expected @ ("u64" | "i64"))) if found.and_then(Value::as_f64).is_some_and(is_inexact) => {
             wrong(field, format!("is {is}; it must be {}, in digits alone", right(expected)))
         }
@@ -203,12 +203,12 @@ fn reworded_with(
     }
 }
 
-/// Whether a number that is written with a point or an exponent is too large to be one number only.
+/// Returns whether a floating-point number is too large to identify a single integer.
 fn is_inexact(number: f64) -> bool {
     number.abs() > EXACT_MAX
 }
 
-/// What is expected, in the words of whoever writes a scenario.
+/// Translates serde's name for an expected type into words for a scenario's author.
 fn right(expected: &str) -> String {
     let whole = |max: u64| format!("a whole number from 0 to {max}");
     match expected {
@@ -226,7 +226,7 @@ fn right(expected: &str) -> String {
     }
 }
 
-/// What was found, in a few words.
+/// Describes a JSON value in a few words, for an error message.
 fn kind(found: Option<&Value>) -> String {
     match found {
         None => "not what was expected".to_string(),
@@ -239,7 +239,8 @@ fn kind(found: Option<&Value>) -> String {
     }
 }
 
-/// Name and possible names from a message such as "unknown field `x`, expected one of `a`, `b`".
+/// Extracts the unknown name and the valid names from a message such as "unknown field `x`, expected one of
+/// `a`, `b`".
 fn unknown<'a>(text: &'a str, beginning: &str) -> Option<(&'a str, Vec<String>)> {
     let rest = text.strip_prefix(beginning)?.strip_prefix(" `")?;
     // The last of these: an unknown name may hold anything, our own names do not.
@@ -253,7 +254,7 @@ fn quoted<'a>(text: &'a str, beginning: &str) -> Option<&'a str> {
     text.strip_prefix(beginning)?.strip_prefix('`')?.strip_suffix('`')
 }
 
-/// A path as messages show it: `clusters[0].sharded_sql.shards[1].from`.
+/// Formats a path for error messages, such as `clusters[0].sharded_sql.shards[1].from`.
 fn written(path: &[Step]) -> String {
     let mut text = String::new();
     for step in path {
@@ -277,8 +278,8 @@ fn last_key(path: &[Step]) -> Option<&str> {
     }
 }
 
-/// A set of nodes that is written as a list or a text: the likeliest slip of all, and serde's
-/// message about it (a list may stand for an object) would lead astray.
+/// Finds a node selector on `path` that is written as a list or string instead of an object, and returns its
+/// path and value. This is the most common mistake, and serde's message for it would mislead.
 fn selector<'a>(tree: &'a Value, path: &[Step]) -> Option<(String, &'a Value)> {
     let mut text = String::new();
     let mut value = tree;
@@ -308,7 +309,7 @@ fn selector<'a>(tree: &'a Value, path: &[Step]) -> Option<(String, &'a Value)> {
     None
 }
 
-/// The kinds that may stand at a path, asked of serde itself.
+/// Returns the names of the enum variants that are valid at a path, as serde reports them.
 fn variants(path: &[Step]) -> Vec<String> {
     let names: Vec<&str> = path
         .iter()
@@ -337,7 +338,7 @@ fn variants(path: &[Step]) -> Vec<String> {
     }
 }
 
-/// Every fault, by its name in scenario files.
+/// Returns the name of every fault in scenario files.
 pub fn fault_names() -> Vec<String> {
     variants_of::<super::fault::FaultSpec>()
 }

@@ -1,4 +1,4 @@
-//! The part of the scenario file about CDNs, queues, search indexes and providers.
+//! Scenario file sections for CDNs, queues, search indexes and third-party providers.
 
 use super::limits::*;
 use super::schema::{MachineSection, lognormal};
@@ -11,10 +11,10 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct CdnSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title")]
     pub name: String,
-    /// How many caches the CDN has; they stand in the zones in turn, and users ask the nearest.
+    /// How many caches (edges) the CDN has; they are spread over the zones, and users ask the nearest one.
     #[setting(default = 3, range = 1..=16, label = "Edges")]
     pub nodes: u32,
     /// How many rows one edge can keep; when it is full, the rows that were unused for the longest time are removed (LRU).
@@ -29,10 +29,11 @@ pub struct CdnSection {
     /// For this long after its time to live, a row is served in place of an error or a time-out of the origin (stale if error).
     #[setting(default = 0.0, range = SPAN_MS, label = "If the origin fails, serve old rows for")]
     pub stale_if_error_ms: f64,
-    /// A write that passes an edge removes its row from all edges.
+    /// A write that goes through an edge removes (purges) the cached row from all edges.
     #[setting(label = "Purge on write")]
     pub purge: bool,
-    /// An answer that is on its way during a purge is not kept; otherwise it can bring the old row back until that expires.
+    /// An edge does not cache an answer that was in flight during a purge; otherwise that answer can bring the old row
+    /// back until it expires.
     #[setting(label = "A purge drops answers under way")]
     pub purge_in_flight: bool,
     /// Reads of a row that is being fetched wait for that answer, so that the origin gets only one of them (request collapsing).
@@ -64,10 +65,11 @@ pub enum Redelivery {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct QueueSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title")]
     pub name: String,
-    /// The queue either waits for a time-out, or ties each delivery to the connection of its worker.
+    /// The queue delivers a message again either after a time-out, or when the worker rejects it or loses its
+    /// connection.
     #[setting(default = Redelivery::VisibilityTimeout, label = "Deliver again")]
     pub redelivery: Redelivery,
     /// A message that a worker has taken and not deleted is delivered again after this time.
@@ -99,7 +101,7 @@ pub struct QueueSection {
     pub start_ms: f64,
     /// The machine that the queue runs on; a larger machine costs more.
     #[setting(
-        label = "Machine of the queue", choices(super::offered::ec2_machines()), named = "{} of the queue",
+        label = "Machine of the queue", choices(super::choices::ec2_machines()), named = "{} of the queue",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
@@ -113,7 +115,7 @@ pub struct QueueSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct SearchIndexSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title")]
     pub name: String,
     /// How many nodes the index has; each holds a part of the rows, and every search asks all of them.
@@ -130,7 +132,7 @@ pub struct SearchIndexSection {
     pub start_ms: f64,
     /// The machine that each node runs on; a larger machine costs more.
     #[setting(
-        label = "Machine of the index", choices(super::offered::ec2_machines()), named = "{} of the index",
+        label = "Machine of the index", choices(super::choices::ec2_machines()), named = "{} of the index",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
@@ -147,10 +149,10 @@ pub struct SearchIndexSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct ThirdPartySection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title")]
     pub name: String,
-    /// The provider recognises a second call for the same write, and does nothing then.
+    /// The provider recognises a repeated call for the same write, and does not carry it out again.
     #[setting(label = "Idempotency keys")]
     pub idempotency_keys: bool,
     /// How long the provider works on one call.

@@ -1,4 +1,5 @@
-//! Event logs and queues: who publishes to them, which workers read them, and which wires close a loop.
+//! Event logs and queues in a design: their publishers, their consuming workers, and the wires that close a
+//! loop.
 
 use crate::design::{Design, Wire};
 use crate::flow::closure;
@@ -7,8 +8,8 @@ use crate::meaning::Meaning;
 use std::collections::{BTreeSet, VecDeque};
 
 impl Design {
-    /// The log or the queue to which a part writes a kind of data in place of any store. A service that is never asked for that
-    /// data publishes nothing.
+    /// Returns the log or queue to which a part writes a kind of data instead of writing to a store. `None`
+    /// if there is none, or if the part is a service that never gets requests for that data.
     pub fn published_to(&self, part: usize, data: &str) -> Option<usize> {
         let taking =
             self.called_by(part).find(|wire| wire.meaning == Meaning::Instead && self.carries(wire, data))?;
@@ -16,22 +17,24 @@ impl Design {
         (self.kind_of(part) != Kind::Service || self.wires_to(part).any(is_asked)).then_some(taking.to)
     }
 
-    /// The first log or queue that workers read.
+    /// Returns the first log or queue that a workers part consumes.
     pub fn source_of(&self, workers: usize) -> Option<usize> {
         self.channels_read_by(workers).next()
     }
 
-    /// The log, or the queues, that workers read.
+    /// Returns the log, or the queues, that a workers part consumes.
     pub fn channels_read_by(&self, workers: usize) -> impl Iterator<Item = usize> + '_ {
         self.called_by(workers).filter(|wire| wire.meaning == Meaning::Reads).map(|wire| wire.to)
     }
 
-    /// The workers that read a log or a queue, in the order of their wires. Of a log, each is a consumer group.
+    /// Returns the workers parts that consume a log or queue, in wire order. For a log, each part is a
+    /// consumer group.
     pub fn readers(&self, channel: usize) -> impl Iterator<Item = usize> + '_ {
         self.wires_to(channel).filter(|wire| wire.meaning == Meaning::Reads).map(|wire| wire.from)
     }
 
-    /// Those of them that bring the writes to the stores, if it takes writes in place of those. Of a log that is one group.
+    /// Returns the workers parts that apply a log's or queue's writes to the stores; empty unless the channel
+    /// takes writes instead of the stores. A log has at most one such consumer group.
     pub fn writers(&self, channel: usize) -> impl Iterator<Item = usize> + '_ {
         let publishers = self.wires_to(channel).filter(|wire| wire.meaning == Meaning::Instead);
         let asked: Vec<BTreeSet<usize>> =
@@ -45,7 +48,7 @@ impl Design {
             let passes_on = self.called_by(*workers).any(|wire| wire.meaning == Meaning::Instead);
             let rank =
                 written.iter().map(|store| 1 + usize::from(asked.iter().any(|asked| asked.contains(store))));
-            // Beside workers that add events up, others only keep a copy of those.
+            // Next to an aggregator, other workers only keep a copy of the events.
             (rank.max().unwrap_or(usize::from(passes_on)), self.adds_up(*workers))
         };
         let best = self.readers(channel).map(|workers| rank(&workers)).max().filter(|_| !asked.is_empty());
@@ -57,7 +60,8 @@ impl Design {
         self.channels_read_by(workers).any(|source| self.writers(source).any(|writer| writer == workers))
     }
 
-    /// The workers that bring the writes of a log or a queue to the stores, including those of further stages.
+    /// Returns the workers that carry a log's or queue's writes to the stores, including the workers of later
+    /// stages.
     pub(super) fn pipeline(&self, channel: usize, data: &str) -> Vec<usize> {
         let next_stage = |channel: usize| {
             self.writers(channel).filter_map(|workers| self.published_to(workers, data)).collect()
@@ -65,7 +69,7 @@ impl Design {
         closure([channel], next_stage).into_iter().flat_map(|channel| self.writers(channel)).collect()
     }
 
-    /// The parts to which those workers write.
+    /// Returns the parts written to by the pipeline of workers that starts at a log or queue.
     pub(super) fn written_from(&self, channel: usize, data: &str) -> Vec<usize> {
         let written = |workers: usize| match self.adds_up(workers) {
             true => self.sum_stores(workers),
@@ -74,8 +78,8 @@ impl Design {
         self.pipeline(channel, data).into_iter().flat_map(written).collect()
     }
 
-    /// The services and users that publish a kind of data in place of its source of truth, each with its log or queue. The order
-    /// there is the order of the writes.
+    /// Returns the services and users that publish a kind of data instead of writing to its source of truth,
+    /// each with its log or queue. That channel's order defines the order of the writes.
     pub fn publishers<'d>(&'d self, data: &'d str) -> impl Iterator<Item = (usize, usize)> + 'd {
         let leads_to_record = move |(_, channel): &(usize, usize)| {
             let mut written = self.written_from(*channel, data).into_iter().peekable();
@@ -89,7 +93,8 @@ impl Design {
             .filter(leads_to_record)
     }
 
-    /// Whether writes of a kind of data are taken before their store has them: by a cache that writes behind, a log or a queue.
+    /// Returns whether writes to a kind of data are accepted before their store has them: by a write-behind
+    /// cache, a log or a queue.
     pub fn is_written_later(&self, data: &str) -> bool {
         let writes_behind = |cache: usize| {
             self.behind(cache).is_some() && self.wires_to(cache).any(|wire| self.carries(wire, data))
@@ -99,8 +104,8 @@ impl Design {
             || self.publishers(data).next().is_some()
     }
 
-    /// A part that writes a kind of data to its source of truth, past the log or queue that takes such writes. No order of the
-    /// writes would then be the right one.
+    /// Returns a part that writes a kind of data directly to its source of truth, bypassing the log or queue
+    /// that takes such writes. With such a part, the writes have no well-defined order.
     pub(super) fn competing_writer(&self, channel: usize, data: &str) -> Option<usize> {
         let record = self.record_of(data)?;
         let written_later =
@@ -116,7 +121,7 @@ impl Design {
         })
     }
 
-    /// The wires along which services publish an event for each read of a kind of data.
+    /// Returns the wires over which services publish an event for each read of a kind of data.
     pub fn read_events<'d>(&'d self, data: &'d str) -> Vec<&'d Wire> {
         let publishes = |wire: &&Wire| {
             wire.meaning == Meaning::Notifies && wire.applies_to(false) && self.carries(wire, data)
@@ -129,7 +134,7 @@ impl Design {
         wires
     }
 
-    /// The parts that get a request or an event next.
+    /// Returns the parts to which a part passes requests or events directly.
     pub(super) fn downstream(&self, part: usize) -> Vec<usize> {
         let goes_on = |wire: &&Wire| match wire.meaning {
             Meaning::Reads | Meaning::Replicates | Meaning::Invalidates | Meaning::Requeues => false,
@@ -142,7 +147,8 @@ impl Design {
         self.called_by(part).filter(goes_on).map(|wire| wire.to).chain(self.readers(part)).collect()
     }
 
-    /// A wire of workers that leads back to their own source. Of a loop with several such wires, it is the last that an event passes.
+    /// Returns the index of a wire that leads from workers back to their own input. If a loop has several
+    /// such wires, returns the last one along an event's path.
     pub(super) fn closing_wire(&self) -> Option<usize> {
         let closes = |(_, wire): &(usize, &Wire)| {
             self.kind_of(wire.from) == Kind::Workers
@@ -157,7 +163,8 @@ impl Design {
         closing.into_iter().min_by_key(|(_, wire)| rank(wire)).map(|(place, _)| place)
     }
 
-    /// By part: the length of the shortest path from any users, or the number of parts if there is none.
+    /// Returns, for each part, the length of the shortest path from any users; the number of parts if there
+    /// is no path.
     fn hops_from_users(&self) -> Vec<usize> {
         let mut hops = vec![self.parts.len(); self.parts.len()];
         let mut next: VecDeque<(usize, usize)> = self.parts_of(Kind::Users).map(|users| (users, 0)).collect();

@@ -1,14 +1,12 @@
-//! Price sheets: what a machine, a gigabyte stored and a gigabyte moved cost.
+//! Price sheets: the cost of machines, storage and network traffic.
 //!
-//! A sheet is a file in `static/prices/`, dated, each item with its source and
-//! whether it was read there, recalled or computed. Costs that the simulator
-//! shows are counted usage times these prices, nothing else. The sheets are
-//! built into the program, so that the same scenario costs the same everywhere.
-//! A scenario changes sheets by one word, so every sheet prices the same items
-//! under the same names, and it may set single items to a price of its own.
+//! A sheet is a dated file in `static/prices/`. Each item gives its source, and whether the price was read
+//! there, recalled or computed. Every cost that the simulator shows is measured usage times these prices. The
+//! sheets are compiled in, so a scenario costs the same everywhere. A scenario selects its sheet by name, so
+//! all sheets price the same items under the same names. A scenario may also override single prices.
 //!
-//! What one owns has no price by the hour: its item says what it costs to buy, the watts that it draws and the
-//! hours that somebody looks after it ([`Own`]), and the sheet what is made of these ([`Ownership`]):
+//! Owned hardware has no hourly price. Its item gives the purchase price, power draw and staff hours
+//! ([`Own`]), and the sheet gives the depreciation terms ([`Ownership`]):
 //!
 //! ```text
 //! USD a month = bought * (1 + spares) / (12 * years)
@@ -16,11 +14,11 @@
 //!             + hours of staff a month * staff
 //! ```
 //!
-//! Left out: taxes, interest, what a commitment costs that is not used, requests to
-//! object storage, traffic to the internet, load balancers, network hardware, licences.
+//! Left out: taxes, interest, the cost of unused commitments, requests to object storage, traffic to the
+//! internet, load balancers, network hardware, licences.
 //!
-//! **To add a price sheet.** A file in `static/prices/` with every item of the others, a line in this file, a choice in
-//! `crates/scenario/src/offered.rs`. Test: `crates/scenario/tests/suite/prices.rs`.
+//! **To add a price sheet.** Add a file in `static/prices/` with every item of the others, a line in this
+//! file, and a choice in `crates/scenario/src/choices.rs`. Test: `crates/scenario/tests/suite/prices.rs`.
 
 use super::document::{parse_tree, read};
 use super::schema::MachineSection;
@@ -29,110 +27,112 @@ use serde::{Deserialize, Serialize};
 use std::sync::OnceLock;
 use thiserror::Error;
 
-/// Name and text of every sheet that comes with the program.
+/// The name and JSON text of every built-in price sheet.
 const BUNDLED: [(&str, &str); 3] = [
     ("aws-us-east-1-on-demand", include_str!("../../../static/prices/aws-us-east-1-on-demand.json")),
     ("aws-us-east-1-three-years", include_str!("../../../static/prices/aws-us-east-1-three-years.json")),
     ("own-hardware", include_str!("../../../static/prices/own-hardware.json")),
 ];
 
-/// Items that one sheet may have.
+/// Maximum number of items in a price sheet.
 const ITEMS_MAX: usize = 10_000;
 
-/// From this size on, RDS for MySQL stripes a gp3 volume over four, which include four times the IOPS and throughput. Below it,
-/// none can be bought: whoever needs more pays for this size.
+/// The volume size from which RDS for MySQL stripes gp3 storage over four volumes, with four times the
+/// included IOPS and throughput. Smaller volumes cannot buy extra IOPS or throughput, so a machine that needs
+/// more is billed for this size.
 const STRIPED_FROM_GB: f64 = 400.0;
 const STRIPES: f64 = 4.0;
 
-/// Of a machine's own volume, and of a managed database's.
+/// The price items for storage: of a self-managed volume, then of a managed database's volume.
 const STORAGE: [&str; 2] = ["EBS gp3 storage", "RDS gp3 storage Single-AZ"];
 const IOPS: [&str; 2] = ["EBS gp3 IOPS", "RDS gp3 IOPS"];
 const THROUGHPUT: [&str; 2] = ["EBS gp3 throughput", "RDS gp3 throughput"];
 const BACKUPS: &str = "Backup storage";
-/// What is put into an object store, and what is got from it.
+/// The price items for object store requests: puts, then gets.
 const OBJECTS: [&str; 2] = ["Object storage puts", "Object storage gets"];
-/// What a CDN sends to users, and the requests that it gets.
+/// The price items for a CDN: traffic to users, then requests.
 const CDN: [&str; 2] = ["CDN traffic", "CDN requests"];
 const CROSS_ZONE: &str = "Cross-zone transfer";
 const CROSS_REGION: &str = "Cross-region transfer";
-/// An item that no sheet has, because each provider has a fee of its own. An override of it holds for all providers.
+/// The price item for calls to third-party providers. No sheet has it, because each provider has its own fee.
+/// An override of this item applies to all providers.
 pub const PROVIDER_CALL: &str = "Provider call";
-/// What a sheet needs that prices what one owns.
+/// The price item for electricity. A sheet for owned hardware needs it, along with hosting and staff.
 const POWER: &str = "Power";
 const HOSTING: &str = "Hosting";
 const STAFF: &str = "Staff";
 
 const WHOLE: &str = "validated: the sheet has every price";
 
-/// A machine type that is managed (and stores on managed volumes) begins with this.
+/// The name prefix of managed machine types, which store their data on managed volumes.
 pub const MANAGED_PREFIX: &str = "RDS ";
 
 /// A dated list of prices.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PriceSheet {
-    /// As scenarios name it.
+    /// The name by which scenarios select the price sheet.
     pub name: String,
     pub title: String,
-    /// Date of the newest source, year-month-day.
+    /// The date of the sheet's newest source, as year-month-day.
     pub date: String,
     pub currency: String,
     pub region: String,
-    /// Hours that a month is counted with.
+    /// The number of hours in a billing month.
     pub hours_per_month: f64,
-    /// Whether a machine costs the same while it is switched off: reserved beforehand, or one's own.
+    /// Whether a machine costs the same while it is switched off, because it is reserved or owned.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub pays_while_off: bool,
-    /// What the reader should know about these figures.
+    /// Caveats about the sheet's prices, for the reader.
     pub note: String,
     pub sources: Vec<String>,
-    /// How what one owns is written off; none where everything is rented.
+    /// The depreciation terms for owned hardware; `None` if everything is rented.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ownership: Option<Ownership>,
     pub items: Vec<PriceItem>,
-    /// The override of [`PROVIDER_CALL`].
+    /// The scenario's price per provider call, if it overrides [`PROVIDER_CALL`].
     #[serde(skip)]
     pub provider_call_usd: Option<f64>,
 }
 
-/// How what one owns is written off and housed.
+/// The depreciation and data-centre terms for owned hardware.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Ownership {
-    /// After which it is worth nothing.
+    /// The number of years over which hardware is written off.
     pub years: f64,
-    /// Watts drawn for each watt that a server uses: cooling and losses.
+    /// Total watts drawn per watt that a server uses, including cooling and losses.
     pub power_usage_effectiveness: f64,
-    /// Bought beyond what runs, as a share of it.
+    /// Spare hardware bought, as a fraction of the hardware in use.
     pub spares: f64,
     pub source: String,
 }
 
-/// What something costs that one owns.
+/// The cost inputs of one piece of owned hardware: purchase price, power draw and staff time.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Own {
     pub purchase_usd: f64,
     pub watts: f64,
-    /// For which somebody looks after it.
+    /// The hours per month that staff spend maintaining the hardware.
     pub staff_hours_per_month: f64,
 }
 
-/// One price.
+/// One item of a price sheet.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PriceItem {
     pub item: String,
-    /// Computed, where it is one's own.
+    /// The price in USD per `unit`. For owned hardware it is computed from `own`.
     #[serde(default)]
     pub usd: f64,
     pub unit: PriceUnit,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own: Option<Own>,
-    /// So many of the unit come with the volume; only what is above is paid for.
+    /// The quantity that is included with a volume; only the excess is billed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub included: Option<f64>,
-    /// Virtual cores, for machines where the source gives them.
+    /// The machine's number of virtual cores, if the source gives it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vcpu: Option<u32>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -147,13 +147,13 @@ pub enum PriceUnit {
     Hour,
     #[serde(rename = "GB-month")]
     GbMonth,
-    /// Charged on leaving one zone, and again on arriving in the other.
+    /// Per gigabyte, charged both on leaving one zone and on arriving in the other.
     #[serde(rename = "GB each direction")]
     GbEachDirection,
-    /// Charged on leaving a region.
+    /// Per gigabyte, charged on leaving a region.
     #[serde(rename = "GB out")]
     GbOut,
-    /// Reads, writes and fsyncs a second.
+    /// Per provisioned disk operation per second (reads, writes and fsyncs), per month.
     #[serde(rename = "IOPS-month")]
     IopsMonth,
     #[serde(rename = "MB/s-month")]
@@ -182,7 +182,7 @@ impl PriceUnit {
         PriceUnit::MillionRequests,
     ];
 
-    /// As sheets write it.
+    /// Returns the unit's name in price sheets.
     pub fn words(self) -> &'static str {
         match self {
             PriceUnit::Hour => "hour",
@@ -199,7 +199,7 @@ impl PriceUnit {
     }
 }
 
-/// How a figure came into the sheet.
+/// Whether a price was read from its source, recalled from memory, or computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Provenance {
@@ -221,7 +221,7 @@ pub enum PriceSheetError {
     HoursPerMonth(f64),
     #[error("currency is {0:?}; only \"USD\" is known")]
     Currency(String),
-    #[error("the item {0:?} stands twice; each must stand once")]
+    #[error("the item {0:?} appears twice; each item must appear only once")]
     Double(String),
     #[error("the item {item:?} in {unit} is missing; every sheet must have it")]
     Missing { item: &'static str, unit: &'static str },
@@ -232,26 +232,26 @@ pub enum PriceSheetError {
 }
 
 impl PriceSheet {
-    /// The names of all sheets that come with the program.
+    /// Returns the names of all built-in price sheets.
     pub fn bundled_names() -> impl Iterator<Item = &'static str> {
         BUNDLED.iter().map(|(name, _)| *name)
     }
 
-    /// The sheet that comes with the program under this name.
+    /// Returns the built-in price sheet with this name, if there is one.
     pub fn bundled(name: &str) -> Option<PriceSheet> {
-        // Every scenario that is read names one.
+        // Cached, because parsing any scenario needs a sheet.
         static READ: [OnceLock<PriceSheet>; BUNDLED.len()] = [const { OnceLock::new() }; BUNDLED.len()];
         let number = BUNDLED.iter().position(|(bundled, _)| *bundled == name)?;
         let read = || {
             let sheet = PriceSheet::parse(BUNDLED[number].1);
-            let mut sheet: PriceSheet = sheet.expect("what is bundled can be read");
+            let mut sheet: PriceSheet = sheet.expect("bundled files are valid");
             sheet.compute();
             sheet
         };
         Some(READ[number].get_or_init(read).clone())
     }
 
-    /// The sheet of a scenario that was checked, with the prices that it sets itself.
+    /// Returns a validated scenario's price sheet, with the scenario's overrides applied.
     pub fn of(scenario: &Scenario) -> PriceSheet {
         let mut sheet =
             PriceSheet::bundled(&scenario.prices).expect("the scenario was checked to name a price sheet");
@@ -259,7 +259,7 @@ impl PriceSheet {
         sheet
     }
 
-    /// Sets items to other prices; what is computed from them follows. Unknown ones do nothing.
+    /// Applies price overrides and recomputes the derived prices. Unknown items are ignored.
     pub fn set(&mut self, overrides: &[PriceOverride]) {
         for new in overrides {
             if new.item == PROVIDER_CALL {
@@ -273,7 +273,7 @@ impl PriceSheet {
         self.compute();
     }
 
-    /// Computes what one's own things cost.
+    /// Computes the hourly or monthly prices of owned hardware.
     fn compute(&mut self) {
         let Some(ownership) = &self.ownership else { return };
         let rate = |item, unit| self.usd(item, unit).unwrap_or(0.0);
@@ -293,7 +293,7 @@ impl PriceSheet {
         }
     }
 
-    /// Reads a sheet and checks that it has every item that a cost is counted with.
+    /// Parses a price sheet, and checks that it has every item that cost calculations need.
     pub fn parse(json: &str) -> Result<PriceSheet, PriceSheetError> {
         let mut sheet: PriceSheet = parse_tree(json)
             .map_err(|error| PriceSheetError::Unreadable(error.to_string()))
@@ -372,28 +372,30 @@ impl PriceSheet {
         self.items.iter().find(|price| price.item == item && price.unit == unit).map(|price| price.usd)
     }
 
-    /// What a machine of this type costs by the hour; none if the sheet has no such machine.
+    /// Returns the hourly price of a machine type; `None` if the sheet does not list the type.
     pub fn usd_per_hour(&self, machine_type: &str) -> Option<f64> {
         self.usd(machine_type, PriceUnit::Hour)
     }
 
-    /// Every machine type of the sheet.
+    /// Returns every machine type in the price sheet.
     pub fn machine_types(&self) -> impl Iterator<Item = &str> {
         self.items.iter().filter(|price| price.unit == PriceUnit::Hour).map(|price| price.item.as_str())
     }
 
-    /// Whether a machine of this type is run by a vendor, under this sheet: what one owns, one runs.
+    /// Returns whether a vendor operates machines of this type. Always false under a sheet for owned
+    /// hardware.
     pub fn is_run_by_vendor(&self, machine_type: &str) -> bool {
         is_managed(machine_type) && self.ownership.is_none()
     }
 
-    /// What a provisioned gigabyte costs by the month, on a managed database's volume or a machine's own.
+    /// Returns the monthly price of a provisioned gigabyte, on a managed database's volume or on a
+    /// self-managed one.
     pub fn storage_usd_per_gb_month(&self, is_managed: bool) -> f64 {
         self.usd(STORAGE[usize::from(is_managed)], PriceUnit::GbMonth).expect(WHOLE)
     }
 
-    /// What a machine's volume costs by the month: its gigabytes, and what is provisioned beyond the reads, writes, fsyncs and
-    /// megabytes a second that come with it.
+    /// Returns the monthly cost of a machine's volume in two parts: its gigabytes, and the IOPS and
+    /// throughput provisioned beyond the included amounts.
     pub fn volume_usd_per_month(&self, machine: &MachineSection) -> (f64, f64) {
         let is_managed = is_managed(&machine.machine_type);
         let asked = [(IOPS, machine.provisioned_iops), (THROUGHPUT, machine.provisioned_mb_per_s)].map(
@@ -415,17 +417,19 @@ impl PriceSheet {
         (gigabytes * self.storage_usd_per_gb_month(is_managed), io)
     }
 
-    /// What a gigabyte of backups costs by the month.
+    /// Returns the monthly price of a gigabyte of backups.
     pub fn backups_usd_per_gb_month(&self) -> f64 {
         self.usd(BACKUPS, PriceUnit::GbMonth).expect(WHOLE)
     }
 
-    /// What a million requests to an object store cost: puts, then gets. A sheet from before they were counted has none.
+    /// Returns the price of a million object store requests: puts, then gets. Zero for older sheets without
+    /// these items.
     pub fn objects_usd_per_million(&self) -> [f64; 2] {
         OBJECTS.map(|item| self.usd(item, PriceUnit::MillionRequests).unwrap_or(0.0))
     }
 
-    /// What a CDN costs: a gigabyte that it sends to users, and a million requests. A sheet from before there were CDNs has neither.
+    /// Returns a CDN's prices: per gigabyte sent to users, and per million requests. Zero for older sheets
+    /// without these items.
     pub fn cdn_usd(&self) -> (f64, f64) {
         (
             self.usd(CDN[0], PriceUnit::GbOut).unwrap_or(0.0),
@@ -433,26 +437,27 @@ impl PriceSheet {
         )
     }
 
-    /// The items that a machine, its volume, backups and traffic are paid by; the machine's first.
+    /// Returns the price items for a machine type, its volume, backups and traffic. The machine's item comes
+    /// first.
     pub fn items_of<'a>(&'a self, machine_type: &'a str) -> impl Iterator<Item = &'a PriceItem> {
         let at = usize::from(is_managed(machine_type));
         let names = [machine_type, STORAGE[at], IOPS[at], THROUGHPUT[at], BACKUPS, CROSS_ZONE, CROSS_REGION];
         names.into_iter().filter_map(|name| self.items.iter().find(|price| price.item == name))
     }
 
-    /// What a gigabyte between zones costs in each direction: it is charged on
-    /// leaving the one zone, and again on arriving in the other.
+    /// Returns the price of a gigabyte of cross-zone traffic, which is charged both on leaving one zone and
+    /// on arriving in the other.
     pub fn cross_zone_usd_per_gb(&self) -> f64 {
         self.usd(CROSS_ZONE, PriceUnit::GbEachDirection).expect(WHOLE)
     }
 
-    /// What a gigabyte to another region costs: it is charged on leaving.
+    /// Returns the price of a gigabyte of cross-region traffic, which is charged on leaving.
     pub fn cross_region_usd_per_gb(&self) -> f64 {
         self.usd(CROSS_REGION, PriceUnit::GbOut).expect(WHOLE)
     }
 }
 
-/// Whether a machine type is a managed database, which stores on managed volumes.
+/// Returns whether a machine type is a managed database, which stores its data on managed volumes.
 pub fn is_managed(machine_type: &str) -> bool {
     machine_type.starts_with(MANAGED_PREFIX)
 }

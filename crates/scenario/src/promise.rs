@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// Something that has to hold in a run.
+/// A property that must hold in a run, such as linearizability or a latency limit.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Promise {
@@ -35,11 +35,11 @@ pub enum Promise {
     EachEffectOnce,
 }
 
-/// The longest time that a promise can name: ten minutes.
+/// The largest time limit that a checked guarantee, such as a latency bound, can have: ten minutes.
 pub const LIMIT_MS_MAX: f64 = 600_000.0;
 
 impl Promise {
-    /// Every promise, with the limit that it has if none is written.
+    /// Every guarantee that a run can be checked for, each with its default limit.
     pub const ALL: [Promise; 15] = [
         Promise::NoAcknowledgedWriteLost,
         Promise::Linearizable,
@@ -58,7 +58,7 @@ impl Promise {
         Promise::EachEffectOnce,
     ];
 
-    /// Its name, without the limit.
+    /// Returns the name of the checked guarantee, without its numeric limit.
     pub fn name(self) -> &'static str {
         match self {
             Promise::NoAcknowledgedWriteLost => "no-acknowledged-write-lost",
@@ -79,7 +79,8 @@ impl Promise {
         }
     }
 
-    /// Its limit, with the unit: `ms` or `%`. A promise without a limit allows no exception.
+    /// Returns the guarantee's numeric limit and its unit, `ms` or `%`. `None` for a guarantee that allows no
+    /// exception.
     pub fn limit(self) -> Option<(f64, &'static str)> {
         match self {
             Promise::NeverOlderThan { ms } | Promise::P99Below { ms } | Promise::BackWithin { ms } => {
@@ -90,18 +91,18 @@ impl Promise {
         }
     }
 
-    /// Whether failed requests break it.
+    /// Returns whether failed requests can violate this guarantee.
     pub fn is_about_answers(self) -> bool {
         matches!(self, Promise::Answered { .. } | Promise::Available { .. } | Promise::BackWithin { .. })
     }
 
-    /// Whether the ledger of transactions judges it.
+    /// Returns whether the transaction checker verifies this guarantee.
     pub fn is_about_transactions(self) -> bool {
         use Promise::{EachEffectOnce, NeverNegative, Serializable, SnapshotIsolation, TotalUnchanged};
         matches!(self, Serializable | SnapshotIsolation | TotalUnchanged | NeverNegative | EachEffectOnce)
     }
 
-    /// The same promise with another limit, if it has a limit.
+    /// Returns the guarantee with a new numeric limit. A guarantee without a limit is returned unchanged.
     pub fn with_limit(mut self, limit: f64) -> Promise {
         if let Promise::NeverOlderThan { ms: own }
         | Promise::P99Below { ms: own }
@@ -114,7 +115,7 @@ impl Promise {
         self
     }
 
-    /// As a sentence without its full stop.
+    /// Describes the guarantee in a translated sentence without a full stop.
     pub fn describe(self) -> String {
         match self {
             Promise::NoAcknowledgedWriteLost => text!("promise.kept").to_string(),

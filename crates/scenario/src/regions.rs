@@ -1,12 +1,13 @@
-//! The regions that the parts of a design and the groups of users stand in.
+//! Assigns the parts of a design and the groups of users to regions.
 
 use crate::design::Design;
 use crate::kind::Kind;
-use crate::names::{Post, Seat};
+use crate::names::{NodeRole, NodeSlot};
 use crate::schema::{ClusterSection, RegionSection, Scenario};
 
 impl Scenario {
-    /// Adds the regions that designs and groups name and that it lacks. The first has the zones that are there, each other two new ones.
+    /// Adds the regions that designs and user groups name but the scenario does not define. The first region
+    /// takes the existing zones, and each later one gets two new zones.
     pub(super) fn add_named_regions(&mut self) {
         let frames = self.clusters.iter().flat_map(|cluster| match cluster {
             ClusterSection::Design(design) => design.regions.as_slice(),
@@ -31,12 +32,13 @@ impl Scenario {
         }
     }
 
-    /// The zones among which a node stands in turn, if a region is named for it. Where a design has regions, a part that none of them
-    /// names stands in the first; users and edges stand everywhere.
-    pub(super) fn zones_of_region(&self, design: &Design, seat: Seat) -> Option<Vec<u8>> {
+    /// Returns the zones over which a node is assigned round-robin, or `None` if no region applies to the
+    /// node. In a design with regions, a part that no region names goes to the first region; users and CDN
+    /// edges go to all regions.
+    pub(super) fn zones_of_region(&self, design: &Design, seat: NodeSlot) -> Option<Vec<u8>> {
         let part = usize::from(seat.part);
         let group = self.workload.clients_of_groups().find(
-            |(.., clients)| matches!(seat.post, Post::Client(number) if clients.contains(&(number - 1))),
+            |(.., clients)| matches!(seat.post, NodeRole::Client(number) if clients.contains(&(number - 1))),
         );
         let mut names: Vec<&String> =
             match group.map(|(_, group, _)| &group.region).filter(|name| !name.is_empty()) {

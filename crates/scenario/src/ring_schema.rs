@@ -1,4 +1,4 @@
-//! The part of the scenario file about a gossip-based ring.
+//! Scenario file sections for a gossip-based ring (a Dynamo-style store).
 
 use super::limits::*;
 use super::membership_schema::{FailureDetectionSection, GossipSection};
@@ -11,12 +11,12 @@ pub use faultline_ring::settings::ReadRepair;
 use faultline_setting::{Settings, characters, entries};
 use serde::{Deserialize, Serialize};
 
-/// A gossip-based ring.
+/// A Dynamo-style store: equal nodes on a token ring, with quorums and gossip.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct RingSection {
-    /// Unique in the scenario.
+    /// The ring's name, unique in the scenario.
     #[setting(default = "Gossip ring", range = characters(1, NAME_CHARS_MAX))]
     pub name: String,
     /// How many nodes the ring has; all are equal, and any of them can take a request and ask the replicas (as its
@@ -37,7 +37,7 @@ pub struct RingSection {
     #[setting(label = "Counting service in front", apart)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<Box<ServiceSection>>,
-    /// Nodes that stand elsewhere than in turn.
+    /// Puts nodes into given zones. All other nodes are spread over the zones in turn.
     #[setting(range = entries(0, 64, "entries"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub placement: Vec<PlacementSection>,
@@ -45,7 +45,7 @@ pub struct RingSection {
     #[setting(default = PartitioningMode::ByToken, label = "Partitioning")]
     pub partitioning: PartitioningMode,
     /// How many places (tokens) each node has on the ring; more places spread the keys more evenly, but two dead nodes then
-    /// more often hold the same keys. Without meaning with equal shares.
+    /// more often hold the same keys. Has no effect with equal shares.
     #[setting(
         default = 16, range = 1..=256, label = "Virtual nodes", unit = "tokens each", system("Cassandra", 16)
     )]
@@ -90,8 +90,8 @@ pub struct RingSection {
     /// replicas agree on each operation (Paxos).
     #[setting(default = VersionsMode::LastWriteWins, label = "Two writes at once")]
     pub versions: VersionsMode,
-    /// If the last write wins, the time stamp comes from the client's clock, as with Cassandra's drivers; without this, it
-    /// comes from the coordinator's clock. Without meaning behind a counting service.
+    /// If the last write wins, the timestamp comes from the client's clock, as with Cassandra's drivers; without this, it
+    /// comes from the coordinator's clock. Has no effect behind a counting service.
     #[setting(label = "Clients stamp writes")]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub client_timestamps: bool,
@@ -140,13 +140,14 @@ pub struct RingSection {
         system("Cassandra", 864_000_000)
     )]
     pub gc_grace_ms: f64,
-    /// How nodes learn of each other.
+    /// The gossip by which the nodes learn of each other.
     pub gossip: GossipSection,
     /// The failure detector is the rule by which a node decides that another node is dead.
     #[setting(label = "Detector")]
     pub failure_detection: FailureDetectionSection,
     /// If a read finds different versions, the replicas that it asked get the newest one: after the answer in Dynamo and
-    /// Riak, before the answer in Cassandra 4 and 5. True is background, false none.
+    /// Riak, before the answer in Cassandra 4 and 5. In a file, `true` means background repair and `false` means no
+    /// repair.
     #[setting(default = ReadRepair::Background, label = "Read repair")]
     #[serde(deserialize_with = "read_repair")]
     #[cfg_attr(not(target_arch = "wasm32"), schemars(with = "ModeOrSwitch"))]
@@ -160,38 +161,38 @@ pub struct RingSection {
     #[setting(label = "Log-structured storage")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub storage: Option<StorageSection>,
-    /// A coordinator stops waiting for replicas after this time. Cassandra's default is that for writes; its reads have 5
-    /// s.
+    /// A coordinator stops waiting for replicas after this time. The Cassandra default quoted here is for writes; its
+    /// default for reads is 5 s.
     #[setting(default = 800.0, range = TIMEOUT_MS, label = "Request time-out", system("Cassandra", 2_000))]
     pub request_timeout_ms: f64,
     /// How many requests one coordinator can handle at the same time; further requests are refused at once.
     #[setting(default = 1_024, range = IN_FLIGHT, label = "Requests under way", unit = "at most")]
     pub in_flight_max: u32,
-    /// How wrong each node's clock is from the start, and each client's clock if clients stamp writes; this matters because
-    /// the latest time stamp wins.
-    #[setting(default = Distribution::constant_ms(0.0), label = "Clocks", choices(super::offered::clock_offsets()))]
+    /// The clock skew of each node at the start, and of each client if clients set the timestamps; skew matters because
+    /// the latest timestamp wins.
+    #[setting(default = Distribution::constant_ms(0.0), label = "Clocks", choices(super::choices::clock_offsets()))]
     pub clock_offset: Distribution,
     /// The machine that each node of the ring runs on; a larger machine costs more.
     #[setting(
         default = MachineSection::with_volume("EC2 m6i.large"),
-        label = "Machine", choices(super::offered::ec2_machines()),
+        label = "Machine", choices(super::choices::ec2_machines()),
         only_with = &[("provisioned_mb_per_s", "storage")]
     )]
     pub machine: MachineSection,
     /// After a crash, a kill or a restart, a node needs this long until it takes connections.
     #[setting(default = 3_000.0, range = PAUSE_MS, label = "Time to start")]
     pub start_ms: f64,
-    /// Every ring node's disk.
+    /// The disk of each ring node.
     pub disk: DiskSection,
-    /// Encryption, and what it costs.
+    /// Encryption in transit and at rest, and the core time that it takes.
     pub encryption: EncryptionSection,
-    /// How long one core of a coordinator works on a request when it arrives.
+    /// CPU time on the coordinator for each request that arrives.
     #[setting(default = lognormal(0.04, 0.3), label = "Core time to coordinate")]
     pub coordinator_service: Distribution,
     /// How long one core of a replica works on a read.
     #[setting(default = lognormal(0.2, 0.4), label = "Core time per read")]
     pub read_service: Distribution,
-    /// How much longer one core of a replica works on a read for each row of a scan.
+    /// Extra CPU time on a replica for each row of a scan.
     #[setting(default = Distribution::constant_ms(0.002), label = "Core time per row of a scan")]
     pub row_service: Distribution,
     /// How long one core of a replica works on a write.
@@ -200,35 +201,39 @@ pub struct RingSection {
     /// How long one core works on one gossip message.
     #[setting(default = lognormal(0.03, 0.3), label = "Core time per gossip message")]
     pub gossip_service: Distribution,
-    /// Delays per message leg, in place of the network's; a coordinator's own replica included.
+    /// Delays for each message leg of a quorum operation, which replace the network's delays. They apply to a
+    /// coordinator's own replica too.
     #[serde(skip_serializing_if = "LegDelays::is_empty")]
     pub legs: LegDelays,
 }
 
 impl RingSection {
-    /// Replicas of a key once every region of the scenario has its nodes.
+    /// Returns the number of replicas of a key once every region of the scenario has its nodes.
     pub fn copies_max(&self, regions: usize) -> u32 {
         if self.n_per_region { self.n * regions.max(1) as u32 } else { self.n }
     }
 
-    /// Whether every read meets every acknowledged write, by the numbers of nodes that it waits for.
+    /// Returns whether read and write quorums always intersect: R + W exceeds the number of replicas, and no
+    /// consistency level is set.
     pub fn quorums_overlap(&self, regions: usize) -> bool {
         self.read_level.is_none() && self.write_level.is_none() && self.r + self.w > self.copies_max(regions)
     }
 }
 
-/// How the ring is divided and dealt out: the strategies of the Dynamo paper (2007, section 6.2), in its order.
+/// How the ring is divided among the nodes: the strategies of the Dynamo paper (2007, section 6.2), in the
+/// paper's order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PartitioningMode {
-    /// Every node draws tokens; ranges end at tokens. Cassandra's way, but it chooses tokens that even the load.
+    /// Every node picks random tokens, and ranges end at tokens. Cassandra does this too, but chooses tokens
+    /// that even out the load.
     #[setting(choice = "random tokens, ranges between them")]
     ByToken,
     /// Equal partitions, each held by the nodes whose random tokens follow its end.
     #[setting(choice = "random tokens, equal partitions")]
     EqualRanges,
-    /// Equal partitions, as many for each node.
+    /// The ring has equal partitions, and every node holds the same number of them.
     #[setting(choice = "equal partitions, equally many each")]
     EqualShares,
 }
@@ -242,16 +247,16 @@ pub enum LevelName {
     One,
     #[setting(choice = "TWO")]
     Two,
-    /// More than half of all replicas.
+    /// Waits for more than half of all replicas.
     #[setting(choice = "QUORUM")]
     Quorum,
-    /// One in the coordinator's data centre.
+    /// Waits for one replica in the coordinator's data centre.
     #[setting(choice = "LOCAL_ONE")]
     LocalOne,
-    /// More than half of those in the coordinator's data centre.
+    /// Waits for more than half of the replicas in the coordinator's data centre.
     #[setting(choice = "LOCAL_QUORUM")]
     LocalQuorum,
-    /// More than half of those in each data centre.
+    /// Waits for more than half of the replicas in each data centre.
     #[setting(choice = "EACH_QUORUM")]
     EachQuorum,
     #[setting(choice = "ALL")]
@@ -259,7 +264,7 @@ pub enum LevelName {
 }
 
 impl LevelName {
-    /// As Cassandra writes it.
+    /// Returns the consistency level's name in Cassandra, such as `LOCAL_QUORUM`.
     pub fn in_words(self) -> &'static str {
         match self {
             LevelName::One => "ONE",
@@ -273,15 +278,16 @@ impl LevelName {
     }
 }
 
-/// What becomes of two writes that did not know of each other.
+/// How a ring resolves concurrent writes to one row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum VersionsMode {
-    /// The one with the later time stamp stays.
+    /// The write with the later timestamp wins.
     #[setting(choice = "last wins")]
     LastWriteWins,
-    /// Both stay as siblings, told apart by version vectors, until a client that has read both writes.
+    /// Concurrent writes are kept as siblings, told apart by version vectors, until a client that has read
+    /// both writes the row.
     #[setting(choice = "siblings")]
     Siblings,
     /// Each row is a counter that grows: a write adds one.
@@ -290,7 +296,8 @@ pub enum VersionsMode {
     /// Each row is a counter that can go down too: a write adds one, or takes one away.
     #[setting(choice = "counter, up and down")]
     PnCounter,
-    /// There are none: every operation is a round of Paxos, and who counts sets on condition that nothing changed.
+    /// Writes are never concurrent: every operation is a round of Paxos, and an increment is written only if
+    /// the row has not changed.
     #[setting(choice = "compare and set")]
     CompareAndSet,
 }
@@ -300,13 +307,13 @@ pub enum VersionsMode {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ReadReplicas {
-    /// All of them, and the first answers count (Dynamo).
+    /// A read asks all replicas, and uses the first answers (Dynamo).
     #[setting(choice = "all replicas")]
     All,
-    /// The nearest, as many as it needs (Cassandra).
+    /// A read asks only the nearest replicas, as many as its quorum needs (Cassandra).
     #[setting(choice = "the nearest, as many as it needs")]
     Needed,
-    /// As many as it needs, drawn for each read.
+    /// A read asks randomly chosen replicas, as many as its quorum needs.
     #[setting(choice = "as many as it needs, drawn")]
     Drawn,
 }
@@ -316,15 +323,16 @@ pub enum ReadReplicas {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum WriteReplicas {
-    /// All of them, and the first acknowledgements count.
+    /// A write goes to all replicas, and the first acknowledgements count.
     #[setting(choice = "all replicas")]
     All,
-    /// As many as must acknowledge it, drawn for each write: another one never gets it, but by repair.
+    /// A write goes to randomly chosen replicas, as many as its quorum needs; the others get it only by
+    /// repair.
     #[setting(choice = "as many as must answer, drawn")]
     Drawn,
 }
 
-/// As it stood in older files, true or false; or a name.
+/// Deserializes the read repair mode from its name, or from the boolean of older files.
 fn read_repair<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<ReadRepair, D::Error> {
     Ok(match ModeOrSwitch::deserialize(deserializer)? {
         ModeOrSwitch::Switch(true) => ReadRepair::Background,
@@ -333,7 +341,7 @@ fn read_repair<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Read
     })
 }
 
-/// A mode by its name; true is background, false none.
+/// A read repair mode by name, or a boolean: true means background, and false means none.
 #[derive(Deserialize)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(untagged)]
@@ -342,7 +350,7 @@ enum ModeOrSwitch {
     Switch(bool),
 }
 
-/// Writes that are kept for replicas that are not there.
+/// Hinted handoff: other nodes keep the writes for replicas that are down.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -363,7 +371,7 @@ pub struct HintedHandoffSection {
     pub expire: bool,
 }
 
-/// Replicas compare what they have by Merkle trees.
+/// Anti-entropy: replicas compare their rows by Merkle trees.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -401,8 +409,8 @@ pub struct StorageSection {
     /// The size of the log of writes; each of the two memtables may use half of it, and writes wait when both are full.
     #[setting(default = 8.0, range = STORAGE_MB, label = "Commit log", unit = "MB at most", step = 0.5)]
     pub commit_log_mb: f64,
-    /// A Bloom filter lets a read skip tables that do not have the row; this share of them is read anyway, and 1 means no
-    /// filter.
+    /// The false positive rate of the Bloom filter: the share of tables without the row that a read still has to
+    /// search; 1 means no filter.
     #[setting(
         default = 0.01, range = 0.000_01..=1.0, label = "Bloom filter errs", unit = "of tables", step = 0.01,
         system("Cassandra", 0.01)
@@ -415,7 +423,7 @@ pub struct StorageSection {
     /// How fast the disk reads and writes when memtables are saved (flushes) and tables are merged (compactions).
     #[setting(default = 200.0, range = DISK_MB_PER_S, label = "Disk in sequence", unit = "MB per second")]
     pub disk_mb_per_s: f64,
-    /// Compaction merges sorted tables; this makes reads faster, but takes time of the disk and of the cores.
+    /// Compaction merges sorted tables; this makes reads faster, but uses disk time and CPU time.
     #[setting(
         default = Some(CompactionSection::SizeTiered(SizeTieredSection::default())), label = "Compaction",
         none = "none"
@@ -438,26 +446,26 @@ pub struct StorageSection {
     /// How long one core works on each row when a memtable is saved or tables are merged.
     #[setting(default = Distribution::constant_ms(0.002), label = "Core time per row merged")]
     pub merge_service: Distribution,
-    /// After a crash a node answers nobody until it has repeated the writes in its commit log; one core works this long on
-    /// each.
+    /// CPU time to replay one write of the commit log after a crash; the node answers no requests until the replay
+    /// ends.
     #[setting(default = Distribution::constant_ms(0.01), label = "Core time per record replayed")]
     pub replay_service: Distribution,
 }
 
-/// Which sorted tables are merged.
+/// The compaction strategy, which decides which sorted tables are merged.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum CompactionSection {
-    /// Those of like size; Cassandra's default.
+    /// Merges tables of similar size; Cassandra's default.
     #[setting(choice = "size-tiered")]
     SizeTiered(SizeTieredSection),
-    /// Those that overlap between levels.
+    /// Merges tables that overlap in neighbouring levels.
     #[setting(choice = "levelled")]
     Levelled(LevelledSection),
 }
 
-/// Compaction of tables of like size.
+/// Size-tiered compaction, which merges tables of similar size.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -484,7 +492,7 @@ pub struct SizeTieredSection {
     pub bucket_high: f64,
 }
 
-/// Compaction by levels.
+/// Levelled compaction, which merges overlapping tables of neighbouring levels.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -510,19 +518,20 @@ pub struct LevelledSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct LegDelays {
-    /// Coordinator to replica, with the new value.
+    /// The delay of a write from the coordinator to a replica.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_request: Option<Distribution>,
-    /// Replica to coordinator.
+    /// The delay of a write's acknowledgement from a replica to the coordinator.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_acknowledgement: Option<Distribution>,
-    /// Coordinator to replica.
+    /// The delay of a read request from the coordinator to a replica.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub read_request: Option<Distribution>,
-    /// Replica to coordinator, with the value.
+    /// The delay of a read's response from a replica to the coordinator.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub read_response: Option<Distribution>,
-    /// On top of each of the four, where coordinator and replica stand in different zones.
+    /// An extra delay on each of the four message legs if the coordinator and the replica are in different
+    /// zones.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cross_zone_extra: Option<Distribution>,
 }

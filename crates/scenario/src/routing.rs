@@ -1,4 +1,4 @@
-//! Which wires a read or a write takes from a part, where wires differ in their operations and shares.
+//! Decides which wires a read or write takes from a part whose wires differ in operations and shares.
 
 use crate::design::{Design, Wire};
 use crate::flow::closure;
@@ -7,22 +7,23 @@ use crate::meaning::{Meaning, Operations};
 use std::collections::BTreeSet;
 
 impl Design {
-    /// Whether the requests themselves go along a wire. That includes every wire of users, also one to a log or a queue.
+    /// Returns whether a wire is a route, which carries the requests themselves. Every wire from users is a
+    /// route, even to a log or queue.
     pub fn is_route(&self, wire: &Wire) -> bool {
         wire.meaning.asks() || self.kind_of(wire.from) == Kind::Users
     }
 
-    /// Whether a part sends each request along one of its routes, and not along all that apply.
+    /// Returns whether a part sends each request along one of its routes, rather than along all that apply.
     pub fn chooses(&self, part: usize) -> bool {
         self.kind_of(part).is_router()
             || self.kind_of(part) == Kind::Service
                 && self.called_by(part).any(|wire| wire.meaning.asks() && wire.share.is_some())
     }
 
-    /// The routes of a part that apply to reads or to writes of a kind of data.
+    /// Returns a part's routes for reads, or for writes, of a kind of data.
     ///
-    /// A wire that is only for these operations takes them from the plain wires. The exception is a service's writes, which go
-    /// to all its stores.
+    /// A wire restricted to these operations takes precedence over plain wires. The exception is a service's
+    /// writes, which go to all its stores.
     pub fn asked<'d>(
         &'d self,
         part: usize,
@@ -43,9 +44,9 @@ impl Design {
         all().filter(move |wire| !is_taken || wire.on.is_some() || wire.share.is_some())
     }
 
-    /// Those among which users, a CDN or a load balancer choose for a read or a write. Reads go where a store or an index answers them, by
-    /// way of a CDN if they can. Writes go where a log or a queue takes them, and past a CDN, a follower and a search service if they can.
-    /// A wire with a share is always among them.
+    /// Returns the parts among which users, a CDN or a load balancer choose for a read or write. Reads go
+    /// where a store or index answers them, through a CDN if possible. Writes prefer a path to a log or
+    /// queue, and avoid CDNs, followers and search services. A wire with a share is always included.
     pub fn routes(&self, router: usize, data: &str, is_write: bool) -> Vec<usize> {
         let (weighted, plain): (Vec<&Wire>, Vec<&Wire>) =
             self.asked(router, data, is_write).partition(|wire| wire.share.is_some());
@@ -77,7 +78,7 @@ impl Design {
         routes
     }
 
-    /// The parts that a read or a write of these users can pass, up to its stores.
+    /// Returns the parts that a read or write from the given users can pass, up to and including the stores.
     pub fn passed(
         &self,
         users: impl IntoIterator<Item = usize>,
@@ -87,7 +88,8 @@ impl Design {
         closure(users, |part| self.passed_from(part, data, is_write))
     }
 
-    /// The next parts on that way. A service's log or queue is skipped for its workers.
+    /// Returns the next hops of a read or write from a part. For a service that publishes writes, the next
+    /// hop is the workers rather than the log or queue.
     pub(super) fn passed_from(&self, part: usize, data: &str, is_write: bool) -> Vec<usize> {
         match self.kind_of(part) {
             kind if kind.is_router() => self.routes(part, data, is_write),
@@ -104,14 +106,15 @@ impl Design {
         }
     }
 
-    /// Whether these users send reads, or writes, of a kind of data. They send none that their own wires exclude. Where the design
-    /// has divided the rows itself, they also send none that could not be answered further on.
+    /// Returns whether a users part sends reads, or writes, of a kind of data. Users send no operations that
+    /// their own wires exclude. With implicit kinds of data, they also send none that would reach a dead end.
     pub fn sends(&self, users: usize, data: &str, is_write: bool) -> bool {
         self.asked(users, data, is_write).next().is_some()
             && !(self.has_own_kinds() && self.stops_at(users, data, is_write).is_some())
     }
 
-    /// A part that is asked for a kind of data, and has wires only for other kinds. What nobody reads can go to a log or a queue alone.
+    /// Returns a part that receives requests for a kind of data but has wires only for other kinds. Data that
+    /// is never read may end at a log or queue.
     pub fn dead_end(&self, part: usize, data: &str, is_read: bool) -> Option<usize> {
         let is_one_way = self.kind_of(part) == Kind::Users
             && self.sends(part, data, false) != self.sends(part, data, true);
@@ -121,7 +124,8 @@ impl Design {
         is_read.then(|| stops(false)).flatten().or_else(|| stops(true))
     }
 
-    /// The part at which a read or a write finds no wire, although the part has routes for other requests.
+    /// Returns the part at which a read or write finds no wire, although that part has routes for other
+    /// requests.
     pub(super) fn stops_at(&self, start: usize, data: &str, is_write: bool) -> Option<usize> {
         let passes_on = |wire: &Wire| {
             wire.meaning == Meaning::Instead && self.carries(wire, data)
@@ -135,7 +139,8 @@ impl Design {
         })
     }
 
-    /// Whether users only read a store, and workers keep it up to date with the writes of another one (the read model of CQRS).
+    /// Returns whether a store is a CQRS read model: users only read it, and workers update it from another
+    /// store's writes.
     pub fn is_read_model(&self, store: usize) -> bool {
         let is_asked = |is_write: bool| {
             let follows = |wire: &Wire| wire.meaning.asks() && wire.applies_to(is_write);
@@ -147,7 +152,8 @@ impl Design {
             && !is_asked(true)
     }
 
-    /// By part: the share of users' requests that arrives there, if plain wires divide equally what the wires with a share leave.
+    /// Returns, for each part, the share of users' requests that arrives there. Plain wires split equally
+    /// what the wires with a `share` leave over.
     pub(super) fn arriving_shares(&self) -> Vec<f64> {
         let mut arrived = vec![0.0; self.parts.len()];
         let mut moving: Vec<f64> = (0..self.parts.len())

@@ -1,7 +1,7 @@
-//! The scenario file, field by field. Times are milliseconds unless the name says otherwise.
+//! The scenario file format, field by field. Times are in milliseconds unless the field's name says
+//! otherwise.
 //!
-//! Unknown fields are errors. Every field with a default says which; a field
-//! that is left out is as if its default stood there.
+//! Unknown fields are errors. An omitted field takes the default that is declared at the field.
 
 pub use super::cost_schema::*;
 use super::design::Design;
@@ -10,7 +10,7 @@ use super::draft::Draft;
 use super::fault::ScheduledFault;
 use super::limits::*;
 pub use super::membership_schema::*;
-use super::names::{Seat, zone_among};
+use super::names::{NodeSlot, zone_among};
 pub use super::parts_schema::*;
 use super::promise::Promise;
 pub use super::ring_schema::*;
@@ -31,63 +31,63 @@ use std::ops::Range;
 /// The version of the format that this program writes.
 pub const SCENARIO_VERSION: u32 = 1;
 
-/// Everything a run starts from.
+/// Everything that a run starts from: designs, workload, faults, checks and seed.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
-    /// Version of this format.
+    /// The version of the scenario format.
     #[setting(required, range = Numbers::ANY, keywords(serde_json::json!({"const": SCENARIO_VERSION})))]
     pub version: u32,
-    /// Lower-case words joined by hyphens; the command line knows it by this.
+    /// The scenario's name on the command line: lower-case words joined by hyphens.
     #[setting(
         required, range = characters(1, NAME_CHARS_MAX),
         keywords(serde_json::json!({"pattern": "^[a-z0-9]+(-[a-z0-9]+)*$"}))
     )]
     pub name: String,
-    /// What the gallery shows it under.
+    /// The scenario's title in the gallery.
     #[setting(required, range = characters(1, SENTENCE_CHARS_MAX))]
     pub title: String,
-    /// One sentence that the run answers.
+    /// The question that the run answers, in one sentence.
     #[setting(range = characters(0, SENTENCE_CHARS_MAX))]
     #[serde(default)]
     pub question: String,
-    /// What to try, one plain sentence each.
+    /// Suggestions of what to try in this scenario, one plain sentence each.
     #[setting(range = entries(0, 12, "sentences"))]
     #[serde(default, rename = "try")]
     pub things_to_try: Vec<String>,
-    /// Of every random stream; the same seed gives the same run.
+    /// The seed of all random streams; the same seed gives the same run.
     #[setting(default = 1, range = Numbers::ANY)]
     #[serde(default = "Scenario::default_seed")]
     pub seed: u64,
     /// Simulated length of the run.
     #[setting(required, range = between(1.0, DURATION_MS_MAX))]
     pub duration_ms: f64,
-    /// Zone names.
+    /// The names of the availability zones.
     #[setting(
         default = ["a", "b", "c"].map(String::from).to_vec(), range = entries(1, ZONES_MAX, "names"),
         keywords(serde_json::json!({"uniqueItems": true}))
     )]
     #[serde(default = "Scenario::default_zones")]
     pub zones: Vec<String>,
-    /// Which zones lie together; without any, all zones are one region.
+    /// Groups the zones into regions; without any, all zones form one region.
     #[setting(range = entries(0, ZONES_MAX, "regions"))]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub regions: Vec<RegionSection>,
-    /// How messages travel when nothing is wrong.
+    /// The network's delays, loss and bandwidth while no fault is active.
     #[serde(default)]
     pub network: NetworkSection,
-    /// Who asks for what.
+    /// The generated traffic: clients, request rate, mix of operations, and keys.
     #[setting(required)]
     pub workload: WorkloadSection,
-    /// Each is given the same workload and faults.
+    /// The clusters to run side by side. Each gets the same workload and faults.
     #[setting(required, range = entries(1, 4, "clusters"))]
     pub clusters: Vec<ClusterSection>,
-    /// What is broken, and when. Every cluster gets all of them.
+    /// The schedule of faults. Every cluster gets all of them.
     #[setting(range = entries(0, 200, "faults"))]
     #[serde(default)]
     pub faults: Vec<ScheduledFault>,
-    /// What the command line judges a run by.
+    /// The limits and promises by which the command line judges a run.
     #[serde(default)]
     pub checks: ChecksSection,
     /// The prices of machines, storage and traffic; you can change single prices in the bill of a cluster. Name of a price
@@ -95,89 +95,89 @@ pub struct Scenario {
     #[setting(
         default = "aws-us-east-1-on-demand",
         label = "Price sheet",
-        choices(super::offered::price_sheets())
+        choices(super::choices::price_sheets())
     )]
     #[serde(default = "Scenario::default_prices")]
     pub prices: String,
-    /// Items of that sheet at other prices.
+    /// Replaces the prices of single items of the price sheet.
     #[setting(range = entries(0, 100, "prices"))]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub price_overrides: Vec<PriceOverride>,
-    /// What the bill counts beyond the run.
+    /// Costs that the bill adds to those of the run: copies of the design, and stored data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scale: Option<ScaleSection>,
-    /// What it takes to build and to run a cluster.
+    /// Estimates of the engineering work to build and operate a cluster.
     #[serde(default)]
     pub effort: EffortSection,
     /// Single requests, faults and decisions about messages, in a fixed order. With a script, `duration_ms` and `workload`
     /// may be left out, and the run lasts at least until the last step has settled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub script: Option<Script>,
-    /// What is drawn on the board and does not run yet; it changes nothing in a run.
+    /// A drawing on the board that cannot run yet; it changes nothing in a run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub draft: Option<Draft>,
 }
 
 impl Scenario {
-    /// Whether one of its designs is a counting service.
+    /// Returns whether any design of the scenario has a counting service.
     pub fn counts_views(&self) -> bool {
         self.clusters.iter().any(|cluster| Design::of(cluster).service().is_some())
     }
 
-    /// Whether a request is a program, or its script has a transaction.
+    /// Returns whether any request compiles to a program, or the scenario's script has a transaction.
     pub fn has_transactions(&self) -> bool {
         super::requests::programs(&self.workload).next().is_some()
             || self.script.as_ref().is_some_and(Script::has_transactions)
     }
 
-    /// The region of a zone, as an index; a zone that no region names is in the first one.
+    /// Returns the index of a zone's region. A zone that no region names belongs to the first region.
     pub fn region_of_zone(&self, zone: u8) -> u8 {
         let name = &self.zones[usize::from(zone)];
         self.regions.iter().position(|region| region.zones.contains(name)).unwrap_or(0) as u8
     }
 
-    /// The zone of a node, as an index.
-    pub fn zone_of(&self, design: &Design, seat: Seat) -> u8 {
+    /// Returns the index of a node's zone.
+    pub fn zone_of(&self, design: &Design, seat: NodeSlot) -> u8 {
         zone_among(design, seat, &self.zones, self.zones_of_region(design, seat).as_deref())
     }
 
-    pub fn region_of(&self, design: &Design, seat: Seat) -> u8 {
+    pub fn region_of(&self, design: &Design, seat: NodeSlot) -> u8 {
         self.region_of_zone(self.zone_of(design, seat))
     }
 }
 
-/// Zones that lie together.
+/// A region: a group of zones that are close together.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RegionSection {
-    /// Unique among the regions.
+    /// The region's name, unique among the regions.
     #[setting(required, range = characters(1, NAME_CHARS_MAX))]
     pub name: String,
-    /// Names of zones; every zone stands in one region.
+    /// The names of the region's zones; every zone belongs to one region.
     #[setting(required, range = entries(1, ZONES_MAX, "names"))]
     pub zones: Vec<String>,
 }
 
-/// Where some nodes stand, in place of their zone in turn.
+/// Puts nodes into a given zone, instead of spreading them over the zones in turn.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PlacementSection {
-    /// The zone's name.
+    /// The name of the zone that the nodes are put into.
     #[setting(required)]
     pub zone: String,
-    /// Names of nodes.
+    /// The names of the nodes to put into the zone.
     #[setting(range = entries(0, SELECTED_MAX, "names"))]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub nodes: Vec<String>,
-    /// Roles, all nodes of each; a node's own name counts more.
+    /// Roles whose nodes are all put into the zone. An entry that names a node takes precedence.
     #[setting(range = entries(0, SELECTED_MAX, "names"))]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub roles: Vec<String>,
 }
 
-/// How messages travel when nothing is wrong.
+/// The network's delays, loss and bandwidth while no fault is active.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -206,7 +206,7 @@ pub struct NetworkSection {
     pub stream_timeout_ms: f64,
 }
 
-/// Who asks for what.
+/// The generated traffic: clients, request rate, mix of operations, and keys.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -230,11 +230,11 @@ pub struct WorkloadSection {
     #[setting(label = "Writes count")]
     #[serde(default)]
     pub counts: bool,
-    /// If writes count, this share of them subtracts one instead of adding one.
+    /// If writes update counters, this share of them subtracts one instead of adding one.
     #[setting(range = SHARE, label = "Share that takes away", step = 0.05)]
     #[serde(default)]
     pub decrements: f64,
-    /// Share of the reads that ask for a range of keys. Of a ring only with wide rows.
+    /// Share of the reads that ask for a range of keys. A ring supports scans only with wide rows.
     #[setting(range = SHARE, label = "Scans", unit = "of the reads")]
     #[serde(default)]
     pub scans: f64,
@@ -246,7 +246,7 @@ pub struct WorkloadSection {
     #[setting(range = SHARE, label = "Joins", unit = "of the reads")]
     #[serde(default)]
     pub joins: f64,
-    /// How many rows a read asks for if it reads a range of keys (a scan) or the most written rows (a top).
+    /// How many rows a read asks for in a range scan, or in a query for the most written rows.
     #[setting(default = 10, range = 1..=1_000, label = "Rows of a scan or top", unit = "rows")]
     #[serde(default = "WorkloadSection::default_query_rows")]
     pub query_rows: u16,
@@ -270,22 +270,24 @@ pub struct WorkloadSection {
     #[setting(default = 1_024, range = IN_FLIGHT, label = "Operations under way", unit = "at most")]
     #[serde(default = "WorkloadSection::default_in_flight_max")]
     pub in_flight_max: u32,
-    /// Kinds of data, such as photos and accounts: every row is of one of them. Wires of a design say which go along them,
-    /// so that each kind can have a store of its own.
+    /// Kinds of data, such as photos and accounts; every row belongs to one kind. Wires can name the kinds
+    /// that they carry, so that each kind can have its own store.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub data: BTreeMap<String, DataSection>,
-    /// Kinds of requests, such as to look at a seat and to book it, where they are more than one read or write: a service does
-    /// the steps of each. `reads` then counts for nothing.
+    /// Kinds of requests with several steps, such as looking at a seat and booking it. A service runs the
+    /// steps. If this is set, `reads` is ignored.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub requests: BTreeMap<String, RequestSection>,
-    /// This share of the requests with several steps all want the same rows, so that they get in each other's way.
+    /// This share of the multi-step requests uses the same rows, so these requests conflict (contention).
     #[setting(range = SHARE, label = "Requests for the same rows", step = 0.05)]
     #[serde(default)]
     pub contention: f64,
-    /// Groups of users, each with its part of the load, its mix and its region. A `users` part says which group it is.
+    /// Groups of users, each with its share of the load, its mix of operations and its region. A `users` part
+    /// names its group.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub groups: BTreeMap<String, GroupSection>,
-    /// Rows that have the same value in one column, such as a shop or a day, stand in the same shard and on the same nodes of a ring.
+    /// Rows with the same value in one column (the shard key), such as a shop or a day, are stored in the same shard,
+    /// or on the same nodes of a ring.
     #[setting(label = "Rows share a shard key")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shard_key: Option<ShardKeySection>,
@@ -304,13 +306,13 @@ pub struct WorkloadSection {
 }
 
 impl WorkloadSection {
-    /// The names of all kinds of data; one without a name where all rows are alike.
+    /// Returns the names of all kinds of data, or a single empty name if the workload defines none.
     pub fn kinds_of_data(&self) -> impl Iterator<Item = &str> + Clone {
         let only = self.data.is_empty().then_some("");
         self.data.keys().map(String::as_str).chain(only)
     }
 
-    /// Each group by its name, with its clients, which count from 0.
+    /// Returns each user group's name and settings, with its range of client indices (from 0).
     pub fn clients_of_groups(&self) -> impl Iterator<Item = (&str, &GroupSection, Range<u32>)> {
         let end = |group: u32| self.clients * group / self.groups.len() as u32;
         self.groups
@@ -319,26 +321,28 @@ impl WorkloadSection {
             .map(move |((name, group), place)| (name.as_str(), group, end(place)..end(place + 1)))
     }
 
-    /// The number of the kind of data that a script's key is of: `photos` for `photos` and `photos/7`, else the first.
+    /// Returns the index of the kind of data that a script's key belongs to. The keys `photos` and `photos/7`
+    /// belong to `photos`; unmatched keys belong to the first kind.
     pub fn kind_of(&self, key: &Label) -> usize {
         let name = key.to_string();
         self.kinds_of_data().position(|kind| name.split('/').next() == Some(kind)).unwrap_or(0)
     }
 }
 
-/// A kind of data.
+/// A kind of data in the workload, such as photos or accounts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct DataSection {
-    /// Its part of the rows, beside that of the others.
+    /// This kind's share of all rows, relative to the other kinds of data.
     #[setting(default = 1.0, range = above_zero(1_000.0))]
     pub share: f64,
-    /// The size of each of its rows, in place of `payload_bytes`. An object store has rows of this size from the start.
+    /// The size of each row of this kind, instead of `payload_bytes`. An object store has rows of this size
+    /// from the start.
     #[setting(range = 0..=16_777_216)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bytes: Option<u32>,
-    /// The value that each of its rows has at the start. Without it, a row exists only when it has been written.
+    /// The initial value of each row of this kind. Without it, a row exists only once it has been written.
     #[setting(range = between(-1e9, 1e9))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub initial: Option<i32>,
@@ -347,31 +351,34 @@ pub struct DataSection {
     pub keeps_total: bool,
 }
 
-/// A kind of request.
+/// A kind of request in the workload, with its steps.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RequestSection {
-    /// Its part of the requests, beside that of the others.
+    /// This kind's share of all requests, relative to the other kinds of request.
     #[setting(default = 1.0, range = above_zero(1_000.0))]
     #[serde(default = "RequestSection::default_share")]
     pub share: f64,
-    /// What is done one after the other: `read`, `write`, `write_if_unchanged` or `append`, and to which kind of data, if there
+    /// The steps, in order: `read`, `write`, `write_if_unchanged` or `append`, followed by the kind of data if there
     /// are several, such as `read seats`. A transaction is written like this: `begin`, `read accounts[a] for update`,
-    /// `require accounts[a] >= 10`, `subtract 10 from accounts[a]`, `add 10 to accounts[b]`, `commit`. Further steps are
-    /// `write stock = stock - 1`, `insert payments[new]`, `delete`, `saga` and `compensate`.
+    /// `require accounts[a] >= 10`, `subtract 10 from accounts[a]`, `add 10 to accounts[b]`, `commit`. Further steps
+    /// are `write stock = stock - 1`, `insert payments[new]`, `delete`, `saga` and `compensate`.
     #[setting(required, range = entries(1, 24, "steps"))]
     pub steps: Vec<String>,
 }
 
-/// Reads that follow each acknowledged write: its client reads the key again, through any endpoint.
+/// Probe reads that follow each acknowledged write: the writing client reads the key again, through any
+/// endpoint.
 ///
-/// They come on top of the workload's rate, and concern clusters without a service, which follows views by itself. `staleness` in a report is counted from them.
+/// Probes add to the workload's rate, and `staleness` in a report is measured from them. They do not apply to
+/// a counting service, which tracks views itself.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct ProbesSection {
-    /// Delays after the acknowledgement, rising; each write is read at one of them, in turn.
+    /// The delays between a write's acknowledgement and its probe read, in rising order. Writes use the
+    /// delays in turn.
     #[setting(
         default = vec![0.0, 1.0, 5.0, 10.0, 50.0], range = (entries(0, 16, "delays"), between(0.0, 60_000.0))
     )]
@@ -381,14 +388,14 @@ pub struct ProbesSection {
     pub searching: u32,
 }
 
-/// Size of a payload.
+/// The size of a write's payload, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(untagged)]
 pub enum PayloadBytes {
-    /// Always as many.
+    /// Every payload has this size.
     Constant(u32),
-    /// From the first to the second number, each equally likely.
+    /// Payload sizes are spread evenly between the two numbers.
     Uniform([u32; 2]),
 }
 
@@ -398,7 +405,7 @@ impl Default for PayloadBytes {
     }
 }
 
-/// Two kinds without a name: neither can be described as a field.
+/// Implemented by hand, because the derive macro cannot describe untagged variants.
 impl Settings for PayloadBytes {
     fn check(&self, check: &mut Check) {
         const BYTES: Numbers = between(0.0, 1_048_576.0);
@@ -429,7 +436,7 @@ pub enum ClusterSection {
     ShardedSql(Box<SqlSection>),
     /// Equal nodes on a token ring, with quorums and gossip.
     GossipRing(Box<RingSection>),
-    /// Parts and wires that somebody drew.
+    /// A drawn design of parts and wires.
     Design(Box<DesignSection>),
 }
 
@@ -442,7 +449,7 @@ impl ClusterSection {
         }
     }
 
-    /// Its kind in scenario files and reports.
+    /// Returns the cluster's kind as scenario files and reports name it.
     pub fn kind(&self) -> &'static str {
         match self {
             ClusterSection::ShardedSql(_) => "sharded_sql",
@@ -470,10 +477,10 @@ pub enum SyncPolicy {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct MachineSection {
-    /// An item of the price sheet, priced by the hour.
+    /// The machine type: an item of the price sheet that is priced by the hour.
     #[setting(default = "EC2 m6i.large")]
     pub machine_type: String,
-    /// Jobs that it works on at once.
+    /// The number of cores, which is how many jobs the machine works on at once.
     #[setting(default = 2, range = 1..=256)]
     pub cores: u16,
     /// How many jobs may wait for a core; further jobs are refused.
@@ -493,14 +500,14 @@ pub struct MachineSection {
 }
 
 impl MachineSection {
-    /// A machine with 100 GB of storage.
+    /// Returns a machine of this type with 100 GB of storage.
     pub(super) fn with_volume(machine_type: &str) -> MachineSection {
         let machine_type = machine_type.to_string();
         MachineSection { machine_type, storage_gb: 100.0, ..MachineSection::default() }
     }
 }
 
-/// A disk's times.
+/// The latency and parallelism of a disk.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -516,7 +523,7 @@ pub struct DiskSection {
     pub channels: u32,
 }
 
-/// Encryption, and what it costs.
+/// Encryption in transit and at rest, and the core time that it takes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -527,19 +534,19 @@ pub struct EncryptionSection {
     /// How long one core works to decrypt a message and to encrypt its answer.
     #[setting(default = 0.01, range = CORE_MS, label = "TLS per message", when = "in_transit")]
     pub message_ms: f64,
-    /// How much longer one core works for each kilobyte of an encrypted message.
+    /// Extra CPU time for each kilobyte of an encrypted message.
     #[setting(default = 0.002, range = CORE_MS, label = "TLS per kilobyte", when = "in_transit")]
     pub kilobyte_ms: f64,
     /// Data on disk is encrypted, which takes time on a core.
     #[setting(label = "Encryption at rest")]
     pub at_rest: bool,
-    /// How long one core works on encryption for each page that is read from disk, and for each write that goes to disk.
+    /// CPU time to decrypt one page that is read from disk, or to encrypt one write to disk.
     #[setting(default = 0.02, range = CORE_MS, label = "Encryption per page or write", when = "at_rest")]
     pub io_ms: f64,
 }
 
 impl EncryptionSection {
-    /// Core time that it costs; none for what is off.
+    /// Returns the CPU time that encryption costs; zero for each feature that is off.
     pub fn cost(&self) -> Encryption {
         let only_if =
             |on: bool, cost_ms: f64| if on { SimDuration::from_ms_f64(cost_ms) } else { SimDuration::ZERO };
@@ -556,19 +563,20 @@ impl EncryptionSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct ChecksSection {
-    /// Acknowledged writes that nobody can read any more.
+    /// The most acknowledged writes that the run may lose.
     #[setting(range = Numbers::ANY)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lost_acknowledged_writes_max: Option<u64>,
-    /// Reads older than a write acknowledged before they began.
+    /// The most stale reads allowed. A read is stale if it misses a write that was acknowledged before the
+    /// read began.
     #[setting(range = Numbers::ANY)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stale_reads_max: Option<u64>,
-    /// Of reads and writes alike.
+    /// The highest allowed 99th percentile of latency, for reads and writes alike.
     #[setting(range = above_zero(86_400_000.0))]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub latency_ms_p99_max: Option<f64>,
-    /// Share of operations that succeed.
+    /// The lowest allowed share of operations that succeed.
     #[setting(range = SHARE)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub success_share_min: Option<f64>,
@@ -579,7 +587,7 @@ pub struct ChecksSection {
 }
 
 impl ChecksSection {
-    /// The promises that it names. A valid scenario has no other names.
+    /// Returns the promises that the checks name. Unknown names are skipped; a valid scenario has none.
     pub fn promised(&self) -> impl Iterator<Item = Promise> + '_ {
         self.promises.iter().filter_map(|name| name.parse().ok())
     }

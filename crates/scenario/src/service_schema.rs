@@ -1,4 +1,4 @@
-//! The part of the scenario file about the counting service in front of a database.
+//! Scenario file sections for the counting service in front of a database.
 
 use super::limits::*;
 use super::schema::{DiskSection, MachineSection, SyncPolicy, lognormal};
@@ -27,40 +27,41 @@ pub struct ServiceSection {
     #[setting(label = "Titles in a SQL cluster of their own", apart, without = &["service"])]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metadata: Option<Box<SqlSection>>,
-    /// What viewers report their views to.
+    /// The collectors, which receive the views that viewers report.
     pub collectors: CollectorsSection,
-    /// Where views are kept until they are counted.
+    /// The event log, which keeps views until they are counted.
     pub log: LogSection,
-    /// The processing service.
+    /// The workers, which count the views (the processing service).
     pub workers: WorkersSection,
-    /// The read service.
+    /// The readers, which answer queries about counts (the read service).
     pub readers: ReadersSection,
-    /// Checkpoints, and raw views where both are stored.
+    /// The object store, which keeps checkpoints, and also the raw views if both views and counts are stored.
     pub object_store: ObjectStoreSection,
-    /// One in this many views of a viewer is followed, to measure how soon reads show it; 0 follows none.
+    /// One in this many views is tracked, to measure how soon reads show it; 0 turns tracking off.
     #[setting(default = 100, range = 0..=1_000_000, label = "Views followed", unit = "views apart")]
     pub follow_every: u32,
 }
 
-/// How titles and names are stored.
+/// How video titles and channel names are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ModelMode {
-    /// Once: a page is joined, and the most watched videos are added up, when they are read. SQL only.
+    /// Each name is stored once. Reads join a page together, and add up the most watched videos. SQL only.
     #[setting(choice = "normalized")]
     Normalized,
-    /// By query: each video's row has its channel's name, and the most watched videos have rows of their own.
+    /// Data is stored by query: each video's row has its channel's name, and the most watched videos have
+    /// rows of their own.
     #[setting(choice = "denormalized by query")]
     Denormalized,
 }
 
-/// What viewers report their views to: producers of the log.
+/// Collectors, which receive the views that viewers report and write them to the event log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct CollectorsSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// Collectors take the views from viewers, and write them to the event log (they are its producers).
@@ -98,7 +99,7 @@ pub struct CollectorsSection {
     pub start_ms: f64,
     /// The machine that each collector runs on; a larger machine costs more.
     #[setting(
-        label = "Machine of collectors", choices(super::offered::ec2_machines()), named = "{} of collectors",
+        label = "Machine of collectors", choices(super::choices::ec2_machines()), named = "{} of collectors",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
@@ -107,12 +108,12 @@ pub struct CollectorsSection {
     pub service: Distribution,
 }
 
-/// The event log.
+/// A partitioned, replicated event log, such as Kafka.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct LogSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// Brokers are the nodes that store the event log.
@@ -131,7 +132,7 @@ pub struct LogSection {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub in_sync: Option<InSyncSection>,
     /// When a batch is saved to disk: before it counts as written, or later.
-    #[setting(default = SyncPolicy::EveryWrite, label = "Fsync", choices(super::offered::log_syncs()))]
+    #[setting(default = SyncPolicy::EveryWrite, label = "Fsync", choices(super::choices::log_syncs()))]
     pub sync: SyncPolicy,
     /// Events older than this are deleted, even if nobody has read them.
     #[setting(default = 3_600_000.0, range = TIMEOUT_MS, label = "Retention")]
@@ -177,11 +178,11 @@ pub struct LogSection {
     pub start_ms: f64,
     /// The machine that each broker runs on; a larger machine costs more.
     #[setting(
-        label = "Machine of brokers", choices(super::offered::ec2_machines()), named = "{} of brokers",
+        label = "Machine of brokers", choices(super::choices::ec2_machines()), named = "{} of brokers",
         without = &["provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
-    /// Every broker's disk.
+    /// The disk of each broker.
     #[setting(default = DiskSection { channels: 4, ..DiskSection::default() })]
     pub disk: DiskSection,
     /// How long one core of a broker works on one batch.
@@ -192,7 +193,7 @@ pub struct LogSection {
     pub view_service_ms: f64,
 }
 
-/// Kafka's replication.
+/// Replication by in-sync replicas, as in Kafka.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -213,14 +214,15 @@ pub struct InSyncSection {
     pub broker_session_ms: f64,
 }
 
-/// When workers work.
+/// Whether workers run all the time or in periodic jobs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum TriggerMode {
-    /// All the time.
+    /// Workers run all the time (stream processing).
     Stream,
-    /// In jobs, so many milliseconds apart; between them workers are switched off and cost nothing.
+    /// Workers run in jobs, this many milliseconds apart; between jobs they are switched off and cost
+    /// nothing.
     #[setting(default = 30_000.0, range = WINDOW_MS)]
     EveryMs(f64),
 }
@@ -231,24 +233,25 @@ pub enum TriggerMode {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum WorkersTask {
-    /// Each event goes to every part that they are wired to.
+    /// Workers pass each event on to every part that they are wired to.
     #[setting(choice = "pass events on")]
     PassOn,
-    /// They count the events of each row in each time window, and only the sums go to those parts.
+    /// Workers count the events of each row in each time window, and pass on only the sums.
     #[setting(choice = "add events up")]
     AddUp,
 }
 
-/// The processing service.
+/// Workers, which consume the events of a log or a queue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkersSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// Workers pass each event on to the parts that they are wired to, or count events in time windows and write only the sums
-    /// (aggregation). Workers with a `window_ms` add up unless this is set. Those of a counting service always do.
+    /// (aggregation). If this is not set, workers with a `window_ms` aggregate. The workers of a counting service
+    /// always aggregate.
     #[setting(default = WorkersTask::PassOn, label = "What they do")]
     pub task: WorkersTask,
     /// Workers read and process the events of the log, and share its partitions among them.
@@ -262,13 +265,13 @@ pub struct WorkersSection {
     #[setting(default = Delivery::EffectivelyOnce, label = "Delivery")]
     pub delivery: Delivery,
     /// Workers run all the time (stream processing), or run in jobs and are switched off in between (batch processing).
-    #[setting(default = TriggerMode::Stream, label = "When they work", choices(super::offered::triggers()))]
+    #[setting(default = TriggerMode::Stream, label = "When they work", choices(super::choices::triggers()))]
     pub trigger: TriggerMode,
     /// Events are counted for each key in periods of this length, called windows.
     #[setting(default = 5_000.0, range = WINDOW_MS, label = "Window")]
     pub window_ms: f64,
-    /// A window still takes late views for this long after it has ended. What comes later is a dead letter, if counting is
-    /// effectively once.
+    /// A window still takes late views for this long after it has ended. With effectively-once delivery, later views
+    /// become dead letters.
     #[setting(default = 60_000.0, range = SPAN_MS, label = "Lateness")]
     pub lateness_ms: f64,
     /// Workers add up views in memory, and write only the counts; otherwise every view is a write to the database.
@@ -333,11 +336,11 @@ pub struct WorkersSection {
     pub start_ms: f64,
     /// The machine that each worker runs on; a larger machine costs more.
     #[setting(
-        label = "Machine of workers", choices(super::offered::ec2_machines()), named = "{} of workers",
+        label = "Machine of workers", choices(super::choices::ec2_machines()), named = "{} of workers",
         without = &["provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
-    /// Every worker's disk.
+    /// The disk of each worker.
     pub disk: DiskSection,
     /// How long one core of a worker works on one event.
     #[setting(default = lognormal(0.04, 0.3), label = "Core time per view")]
@@ -354,12 +357,12 @@ pub struct EnrichmentSection {
     pub cache_entries: u32,
 }
 
-/// The read service.
+/// Readers, which answer queries about counted views (the read service).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct ReadersSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// Readers answer the questions of viewers, such as how often a video was watched.
@@ -388,7 +391,7 @@ pub struct ReadersSection {
     pub start_ms: f64,
     /// The machine that each reader runs on; a larger machine costs more.
     #[setting(
-        label = "Machine of readers", choices(super::offered::ec2_machines()), named = "{} of readers",
+        label = "Machine of readers", choices(super::choices::ec2_machines()), named = "{} of readers",
         without = &["provisioned_iops", "provisioned_mb_per_s"]
     )]
     pub machine: MachineSection,
@@ -397,12 +400,12 @@ pub struct ReadersSection {
     pub service: Distribution,
 }
 
-/// The object store.
+/// An object store, such as Amazon S3.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct ObjectStoreSection {
-    /// What it is called in texts.
+    /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// How long a request waits until the object store sends the first byte.

@@ -1,21 +1,22 @@
-//! How many rows the tables of a service have, from its part of a scenario.
+//! Computes the table sizes of a counting service from its settings.
 
 use super::design::Design;
 use super::schema::{ModelMode, Scenario, ServiceSection, Stored};
 use faultline_engine::SimDuration;
 use faultline_service::tables::TableSizes;
 
-/// Windows beyond the end of a run, so that the last views have one of their own.
+/// The number of extra time windows after the end of a run, so that the last video views fall into a window.
 const SPARE_WINDOWS: u32 = 1;
-/// As many videos as one channel has.
+/// The number of videos in one video channel.
 const VIDEOS_PER_CHANNEL: u32 = 20;
-/// Slots for each view of a video and window, where each view is stored: so many times as many as are expected of
-/// the most watched.
+/// Headroom for storing individual video views: each video and time window gets this multiple of the rows
+/// that the most watched video is expected to need.
 const RAW_SPARE: f64 = 2.0;
-/// Slots at least, and at most: a read asks for no more rows.
+/// The minimum and maximum number of rows reserved for individual video views, per video and time window. A
+/// read never asks for more rows than the maximum.
 const RAW_SLOTS: (f64, f64) = (8.0, 4_096.0);
 
-/// The tables of a service: of its database, and of the one of titles and names.
+/// Returns a counting service's table sizes: for its main database, and for the database of titles and names.
 pub fn sizes(scenario: &Scenario, design: &Design, service: &ServiceSection) -> (TableSizes, TableSizes) {
     let window_ms = service.workers.window_ms;
     let is_apart = service.metadata.is_some();
@@ -47,7 +48,8 @@ pub fn sizes(scenario: &Scenario, design: &Design, service: &ServiceSection) -> 
     (counts, if is_apart { metadata } else { counts })
 }
 
-/// The sum of k^-theta for k from 1 to n: the share of the first of n keys is one part in so many.
+/// Returns the generalized harmonic number: the sum of k^-theta for k from 1 to n. Its reciprocal is the
+/// share of the most popular of n Zipf-distributed keys.
 fn harmonic(n: u32, theta: f64) -> f64 {
     (1..=n).map(|k| libm::pow(f64::from(k), -theta)).sum()
 }

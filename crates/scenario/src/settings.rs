@@ -1,21 +1,21 @@
-//! Every setting of the format with its path: what a sweep can vary, and right-sizing.
+//! Lists every setting of the scenario format with its path, for sweeps and right-sizing.
 
+use super::drawn_defaults::written_out;
 use super::fault::ScheduledFault;
 use super::json_schema::json_schema;
 use super::schema::Scenario;
-use super::simplest::written_out;
 use faultline_setting::{Content, Ends, Field, Limits, Numbers, Settings, Shape, Type};
 use serde_json::{Value, json};
 use std::fmt::Write;
 
-/// A value of a scenario that can be set by itself.
+/// A scenario value that can be set individually.
 pub struct Setting {
-    /// As `faultline sweep --vary` names it: `clusters.gossip_ring.r`.
+    /// The setting's path as `faultline sweep --vary` takes it, such as `clusters.gossip_ring.r`.
     pub path: String,
     pub field: Field,
 }
 
-/// All of them, in the order of the format.
+/// Returns all settings of the scenario format, in declaration order.
 pub fn settings() -> Vec<Setting> {
     let mut found = Vec::new();
     add_all("", &Scenario::described(), None, &mut found);
@@ -25,14 +25,15 @@ pub fn settings() -> Vec<Setting> {
     found
 }
 
-/// What a part of a drawn design has, where that is not a finished cluster's default.
+/// Returns a setting's default in a drawn design, if that differs from its default in a built-in cluster.
 fn default_when_drawn(path: &str) -> Option<Value> {
     let (kind, field) = path.strip_prefix("clusters.design.parts.")?.split_once('.')?;
     let drawn = written_out(&json!({"clusters": [{"design": {"parts": {"its key": {kind: {}}}}}]}))?;
     drawn["clusters"][0]["design"]["parts"]["its key"][kind].get(field).cloned()
 }
 
-/// The fields of an entry of `faults`, and every kind of fault with its own. A sweep names an entry by its number: `faults.0.at_ms`.
+/// Returns the settings of an entry of `faults`, including the fields of every kind of fault. A sweep names
+/// an entry by its index: `faults.0.at_ms`.
 pub fn fault_settings() -> Vec<Setting> {
     let (mut found, schema) = (Vec::new(), json_schema());
     let Shape::Section(fields) = ScheduledFault::described().shape else { return found };
@@ -62,7 +63,8 @@ pub fn fault_settings() -> Vec<Setting> {
     found
 }
 
-/// None if the field must be given. The fields of faults have their defaults from serde, which only the JSON Schema sees.
+/// Returns the default of a fault's field; `None` if the field is required. These defaults come from serde,
+/// so only the JSON Schema exposes them.
 fn default_of_fault(schema: &Value, kind: &str, field: &str) -> Option<Value> {
     let mut kinds = schema["$defs"]["FaultSpec"]["oneOf"].as_array()?.iter();
     let fields = kinds.find_map(|choice| choice["properties"].get(kind))?;
@@ -71,7 +73,8 @@ fn default_of_fault(schema: &Value, kind: &str, field: &str) -> Option<Value> {
     (!is_required).then(|| fields["properties"][field]["default"].clone())
 }
 
-/// `default` is that of the whole, which may differ from those of its fields: a database's machine has a disk.
+/// Appends all settings of a type to `found`. `default` is the default of the enclosing value, which
+/// overrides the fields' own defaults: a database's machine has a disk.
 fn add_all(path: &str, of: &Type, default: Option<&Value>, found: &mut Vec<Setting>) {
     let dot = if path.is_empty() { "" } else { "." };
     let at = |name: &str| format!("{path}{dot}{name}");
@@ -117,14 +120,15 @@ fn add(path: String, field: &Field, found: &mut Vec<Setting>) {
     }
 }
 
-/// As a table: path, what is right for it, its default, what it does.
+/// Returns a text table of all settings: path, allowed values, default and help.
 pub fn settings_table() -> String {
     let rows: Vec<[String; 4]> = settings().iter().chain(&fault_settings()).map(Setting::row).collect();
     let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
     let [path, right, default] = [0, 1, 2].map(width);
     let mut table = String::new();
     for [a, b, c, help] in &rows {
-        writeln!(table, "{a:path$}  {b:right$}  {c:default$}  {help}").expect("a string takes everything");
+        writeln!(table, "{a:path$}  {b:right$}  {c:default$}  {help}")
+            .expect("writing to a string cannot fail");
     }
     table
 }
@@ -141,7 +145,7 @@ impl Setting {
         [self.path.clone(), self.right(), default, self.field.words.help.clone()]
     }
 
-    /// What it can be, in a few words.
+    /// Describes the setting's allowed values in a few words.
     pub fn right(&self) -> String {
         match (&self.field.range, &(self.field.of)().there().shape) {
             (Some(Limits::Numbers(Numbers::ANY)), _) => "any number".to_string(),

@@ -1,4 +1,4 @@
-//! The part of the scenario file about a sharded SQL cluster.
+//! Scenario file sections for a sharded SQL cluster.
 
 use super::limits::*;
 use super::schema::{DiskSection, EncryptionSection, MachineSection, PlacementSection, lognormal};
@@ -10,23 +10,23 @@ use faultline_engine::Distribution;
 use faultline_setting::{Settings, above_zero, characters, entries, zero_or_one_of};
 use serde::{Deserialize, Serialize};
 
-/// Where reads go.
+/// Which servers of a shard answer reads.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ReadFrom {
-    /// The newest data, at the price of the primary's load.
+    /// Reads go to the primary, which has the newest data but takes the load.
     #[setting(choice = "the primary")]
     Primary,
-    /// Any replica: data that may be old.
+    /// Reads go to any replica, and may return old data.
     #[setting(choice = "replicas")]
     Replica,
     /// A replica gets no reads if it was further behind than this at the last check; if all replicas were, reads go to the
     /// primary.
     #[setting(default = 500.0, range = SPAN_MS, choice = "replicas within a lag", label = "Lag at most")]
     WithinLagMs(f64),
-    /// How long a replica waits to get the client's own writes before the read goes to the primary (read your writes); 0
-    /// means no wait.
+    /// How long a replica waits for the client's own writes to arrive (read your writes); after that, the read goes to
+    /// the primary, and 0 means no wait.
     #[setting(
         default = 50.0, range = SPAN_MS, choice = "replicas that have the session's writes",
         label = "Wait for own writes"
@@ -55,10 +55,11 @@ pub enum LogSyncPolicy {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum ReplicationMode {
-    /// Nothing: replicas follow when they can.
+    /// A commit waits for no replica; replicas follow when they can.
     #[setting(choice = "no replica")]
     Asynchronous,
-    /// Some replicas, for some time: MySQL's semi-synchronous replication, `AFTER_SYNC`.
+    /// A commit waits for some replicas, up to a time-out: MySQL's semi-synchronous replication,
+    /// `AFTER_SYNC`.
     #[setting(choice = "some replicas, for a while")]
     SemiSynchronous {
         /// How many replicas must have the write on disk before the commit is done.
@@ -70,10 +71,11 @@ pub enum ReplicationMode {
         #[serde(default = "ReplicationMode::default_timeout_ms")]
         timeout_ms: f64,
     },
-    /// All replicas, however long it takes.
+    /// A commit waits for all replicas, however long that takes.
     #[setting(choice = "all replicas")]
     Synchronous,
-    /// A majority of the shard's servers, which also elect the primary themselves (Raft). No configuration service runs.
+    /// A commit waits for a majority of the shard's servers, which also elect the primary themselves (Raft).
+    /// No configuration service runs.
     #[setting(choice = "a majority (Raft)")]
     Raft,
 }
@@ -83,11 +85,11 @@ pub enum ReplicationMode {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum FencingMode {
-    /// Not at all: whoever still reaches it can write to it.
+    /// No fencing: any caller that still reaches the old primary can write to it.
     #[setting(choice = "none")]
     None,
-    /// A lease is the right to be the primary for this long: without one a primary takes no queries, and no replica takes
-    /// over before it has run out.
+    /// How long a lease (the right to be the primary) lasts; a primary without a lease takes no queries, and no replica
+    /// takes over until the lease expires.
     #[setting(default = 3_000.0, range = LEASE_MS, choice = "by lease", label = "Lease")]
     LeaseMs(f64),
     /// The old primary is switched off for this long, over a separate management network.
@@ -104,7 +106,7 @@ pub enum FencingMode {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct SqlSection {
-    /// Unique in the scenario.
+    /// The cluster's name, unique in the scenario.
     #[setting(default = "Sharded SQL", range = characters(1, NAME_CHARS_MAX))]
     pub name: String,
     /// A query proxy takes queries from clients, and sends each to the shard that has its key. Without query proxies,
@@ -115,7 +117,7 @@ pub struct SqlSection {
     /// cover A to Z once.
     #[setting(
         default = vec![ShardRange::new("A", "M"), ShardRange::new("N", "Z")], label = "Shards",
-        choices(super::offered::shards()), keywords(serde_json::json!({"minItems": 1, "maxItems": SHARDS_MAX}))
+        choices(super::choices::shards()), keywords(serde_json::json!({"minItems": 1, "maxItems": SHARDS_MAX}))
     )]
     pub shards: Vec<ShardRange>,
     /// Keys are spread over shards by a hash of their names, instead of by ranges.
@@ -141,12 +143,12 @@ pub struct SqlSection {
     #[setting(label = "Counting service in front", apart, without = &["metadata"])]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<Box<ServiceSection>>,
-    /// Nodes that stand elsewhere than in turn.
+    /// Puts nodes into given zones. All other nodes are spread over the zones in turn.
     #[setting(range = entries(0, 64, "entries"))]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub placement: Vec<PlacementSection>,
-    /// How many proxies stand in front of each shard, each with its own cache; with more than one, no proxy is a single
-    /// point of failure. Without proxies, everybody opens connections to the servers.
+    /// How many proxies are in front of each shard, each with its own cache; with more than one, no proxy is a single
+    /// point of failure. Without proxies, callers connect directly to the servers.
     #[setting(default = 1, range = 0..=3, label = "Proxies per shard")]
     pub shard_proxies: u32,
     /// Each server has a shard proxy of its own, and query proxies choose the server, as in Vitess. This replaces the number
@@ -158,11 +160,11 @@ pub struct SqlSection {
     #[setting(default = 1, range = 0..=5, label = "Replicas per shard")]
     pub replicas: u32,
     /// This service watches the primary, and lets a replica take over if the primary dies (failover); with three nodes it
-    /// survives the loss of one. With no nodes, a person has to promote.
+    /// survives the loss of one. With 0 nodes, an operator has to promote a replica by hand.
     #[setting(
         default = 1,
         range = zero_or_one_of(1.0, 3.0, "an even number of nodes survives no more failures than one less"),
-        label = "Configuration service", choices(super::offered::config_nodes())
+        label = "Configuration service", choices(super::choices::config_nodes())
     )]
     pub config_nodes: u32,
     /// The primary has the newest data; reading from replicas saves the primary work, but can return old data.
@@ -172,13 +174,13 @@ pub struct SqlSection {
     pub cache: CacheSection,
     /// How the configuration service finds out that a node is dead.
     pub health_check: HealthCheckSection,
-    /// What it does about a dead primary.
+    /// How the configuration service replaces a dead primary.
     pub failover: FailoverSection,
     /// A commit always waits for the primary's disk; if it also waits for replicas, the write can survive the loss of the
     /// primary.
     #[setting(default = ReplicationMode::Asynchronous, label = "A commit waits for")]
     pub replication: ReplicationMode,
-    /// What holds if `replication` is raft.
+    /// The Raft settings, which apply if `replication` is raft.
     #[setting(when = "replication.raft")]
     pub raft: RaftSection,
     /// If a commit waits for no replica, the primary sends the write to the replicas this long after the commit. If its
@@ -209,17 +211,18 @@ pub struct SqlSection {
     /// connections.
     #[setting(default = 500.0, range = PAUSE_MS, label = "Time to start a proxy")]
     pub proxy_start_ms: f64,
-    /// Recovery after a crash.
+    /// How a server recovers its data after a crash.
     pub recovery: RecoverySection,
-    /// The engine decides what happens when two transactions want the same rows; replication is MySQL's with both engines.
+    /// The database engine decides what happens when two transactions use the same rows; both engines use MySQL's
+    /// replication here.
     #[setting(default = DatabaseEngine::Mysql, label = "Engine")]
     pub engine: DatabaseEngine,
     /// The isolation level says how much a transaction sees of others that run at the same time.
     #[setting(default = IsolationLevel::Default, label = "Isolation level")]
     pub isolation: IsolationLevel,
-    /// Transactions of several statements.
+    /// Settings for transactions of several statements.
     pub transactions: TransactionsSection,
-    /// Transactions that want the same row.
+    /// How transactions wait for locked rows.
     pub row_locks: RowLocksSection,
     /// A query proxy or shard proxy stops waiting for an answer after this time.
     #[setting(
@@ -230,7 +233,7 @@ pub struct SqlSection {
     /// Each query carries the time at which its caller stops waiting (its deadline); after that time, nodes drop the query.
     #[setting(default = true, label = "Deadlines travel with queries")]
     pub deadlines: bool,
-    /// A query that failed is sent again, each time after a longer wait. Without it, none is.
+    /// A failed query is retried, with a longer wait before each retry. Without this setting, there are no retries.
     #[setting(label = "Retries")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retries: Option<RetriesSection>,
@@ -258,24 +261,24 @@ pub struct SqlSection {
     )]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shed_after_ms: Option<f64>,
-    /// Connections of callers that have no proxy before the servers.
+    /// Limits and costs of connections from callers that reach the servers without a proxy.
     pub connections: ConnectionsSection,
-    /// Encryption, and what it costs.
+    /// Encryption in transit and at rest, and the core time that it takes.
     pub encryption: EncryptionSection,
     /// The machine that each query proxy, each shard proxy and the configuration service run on; a larger machine costs
     /// more.
     #[setting(
-        label = "Machine of proxies", choices(super::offered::ec2_machines()), named = "{} of proxies",
+        label = "Machine of proxies", choices(super::choices::ec2_machines()), named = "{} of proxies",
         without = &["provisioned_mb_per_s"]
     )]
     pub proxy_machine: MachineSection,
     /// The machine that each primary and each replica runs on; a larger machine costs more.
     #[setting(
         default = MachineSection::with_volume("RDS MySQL Single-AZ db.m6i.large"), label = "Machine of MySQL",
-        choices(super::offered::rds_machines()), without = &["provisioned_mb_per_s"]
+        choices(super::choices::rds_machines()), without = &["provisioned_mb_per_s"]
     )]
     pub mysql_machine: MachineSection,
-    /// MySQL's disk.
+    /// The disk of each MySQL server.
     pub disk: DiskSection,
     /// How long one core of a query proxy works on one query.
     #[setting(default = lognormal(0.04, 0.3), label = "Core time per query")]
@@ -292,13 +295,13 @@ pub struct SqlSection {
     /// How long one core of MySQL works on a write, before the write is saved to disk.
     #[setting(default = lognormal(0.35, 0.4), label = "Core time per write")]
     pub write_service: Distribution,
-    /// How long one core of a replica works on a write from the primary; this limits how fast the replica can follow.
+    /// CPU time on a replica to apply one write from the primary; this limits how fast the replica can follow.
     #[setting(default = lognormal(0.3, 0.4), label = "Core time to apply a write")]
     pub apply_service: Distribution,
 }
 
 impl SqlSection {
-    /// Whether each server has a shard proxy of its own.
+    /// Returns whether each server has its own shard proxy, like a Vitess tablet.
     pub fn has_tablets(&self) -> bool {
         self.tablets && self.shard_proxies > 0
     }
@@ -307,7 +310,7 @@ impl SqlSection {
         if self.has_tablets() { self.replicas + 1 } else { self.shard_proxies }
     }
 
-    /// Whether both logs are on disk before a commit is answered.
+    /// Returns whether the redo log and the binlog are both flushed before a commit is acknowledged.
     pub fn syncs_every_commit(&self) -> bool {
         self.redo_log_sync == LogSyncPolicy::EveryWrite && self.binlog_sync == LogSyncPolicy::EveryWrite
     }
@@ -316,17 +319,19 @@ impl SqlSection {
         self.replication == ReplicationMode::Raft
     }
 
-    /// Raft shards fail over by themselves, and have no configuration service.
+    /// Returns the effective number of configuration service nodes: 0 with Raft, whose shards fail over by
+    /// themselves.
     pub fn config_nodes_in_effect(&self) -> u32 {
         if self.has_raft() { 0 } else { self.config_nodes }
     }
 
-    /// Raft fences an old leader by its term.
+    /// Returns the effective fencing mode: none with Raft, where terms fence an old leader.
     pub fn fencing_in_effect(&self) -> FencingMode {
         if self.has_raft() { FencingMode::None } else { self.failover.fencing }
     }
 
-    /// What commits wait for: fencing by semi-sync needs at least one replica to confirm them.
+    /// Returns the effective replication mode. Fencing by semi-sync makes asynchronous replication wait for
+    /// one replica.
     pub fn replication_in_effect(&self) -> ReplicationMode {
         match (self.replication, self.failover.fencing) {
             (ReplicationMode::Asynchronous, FencingMode::SemiSync) if self.replicas > 0 => {
@@ -336,7 +341,7 @@ impl SqlSection {
         }
     }
 
-    /// The level that its transactions have; never [`IsolationLevel::Default`].
+    /// Returns the effective isolation level of transactions; never [`IsolationLevel::Default`].
     pub fn isolation_in_effect(&self) -> IsolationLevel {
         match (self.engine, self.isolation) {
             (DatabaseEngine::Mysql, IsolationLevel::Default) => IsolationLevel::RepeatableRead,
@@ -347,26 +352,26 @@ impl SqlSection {
         }
     }
 
-    /// How many shards have keys at the start.
+    /// Returns the number of shards that own keys at the start.
     pub fn shard_count(&self) -> u32 {
         self.hash_shards.unwrap_or(self.shards.len() as u32)
     }
 
-    /// With those that stand by.
+    /// Returns the number of shards, including spares.
     pub fn shard_count_in_all(&self) -> u32 {
         self.shard_count() + self.spare_shards
     }
 }
 
-/// Keys whose names begin in a range, both ends included.
+/// The range of key names that a shard owns, with both ends included.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ShardRange {
-    /// The beginning of the first names: a letter A to Z, and up to three more characters, such as K5.
+    /// The first key prefix of the range: a letter A to Z, and up to three more characters, such as K5.
     #[setting(required, keywords(serde_json::json!({"pattern": RANGE_END})))]
     pub from: String,
-    /// The beginning of the last names, included.
+    /// The last key prefix of the range, which is included.
     #[setting(required, keywords(serde_json::json!({"pattern": RANGE_END})))]
     pub to: String,
 }
@@ -377,7 +382,8 @@ impl ShardRange {
     }
 }
 
-/// Connections of callers that have no proxy before a server. Proxies hold theirs open.
+/// Limits and costs of connections from callers that reach a server without a proxy. Proxies keep their
+/// connections open.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -385,7 +391,7 @@ pub struct ConnectionsSection {
     /// How many connections one server can have open; further callers are refused.
     #[setting(default = 151, range = 1..=100_000, label = "Connections at most", system("MySQL 8.4", 151))]
     pub max: u32,
-    /// How long one core of the server works to log a caller in, once for each connection.
+    /// CPU time on the server to log a caller in, once for each connection.
     #[setting(default = 0.3, range = CORE_MS, label = "Core time to log in")]
     pub login_ms: f64,
     /// A connection that was unused for longer than this is closed when another caller needs one.
@@ -447,7 +453,7 @@ pub struct HealthCheckSection {
     pub threshold: u32,
 }
 
-/// What the configuration service does about a dead primary.
+/// How the configuration service replaces a dead primary.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -464,20 +470,20 @@ pub struct FailoverSection {
     /// Whether a replica in another region may become primary.
     #[setting(default = true, label = "Promote across regions")]
     pub cross_region: bool,
-    /// How long the leader of the configuration service may go on leading after a majority last confirmed it.
+    /// How long the leader of the configuration service stays the leader after a majority last confirmed it.
     #[setting(default = 2_000.0, range = LEASE_MS, label = "Leader's lease")]
     pub leader_lease_ms: f64,
     /// A planned change of the primary is cancelled if no replica has caught up after this time.
     #[setting(default = 3_000.0, range = TIMEOUT_MS, label = "Longest switchover", system("Vitess 20", 15_000))]
     pub switchover_ms_max: f64,
-    /// A server with writes that the new primary lacks stays out until a person rebuilds it, as with real MySQL. Otherwise
-    /// it drops these writes and takes a copy by itself.
+    /// If a server has writes that the new primary lacks, it stays out of service until an operator rebuilds it, as in
+    /// real MySQL. Otherwise it drops these writes and takes a copy by itself.
     #[setting(label = "A person rebuilds a diverged server")]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub rebuild_by_hand: bool,
 }
 
-/// Second attempts of query proxies.
+/// How query proxies and services retry failed calls.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -497,8 +503,8 @@ pub struct RetriesSection {
     /// Each wait gets a random length between zero and its full length, so that retries do not all come at the same moment.
     #[setting(default = true, label = "Jitter")]
     pub jitter: bool,
-    /// The most retries per query, on average; when this budget is used up, a failed query is not sent again. Null is
-    /// unlimited.
+    /// The most retries per query, on average; when this budget is used up, a failed query is not sent again. Null
+    /// means no limit.
     #[setting(
         default = Some(0.2), range = above_zero(20.0), label = "Retry budget", unit = "retries per query"
     )]
@@ -514,7 +520,7 @@ pub struct RetriesSection {
 #[serde(deny_unknown_fields, default)]
 pub struct CircuitBreakerSection {
     /// After this many failures in a row, the circuit breaker opens and lets no queries through.
-    #[setting(default = 20, range = 1..=100_000, label = "Failures that open it")]
+    #[setting(default = 20, range = 1..=100_000, label = "Failures that open the breaker")]
     pub failures: u32,
     /// How long all queries fail at once, before one query is let through as a test.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Open for")]
@@ -561,7 +567,7 @@ pub struct BufferingSection {
     pub drain_concurrency: u32,
 }
 
-/// MySQL's memory for pages.
+/// The buffer pool: MySQL's in-memory cache of pages.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -574,7 +580,7 @@ pub struct BufferPoolSection {
     pub rows_per_page: u32,
 }
 
-/// Recovery after a crash.
+/// How a server recovers its data after a crash.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -582,12 +588,12 @@ pub struct RecoverySection {
     /// Time from one checkpoint to the next: recovery after a crash begins at the last one.
     #[setting(default = 30_000.0, range = INTERVAL_MS, label = "Checkpoint every")]
     pub checkpoint_every_ms: f64,
-    /// How long one core works, after a crash, on each transaction since the last checkpoint.
+    /// CPU time to replay one transaction after a crash; recovery replays all transactions since the last checkpoint.
     #[setting(default = Distribution::constant_ms(0.05), label = "Recovery of a transaction")]
     pub service: Distribution,
 }
 
-/// Transactions that want the same row.
+/// How transactions wait for locked rows.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]

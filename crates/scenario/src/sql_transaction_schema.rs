@@ -1,10 +1,11 @@
-//! The part of the scenario file about the transactions of a database.
+//! Scenario file sections for the transactions of a database.
 
 use super::limits::*;
 use faultline_setting::Settings;
 use serde::{Deserialize, Serialize};
 
-/// Whose concurrency control a database has. Replication and failover are MySQL's with both.
+/// The database engine whose concurrency control is simulated. Replication and failover are MySQL's with both
+/// engines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -71,7 +72,7 @@ pub enum PredicateLocks {
     SmallTable,
 }
 
-/// Transactions of several statements.
+/// Settings for transactions of several statements.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -79,13 +80,15 @@ pub struct TransactionsSection {
     /// A transaction can need rows of several shards; a query proxy then has to commit it on each of them.
     #[setting(default = AcrossShardsMode::BestEffort, label = "Transactions across shards")]
     pub across_shards: AcrossShardsMode,
-    /// A shard that has promised to commit and hears no decision asks for it after this time; until it knows, it keeps its locks.
+    /// In two-phase commit, a prepared shard asks for the decision if none arrives in this time; the shard keeps its
+    /// locks until it gets the decision.
     #[setting(default = 2_000.0, range = TIMEOUT_MS, label = "Ask for a decision after")]
     pub resolve_after_ms: f64,
     /// With PostgreSQL, a statement waits this long for a lock before it looks for a deadlock; MySQL looks at once.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Look for a deadlock after", system("PostgreSQL 18", 1_000))]
     pub deadlock_timeout_ms: f64,
-    /// At PostgreSQL's serializable level, a read marks what it has seen (a predicate lock); wider marks make more transactions fail.
+    /// At PostgreSQL's serializable level, a read takes a predicate lock on the data that it has read; wider locks make
+    /// more transactions fail.
     #[setting(default = PredicateLocks::Rows, label = "Serializable reads lock")]
     pub predicate_locks: PredicateLocks,
     /// A transaction that sends nothing for this long is rolled back, which frees its locks.

@@ -1,4 +1,4 @@
-//! The part of the scenario file about the upkeep of a SQL cluster: moving keys, changing the schema, backups.
+//! Scenario file sections for the maintenance of a SQL cluster: resharding, schema changes and backups.
 
 use super::limits::*;
 use faultline_engine::Distribution;
@@ -21,7 +21,8 @@ pub struct ReshardingSection {
     pub write_pause_ms_max: f64,
 }
 
-/// How the schema of a table is changed. Chunk and pause are for smaller tables than gh-ost's.
+/// How the schema of a table is changed. The default chunk size and pause suit smaller tables than gh-ost's
+/// defaults do.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -72,7 +73,7 @@ pub struct SchemaChangeSection {
     pub cut_over_ms_max: f64,
 }
 
-/// A store of snapshots and binlogs.
+/// Backups: a store of snapshots and binlogs.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]

@@ -1,45 +1,47 @@
-//! The page's switches, `static/switches.json`, from what is written at the settings.
+//! Generates `static/switches.json`, the controls of the page's settings panel, from the `#[setting]`
+//! attributes.
 //!
-//! The page loads the file when its panel of settings is opened, so that no word of it is in a program that
-//! is downloaded. What an entry can say stands in `crates/page/src/design/switch.rs`. A setting with a label has a control:
+//! The page loads that file when the panel opens, which keeps its text out of the downloaded program.
+//! `crates/page/src/design/switch.rs` defines the fields of an entry. Every setting with a label gets a
+//! control:
 //!
 //! | setting | control |
 //! |---|---|
 //! | true or false | a toggle |
-//! | a number | a number; a toggle before it, if its words say what is written when it is on or off |
-//! | one of several kinds | a choice, and behind it the numbers of the kind that is chosen |
-//! | a section that may be missing | a toggle, and behind it the settings of the section |
+//! | a number | a number; preceded by a toggle if the setting declares `on` or `off` values |
+//! | an enum | a choice, followed by the fields of the selected variant |
+//! | an optional section | a toggle, followed by the settings of the section |
 //! | a distribution | its median, or its constant |
 //!
-//! Which part of a cluster a control stands under, and in which order, says [`PARTS`].
+//! [`PARTS`] decides the group and order of the controls.
 
 use super::kind::Kind as PartKind;
 use super::schema::{RingSection, Scenario, ServiceSection, SqlSection};
-use super::switch_parts::PARTS;
+use super::switch_groups::PARTS;
 use faultline_setting::{Content, Field, Kind, Limits, Settings, Shape, Type, Words};
 use serde_json::{Map, Value, json};
 
-/// The group of all settings of a kind of part that [`PARTS`] does not name.
+/// The title of the single settings group of a kind of part that [`PARTS`] does not list.
 const ONLY_GROUP: &str = "Settings";
 
-/// The text of the file.
+/// Returns the contents of `static/switches.json`.
 pub fn switches_file() -> String {
     let entries: Vec<String> = switches().iter().map(Control::written).collect();
     format!("[\n{}\n]\n", entries.join(",\n"))
 }
 
-/// A control, as an entry of the file.
+/// One control of the settings panel, which is one entry of `switches.json`.
 struct Control {
-    /// The kind of cluster that it belongs to; empty for what all share.
+    /// The kind of cluster that the control belongs to; empty for settings that all clusters share.
     cluster: &'static str,
     part: &'static str,
     path: String,
-    /// Its other fields, in their order.
+    /// The entry's remaining JSON fields, in output order.
     fields: Vec<(&'static str, Value)>,
 }
 
 impl Control {
-    /// In three lines: what it is, what it writes, what it says.
+    /// Formats the control as a JSON object of three lines: identity, values and help text.
     fn written(&self) -> String {
         let mut lines = [String::new(), String::new(), String::new()];
         let own = [("cluster", json!(self.cluster)), ("part", json!(self.part)), ("path", json!(self.path))];
@@ -59,7 +61,7 @@ impl Control {
     }
 }
 
-/// Every control, in the order of the panel.
+/// Returns every control, in the order of the settings panel.
 fn switches() -> Vec<Control> {
     let sections = [
         ("sharded_sql", SqlSection::described()),
@@ -91,7 +93,8 @@ fn switches() -> Vec<Control> {
     placed.into_iter().map(|(_, control)| control).collect()
 }
 
-/// The part of a path, and its place there: where the longest beginning of it is named.
+/// Returns a setting's group index in [`PARTS`] and its position in that group, by the longest listed prefix
+/// of its path.
 fn place_of(cluster: &str, path: &str) -> Option<(usize, usize)> {
     let mut found: Option<(usize, (usize, usize))> = None;
     for (part, (_, _, settings)) in PARTS.iter().enumerate().filter(|(_, (of, _, _))| *of == cluster) {
@@ -114,23 +117,25 @@ fn fields(of: &Type) -> &[Field] {
     }
 }
 
-/// A section of the format, where it stands in a cluster.
+/// The context in which controls are generated for one section of the scenario format.
 #[derive(Clone, Default)]
 struct Section {
     cluster: &'static str,
-    /// From the cluster to the section, with a dot at the end.
+    /// The path from the cluster to the section, with a trailing dot.
     path: String,
-    /// What must be there for the section to mean anything.
+    /// The path of the setting that must be set for the section to apply; empty if the section always
+    /// applies.
     when: String,
-    /// Its values by default, where whoever holds the section says so.
+    /// The section's default values, if the enclosing field declares them.
     defaults: Value,
-    /// What the holder says of what is inside: [`Words::named`], [`Words::without`], [`Words::only_with`].
+    /// The enclosing field's attributes that affect nested fields: [`Words::named`], [`Words::without`] and
+    /// [`Words::only_with`].
     holder: Words,
     holder_path: String,
 }
 
 impl Section {
-    /// All controls of a field, and of what is in it.
+    /// Appends the controls of a field and of its nested fields.
     fn controls(&self, field: &Field, into: &mut Vec<Control>) {
         if self.holder.without.contains(&field.name) {
             return;
@@ -151,7 +156,7 @@ impl Section {
             ..self.clone()
         };
         match &of.there().shape {
-            // Of what stands apart, and in it apart again, only whether it is there is asked here.
+            // Within a section marked `apart`, only nested `apart` sections get a control here.
             Shape::Section(fields) => {
                 let shown = fields.iter().filter(|inner| !field.words.apart || inner.words.apart);
                 shown.for_each(|field| inner.controls(field, into));
@@ -163,7 +168,7 @@ impl Section {
         }
     }
 
-    /// What can be set of a kind, if it is the one that is chosen.
+    /// Appends the controls of an enum variant's fields, which are shown while that variant is selected.
     fn controls_of_kind(&self, kind: &Kind, into: &mut Vec<Control>) {
         let path = format!("{}{}", self.path, kind.name);
         let chosen = Section { when: path.clone(), ..self.clone() };
@@ -186,21 +191,21 @@ impl Section {
         }
     }
 
-    /// What is asked of a field itself: a switch, a number, or both.
+    /// Appends a field's own controls, without those of nested fields: a toggle or choice, a number, or both.
     fn own_controls(&self, field: &Field, of: &Type, default: Option<&Value>, into: &mut Vec<Control>) {
         let words = &field.words;
         let path = format!("{}{}", self.path, field.name);
         if matches!(of.shape, Shape::Times) && words.choices.is_empty() {
             return into.push(self.median(&path, words, default));
         }
-        let (when, asked) = (self.when_of(field), Asked::of(field, of, default));
+        let (when, widget) = (self.when_of(field), Widget::of(field, of, default));
         // Real systems have a number, not a switch before it.
         let own = if words.amount.is_some() { words.help.clone() } else { help(&words.help, words) };
-        into.push(self.control(&path, &when, words.label, asked, &own));
+        into.push(self.control(&path, &when, words.label, widget, &own));
         if let Some((label, text)) = words.amount {
             let usual = default.filter(|default| !default.is_null()).unwrap_or(&words.on);
-            let asked = Asked::number(&unit(field), words.step, Some(usual));
-            into.push(self.control(&path, &path, label, asked, &help(text, words)));
+            let widget = Widget::number(&unit(field), words.step, Some(usual));
+            into.push(self.control(&path, &path, label, widget, &help(text, words)));
         }
         if let Some((control, (system, default))) = into.last_mut().zip(words.systems.first())
             && field.name.contains("_ms")
@@ -209,31 +214,32 @@ impl Section {
         }
     }
 
-    /// Of a distribution the parameter that says most: shown where the distribution is of this kind.
+    /// Returns the control for a distribution's median or constant. The control is shown only while the
+    /// distribution is of its default kind.
     fn median(&self, path: &str, words: &Words, default: Option<&Value>) -> Control {
         let parameters = [("lognormal", "/median_ms", "ms, median"), ("constant_ms", "", "ms")];
         let default = default.cloned().unwrap_or_default();
         let found = parameters.into_iter().find(|(kind, _, _)| default.get(kind).is_some());
         let (kind, parameter, unit) = found.expect("by default, times are lognormal or constant");
-        let asked = Asked::number(unit, words.step, default.pointer(&format!("/{kind}{parameter}")));
+        let widget = Widget::number(unit, words.step, default.pointer(&format!("/{kind}{parameter}")));
         let when = format!("{path}.{kind}");
         self.control(
             &format!("{when}{}", parameter.replace('/', ".")),
             &when,
             words.label,
-            asked,
+            widget,
             &words.help,
         )
     }
 
-    fn control(&self, path: &str, when: &str, label: &str, asked: Asked, help: &str) -> Control {
+    fn control(&self, path: &str, when: &str, label: &str, widget: Widget, help: &str) -> Control {
         let when = Some(("when", json!(when))).filter(|_| !when.is_empty());
-        let said = [("label", json!(self.label(label))), ("control", json!(asked.control))];
-        let fields = when.into_iter().chain(said).chain(asked.fields).chain([("help", json!(help))]);
+        let said = [("label", json!(self.label(label))), ("control", json!(widget.control))];
+        let fields = when.into_iter().chain(said).chain(widget.fields).chain([("help", json!(help))]);
         Control { cluster: self.cluster, part: "", path: path.to_string(), fields: fields.collect() }
     }
 
-    /// What a control is called where it stands.
+    /// Returns a control's label, inserted into the enclosing field's `named` template if there is one.
     fn label(&self, label: &str) -> String {
         match self.holder.named {
             "" => label.to_string(),
@@ -246,58 +252,58 @@ impl Section {
     }
 }
 
-/// A control, and the fields of its entry that only such a control has.
-struct Asked {
+/// A control's widget type (toggle, number or choice), with the JSON fields specific to that type.
+struct Widget {
     control: &'static str,
     fields: Vec<(&'static str, Value)>,
 }
 
-impl Asked {
-    fn of(field: &Field, of: &Type, default: Option<&Value>) -> Asked {
+impl Widget {
+    fn of(field: &Field, of: &Type, default: Option<&Value>) -> Widget {
         let words = &field.words;
         match &of.there().shape {
             _ if !words.choices.is_empty() => {
                 let choices =
                     words.choices.iter().map(|(value, label)| json!({"value": value, "label": label}));
                 let default = default.map(|default| like(&words.choices[0].0, default));
-                Asked::new("choice", vec![("choices", choices.collect())], default.as_ref())
+                Widget::new("choice", vec![("choices", choices.collect())], default.as_ref())
             }
             Shape::Kinds(kinds) => {
                 let none = of.is_optional().then(|| json!({"value": null, "label": words.none}));
                 let choices = none.into_iter().chain(kinds.iter().map(choice)).collect();
-                Asked::new("choice", vec![("choices", choices)], default)
+                Widget::new("choice", vec![("choices", choices)], default)
             }
-            Shape::Flag => Asked::toggle(json!(true), json!(false), default),
-            Shape::Section(_) if words.apart => Asked::toggle(json!({}), Value::Null, default),
-            Shape::Section(fields) => Asked::toggle(section_default(fields), Value::Null, default),
+            Shape::Flag => Widget::toggle(json!(true), json!(false), default),
+            Shape::Section(_) if words.apart => Widget::toggle(json!({}), Value::Null, default),
+            Shape::Section(fields) => Widget::toggle(section_default(fields), Value::Null, default),
             _ if words.on.is_null() && words.amount.is_none() => {
-                Asked::number(&unit(field), words.step, default)
+                Widget::number(&unit(field), words.step, default)
             }
             _ => {
                 let on =
                     if words.on.is_null() { default.cloned().unwrap_or_default() } else { words.on.clone() };
-                Asked::toggle(on, words.off.clone(), default)
+                Widget::toggle(on, words.off.clone(), default)
             }
         }
     }
 
-    fn toggle(on: Value, off: Value, default: Option<&Value>) -> Asked {
-        Asked::new("toggle", vec![("on", on), ("off", off)], default)
+    fn toggle(on: Value, off: Value, default: Option<&Value>) -> Widget {
+        Widget::new("toggle", vec![("on", on), ("off", off)], default)
     }
 
-    fn number(unit: &str, step: f64, default: Option<&Value>) -> Asked {
+    fn number(unit: &str, step: f64, default: Option<&Value>) -> Widget {
         let unit = Some(("unit", json!(unit))).filter(|_| !unit.is_empty());
         let step = Some(("step", json!(step))).filter(|_| step > 0.0);
-        Asked::new("number", unit.into_iter().chain(step).collect(), default)
+        Widget::new("number", unit.into_iter().chain(step).collect(), default)
     }
 
-    fn new(control: &'static str, mut fields: Vec<(&'static str, Value)>, default: Option<&Value>) -> Asked {
+    fn new(control: &'static str, mut fields: Vec<(&'static str, Value)>, default: Option<&Value>) -> Widget {
         fields.extend(default.map(|default| ("default", default.clone())));
-        Asked { control, fields }
+        Widget { control, fields }
     }
 }
 
-/// With the defaults of the real systems that have this setting.
+/// Returns a setting's help text, followed by the setting's defaults in real systems.
 fn help(text: &str, words: &Words) -> String {
     let systems: Vec<String> =
         words.systems.iter().map(|(name, default)| format!("{name}: {}", grouped(default))).collect();
@@ -307,7 +313,7 @@ fn help(text: &str, words: &Words) -> String {
     format!("{} (default of {}).", text.trim_end_matches('.'), systems.join("; of "))
 }
 
-/// A number with commas between its thousands.
+/// Formats an integer with commas as thousands separators.
 fn grouped(value: &Value) -> String {
     let Some(number) = value.as_u64() else { return value.to_string() };
     let digits = number.to_string();
@@ -321,7 +327,8 @@ fn grouped(value: &Value) -> String {
     text
 }
 
-/// Names end in their unit; a share says which numbers it can be.
+/// Returns the unit to show for a field: its declared unit, `ms` if its name ends in `_ms`, or the range of a
+/// share.
 fn unit(field: &Field) -> String {
     let name = field.name.trim_end_matches("_max");
     match field.range {
@@ -332,7 +339,8 @@ fn unit(field: &Field) -> String {
     }
 }
 
-/// A kind, as a choice writes it and knows it again.
+/// Returns the choice entry for an enum variant: the value to write, the label, and the key by which the page
+/// recognizes the variant.
 fn choice(kind: &Kind) -> Value {
     let label = kind.words.choice;
     let content = match &kind.content {
@@ -343,7 +351,7 @@ fn choice(kind: &Kind) -> Value {
     json!({"value": {kind.name: content}, "label": label, "has": kind.name})
 }
 
-/// What a section is if nothing is said of it, without what is not there.
+/// Returns a section's default as a JSON object, without null fields.
 fn section_default(fields: &[Field]) -> Value {
     let there = fields.iter().filter_map(|field| {
         let default = field.default.as_ref().filter(|default| !default.is_null())?;
@@ -352,7 +360,7 @@ fn section_default(fields: &[Field]) -> Value {
     Value::Object(there.collect::<Map<String, Value>>())
 }
 
-/// Of an object the fields that a choice sets.
+/// Restricts an object to the fields that `choice` sets, so that the two can be compared.
 fn like(choice: &Value, value: &Value) -> Value {
     match (choice, value) {
         (Value::Object(set), Value::Object(fields)) if set.len() > 1 => {
@@ -363,7 +371,7 @@ fn like(choice: &Value, value: &Value) -> Value {
     }
 }
 
-/// Numbers without a needless fraction.
+/// Converts integral floats in a JSON value to integers, recursively.
 fn plain(value: &Value) -> Value {
     match value {
         Value::Number(number) => match number.as_f64() {

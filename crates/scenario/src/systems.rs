@@ -1,14 +1,15 @@
-//! The real systems that parts are models of: their defaults, and how Faultline differs from them.
+//! The real systems that parts model: their defaults, and how Faultline differs from them.
 //!
-//! `static/systems/` has a file for each kind of part. The page reads it beside the part, and `docs/systems.md` is printed from it.
+//! `static/systems/` has a file for each kind of part. The page shows it beside the part, and
+//! `docs/systems.md` is generated from it.
 //!
-//! **To add a real system, or say how Faultline differs from one.** Its entry in `static/systems/`, then `cargo run --
-//! systems > docs/systems.md`. Test: `crates/session/tests/suite/systems.rs` picks it up.
+//! **To add a real system, or say how Faultline differs from one.** Edit its entry in `static/systems/`, then
+//! run `cargo run -- systems > docs/systems.md`. Test: `crates/session/tests/suite/systems.rs` picks it up.
 
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
-/// Kinds of parts that have a file.
+/// The kinds of part that have a file in `static/systems/`.
 pub const KINDS: [&str; 11] = [
     "database",
     "ring",
@@ -23,23 +24,23 @@ pub const KINDS: [&str; 11] = [
     "third_party",
 ];
 
-/// One real system.
+/// A real product that a part models, with its defaults and its differences from the model.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct System {
     pub name: String,
-    /// The day on which its sources were read.
+    /// The date on which the system's sources were read.
     pub date: String,
     pub sources: Vec<String>,
-    /// Values by their paths in the part's section.
+    /// The system's default settings, keyed by their paths in the part's section.
     pub defaults: Map<String, Value>,
-    /// Sentences.
+    /// Sentences that say which features of the system Faultline models.
     pub modelled: Vec<String>,
     pub differs: Vec<String>,
     pub missing: Vec<String>,
 }
 
 impl System {
-    /// Gives a part's section its defaults. Sizes and machines stay as they are.
+    /// Writes the system's defaults into a part's section. Sizes and machines are left unchanged.
     pub fn set(&self, section: &mut Value) {
         for (path, value) in &self.defaults {
             *path.split('.').fold(&mut *section, |around, field| {
@@ -51,7 +52,7 @@ impl System {
         }
     }
 
-    /// Whether a section has all of its defaults.
+    /// Returns whether a part's section matches all of the system's defaults.
     pub fn is_set(&self, section: &Value) -> bool {
         self.defaults.iter().all(|(path, value)| {
             let own = path.split('.').fold(section, |around, field| &around[field]);
@@ -60,7 +61,7 @@ impl System {
     }
 }
 
-/// Those that come with the program, each with its kind of part.
+/// Returns the built-in descriptions of real systems, each with its kind of part.
 pub fn bundled() -> Vec<(&'static str, System)> {
     let files = [
         include_str!("../../../static/systems/database.json"),
@@ -75,7 +76,7 @@ pub fn bundled() -> Vec<(&'static str, System)> {
         include_str!("../../../static/systems/search_index.json"),
         include_str!("../../../static/systems/third_party.json"),
     ];
-    let read = |file| serde_json::from_str::<Vec<System>>(file).expect("what is bundled can be read");
+    let read = |file| serde_json::from_str::<Vec<System>>(file).expect("bundled files are valid");
     KINDS
         .into_iter()
         .zip(files)

@@ -1,4 +1,4 @@
-//! The part of the scenario file about how much traffic comes from whom, and what limits it.
+//! Scenario file sections for traffic: user groups, load patterns, rate limits, autoscaling and shard keys.
 
 use super::limits::*;
 use faultline_setting::{Settings, above_zero, between, characters};
@@ -9,21 +9,21 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct GroupSection {
-    /// Its part of the load, beside that of the others.
+    /// The group's share of the load, relative to the other groups.
     #[setting(default = 1.0, range = above_zero(1_000.0))]
     pub share: f64,
-    /// The share of its operations that are reads. Without it, that of the workload.
+    /// The share of the group's operations that are reads. The default is the workload's share.
     #[setting(range = SHARE)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reads: Option<f64>,
-    /// The kinds of `workload.requests` that it makes. Without any, all of them.
+    /// The kinds of `workload.requests` that the group sends. If empty, it sends all kinds.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<String>,
-    /// The region in which its users are. Without one, they are where their part stands.
+    /// The region that the group's users are in. If empty, they are in the region of their users part.
     #[setting(range = characters(0, NAME_CHARS_MAX))]
     #[serde(skip_serializing_if = "String::is_empty")]
     pub region: String,
-    /// A service that sheds load refuses its requests first.
+    /// Whether a service that sheds load refuses this group's requests first.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub low_priority: bool,
 }
@@ -59,7 +59,7 @@ pub struct DaySection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum LimitAlgorithm {
-    /// A bucket holds the tokens of one window and fills evenly; each request takes one.
+    /// A bucket holds up to one window's limit of tokens and refills at a steady rate; each request takes one token.
     #[setting(choice = "token bucket")]
     TokenBucket,
     /// A counter starts again with each window of the clock.
@@ -78,13 +78,15 @@ pub struct RateLimitSection {
     /// How many requests one client may send in a window; further ones are rejected.
     #[setting(default = 20, range = 1..=100_000, label = "Requests of one client", unit = "a window")]
     pub requests: u32,
-    /// The length of that window.
+    /// The length of the time window in which the rate limit counts requests.
     #[setting(default = 1_000.0, range = between(10.0, 3_600_000.0), label = "Window of the limit")]
     pub window_ms: f64,
-    /// A token bucket and a fixed window let bursts of up to twice the limit through, and a sliding window lets none.
+    /// A token bucket and a fixed window allow bursts of up to twice the limit; a sliding window never allows more than
+    /// the limit.
     #[setting(default = LimitAlgorithm::TokenBucket, label = "How requests are counted")]
     pub algorithm: LimitAlgorithm,
-    /// All nodes count in the cache that they are wired to; otherwise each node counts for itself.
+    /// All nodes share their rate limit counters in the cache that they are wired to; otherwise each node has its own
+    /// counters.
     #[setting(label = "Count in a shared cache")]
     pub shared: bool,
 }
@@ -94,15 +96,15 @@ pub struct RateLimitSection {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ScalingMetric {
-    /// The requests that each process gets.
+    /// The autoscaler measures the request rate of each process.
     #[setting(choice = "requests")]
     Requests,
-    /// How busy the cores are (CPU utilization).
+    /// The autoscaler measures how busy the cores are (CPU utilization).
     #[setting(choice = "processor load")]
     Cpu,
 }
 
-/// More processes when the load rises.
+/// Autoscaling: a service gets more processes when the load rises.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -110,22 +112,23 @@ pub struct AutoscalingSection {
     /// The service never has more processes than this.
     #[setting(default = 8, range = SERVICE_NODES, label = "Processes at most")]
     pub nodes_max: u32,
-    /// The autoscaler goes by the requests, or by the processor load, which also falls while a service waits for its database.
+    /// The autoscaler measures either the request rate or the CPU load; the CPU load also falls while a service waits
+    /// for its database.
     #[setting(default = ScalingMetric::Requests, label = "Scale by")]
     pub metric: ScalingMetric,
-    /// The autoscaler runs as many processes as it takes to keep their cores busy for this share of the time.
+    /// The autoscaler adds or removes processes to keep their CPU utilization near this value.
     #[setting(default = 0.5, range = between(0.01, 1.0), label = "Target processor load", step = 0.05, when = "metric.cpu")]
     pub target_cpu: f64,
-    /// The autoscaler runs as many processes as it takes to give each this many requests.
+    /// The autoscaler adds or removes processes so that each gets about this many requests per second.
     #[setting(default = 500.0, range = between(1.0, 1_000_000.0), label = "Target for each process", unit = "requests/s", when = "metric.requests")]
     pub target_per_s: f64,
     /// How often the autoscaler looks at the load.
     #[setting(default = 2_000.0, range = between(500.0, 600_000.0), label = "Look at the load every", system("EC2 Auto Scaling", 60_000))]
     pub interval_ms: f64,
-    /// The load has to be too high this many times in a row until processes are started.
+    /// The autoscaler starts processes after this many checks in a row find the load too high.
     #[setting(default = 1, range = 1..=100, label = "Scale out after", unit = "looks", system("EC2 Auto Scaling", 3))]
     pub scale_out_rounds: u32,
-    /// The load has to be low this many times in a row until a process is stopped.
+    /// The autoscaler stops a process after this many checks in a row find the load low.
     #[setting(default = 3, range = 1..=100, label = "Scale in after", unit = "looks", system("EC2 Auto Scaling", 15))]
     pub scale_in_rounds: u32,
     /// A new machine needs this long until it takes requests.
@@ -141,7 +144,8 @@ pub struct ShardKeySection {
     /// How many values of the shard key are in use at one time; a date has only one.
     #[setting(default = 10, range = 1..=KEYS_MAX, label = "Values of the shard key")]
     pub values: u32,
-    /// At 0 all values have equally many rows; at 1 the first has twice as many as the second.
+    /// The skew of the shard key: at 0 all values have the same number of rows; at 1 the most common value has twice as
+    /// many rows as the second.
     #[setting(default = 1.0, range = 0.0..=2.0, label = "Skew of the shard key", unit = "Zipf", step = 0.01)]
     pub zipf_theta: f64,
     /// The kinds of `workload.data` that have this shard key. Without any, all rows have it.

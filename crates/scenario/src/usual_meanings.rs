@@ -1,4 +1,4 @@
-//! Gives each plain wire its usual meaning, from the kinds of its two parts and from their other wires.
+//! Infers the default meaning of each plain wire from the kinds of its two parts and from their other wires.
 
 use crate::design::{Content, Design, Wire};
 use crate::flow::closure;
@@ -8,11 +8,13 @@ use crate::schema::{ClusterSection, Scenario};
 use crate::validate::validate;
 use std::collections::BTreeSet;
 
-/// Returns another meaning for a wire, or `None` to leave it.
+/// A rule that infers what a wire does, such as caching or notifying. Returns the new meaning, or `None` to
+/// keep the current one.
 type Rule = fn(&Design, &Wire) -> Option<Meaning>;
 
 impl Design {
-    /// Decides what each wire means, and which data it carries. A correction settles some wires, and the others are then decided again.
+    /// Infers what each wire does and which data it carries. Whenever a correction decides some wires,
+    /// inference restarts for the others.
     pub(super) fn interpret_wires(&mut self) {
         let mut drawn = self.wires.clone();
         loop {
@@ -36,7 +38,8 @@ impl Design {
         }
     }
 
-    /// Wires whose usual meaning would keep the design from running, and the meaning that lets it run.
+    /// Returns the indices of wires whose default meaning would make the design invalid, with the meaning
+    /// that makes it valid.
     fn correction(&self) -> Option<(Vec<usize>, Meaning)> {
         let is_contested = |wire: &Wire| {
             let competes = |data: &str| {
@@ -78,7 +81,7 @@ impl Design {
         Some((places.collect(), Meaning::Notifies))
     }
 
-    /// Gives every wire that says nothing its usual meaning. Each rule builds on those before it.
+    /// Assigns the default meaning to every wire that states none. Each rule builds on the earlier rules.
     fn find_meanings(&mut self) {
         let rules: [Rule; 8] = [
             Design::by_kinds,
@@ -88,7 +91,7 @@ impl Design {
             Design::to_service,
             Design::of_lookups,
             Design::to_channel,
-            Design::of_whole_channel,
+            Design::unify_channel_meanings,
         ];
         for rule in rules {
             self.apply(rule);
@@ -98,7 +101,8 @@ impl Design {
         self.write_around_caches();
     }
 
-    /// Returns whether a meaning has changed.
+    /// Applies an inference rule to every wire whose meaning is not yet final. Returns whether any meaning
+    /// changed.
     fn apply(&mut self, rule: Rule) -> bool {
         let other =
             |wire: &Wire| rule(self, wire).filter(|meaning| !wire.is_fixed && *meaning != wire.meaning);
@@ -109,7 +113,8 @@ impl Design {
         found.iter().any(Option::is_some)
     }
 
-    /// A service with wires to a read-through cache and to its store reads from the cache, and writes to the store.
+    /// Makes a service that is wired to both a read-through cache and that cache's store read from the cache
+    /// and write to the store.
     fn write_around_caches(&mut self) {
         for place in 0..self.wires.len() {
             let Wire { from, to, meaning, on, .. } = self.wires[place];
@@ -165,7 +170,7 @@ impl Design {
         }
     }
 
-    /// A cache is the store of a service that has no other.
+    /// Infers the meaning of a wire to a cache. A cache is the store of a service that has no other store.
     fn to_cache(&self, wire: &Wire) -> Option<Meaning> {
         let has_no_other = |service: usize| {
             let mut called = self.called_by(service);
@@ -200,14 +205,15 @@ impl Design {
         }
     }
 
-    /// A cache that only workers call keeps their sums.
+    /// Infers that a cache which only workers call stores those workers' sums.
     fn to_cache_of_sums(&self, wire: &Wire) -> Option<Meaning> {
         let is_private = || self.callers_of(wire.to).all(|caller| self.kind_of(caller) == Kind::Workers);
         let is_to_cache = wire.meaning == Meaning::Invalidates && self.kind_of(wire.to) == Kind::Cache;
         (is_to_cache && self.sends_sums(wire.from) && is_private()).then_some(Meaning::Writes)
     }
 
-    /// The first object store of an aggregator gets the single events. It gets the sums too if they have nowhere else to go.
+    /// Infers that an aggregator's first object store archives the raw events. If the sums have no other
+    /// destination, that store gets them too.
     fn to_archive(&self, wire: &Wire) -> Option<Meaning> {
         let mut stores =
             self.called_by(wire.from).filter(|other| self.kind_of(other.to) == Kind::ObjectStore);
@@ -221,7 +227,7 @@ impl Design {
         is_archive.then_some(Meaning::Archives)
     }
 
-    /// Whether rows can end up at a part or behind it.
+    /// Returns whether rows can be stored in a part or anywhere downstream of it.
     fn may_keep(&self, part: usize) -> bool {
         let behind =
             self.reach(part, |wire| wire.meaning.asks() && self.kind_of(wire.from) != Kind::Database);
@@ -231,7 +237,7 @@ impl Design {
         behind.into_iter().any(|part| self.is_store(part) || keeps(part))
     }
 
-    /// Whether a part is a log or a queue whose workers write rows.
+    /// Returns whether a part is a log or queue whose workers write rows to a store.
     fn workers_keep(&self, channel: usize) -> bool {
         self.readers(channel).any(|workers| {
             self.reach(workers, |wire| wire.meaning.asks()).into_iter().any(|part| self.is_store(part))
@@ -239,14 +245,15 @@ impl Design {
         })
     }
 
-    /// A service without any data is consulted.
+    /// Infers that a call to a service which stores no data is only a consultation, such as a permission
+    /// check.
     fn to_service(&self, wire: &Wire) -> Option<Meaning> {
         let is_call = matches!(self.ends(wire), (Kind::Service, Kind::Service | Kind::LoadBalancer));
         (is_call && !self.may_keep(wire.to)).then_some(Meaning::Consults)
     }
 
-    /// Workers consult a service that has no data, and look for duplicates in a cache that nobody else uses. Files that could be
-    /// written before these meanings existed keep `write` and `invalidate`.
+    /// Infers that workers consult a service without data, and deduplicate in a cache that only workers use.
+    /// Designs that could be written before these meanings existed keep `write` and `invalidate`.
     fn of_lookups(&self, wire: &Wire) -> Option<Meaning> {
         let is_recent = |other: &Wire| {
             other.is_reversed
@@ -270,13 +277,13 @@ impl Design {
         }
     }
 
-    /// Whether the workers of a log or a queue, or those of a further stage, write rows.
+    /// Returns whether the workers of a log or queue, or of a later pipeline stage, write rows to a store.
     fn pipeline_keeps(&self, channel: usize) -> bool {
         self.stages(channel).into_iter().any(|channel| self.workers_keep(channel))
     }
 
-    /// The aggregator that the events of a log or a queue reach by way of workers that store nothing themselves. Each
-    /// further stage has one publisher, so that it gets each event once.
+    /// Returns the aggregator that a log's or queue's events reach through workers that store nothing. Each
+    /// later stage must have a single publisher, so that the aggregator gets each event once.
     fn later_aggregator(&self, channel: usize) -> Option<usize> {
         let stages = self.stages(channel);
         let publishers = |stage: usize| {
@@ -290,7 +297,7 @@ impl Design {
         stages.flat_map(|stage| self.readers(stage)).find(|workers| self.adds_up(*workers))
     }
 
-    /// A log or a queue, and all that its workers pass every event on to.
+    /// Returns a log or queue, and all later pipeline stages to which its workers forward every event.
     fn stages(&self, channel: usize) -> BTreeSet<usize> {
         let next_stage = |channel: usize| {
             let written = self.readers(channel).flat_map(|workers| self.called_by(workers));
@@ -302,7 +309,7 @@ impl Design {
         closure([channel], next_stage)
     }
 
-    /// Where users write to a pipeline of several stages, each stage takes the writes on their way to the store at its end.
+    /// Infers that each stage of a multi-stage pipeline takes users' writes on their way to the final store.
     fn to_next_stage(&self, wire: &Wire) -> Option<Meaning> {
         let source = self
             .source_of(wire.from)
@@ -325,8 +332,9 @@ impl Design {
         (takes_writes && is_first && !self.workers_keep(source)).then_some(Meaning::Instead)
     }
 
-    /// A log or a queue takes the writes if its workers bring them to where the service reads. A queue does so only if that leaves
-    /// no store of the service without work.
+    /// Infers whether a log or queue takes writes or is only notified. It takes them if its workers write to
+    /// the store that the service reads. A queue takes them only if that leaves none of the service's stores
+    /// unused.
     fn to_channel(&self, wire: &Wire) -> Option<Meaning> {
         if self.kind_of(wire.from) == Kind::Users && wire.meaning == Meaning::Instead {
             return (!self.pipeline_keeps(wire.to)).then_some(Meaning::Notifies);
@@ -353,8 +361,9 @@ impl Design {
         (!carried.any(takes)).then_some(Meaning::Notifies)
     }
 
-    /// All who write to one log or queue mean the same by it, and a service has one that takes its writes.
-    fn of_whole_channel(&self, wire: &Wire) -> Option<Meaning> {
+    /// Makes all wires into one log or queue agree on whether it takes writes or is only notified. At most
+    /// one log or queue may take a service's writes.
+    fn unify_channel_meanings(&self, wire: &Wire) -> Option<Meaning> {
         if !matches!(self.kind_of(wire.from), Kind::Users | Kind::Service)
             || !self.kind_of(wire.to).is_channel()
         {
@@ -373,12 +382,13 @@ impl Design {
         (is_second || writers.any(|other| other.meaning != Meaning::Instead)).then_some(Meaning::Notifies)
     }
 
-    /// Workers that only hear of a write must not write its row again where others have the last word on it.
+    /// Makes workers that are only notified of a write produce derived rows, so that they do not overwrite
+    /// the row in its source of truth.
     fn of_workers(&self, wire: &Wire) -> Option<Meaning> {
         (wire.meaning == Meaning::Writes && self.would_overwrite(wire)).then_some(Meaning::Derives)
     }
 
-    /// Whether workers would write a row along a wire that users' requests write as well.
+    /// Returns whether workers would write, over this wire, rows that users' requests also write.
     pub(super) fn would_overwrite(&self, wire: &Wire) -> bool {
         let is_fed = self
             .source_of(wire.from)
@@ -397,9 +407,10 @@ impl Design {
     }
 }
 
-/// Before a log could be told of writes, it always took them. A design of that time in which nobody reads what the log takes would now
-/// have the other meaning, so its wire says the old one.
-pub(super) fn keep_former(scenario: &mut Scenario) {
+/// Keeps older designs working as before. Before `notify` existed, a log always took the writes. An older
+/// design in which nothing reads the logged data would now be inferred as `notify`, so its wire is given
+/// `instead` explicitly.
+pub(super) fn keep_legacy_meanings(scenario: &mut Scenario) {
     if scenario.workload.requests.is_empty() {
         return;
     }

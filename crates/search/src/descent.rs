@@ -1,7 +1,8 @@
-//! Makes something smaller for as long as it still goes wrong.
+//! Shrinks a failing input for as long as it still fails.
 //!
-//! This is delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", IEEE TSE 28, 2002).
-//! It ends where no single step keeps the failure. Something quite different may still be smaller.
+//! This is delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", IEEE
+//! TSE 28, 2002). It ends where no single step keeps the failure. Something quite different may still be
+//! smaller.
 
 use super::Schedule;
 use super::plan::in_order;
@@ -10,10 +11,11 @@ use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use serde::Serialize;
 use std::collections::{BTreeSet, VecDeque};
 
-/// The smallest failing thing so far, and the steps from it that are still to be tried. Its owner runs them.
+/// The state of a shrinking search: the smallest failing input so far, and the smaller candidates left to
+/// try. The caller runs the candidates.
 pub struct Descent<T> {
     best: T,
-    /// Each step with its place in the list that it came from.
+    /// The remaining candidates, each with its index in the list that it came from.
     steps: VecDeque<(usize, T)>,
     tried: BTreeSet<u64>,
 }
@@ -30,17 +32,18 @@ impl<T: Serialize> Descent<T> {
         &self.best
     }
 
-    /// The steps that are left, the next first.
+    /// Returns the remaining shrink candidates, in the order in which to try them.
     pub fn steps(&self) -> impl Iterator<Item = &T> {
         self.steps.iter().map(|(_, step)| step)
     }
 
-    /// The next step does not go wrong.
+    /// Discards the next smaller input, because it does not reproduce the failure.
     pub fn reject(&mut self) {
         self.tried.extend(self.steps.pop_front().map(|(_, step)| fingerprint(&step)));
     }
 
-    /// The next step goes wrong too. `smaller` lists the steps from there.
+    /// Adopts the next smaller input, because it reproduces the failure. `smaller` generates the new
+    /// candidates from it.
     pub fn accept(&mut self, smaller: impl FnOnce(&T) -> Vec<T>) {
         let Some((place, step)) = self.steps.pop_front() else { return };
         self.tried.insert(fingerprint(&step));
@@ -48,7 +51,8 @@ impl<T: Serialize> Descent<T> {
         self.best = step;
     }
 
-    /// Steps of the kinds that have just failed will hardly do now: they come last.
+    /// Queues new inputs to try while shrinking, starting at index `first`. Earlier ones resemble inputs that
+    /// were just rejected, so they go last.
     fn list(&mut self, steps: Vec<T>, first: usize) {
         self.steps = steps.into_iter().enumerate().collect();
         self.steps.rotate_left(first.min(self.steps.len()));
@@ -57,12 +61,13 @@ impl<T: Serialize> Descent<T> {
     }
 }
 
-/// A hash by which something that was tried is recognised.
+/// Returns a hash that identifies an input, to avoid trying it twice.
 pub fn fingerprint(tried: &impl Serialize) -> u64 {
     name_hash(&serde_json::to_string(tried).expect("it is JSON"))
 }
 
-/// Every schedule that is one step smaller: a fault less, a simpler fault, or a fault of half the length.
+/// Returns every schedule that is one step smaller: with one fault removed, simplified, or halved in
+/// duration.
 pub fn smaller_schedules(faults: &Schedule, shortest_ms: f64) -> Vec<Schedule> {
     let mut all = Vec::new();
     let mut replace = |place: usize, by: Option<ScheduledFault>| {
@@ -79,7 +84,7 @@ pub fn smaller_schedules(faults: &Schedule, shortest_ms: f64) -> Vec<Schedule> {
     }
     for (place, old) in faults.iter().enumerate() {
         let Some(for_ms) = old.for_ms.filter(|ms| *ms > shortest_ms) else { continue };
-        // People read these times.
+        // Round the duration, because people read it.
         let unit_ms = if for_ms >= 2_000.0 { 500.0 } else { 1.0 };
         let half_ms = (libm::ceil(for_ms / 2.0 / unit_ms) * unit_ms).max(shortest_ms);
         let first_half = ScheduledFault { for_ms: Some(half_ms), ..old.clone() };
@@ -91,7 +96,7 @@ pub fn smaller_schedules(faults: &Schedule, shortest_ms: f64) -> Vec<Schedule> {
     all
 }
 
-/// Faults that are easier to understand, or hit fewer nodes.
+/// Returns variants of a fault that are easier to understand or affect fewer nodes.
 fn simpler(fault: &FaultSpec) -> Vec<FaultSpec> {
     let cut =
         |one: &Selector, other: &Selector| FaultSpec::Partition { groups: vec![one.clone(), other.clone()] };
@@ -113,7 +118,7 @@ fn simpler(fault: &FaultSpec) -> Vec<FaultSpec> {
     }
 }
 
-/// A side of a cut without one of its nodes; of many nodes, without a quarter.
+/// Returns variants of a partition side with one node removed, or a quarter of the nodes for a large side.
 fn fewer(side: &Selector) -> Vec<Selector> {
     let without = |gone: &[String]| Selector {
         nodes: side.nodes.iter().filter(|node| !gone.contains(node)).cloned().collect(),

@@ -1,13 +1,14 @@
-//! The answer of a search: the faults that break the promise with their evidence, or how hard it was tried.
+//! The result of a fault search: the faults that break the promise, with evidence, or the extent of the
+//! unsuccessful search.
 
 use super::rig::moment;
-use super::stage::Stage;
+use super::setup::SearchSetup;
 use super::words::steps;
 use super::{Schedule, SingleFaults};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_quantity::Unit;
 use faultline_report::coverage::Unjudged;
-use faultline_report::promises::{Standing, is_shown_by};
+use faultline_report::promises::{PromiseStatus, is_shown_by};
 use faultline_report::questions::look;
 use faultline_report::run_report::hash_digits;
 use faultline_report::verdict::Verdict;
@@ -23,12 +24,12 @@ use faultline_session::question::Sight;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// How often a run is asked on its way whether the promise is broken.
+/// Number of times that the guarantee is checked during a run, to find when it broke.
 const LOOKS: u64 = 120;
-/// Turning points that are told of a break.
+/// Maximum number of narration lines reported for a violated guarantee.
 const STORY_MAX: usize = 10;
 
-/// What a search found.
+/// The result of a fault search.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Finding {
     /// The design's name.
@@ -36,65 +37,71 @@ pub struct Finding {
     pub promise: Promise,
     pub fault_model: FaultModel,
     pub seed: u64,
-    /// The length of a whole run.
+    /// The simulated duration of one full run, in ms.
     pub run_ms: f64,
-    /// Schedules that were tried, up to the first that broke the promise.
+    /// Number of fault schedules tried, up to the first that broke the guarantee.
     pub schedules: u32,
-    /// Schedules whose runs could not be judged.
+    /// Number of fault schedules whose runs were inconclusive.
     pub undecided: u32,
-    /// Kept only if schedules were tried, and every run was judged. Kept is no proof.
+    /// The search's verdict. It is `Kept` only if schedules were tried and every run was decided, and even
+    /// then it is not a proof.
     pub verdict: Verdict,
-    /// If the verdict is undecided: what was not judged in the first such run.
+    /// For an inconclusive verdict, which operations went unchecked in the first inconclusive run, and why.
     pub unjudged: Option<Unjudged>,
-    /// What the pass over single faults covered; none if the search had none. Its schedules count among `schedules`.
+    /// What the search's initial phase of single faults covered, or `None` if it was skipped. Its schedules
+    /// are included in `schedules`.
     pub single_faults: Option<SingleFaults>,
-    /// Further runs that made the schedule smaller.
+    /// Number of additional runs spent on shrinking the schedule.
     pub shrink_runs: u32,
-    /// The simulated time of all runs, each from its first fault.
+    /// Total simulated time of all runs in ms, each counted from its first fault.
     pub simulated_ms: f64,
     pub broken: Option<Break>,
-    /// What the first breaking schedule did, before it was made smaller.
+    /// The damage done by the first fault schedule that broke the guarantee, before shrinking.
     pub first_harm: Option<String>,
-    /// The schedule that came closest, if none broke the promise.
+    /// The fault schedule that came closest to breaking the guarantee, if none broke it.
     pub closest: Option<Closest>,
-    /// A simplification of the simulator that may be why the promise held.
+    /// A note on a simulator simplification that may explain why the guarantee held.
     pub doubt: Option<String>,
 }
 
-/// Faults that break a promise.
+/// A counterexample: a fault schedule that breaks a guarantee, with its evidence.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Break {
     pub sentence: String,
     pub faults: Schedule,
-    /// Whether every step to a smaller schedule was tried, and kept the promise.
+    /// Whether the fault schedule is minimal: every schedule one step smaller was tried and kept the
+    /// guarantee.
     pub is_smallest: bool,
-    /// The measured figure at the end of the run, see [`Standing::amount`], and the same as a clause.
+    /// The guarantee's measured value at the end of the run (see [`PromiseStatus::amount`]), and a clause
+    /// that states it.
     pub amount: f64,
     pub harm: String,
-    /// The moment at which the promise broke.
+    /// The time at which the guarantee was violated, in ms.
     pub at_ms: f64,
-    /// The hash of the whole run.
+    /// The trace hash of the whole run.
     pub trace_hash: String,
-    /// The page's address from `#` on, which opens the run at that moment; none if the run is too large for an address.
+    /// The URL fragment, including `#`, that opens the run at the time of the violation. `None` if the run is
+    /// too large for a URL.
     pub address: Option<String>,
-    /// The last turning points up to that moment: milliseconds, and words in which `**` marks what stands out.
+    /// The last narration lines up to the violation, each with its time in ms. `**` marks emphasis.
     pub story: Vec<(f64, String)>,
-    /// The operations that show it, if single operations do.
+    /// The evidence for the violation, if individual operations show it.
     pub evidence: Option<Evidence>,
-    /// The design with these faults, and with the promise as its check.
-    #[serde(deserialize_with = "super::quest::read_scenario")]
+    /// A scenario that reproduces the violation: the design with these faults, and with the guarantee as its
+    /// check.
+    #[serde(deserialize_with = "super::request::read_scenario")]
     pub scenario: Scenario,
 }
 
-/// Operations that contradict a promise.
+/// A description of the operations that contradict a guarantee.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Evidence {
-    /// The time of the run's mark.
+    /// The simulated time at which the run recorded the violation, in ns.
     pub at_ns: u64,
     pub sentence: String,
 }
 
-/// The schedule that came closest.
+/// The fault schedule that came closest to breaking the guarantee.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Closest {
     pub sentence: String,
@@ -103,12 +110,12 @@ pub struct Closest {
 }
 
 impl Finding {
-    /// Whether every run was judged, and none broke the promise.
+    /// Returns whether every run was conclusive and none broke the guarantee.
     pub fn has_held(&self) -> bool {
         self.verdict == Verdict::Kept
     }
 
-    /// The answer in a sentence or two.
+    /// Summarizes the search's result in a sentence or two.
     pub fn sentence(&self) -> String {
         let count = Unit::Count.written(f64::from(self.schedules));
         match (&self.broken, &self.unjudged) {
@@ -125,7 +132,7 @@ impl Finding {
         }
     }
 
-    /// Appends what the pass over single faults covered.
+    /// Appends to a sentence what the search's initial phase of single faults covered.
     fn with_pass(&self, said: String) -> String {
         match self.single_faults.as_ref().filter(|pass| !pass.sentence.is_empty()) {
             Some(pass) => format!("{said} {}", pass.sentence),
@@ -133,7 +140,7 @@ impl Finding {
         }
     }
 
-    /// What the answer is worth.
+    /// Returns a caveat on how much the search's result proves.
     pub fn caveat(&self) -> String {
         match &self.broken {
             None if self.unjudged.is_some() => text!("search.undecided-why").to_string(),
@@ -153,17 +160,17 @@ impl Finding {
 }
 
 impl Break {
-    /// Runs a schedule that has broken the promise once more, from the start.
-    pub(super) fn of(stage: &Stage, faults: &Schedule) -> Break {
-        let mut scenario = Scenario { faults: faults.clone(), ..stage.scenario.clone() };
-        let mut session =
-            Session::open(scenario.clone(), None, Vec::new(), None).expect("the stage allows these faults");
-        let since = broken_since(stage.promise, &mut session);
-        let standing = Standing::of(stage.promise, &session.clusters()[0], session.script());
+    /// Re-runs a fault schedule that broke the guarantee, from the start, and collects the evidence.
+    pub(super) fn of(setup: &SearchSetup, faults: &Schedule) -> Break {
+        let mut scenario = Scenario { faults: faults.clone(), ..setup.scenario.clone() };
+        let mut session = Session::open(scenario.clone(), None, Vec::new(), None)
+            .expect("the search setup allows these faults");
+        let since = broken_since(setup.promise, &mut session);
+        let standing = PromiseStatus::of(setup.promise, &session.clusters()[0], session.script());
         assert!(standing.is_broken, "a copied world and a fresh run disagree, with seed {}", scenario.seed);
         let trace_hash = hash_digits(session.trace_hash());
         let since = standing.at.unwrap_or(since);
-        let mark = mark_near(stage.promise, &session, since);
+        let mark = mark_near(setup.promise, &session, since);
         let evidence = mark.and_then(|at_ns| {
             Some(Evidence {
                 at_ns,
@@ -171,13 +178,14 @@ impl Break {
             })
         });
         let at = mark.map_or(since, SimTime);
-        // A strict promise about answers breaks before enough requests have failed to be worth a line.
+        // A strict success-rate promise breaks before enough requests have failed for the narration to
+        // mention them.
         let first_failures = session.narration().find(|line| line.evidence == Some(LineEvidence::Failures));
         let until = first_failures
-            .filter(|_| stage.promise.is_about_answers())
+            .filter(|_| setup.promise.is_about_answers())
             .map_or(at.0, |line| line.at_ns.max(at.0));
         // Transactions are audited once a second, so their line comes after the moment.
-        let until = if stage.promise.is_about_transactions() { u64::MAX } else { until };
+        let until = if setup.promise.is_about_transactions() { u64::MAX } else { until };
         let told = session.narration().filter(|line| line.at_ns <= until);
         let mut story: Vec<(f64, String)> =
             told.map(|line| (line.at_ns as f64 / 1e6, line.text.clone())).collect();
@@ -185,7 +193,7 @@ impl Break {
         let harm = standing.said;
         let sentence = match faults.len() {
             0 => text!("search.broken.calm", harm),
-            count => text!("search.broken", count, harm, steps = steps(stage, faults)),
+            count => text!("search.broken", count, harm, steps = steps(setup, faults)),
         };
         scenario.question = shortened(&sentence);
         session.seek(at);
@@ -208,28 +216,28 @@ impl Break {
 }
 
 impl Closest {
-    pub(super) fn of(stage: &Stage, faults: &Schedule, strain: &str) -> Closest {
-        let sentence = text!("search.closest", steps = steps(stage, faults), strain);
+    pub(super) fn of(setup: &SearchSetup, faults: &Schedule, strain: &str) -> Closest {
+        let sentence = text!("search.closest", steps = steps(setup, faults), strain);
         let scenario =
-            Scenario { faults: faults.clone(), question: shortened(&sentence), ..stage.scenario.clone() };
+            Scenario { faults: faults.clone(), question: shortened(&sentence), ..setup.scenario.clone() };
         Closest { sentence, faults: faults.clone(), address: address(scenario, None) }
     }
 }
 
-/// A binlog that is sent without any delay flatters replicas that nobody waits for.
-pub(super) fn doubt(stage: &Stage) -> Option<String> {
-    let is_flattered = stage.design.databases().any(|(_, sql)| {
+/// Returns a warning if zero binlog delay makes asynchronous replication look safer than it is.
+pub(super) fn doubt(setup: &SearchSetup) -> Option<String> {
+    let is_flattered = setup.design.databases().any(|(_, sql)| {
         sql.replicas > 0
             && sql.binlog_send_ms == 0.0
             && sql.config_nodes > 0
             && sql.replication == ReplicationMode::Asynchronous
             && sql.failover.fencing != FencingMode::SemiSync
     });
-    (is_flattered && stage.promise == Promise::NoAcknowledgedWriteLost)
+    (is_flattered && setup.promise == Promise::NoAcknowledgedWriteLost)
         .then(|| text!("search.doubt").to_string())
 }
 
-/// The address of a scenario: at its start, or at a moment with the trace hash there.
+/// Returns the URL fragment for a scenario, at its start or at a given time and trace hash.
 pub(super) fn address(scenario: Scenario, moment: Option<(SimTime, u64)>) -> Option<String> {
     let (seed, (at, trace_hash)) = (scenario.seed, moment.unzip());
     ShareLink { scenario, seed, commands: Vec::new(), trace_hash, at }
@@ -238,7 +246,7 @@ pub(super) fn address(scenario: Scenario, moment: Option<(SimTime, u64)>) -> Opt
         .map(|link| format!("#{link}"))
 }
 
-/// A sentence that fits into a scenario.
+/// Truncates a sentence to the length that a scenario file allows.
 pub(super) fn shortened(sentence: &str) -> String {
     match sentence.char_indices().nth(SENTENCE_CHARS_MAX - 1) {
         Some((end, _)) => format!("{}…", &sentence[..end]),
@@ -246,9 +254,9 @@ pub(super) fn shortened(sentence: &str) -> String {
     }
 }
 
-/// Runs to the end. Returns the moment from which on the promise was broken at every look.
+/// Runs a session to its end. Returns the time from which every periodic check found the guarantee violated.
 fn broken_since(promise: Promise, session: &mut Session) -> SimTime {
-    // That checker is too slow to be asked often, and names the moment itself.
+    // The linearizability checker is too slow to poll, and reports the time itself.
     let looked_at =
         if promise == Promise::Linearizable { Promise::NeverOlderThan { ms: 0.0 } } else { promise };
     let first_fault = moment(session.scenario().faults.first().map_or(0.0, |first| first.at_ms));
@@ -256,13 +264,14 @@ fn broken_since(promise: Promise, session: &mut Session) -> SimTime {
     let mut since = None;
     while !session.is_over() {
         session.run_until(session.now() + SimDuration(session.end().0.div_ceil(LOOKS)));
-        let is_broken = Standing::of(looked_at, &session.clusters()[0], session.script()).is_broken;
+        let is_broken = PromiseStatus::of(looked_at, &session.clusters()[0], session.script()).is_broken;
         since = since.or(Some(session.now())).filter(|_| is_broken);
     }
     since.unwrap_or(session.end())
 }
 
-/// The time of the first mark about this promise, from the look before `since` on.
+/// Returns the time of the first recorded violation of a guarantee, searching from one polling interval
+/// before `since`.
 fn mark_near(promise: Promise, session: &Session, since: SimTime) -> Option<u64> {
     let from_ns = since.0.saturating_sub(session.end().0.div_ceil(LOOKS));
     session

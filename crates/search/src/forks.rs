@@ -1,20 +1,21 @@
-//! Worlds of earlier trials, from which a schedule that begins in the same way can go on.
+//! A cache of simulation states from earlier trials, from which a schedule with the same prefix can resume.
 
 use faultline_engine::SimTime;
-use faultline_session::script::{Act, Script};
+use faultline_session::schedule::{Act, FaultSchedule};
 use faultline_session::state::State;
 use std::collections::VecDeque;
 
-/// Each keeps the pages that its trial wrote afterwards, and a page's worker has little memory.
+/// Maximum number of cached simulation snapshots. Each keeps alive the memory pages that its run later
+/// modified, and a browser worker has little memory.
 const FORKS_MAX: usize = 8;
 const UNSHARED_BYTES_MAX: usize = 16 << 20;
 
-/// The one that was kept or used last is at the back.
+/// An LRU cache of simulation states and their fault scripts, most recently used last.
 #[derive(Default)]
-pub(super) struct Forks(VecDeque<(Script, State)>);
+pub(super) struct Forks(VecDeque<(FaultSchedule, State)>);
 
 impl Forks {
-    pub fn keep(&mut self, script: &Script, state: &State) {
+    pub fn keep(&mut self, script: &FaultSchedule, state: &State) {
         self.0.push_back((script.clone(), state.clone()));
         while self.0.len() > FORKS_MAX
             || self.0.iter().map(|(_, state)| state.unshared_bytes()).sum::<usize>() > UNSHARED_BYTES_MAX
@@ -23,8 +24,8 @@ impl Forks {
         }
     }
 
-    /// The latest state, not after `until`, that a run of this script would come to.
-    pub fn latest(&mut self, script: &Script, until: SimTime) -> Option<State> {
+    /// Returns the latest cached state, no later than `until`, that a run of this script would reach.
+    pub fn latest(&mut self, script: &FaultSchedule, until: SimTime) -> Option<State> {
         let fitting = self.0.iter().enumerate().filter(|(_, (other, state))| {
             state.now <= until
                 && (0..state.acts_done).all(|done| is_same_act(script, other, done))
@@ -38,8 +39,9 @@ impl Forks {
     }
 }
 
-/// When a fault will end makes no difference to its beginning.
-fn is_same_act(one: &Script, other: &Script, done: usize) -> bool {
+/// Returns whether two fault schedules take the same next action after `done` actions. Two fault starts are
+/// equal even if the faults end at different times.
+fn is_same_act(one: &FaultSchedule, other: &FaultSchedule, done: usize) -> bool {
     let act = one.act_after(done);
     act == other.act_after(done)
         && match act {

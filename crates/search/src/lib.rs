@@ -1,41 +1,53 @@
-//! Looks for the fewest faults that break a promise.
+//! Searches for the fewest faults that break a promise.
 //!
-//! A [`Quest`] names a design, a promise and a fault model. The [`stage`] is the run that all schedules share. A run without
-//! faults shows the roles of the nodes (`survey`), and what acknowledged operations rested on ([`lineage`]). The search first
-//! tries every single fault of every role (`single_faults`). Then the [`plan`] tries [`guesses`], which take a write's supports
-//! away, varies the schedules that came closest, and draws by [`chance`].
-//! The first schedule that breaks the promise is made smaller by a [`descent`], which [`shrink`] uses too.
+//! A [`SearchRequest`] names a design, a promise and a fault model, and the [`setup`] is the base run that
+//! all fault schedules share. A fault-free run reveals the nodes' roles (`survey`) and the supports of
+//! acknowledged operations ([`lineage`]). The search first tries every single fault on every role
+//! (`single_faults`). Then `plan` mixes `guesses`, which remove a write's supports, with mutations of the
+//! closest schedules and `random` ones. The first schedule that breaks the promise is minimized by a
+//! [`descent`], which [`shrink`] uses too.
 //!
-//! A [`Search`] runs nothing itself. It hands out jobs, a [`rig`] in any thread or worker does them, and the search takes
-//! their results in the order of the jobs. So the [`finding`] is the same with any number of workers.
-//! [`remedies`] tries changes of the design against what was found.
+//! A [`Search`] runs nothing itself. It hands out jobs, a [`rig`] in any thread or worker runs them, and the
+//! search processes the results in job order. So the [`finding`] does not depend on the number of workers.
+//! [`remedies`] tests design changes against the counterexample.
 
-mod chance;
-mod course;
 pub mod descent;
+mod evaluation;
 pub mod finding;
 mod forks;
 mod guesses;
 pub mod lineage;
 mod plan;
-mod quest;
+mod random;
 pub mod remedies;
+mod request;
 pub mod rig;
+pub mod setup;
 pub mod shrink;
 mod single_faults;
-pub mod stage;
+mod state_machine;
 mod survey;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod threads;
-mod weighing;
 pub mod words;
 
-pub use course::{Alone, Search, find};
-pub use faultline_report::promises::Standing;
+pub use faultline_report::promises::PromiseStatus;
 pub use finding::{Break, Finding};
-pub use quest::{Attack, Quest, QuestError, SCHEDULES, SCHEDULES_MAX, likely_promise};
+pub use request::{Attack, SCHEDULES, SCHEDULES_MAX, SearchError, SearchRequest, likely_promise};
 pub use rig::judge;
+#[doc(hidden)]
+pub use setup as stage;
 pub use single_faults::{Pass, SingleFaults};
+pub use state_machine::{Search, SerialSearch, find};
 
-/// Faults with their times, in the order in which they begin.
+/// A fault schedule: faults with their times, ordered by start.
 pub type Schedule = Vec<faultline_scenario::fault::ScheduledFault>;
+
+#[doc(hidden)]
+pub use self::PromiseStatus as Standing;
+#[doc(hidden)]
+pub use self::SearchError as QuestError;
+#[doc(hidden)]
+pub use self::SearchRequest as Quest;
+#[doc(hidden)]
+pub use self::SerialSearch as Alone;

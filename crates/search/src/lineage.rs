@@ -1,48 +1,50 @@
-//! What acknowledged operations rested on: the messages that carried them, and the nodes that kept them.
+//! The lineage of acknowledged operations: the messages that carried them, and the nodes that stored them.
 //!
-//! It is read off a [`Tap`] on a stretch of a run. A few operations stand for all: those that took different ways.
+//! It is extracted from a [`Tap`] on part of a run. A few writes with different routes represent all others.
 
-use super::stage::Stage;
+use super::setup::SearchSetup;
 use super::survey::Role;
 use faultline_check::history::Operation;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::tap::Tap;
 use faultline_engine::{NodeId, SimTime};
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::promise::Promise;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Writes whose ways are kept, and messages of each.
+/// Maximum number of writes traced for aiming faults, and of messages traced per write.
 const WRITES_MAX: usize = 6;
 const HOPS_MAX: usize = 40;
 
-/// What a stretch of a run rested on.
+/// The messages and nodes on which the operations in part of a run depended.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Lineage {
-    /// The start of the stretch.
+    /// The start of the observed time range, in ms.
     pub from_ms: f64,
     pub writes: Vec<Support>,
-    /// Nodes that operations passed before their answer, the node with most operations first.
+    /// The nodes that faults may target, ordered by how many operations passed through them before the
+    /// response, busiest first.
     pub busiest: Vec<NodeId>,
-    /// Only in the run without faults, and only for a search with the pass over single faults.
+    /// The classes of equivalent nodes. Filled only by the fault-free run of a search that begins by trying
+    /// single faults.
     #[serde(default)]
     pub(super) roles: Vec<Role>,
 }
 
-/// What one acknowledged write rested on.
+/// The messages and copies on which one acknowledged write depended.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Support {
-    /// Messages that carried it or confirmed it, in the order in which they were sent.
+    /// The messages that carried or confirmed the write, in send order.
     pub hops: Vec<Hop>,
-    /// The first message to each node that keeps it, in the order in which they arrived.
+    /// The first message to each node that stores the write, in arrival order.
     pub copies: Vec<Hop>,
     pub acknowledged_ms: f64,
-    /// Whether every node with a copy had records waiting for its disk when the stretch ended.
+    /// Whether every node that stores the write had unsynced disk writes when the observation ended.
     pub is_unsynced: bool,
 }
 
-/// One message.
+/// One message between two nodes, with its send and arrival times.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Hop {
     pub from: NodeId,
@@ -52,8 +54,9 @@ pub struct Hop {
 }
 
 impl Lineage {
-    /// Of what a tap has kept since `from`. The run stands at the end of the stretch.
-    pub(super) fn of(stage: &Stage, run: &ClusterRun, tap: &Tap, from: SimTime) -> Lineage {
+    /// Works out which messages and nodes the operations depended on, from the messages recorded since
+    /// `from`. `run` must be at the end of the recording.
+    pub(super) fn of(setup: &SearchSetup, run: &ClusterRun, tap: &Tap, from: SimTime) -> Lineage {
         let mut hops: BTreeMap<u64, Vec<Hop>> = BTreeMap::new();
         for journey in tap.journeys.iter().filter(|journey| !journey.is_stopped) {
             let (sent_ms, arrived_ms) = (journey.sent.as_ms_f64(), journey.ended.as_ms_f64());
@@ -66,7 +69,7 @@ impl Lineage {
             }
         }
         // Only a request that writes to several stores can be left half done.
-        let is_about_total = stage.promise == Promise::TotalUnchanged;
+        let is_about_total = setup.promise == Promise::TotalUnchanged;
         let mut passed = vec![0_u32; run.world().node_count()];
         let (mut writes, mut alike): (Vec<Support>, Vec<Support>) = Default::default();
         for operation in
@@ -82,7 +85,7 @@ impl Lineage {
                 .filter(|hop| hop.arrived_ms < acknowledged_ms)
                 .for_each(|hop| passed[hop.to.index()] += 1);
             if operation.kind.is_write() && writes.len() < WRITES_MAX {
-                copies.retain(|hop| keeps(stage, run, hop.to, operation));
+                copies.retain(|hop| keeps(setup, run, hop.to, operation));
                 let way = |copies: &[Hop]| {
                     (copies.first().map(|hop| hop.to), is_about_total.then_some(copies.len()))
                 };
@@ -96,12 +99,12 @@ impl Lineage {
                 });
             }
         }
-        // Where all take one way, their timing still differs.
+        // Writes that take the same route still differ in timing.
         writes.extend(alike.into_iter().take(3_usize.saturating_sub(writes.len())));
         if is_about_total {
             writes.sort_by_key(|write| std::cmp::Reverse(write.copies.len()));
         }
-        let mut busiest = stage.targets.clone();
+        let mut busiest = setup.targets.clone();
         busiest.sort_by_key(|node| std::cmp::Reverse(passed[node.index()]));
         Lineage { from_ms: from.as_ms_f64(), writes, busiest, roles: Vec::new() }
     }
@@ -117,13 +120,18 @@ fn first_arrivals(hops: &[Hop]) -> Vec<Hop> {
     first
 }
 
-/// Whether a node that heard of a write keeps something of it. A ring's coordinator may only pass it on.
-fn keeps(stage: &Stage, run: &ClusterRun, node: NodeId, write: &Operation) -> bool {
+/// Returns whether a node that received a write stores it. A leaderless store's coordinator may only forward
+/// it.
+fn keeps(setup: &SearchSetup, run: &ClusterRun, node: NodeId, write: &Operation) -> bool {
     match run.world().process(node).as_ring() {
         Some(ring) => node != write.endpoint || ring.known(write.key).shown().content.version > 0,
         None => matches!(
-            stage.post(node),
-            Post::Mysql { .. } | Post::Broker(_) | Post::Worker(_) | Post::Cache(_) | Post::Queue
+            setup.post(node),
+            NodeRole::Mysql { .. }
+                | NodeRole::Broker(_)
+                | NodeRole::Worker(_)
+                | NodeRole::Cache(_)
+                | NodeRole::Queue
         ),
     }
 }

@@ -1,12 +1,14 @@
-//! What would have held? Other choices of a design, to be [tried](super::weighing) against the schedule that broke it.
+//! Generates design changes that might have kept the promise, to be [tested](super::evaluation) against the
+//! breaking schedule.
 //!
-//! The choices stand in `static/remedies.json`. Each changes only what its label names.
+//! The candidates are listed in `static/remedies.json`. Each changes only what its label says.
 //!
-//! **To add a remedy.** An entry in `static/remedies.json`. Test: `crates/search/tests/suite/search.rs` picks it up.
+//! **To add a remedy.** Add an entry to `static/remedies.json`. `crates/search/tests/suite/search.rs` tests
+//! it automatically.
 
 use super::Schedule;
-use super::stage::Stage;
-pub use super::weighing::{FURTHER_SCHEDULES, Weighed, worth_a_second};
+pub use super::evaluation::{FURTHER_SCHEDULES, Weighed, worth_a_second};
+use super::setup::SearchSetup;
 use faultline_engine::NodeId;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::{Content, Wire, draw};
@@ -20,53 +22,55 @@ use faultline_workload::steps::Act;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-/// An entry of the file.
+/// An entry of `static/remedies.json`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Choice {
-    /// The kind of part that has it.
+    /// The kind of component to which the proposed fix applies.
     part: String,
     label: String,
-    /// The names of the promises that it can matter to.
+    /// The names of the guarantees that the proposed fix can help to keep.
     helps: Vec<String>,
-    /// Whether it changes only what transactions do.
+    /// Whether the proposed fix only affects transactions.
     #[serde(default)]
     for_transactions: bool,
-    /// A setting of the part that must not be 0 or off, such as `query_proxies` for a choice about proxies.
+    /// A component setting that must not be 0 or off for the proposed fix to apply, such as `query_proxies`.
     #[serde(default)]
     needs: Option<String>,
-    /// Whether it can help also where the fault is far behind its part.
+    /// Whether the proposed fix can help even if the fault is far downstream of the component that it
+    /// changes.
     #[serde(default)]
     at_any_fault: bool,
-    /// Values by their path in the part, such as `failover/fencing`. See [`worked_out`].
+    /// The new setting values, keyed by their path in the part, such as `failover/fencing`. See
+    /// [`resolve_value`].
     set: Map<String, Value>,
 }
 
-/// A design with one choice made otherwise.
+/// A design with one change that might make it keep the violated guarantee.
 pub struct Remedy {
     pub label: String,
-    /// The change in the words of a scenario file.
+    /// The change, described with the field names of a scenario file.
     pub change: String,
     pub scenario: Scenario,
 }
 
-/// The design as it is, then every valid change that can matter to the promise.
-pub fn remedies(stage: &Stage, faults: &Schedule) -> Vec<Remedy> {
+/// Returns the unchanged design, followed by every valid change that could affect the guarantee.
+pub fn remedies(setup: &SearchSetup, faults: &Schedule) -> Vec<Remedy> {
     let file = parse_tree(include_str!("../../../static/remedies.json")).expect("it is JSON");
     let choices: Vec<Choice> = read(&file).expect("a test reads it");
-    let mut scenario = Scenario { faults: faults.clone(), ..stage.scenario.clone() };
+    let mut scenario = Scenario { faults: faults.clone(), ..setup.scenario.clone() };
     draw(&mut scenario);
     let tree = tree_of(&scenario);
     let parts = tree["clusters"][0]["design"]["parts"].as_object().cloned().unwrap_or_default();
     let mut all =
         vec![Remedy { label: text!("search.remedy.none").to_string(), change: String::new(), scenario }];
-    all.extend(balanced(stage, &tree));
-    all.extend(locking(stage, &tree));
+    all.extend(balanced(setup, &tree));
+    all.extend(locking(setup, &tree));
     let promise =
-        if let Promise::Available { .. } = stage.promise { "answered" } else { stage.promise.name() };
+        if let Promise::Available { .. } = setup.promise { "answered" } else { setup.promise.name() };
     let can_help = |choice: &&Choice| {
         choice.helps.iter().any(|name| name == promise)
-            && (!choice.for_transactions || stage.scenario.has_transactions())
+            && (!choice.for_transactions || setup.scenario.has_transactions())
     };
     for choice in choices.iter().filter(can_help) {
         let of_kind: Vec<_> =
@@ -82,13 +86,13 @@ pub fn remedies(stage: &Stage, faults: &Schedule) -> Vec<Remedy> {
         };
         for (key, old) in of_kind
             .iter()
-            .filter(|(key, part)| fits(part) && (choice.at_any_fault || can_matter(stage, faults, key)))
+            .filter(|(key, part)| fits(part) && (choice.at_any_fault || can_matter(setup, faults, key)))
         {
             let (mut changed, mut settings) = (tree.clone(), Vec::new());
             for (path, value) in &choice.set {
                 let part = &mut changed["clusters"][0]["design"]["parts"][key][&choice.part];
                 let field = path.split('/').fold(part, |section, name| &mut section[name]);
-                let new = worked_out(value, field, old);
+                let new = resolve_value(value, field, old);
                 if new != *field {
                     settings.push(format!("{} = {new}", path.replace('/', ".")));
                     *field = new;
@@ -97,7 +101,7 @@ pub fn remedies(stage: &Stage, faults: &Schedule) -> Vec<Remedy> {
             if let Ok(scenario) = from_tree(&changed, None)
                 && all.iter().all(|other| other.scenario != scenario)
             {
-                let name = stage
+                let name = setup
                     .design
                     .parts
                     .iter()
@@ -115,29 +119,31 @@ pub fn remedies(stage: &Stage, faults: &Schedule) -> Vec<Remedy> {
     all
 }
 
-/// Requests that fail because of one part are not helped by a change behind it.
-fn can_matter(stage: &Stage, faults: &Schedule, key: &str) -> bool {
-    let hit = faults.iter().flat_map(|one| stage.directory.acts_on(&one.fault));
-    let mut parts: Vec<usize> = hit.map(|node| usize::from(stage.part(NodeId(node)))).collect();
-    parts.extend(parts.clone().into_iter().flat_map(|part| stage.design.callers_of(part)));
-    let is_cache = |part: &usize| matches!(stage.design.parts[*part].content, Content::Cache(_));
+/// Returns whether changing a component could matter under the given faults. Failed requests are not helped
+/// by a change downstream of the faulty component.
+fn can_matter(setup: &SearchSetup, faults: &Schedule, key: &str) -> bool {
+    let hit = faults.iter().flat_map(|one| setup.directory.acts_on(&one.fault));
+    let mut parts: Vec<usize> = hit.map(|node| usize::from(setup.part(NodeId(node)))).collect();
+    parts.extend(parts.clone().into_iter().flat_map(|part| setup.design.callers_of(part)));
+    let is_cache = |part: &usize| matches!(setup.design.parts[*part].content, Content::Cache(_));
     // Without its cache a store has more to do, and so have all parts under more load.
-    !stage.promise.is_about_answers()
-        || stage.design.kind != "design"
+    !setup.promise.is_about_answers()
+        || setup.design.kind != "design"
         || parts.is_empty()
-        || parts.iter().any(|part| is_cache(part) || stage.design.parts[*part].key == key)
+        || parts.iter().any(|part| is_cache(part) || setup.design.parts[*part].key == key)
 }
 
-/// The one remedy that is a new part: a load balancer before a service that users call themselves.
-fn balanced(stage: &Stage, tree: &Value) -> Option<Remedy> {
-    let parts = &stage.design.parts;
+/// Returns the remedy that adds a load balancer in front of a service that users call directly, if
+/// applicable.
+fn balanced(setup: &SearchSetup, tree: &Value) -> Option<Remedy> {
+    let parts = &setup.design.parts;
     let is_direct = |wire: &&Wire| {
         matches!(
             (&parts[wire.from].content, &parts[wire.to].content),
             (Content::Users(_), Content::Service(_))
         )
     };
-    let wire = stage.design.wires.iter().find(is_direct).filter(|_| stage.promise.is_about_answers())?;
+    let wire = setup.design.wires.iter().find(is_direct).filter(|_| setup.promise.is_about_answers())?;
     let (users, service, balancer) = (&parts[wire.from].key, &parts[wire.to].key, "balancer");
     let mut changed = tree.clone();
     let design =
@@ -149,7 +155,7 @@ fn balanced(stage: &Stage, tree: &Value) -> Option<Remedy> {
     let wires = design["wires"].as_array_mut()?;
     *wires.iter_mut().find(|wire| **wire == json!([users, service]))? = json!([users, balancer]);
     wires.push(json!([balancer, service]));
-    // The board finds new places for all parts.
+    // Let the board lay out all parts again.
     design
         .as_object_mut()?
         .get_mut("board")
@@ -163,13 +169,14 @@ fn balanced(stage: &Stage, tree: &Value) -> Option<Remedy> {
     })
 }
 
-/// The one remedy that changes requests: those that write what they have read lock it, in a transaction.
-fn locking(stage: &Stage, tree: &Value) -> Option<Remedy> {
-    if !stage.promise.is_about_transactions() {
+/// Returns the remedy that makes read-modify-write requests use locking reads in a transaction, if
+/// applicable.
+fn locking(setup: &SearchSetup, tree: &Value) -> Option<Remedy> {
+    if !setup.promise.is_about_transactions() {
         return None;
     }
     let (mut changed, mut changes) = (tree.clone(), Vec::new());
-    for (name, request) in &stage.scenario.workload.requests {
+    for (name, request) in &setup.scenario.workload.requests {
         let Some(steps) = with_locking_reads(&request.steps) else { continue };
         changes.push(format!("{name}: {}", steps.join(", ")));
         changed["workload"]["requests"][name]["steps"] = json!(steps);
@@ -181,7 +188,8 @@ fn locking(stage: &Stage, tree: &Value) -> Option<Remedy> {
     })
 }
 
-/// None if the steps have no plain read or no write, or are a saga.
+/// Rewrites a request's plain reads as `for update` inside a transaction. Returns `None` for a saga, or if
+/// there is no plain read or no write.
 fn with_locking_reads(steps: &[String]) -> Option<Vec<String>> {
     let statements: Vec<Statement> = steps.iter().filter_map(|step| Statement::parse(step).ok()).collect();
     let place = |wanted: Statement| statements.iter().position(|statement| *statement == wanted);
@@ -202,9 +210,10 @@ fn with_locking_reads(steps: &[String]) -> Option<Vec<String>> {
     Some(steps)
 }
 
-/// A value of the file for one field. `+1` is one more, `>=2` at least two, `>=2 if any` the same unless there is none, `majority` and `all` count a ring's copies,
-/// and `on` turns a section on that is off.
-fn worked_out(value: &Value, field: &Value, part: &Value) -> Value {
+/// Resolves the value that a proposed fix gives a setting. `+1` adds one, `>=2` means at least two, and `>=2
+/// if any` does too but leaves zero alone. `majority` and `all` refer to a leaderless store's replicas, and
+/// `on` enables a section.
+fn resolve_value(value: &Value, field: &Value, part: &Value) -> Value {
     let (old, copies) = (field.as_u64().unwrap_or(0), part["n"].as_u64());
     match (value.as_str().unwrap_or_default(), copies) {
         (">=2 if any", _) => if old == 0 { 0 } else { old.max(2) }.into(),

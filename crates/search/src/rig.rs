@@ -1,50 +1,53 @@
-//! Does the runs of a search. Each thread or worker has a rig of its own.
+//! Runs the jobs of a fault search. Each thread or worker has its own rig.
 //!
-//! All schedules are alike until their first fault. So a rig runs the design once without faults, and every trial begins
-//! with a copy of that world from just before its first fault, or with a later one of a trial that began in the same way.
+//! All schedules are identical up to their first fault. So a rig runs the design once without faults, and
+//! each trial starts from a copy of that state just before its first fault, or from a later state of a trial
+//! with the same prefix.
 
+use super::evaluation::{Weighed, weigh, weigh_pair};
 use super::finding::Break;
 use super::forks::Forks;
 use super::lineage::Lineage;
-use super::stage::{Stage, end_ms};
+use super::setup::{SearchSetup, end_ms};
 use super::survey::{Role, SLICE_MS, SURVEY_MS, Survey};
-use super::weighing::{Weighed, weigh, weigh_pair};
-use super::{Quest, QuestError, Schedule};
+use super::{Schedule, SearchError, SearchRequest};
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::tap::Wanted;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_quantity::Unit;
-use faultline_report::promises::{Standing, is_broken_for_good};
+use faultline_report::promises::{PromiseStatus, is_broken_for_good};
 use faultline_scenario::promise::Promise;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_session::Session;
-use faultline_session::script::Script;
+use faultline_session::schedule::FaultSchedule;
 use faultline_session::state::State;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// Writes that a look at a run should see, and the shortest and longest look.
+/// Number of writes that a message trace should cover, and the trace's minimum and maximum length in ms.
 const LOOK_WRITES: f64 = 20.0;
 const LOOK_MS: (f64, f64) = (300.0, 4_000.0);
-/// How often a trial is asked whether its outcome is certain, and the least time that is worth a fork.
+/// Interval at which a search run checks whether its outcome is certain. Also the minimum progress worth
+/// caching as a snapshot.
 const STRIDE: SimDuration = SimDuration::from_ms(250);
 
-/// A piece of work whose result depends on the quest alone.
+/// A unit of search work. Its result depends only on the job and the search request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Job {
     Try {
         faults: Schedule,
-        /// The moment from which the lineage is taken.
+        /// The time at which to start tracing the messages of writes, in ms, or `None` for no trace.
         look_ms: Option<f64>,
-        /// Whether the run goes to its end even if the promise has held through the aftermath. Of such a run with faults only
-        /// the verdict is wanted, so it ends as soon as the promise is broken for good.
+        /// Whether to run to the end even if the guarantee still holds some time after the last fault. With
+        /// faults, such a run only needs a verdict, so it stops once the guarantee is irreversibly broken.
         is_whole: bool,
     },
-    /// Runs a breaking schedule from the start, as anybody would who opens it.
+    /// Replays a counterexample's faults from the start, as opening its link would, and collects the
+    /// evidence.
     Show { faults: Schedule },
-    /// Tries the remedy with this number against a schedule.
+    /// Tests the proposed fix with index `number` against a fault schedule.
     Remedy { faults: Schedule, number: usize },
-    /// Tries it together with a second one.
+    /// Tests the proposed fix with index `number` combined with a second fix.
     Pair { faults: Schedule, number: usize },
 }
 
@@ -54,17 +57,18 @@ pub enum Done {
     Tried(Tried),
     Shown(Box<Break>),
     Weighed(Box<Weighed>),
-    /// No second remedy fits.
+    /// No second fix could be combined with the first.
     NoPair,
 }
 
-/// What came of one schedule.
+/// The result of running one fault schedule.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Tried {
-    pub standing: Standing,
-    /// A rank among schedules of one search: the higher, the closer to breaking the promise.
+    pub standing: PromiseStatus,
+    /// A score for ranking the fault schedules of one search. Higher is closer to breaking the guarantee.
     pub closeness: f64,
-    /// What the rank rests on, as a clause.
+    /// A clause describing the symptom, such as stale reads, by which the run came close to breaking the
+    /// guarantee.
     pub strain: String,
     /// The simulated time from the first fault to the end of the trial.
     pub simulated_ms: f64,
@@ -72,49 +76,51 @@ pub struct Tried {
 }
 
 pub struct Rig {
-    quest: Quest,
-    stage: Stage,
+    request: SearchRequest,
+    setup: SearchSetup,
     calm: Session,
     forks: Forks,
     shared: SimDuration,
 }
 
 impl Rig {
-    pub fn new(quest: &Quest) -> Result<Rig, QuestError> {
-        let stage = Stage::new(quest)?;
-        let calm = Session::open(stage.scenario.clone(), None, Vec::new(), None)?;
-        Ok(Rig { quest: quest.clone(), stage, calm, forks: Forks::default(), shared: SimDuration::ZERO })
+    pub fn new(request: &SearchRequest) -> Result<Rig, SearchError> {
+        let setup = SearchSetup::new(request)?;
+        let calm = Session::open(setup.scenario.clone(), None, Vec::new(), None)?;
+        Ok(Rig { request: request.clone(), setup, calm, forks: Forks::default(), shared: SimDuration::ZERO })
     }
 
-    /// The simulated time behind first faults that trials have taken over from earlier ones. No result depends on it.
+    /// Returns how much simulated time was skipped by resuming from cached snapshots, counted from each run's
+    /// first fault. It affects no result.
     pub fn shared(&self) -> SimDuration {
         self.shared
     }
 
-    /// Does a job that a search for the same quest has handed out.
+    /// Runs a job handed out by a search with the same request.
     pub fn work(&mut self, job: &Job) -> Done {
         match job {
             Job::Try { faults, look_ms, is_whole } => Done::Tried(self.trial(faults, *look_ms, *is_whole)),
-            Job::Show { faults } => Done::Shown(Box::new(Break::of(&self.stage, faults))),
+            Job::Show { faults } => Done::Shown(Box::new(Break::of(&self.setup, faults))),
             Job::Remedy { faults, number } => {
-                Done::Weighed(Box::new(weigh(&self.quest, &self.stage, faults, *number)))
+                Done::Weighed(Box::new(weigh(&self.request, &self.setup, faults, *number)))
             }
-            Job::Pair { faults, number } => weigh_pair(&self.quest, &self.stage, faults, *number)
+            Job::Pair { faults, number } => weigh_pair(&self.request, &self.setup, faults, *number)
                 .map_or(Done::NoPair, |weighed| Done::Weighed(Box::new(weighed))),
         }
     }
 
     fn trial(&mut self, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {
-        let script = Script::new(faults, &[]);
-        let (promise, end) = (self.stage.promise, self.calm.end());
+        let script = FaultSchedule::new(faults, &[]);
+        let (promise, end) = (self.setup.promise, self.calm.end());
         let begin = moment(faults.first().map_or(0.0, |first| first.at_ms));
         let lifted_ms = faults.iter().map(end_ms).fold(0.0, f64::max);
-        let aftermath_ms = self.stage.aftermath_ms.filter(|_| !is_whole);
+        let aftermath_ms = self.setup.aftermath_ms.filter(|_| !is_whole);
         let enough = aftermath_ms.map_or(end, |ms| moment(lifted_ms + ms).min(end));
         let is_certain = |state: &State| {
             is_whole && !faults.is_empty() && is_broken_for_good(promise, &state.clusters[0], &script)
         };
-        // A trial ends at the same moment whichever fork it began with: none is past that, and strides count from zero.
+        // A trial ends at the same time whichever fork it resumed: no fork is past that time, and strides
+        // count from zero.
         let fork = self.forks.latest(&script, look_ms.map_or(enough, moment));
         let mut state = match fork.filter(|fork| fork.now > begin && !is_certain(fork)) {
             Some(fork) => {
@@ -123,24 +129,24 @@ impl Rig {
             }
             None => self.calm_until(begin, &script),
         };
-        let is_surveyed = faults.is_empty() && self.quest.has_pass();
+        let is_surveyed = faults.is_empty() && self.request.has_pass();
         let lineage = look_ms.map(|look_ms| self.look(&mut state, &script, look_ms, is_surveyed));
         while state.now < enough && !is_certain(&state) {
             let until = SimTime((state.now.0 + 1).next_multiple_of(STRIDE.0));
             self.run_and_fork(&mut state, &script, until.min(enough));
         }
-        let mut standing = Standing::of(promise, &state.clusters[0], &script);
+        let mut standing = PromiseStatus::of(promise, &state.clusters[0], &script);
         // Only the whole run counts: what seems lost can still turn up.
         if standing.is_broken && state.now < end && !is_whole {
             state.run_until(end, &script);
-            standing = Standing::of(promise, &state.clusters[0], &script);
+            standing = PromiseStatus::of(promise, &state.clusters[0], &script);
         }
         let (closeness, strain) = closeness(promise, &standing, &state.clusters[0]);
         Tried { standing, closeness, strain, simulated_ms: state.now.since(begin).as_ms_f64(), lineage }
     }
 
-    /// The state in which the first fault of a script has just begun.
-    fn calm_until(&mut self, begin: SimTime, script: &Script) -> State {
+    /// Returns the simulation state just after a script's first fault has begun.
+    fn calm_until(&mut self, begin: SimTime, script: &FaultSchedule) -> State {
         self.calm.run_until(begin);
         let mut state = self.calm.state_before(begin);
         state.clusters[0].check_only_promises();
@@ -148,13 +154,13 @@ impl Rig {
         state
     }
 
-    /// Goes on to `until`, and keeps the state before each act on the way: the next schedule may differ from there on.
-    fn run_and_fork(&mut self, state: &mut State, script: &Script, until: SimTime) {
+    /// Advances to `until`, caching the state before each fault action, where the next schedule may diverge.
+    fn run_and_fork(&mut self, state: &mut State, script: &FaultSchedule, until: SimTime) {
         while let Some((at, _)) = script.act_after(state.acts_done).filter(|(at, _)| *at <= until) {
             let last = state.acts_done.checked_sub(1).and_then(|last| script.act_after(last));
             let is_new = state.now.0 + 1 < at.0 && last.is_some_and(|(last, _)| at.since(last) >= STRIDE);
-            // Schedules of one fault hardly ever begin alike.
-            if is_new && self.stage.model.in_all > 1 {
+            // Single-fault schedules rarely share a prefix.
+            if is_new && self.setup.model.in_all > 1 {
                 state.run_until(SimTime(at.0 - 1), script);
                 self.forks.keep(script, state);
             }
@@ -163,9 +169,16 @@ impl Rig {
         state.run_until(until, script);
     }
 
-    /// Takes the lineage of a stretch.
-    fn look(&mut self, state: &mut State, script: &Script, look_ms: f64, is_surveyed: bool) -> Lineage {
-        let workload = &self.stage.scenario.workload;
+    /// Records the run's messages from `look_ms` on, and returns the messages and nodes that its operations
+    /// depended on.
+    fn look(
+        &mut self,
+        state: &mut State,
+        script: &FaultSchedule,
+        look_ms: f64,
+        is_surveyed: bool,
+    ) -> Lineage {
+        let workload = &self.setup.scenario.workload;
         let writes_per_ms = workload.rate_per_s * (1.0 - workload.reads).max(0.001) / 1e3;
         let until = moment(look_ms + (LOOK_WRITES / writes_per_ms).clamp(LOOK_MS.0, LOOK_MS.1));
         self.run_and_fork(state, script, moment(look_ms));
@@ -173,32 +186,33 @@ impl Rig {
         state.clusters[0].begin_tap(Wanted::Everything);
         state.run_until(until.min(self.calm.end()), script);
         let tap = state.clusters[0].end_tap().expect("it was begun");
-        Lineage { roles, ..Lineage::of(&self.stage, &state.clusters[0], &tap, moment(look_ms)) }
+        Lineage { roles, ..Lineage::of(&self.setup, &state.clusters[0], &tap, moment(look_ms)) }
     }
 
-    /// Surveys the run from this state on, for as long as faults may begin.
-    fn survey(&self, mut state: State, script: &Script) -> Vec<Role> {
+    /// Observes the run from the given state on to classify its nodes by what they do, within the period in
+    /// which faults may begin.
+    fn survey(&self, mut state: State, script: &FaultSchedule) -> Vec<Role> {
         let from_ms = state.now.as_ms_f64();
-        let until = moment((from_ms + SURVEY_MS).min(self.stage.until_ms));
-        let mut survey = Survey::new(&self.stage, from_ms);
+        let until = moment((from_ms + SURVEY_MS).min(self.setup.until_ms));
+        let mut survey = Survey::new(&self.setup, from_ms);
         while state.now < until {
             state.clusters[0].begin_tap(Wanted::Everything);
             state.run_until((state.now + SimDuration::from_ms_f64(SLICE_MS)).min(until), script);
-            survey.hear(&state.clusters[0].end_tap().expect("it was begun"));
+            survey.observe(&state.clusters[0].end_tap().expect("it was begun"));
         }
         survey.roles()
     }
 }
 
-/// Runs one design of a scenario with the scenario's own faults, and holds it against a promise.
-pub fn judge(scenario: &Scenario, cluster: usize, promise: &Promise) -> Result<Standing, ScenarioError> {
+/// Runs one design of a scenario with the scenario's own faults, and checks a guarantee.
+pub fn judge(scenario: &Scenario, cluster: usize, promise: &Promise) -> Result<PromiseStatus, ScenarioError> {
     let mut scenario = scenario.clone();
     scenario.checks.promises = vec![promise.to_string()];
     let session = finished(scenario, cluster)?;
-    Ok(Standing::of(*promise, &session.clusters()[0], session.script()))
+    Ok(PromiseStatus::of(*promise, &session.clusters()[0], session.script()))
 }
 
-/// The whole run of one design.
+/// Runs one design of a scenario to its end, and returns the session.
 pub(super) fn finished(scenario: Scenario, cluster: usize) -> Result<Session, ScenarioError> {
     let mut session = Session::open(scenario, None, Vec::new(), None)?;
     session.without_checkpoints();
@@ -211,13 +225,14 @@ pub(super) fn moment(ms: f64) -> SimTime {
     SimTime::ZERO + SimDuration::from_ms_f64(ms)
 }
 
-/// A promise with a limit is as close as its figure. The others are all or nothing, so signs of copies that disagree rank them.
-fn closeness(promise: Promise, standing: &Standing, run: &ClusterRun) -> (f64, String) {
+/// Scores how close a run came to breaking a guarantee: by the measured value if the guarantee has a limit,
+/// and otherwise by symptoms such as stale reads.
+fn closeness(promise: Promise, standing: &PromiseStatus, run: &ClusterRun) -> (f64, String) {
     match promise {
         Promise::Answered { .. } | Promise::Available { .. } => {
             return (100.0 - standing.amount, standing.said.clone());
         }
-        // Above all signs.
+        // Any measured amount outranks all symptoms.
         _ if standing.amount > 0.0 => return (1_000.0 + standing.amount, standing.said.clone()),
         _ => {}
     }

@@ -1,10 +1,11 @@
-//! Looks for a smaller run that still breaks the same promise.
+//! Searches for a smaller run that still shows the same violation.
 //!
-//! It is the same [`Descent`] that makes the schedule of a search smaller, with more kinds of steps. First whole
-//! parts go (other clusters, faults, what comes after), then numbers get smaller (load, keys, nodes, how long a fault lasts).
-//! With another load or other nodes the same seed draws other numbers, so that the next seeds are tried as well.
+//! It uses the same [`Descent`] that shrinks a search's schedule, with more kinds of steps. First whole items
+//! are removed (other clusters, faults, the rest of the run), then numbers are reduced (load, keys, nodes,
+//! fault durations). A different load or node count changes the random draws, so each step is also tried with
+//! the next few seeds.
 //!
-//! The same search tries the same runs. It is bounded by their number, and can be left after each.
+//! Shrinking is deterministic, is bounded by a number of runs, and can be stopped after any run.
 
 use super::descent::{Descent, smaller_schedules};
 use faultline_check::violation::Broken;
@@ -22,17 +23,17 @@ use faultline_session::link::ShareLink;
 use faultline_session::question::Shrinking;
 use faultline_texts::text;
 
-/// Runs that a search may take, unless it is told otherwise, and at most.
+/// The default and the maximum number of runs for shrinking a scenario.
 pub const RUNS: u32 = 400;
 pub const RUNS_MAX: u32 = 10_000;
-/// Seeds that each change is tried with.
+/// Number of seeds with which each shrink step is tried.
 const SEEDS: u64 = 3;
-/// No fault is made shorter than this.
+/// Minimum duration to which a fault is shrunk, in ms.
 const FAULT_MS_MIN: f64 = 10.0;
-/// How often a run is asked whether it has broken its promise: so many times on its way.
+/// Number of times that a run is polled for the violation.
 const LOOKS: u64 = 200;
 
-/// How large a run is.
+/// The dimensions of a run that shrinking reduces.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Size {
     pub faults: usize,
@@ -61,18 +62,18 @@ impl Size {
 }
 
 impl Size {
-    /// Faults, seconds, clients, keys, nodes.
+    /// Returns the run's size as `[faults, seconds, clients, keys, nodes]`.
     pub fn figures(&self) -> [f64; 5] {
         let Size { faults, duration_ms, clients, keys, nodes } = *self;
         [faults as f64, duration_ms / 1e3, f64::from(clients), f64::from(keys), nodes as f64]
     }
 }
 
-/// A search, between two of its runs.
+/// The state of a search for a smaller scenario with the same violation.
 pub struct Shrink {
     descent: Descent<Scenario>,
     wanted: Broken,
-    /// When the best run breaks its promise.
+    /// The time and event count at which the smallest run so far shows the violation.
     found: Found,
     runs: u32,
     runs_max: u32,
@@ -80,8 +81,8 @@ pub struct Shrink {
 }
 
 impl Shrink {
-    /// From a scenario that breaks a promise of a kind in one of its clusters, with this seed and after these commands. None if
-    /// it does not.
+    /// Starts shrinking a run in which `cluster` shows the `wanted` kind of violation. Returns `None` if the
+    /// run does not show it.
     pub fn new(
         scenario: &Scenario,
         seed: u64,
@@ -104,13 +105,13 @@ impl Shrink {
         Some(Shrink { descent, wanted, found, runs: 1, runs_max: runs_max.min(RUNS_MAX), first })
     }
 
-    /// Takes one more run; false if there is nothing left to try.
+    /// Tries one more candidate. Returns `false` if no candidates or runs are left.
     pub fn step(&mut self) -> bool {
         let Some(scenario) = self.descent.steps().next().filter(|_| self.runs < self.runs_max) else {
             return false;
         };
         self.runs += 1;
-        // One that has less load and goes on far longer is no smaller; one with fewer faults is.
+        // A candidate that needs far more events is not smaller, unless it has fewer faults.
         let has_fewer_faults = scenario.faults.len() < self.descent.best().faults.len();
         let more = if has_fewer_faults { self.found.events * 4 } else { self.found.events / 8 };
         match breaks(scenario, &self.wanted, self.found.events + more) {
@@ -123,7 +124,7 @@ impl Shrink {
         true
     }
 
-    /// Takes one more run, and says for a page how far the search is.
+    /// Tries one more candidate, and returns the progress for the page to display.
     pub fn tell(&mut self) -> Shrinking {
         let goes_on = self.step();
         let (before, now) = self.sizes();
@@ -140,17 +141,17 @@ impl Shrink {
         self.runs_max
     }
 
-    /// How large the first run was, and how large the smallest is so far.
+    /// Returns the sizes of the original run and of the smallest run so far.
     pub fn sizes(&self) -> (Size, Size) {
         let duration_ms = self.found.at.as_ms_f64();
         (self.first, Size { duration_ms, ..Size::of(self.descent.best()) })
     }
 
-    /// The smallest so far, as a scenario of its own that ends soon after the promise is broken.
+    /// Returns the smallest run so far as a standalone scenario that ends soon after the violation.
     pub fn best(&self) -> Scenario {
         let mut best = self.descent.best().clone();
         for share in [1.02, 1.5] {
-            // What is looked at now and then is looked at otherwise in a shorter run.
+            // Periodic checks fall on different times in a shorter run, so verify it.
             let mut shorter = best.clone();
             shorter.duration_ms = libm::ceil(self.found.at.as_ms_f64() * share + 5.0).min(best.duration_ms);
             shorter.faults.retain(|fault| fault.at_ms < shorter.duration_ms);
@@ -168,14 +169,14 @@ impl Shrink {
     }
 }
 
-/// A share link to a scenario as it is; empty if it is too large for one.
+/// Returns a share link to a scenario, or an empty string if the scenario is too large.
 pub fn link_to(scenario: Scenario) -> String {
     let seed = scenario.seed;
     let link = ShareLink { scenario, seed, commands: Vec::new(), trace_hash: None, at: None };
     link.encode().unwrap_or_default()
 }
 
-/// Commands of a run as faults of its scenario.
+/// Converts the fault commands that a user gave during a run to scheduled faults.
 fn as_schedule(scenario: &Scenario, commands: &[LoggedCommand]) -> Vec<ScheduledFault> {
     let mut faults: Vec<ScheduledFault> = Vec::new();
     for LoggedCommand { at, command } in commands {
@@ -194,21 +195,22 @@ fn as_schedule(scenario: &Scenario, commands: &[LoggedCommand]) -> Vec<Scheduled
     faults
 }
 
-/// Faults name nodes of other clusters too, and some that are left out.
+/// Removes fault targets that no longer exist, because their cluster or node was shrunk away.
 fn forget_missing_nodes(scenario: &mut Scenario) {
     let nodes = |cluster| node_names(&Design::of(cluster), &scenario.workload);
     let (names, roles): (Vec<String>, Vec<&str>) = scenario.clusters.iter().flat_map(nodes).unzip();
     scenario.faults.retain_mut(|fault| fault.fault.retain_nodes(&names, &roles));
 }
 
-/// When a run breaks a promise, and how much had happened by then.
+/// The time at which a run first shows a violation, and the number of events simulated by then.
 #[derive(Clone, Copy)]
 struct Found {
     at: SimTime,
     events: u64,
 }
 
-/// When a run breaks a promise of that kind for the first time, if it does before so much has happened.
+/// Runs a scenario until the `wanted` kind of violation first occurs. Returns `None` if it does not occur
+/// within `events_max` events.
 fn breaks(scenario: &Scenario, wanted: &Broken, events_max: u64) -> Option<Found> {
     let mut session = Session::open(scenario.clone(), None, Vec::new(), None).ok()?;
     session.without_checkpoints();
@@ -223,7 +225,7 @@ fn breaks(scenario: &Scenario, wanted: &Broken, events_max: u64) -> Option<Found
     None
 }
 
-/// Everything that can be made smaller of a run, the largest parts first.
+/// Returns all valid scenarios that are one step smaller, biggest reductions first.
 fn smaller(scenario: &Scenario) -> Vec<Scenario> {
     let mut changes = Changes { scenario, all: Vec::new() };
     changes.add(|smaller| smaller.faults.clear());
@@ -264,7 +266,7 @@ fn smaller(scenario: &Scenario) -> Vec<Scenario> {
     changes.all
 }
 
-/// Copies of a scenario, each with one thing changed.
+/// A collection of shrink candidates: copies of a scenario, each with one change.
 struct Changes<'a> {
     scenario: &'a Scenario,
     all: Vec<Scenario>,
@@ -281,7 +283,7 @@ impl Changes<'_> {
         }
     }
 
-    /// Tries the least that a number can be, then less than it is.
+    /// Adds candidates that reduce one number: first to its minimum, then by smaller steps.
     fn number(&mut self, value: u32, least: u32, set: impl Fn(&mut Scenario, u32)) {
         let steps = [least, least + (value.saturating_sub(least)) / 4, value / 2, value.saturating_sub(1)];
         let mut tried = Vec::new();
@@ -315,7 +317,7 @@ impl Changes<'_> {
         }
     }
 
-    /// A service of a drawn design, by its key.
+    /// Adds smaller scenarios to try, each of which shrinks the service `key` of a custom design.
     fn service(&mut self, key: &str, service: &AppSection) {
         self.number(service.nodes, 1, |smaller, nodes| {
             if let ClusterSection::Design(drawn) = &mut smaller.clusters[0]
@@ -326,7 +328,8 @@ impl Changes<'_> {
         });
     }
 
-    /// A SQL cluster, or a database of a drawn design by its key.
+    /// Adds smaller scenarios to try, each of which shrinks a SQL cluster or the database `key` of a custom
+    /// design.
     fn sql(&mut self, key: &str, sql: &SqlSection) {
         let set = |change: fn(&mut SqlSection, u32)| {
             move |smaller: &mut Scenario, number: u32| match &mut smaller.clusters[0] {
@@ -360,7 +363,8 @@ impl Changes<'_> {
         self.number(sql.config_nodes, 1, set(|sql, nodes| sql.config_nodes = nodes));
     }
 
-    /// A ring, or one of a drawn design by its key.
+    /// Adds smaller scenarios to try, each of which shrinks a leaderless cluster or the leaderless store
+    /// `key` of a custom design.
     fn ring(&mut self, key: &str, ring: &RingSection) {
         let set = |change: fn(&mut RingSection, u32)| {
             move |smaller: &mut Scenario, number: u32| match &mut smaller.clusters[0] {

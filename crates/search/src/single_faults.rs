@@ -1,82 +1,88 @@
 //! The systematic pass with which a search begins: every single fault.
 //!
-//! Each role that the survey found gets each kind of fault of the model, for the shortest and for the
-//! longest time. A fault strikes at a quiet moment, and at the role's critical moments if timing can matter: if the promise is
-//! about data, and the fault takes effect at once. Nothing here is drawn by chance.
+//! Each role that the survey found gets each kind of fault in the model, for the shortest and the longest
+//! duration. A fault is injected at a quiet moment. It is also injected at the role's critical moments if
+//! timing can matter, that is, if the promise is about data and the fault takes effect at once. The pass uses
+//! no randomness.
 
 use super::Schedule;
 use super::descent::fingerprint;
-use super::stage::{DRIFTS, Stage, fault_between};
+use super::setup::{DRIFTS, SearchSetup, fault_between};
 use super::survey::{Duty, Role};
 use faultline_engine::NodeId;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::fault_model::Kind::{self, *};
 use faultline_scenario::kind::Kind as PartKind;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::promise::Promise;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// The kinds in the order in which they are tried.
+/// The fault kinds, in the order in which the single-fault pass tries them.
 const KINDS: [Kind; 10] = [DiskLost, Crash, Kill, Pause, Cut, OneWayCut, Clock, Slow, Loss, Spike];
-/// Half of all messages are lost, a machine is 300 times slower, and the load is 5 times as high.
+/// The fault strength in the single-fault pass: half of all messages lost, a machine 300 times slower, or 5
+/// times the load.
 const STRONG: f64 = 0.75;
-/// Strengths that set a clock ahead and back by 30 s.
+/// The fault severity values that stand for setting a clock 30 s ahead and 30 s back.
 const CLOCK_OFFSETS: [f64; 2] = [1.0, 0.0];
 
-/// Whether a search begins with the pass over single faults, and what [`Quest::schedules`](crate::Quest::schedules) counts.
+/// Whether a search begins with the single-fault pass, and whether
+/// [`SearchRequest::schedules`](crate::SearchRequest::schedules) includes that pass.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Pass {
-    /// The limit counts all schedules, so it can cut the pass short.
+    /// The schedule limit includes the single-fault pass, and can cut it short.
     #[default]
     WithinLimit,
-    /// The whole pass runs, and the limit counts the guesses after it.
+    /// All single faults are tried, and the limit on schedules counts only those that follow.
     Whole,
-    /// The search begins with guesses.
+    /// The search skips the phase of single faults, and begins with heuristically chosen schedules.
     Skipped,
 }
 
-/// What the pass over single faults covered.
+/// What a fault search covered in its initial phase, which tries one fault at a time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SingleFaults {
-    /// The number of schedules in the pass, and how many of them were tried.
+    /// Number of single-fault schedules planned, and number tried.
     pub planned: u32,
     pub tried: u32,
-    /// Whether the limit on schedules ended the search during the pass. A break does not count as that.
+    /// Whether the limit on schedules ended the search before all single faults were tried. Ending on a
+    /// violation does not count.
     pub is_cut_short: bool,
-    /// The kinds of faults in the pass.
+    /// The kinds of fault that the single-fault pass injects.
     pub kinds: Vec<Kind>,
-    /// The keys of the parts that it aims at.
+    /// The ids of the components at which single faults are injected.
     pub parts: Vec<String>,
-    /// The same in words; empty if a break ended the pass, or while it is under way.
+    /// A sentence describing which single faults were tried; empty while that phase is running, or if a
+    /// violation ended it.
     pub sentence: String,
 }
 
-/// A fault and its start, before its length is chosen.
+/// A fault and its start time, before its duration is chosen.
 struct Strike {
-    /// Lower is tried sooner.
+    /// The fault's priority; lower values are tried first.
     rank: u8,
     fault: FaultSpec,
     at_ms: f64,
 }
 
-/// All schedules of the pass. Those that most often break a design come first: long faults just after an acknowledgement.
-pub(super) fn schedules(stage: &Stage, roles: &[Role]) -> Vec<Schedule> {
-    let kinds = KINDS.into_iter().filter(|kind| stage.model.kinds.contains(kind));
-    let mut strikes: Vec<Strike> = kinds.flat_map(|kind| strikes(stage, roles, kind)).collect();
+/// Returns all single-fault schedules. Those that most often find a violation come first: long faults just
+/// after an acknowledgement.
+pub(super) fn schedules(setup: &SearchSetup, roles: &[Role]) -> Vec<Schedule> {
+    let kinds = KINDS.into_iter().filter(|kind| setup.model.kinds.contains(kind));
+    let mut strikes: Vec<Strike> = kinds.flat_map(|kind| strikes(setup, roles, kind)).collect();
     strikes.sort_by_key(|strike| strike.rank);
     let mut seen = BTreeSet::new();
     let mut all = Vec::new();
-    for for_ms in [stage.model.longest_ms, stage.model.shortest_ms] {
+    for for_ms in [setup.model.longest_ms, setup.model.shortest_ms] {
         for strike in &strikes {
             // In a short run, a long fault has to begin early to fit.
-            let at_ms = strike.at_ms.min(libm::floor(stage.until_ms - for_ms)).max(stage.from_ms);
-            let schedule = vec![stage.timed(strike.fault.clone(), at_ms, for_ms)];
-            if seen.insert(fingerprint(&schedule)) && stage.can_run(&schedule) {
+            let at_ms = strike.at_ms.min(libm::floor(setup.until_ms - for_ms)).max(setup.from_ms);
+            let schedule = vec![setup.timed(strike.fault.clone(), at_ms, for_ms)];
+            if seen.insert(fingerprint(&schedule)) && setup.can_run(&schedule) {
                 all.push(schedule);
             }
         }
@@ -84,56 +90,63 @@ pub(super) fn schedules(stage: &Stage, roles: &[Role]) -> Vec<Schedule> {
     all
 }
 
-/// Every fault of one kind.
-fn strikes(stage: &Stage, roles: &[Role], kind: Kind) -> Vec<Strike> {
+/// Returns all faults of one kind that the single-fault pass tries.
+fn strikes(setup: &SearchSetup, roles: &[Role], kind: Kind) -> Vec<Strike> {
     let mut all = Vec::new();
     let mut add = |rank, fault, at_ms| all.push(Strike { rank, fault, at_ms });
-    let hit = |node| stage.fault(kind, node, &[], STRONG);
+    let hit = |node| setup.fault(kind, node, &[], STRONG);
     let is_about_data =
-        !stage.promise.is_about_answers() && !matches!(stage.promise, Promise::P99Below { .. });
+        !setup.promise.is_about_answers() && !matches!(setup.promise, Promise::P99Below { .. });
     let is_sudden = !matches!(kind, Loss | Slow | Clock | Spike);
-    let any_quiet_ms = roles.first().map_or(stage.from_ms, |role| role.quiet_ms);
+    let any_quiet_ms = roles.first().map_or(setup.from_ms, |role| role.quiet_ms);
     if kind == Spike {
-        add(4, hit(stage.targets[0]), any_quiet_ms);
+        add(4, hit(setup.targets[0]), any_quiet_ms);
         return all;
     }
-    let can_be_hit = |role: &&Role| kind.has_sides() || stage.post(role.node).has_machine();
+    let can_be_hit = |role: &&Role| kind.has_sides() || setup.post(role.node).has_machine();
     for role in roles.iter().filter(can_be_hit) {
-        let is_store = role.duty == Duty::TakesWrites && keeps_data(stage, role.node);
+        let is_store = role.duty == Duty::TakesWrites && keeps_data(setup, role.node);
         for moment in role.critical.iter().filter(|_| is_about_data && is_sudden) {
             let rank = if is_store && moment.follows_acknowledgement { 0 } else { 2 };
             add(rank, hit(moment.node), if kind.has_sides() { moment.delivered_ms } else { moment.at_ms });
         }
-        if !stage.model.zones {
+        if !setup.model.zones {
             let rank = if role.duty == Duty::TakesWrites { 3 } else { 4 };
-            variants(stage, kind, role.node).into_iter().for_each(|fault| add(rank, fault, role.quiet_ms));
-            let serves_data = role.duty >= Duty::ServesReads && keeps_data(stage, role.node);
+            variants(setup, kind, role.node).into_iter().for_each(|fault| add(rank, fault, role.quiet_ms));
+            let serves_data = role.duty >= Duty::ServesReads && keeps_data(setup, role.node);
             if serves_data && matches!(kind, Cut | OneWayCut) {
-                cuts_from_peers(stage, kind, role).into_iter().for_each(|fault| add(1, fault, role.quiet_ms));
+                cuts_from_peers(setup, kind, role).into_iter().for_each(|fault| add(1, fault, role.quiet_ms));
             }
         }
     }
-    if stage.model.zones {
+    if setup.model.zones {
         let mut zones = BTreeSet::new();
-        for node in stage.targets.iter().filter(|node| zones.insert(stage.directory.zones_of[node.index()])) {
-            variants(stage, kind, *node).into_iter().for_each(|fault| add(3, fault, any_quiet_ms));
+        for node in setup.targets.iter().filter(|node| zones.insert(setup.directory.zones_of[node.index()])) {
+            variants(setup, kind, *node).into_iter().for_each(|fault| add(3, fault, any_quiet_ms));
         }
-    } else if let Some(client) = stage.client_clocks.first().filter(|_| kind == Clock) {
-        variants(stage, kind, *client).into_iter().for_each(|fault| add(3, fault, any_quiet_ms));
+    } else if let Some(client) = setup.client_clocks.first().filter(|_| kind == Clock) {
+        variants(setup, kind, *client).into_iter().for_each(|fault| add(3, fault, any_quiet_ms));
     }
     all
 }
 
-/// Whether a node may be the only one that has an acknowledged write.
-fn keeps_data(stage: &Stage, node: NodeId) -> bool {
-    let post = stage.post(node);
-    matches!(post, Post::Mysql { .. } | Post::RingNode(_) | Post::Broker(_) | Post::Queue | Post::Cache(_))
-        && !stage.is_plain_cache(node)
+/// Returns whether a node can be the only holder of an acknowledged write.
+fn keeps_data(setup: &SearchSetup, node: NodeId) -> bool {
+    let post = setup.post(node);
+    matches!(
+        post,
+        NodeRole::Mysql { .. }
+            | NodeRole::RingNode(_)
+            | NodeRole::Broker(_)
+            | NodeRole::Queue
+            | NodeRole::Cache(_)
+    ) && !setup.is_plain_cache(node)
 }
 
-/// The faults of one kind at a node: both directions of a one-way fault, and both directions of a clock's error.
-fn variants(stage: &Stage, kind: Kind, node: NodeId) -> Vec<FaultSpec> {
-    match stage.fault(kind, node, &[], STRONG) {
+/// Returns the variants of a fault kind at a node, such as both directions of a one-way fault or of a clock
+/// error.
+fn variants(setup: &SearchSetup, kind: Kind, node: NodeId) -> Vec<FaultSpec> {
+    match setup.fault(kind, node, &[], STRONG) {
         FaultSpec::OneWayCut { from, to } | FaultSpec::Loss { from, to, .. } => {
             [(from.clone(), to.clone()), (to, from)].map(|sides| fault_between(kind, sides, STRONG)).to_vec()
         }
@@ -141,66 +154,68 @@ fn variants(stage: &Stage, kind: Kind, node: NodeId) -> Vec<FaultSpec> {
             let skew = |strength| fault_between(Clock, (nodes.clone(), Selector::all()), strength);
             let drift = |rate| FaultSpec::ClockDrift { nodes: nodes.clone(), rate };
             let rates = [DRIFTS[0], DRIFTS[DRIFTS.len() - 1]].into_iter();
-            let drifts = rates.filter(|_| stage.directory.is_raft_server(node)).map(drift);
+            let drifts = rates.filter(|_| setup.directory.is_raft_server(node)).map(drift);
             CLOCK_OFFSETS.into_iter().map(skew).chain(drifts).collect()
         }
         fault => vec![fault],
     }
 }
 
-/// Cuts that separate a store's node from its replicas and from whoever could replace it, while its callers still reach it. In
-/// the first, callers reach both sides. In the second, they reach only the primary, and do not learn of its successor.
-fn cuts_from_peers(stage: &Stage, kind: Kind, &Role { node, duty, .. }: &Role) -> Vec<FaultSpec> {
-    let post = stage.post(node);
+/// Returns partitions that separate a storage node from its replicas and failover controllers while callers
+/// still reach it. In the first, callers reach both sides. In the second, they reach only the primary and
+/// never learn of its successor.
+fn cuts_from_peers(setup: &SearchSetup, kind: Kind, &Role { node, duty, .. }: &Role) -> Vec<FaultSpec> {
+    let post = setup.post(node);
     let is_peer = |other: &NodeId| {
-        let its = stage.post(*other);
+        let its = setup.post(*other);
         let is_replica = its.role() == post.role() && its.numbers().0 == post.numbers().0;
         *other != node
-            && stage.part(*other) == stage.part(node)
-            && (is_replica || matches!(its, Post::Config(_)))
+            && setup.part(*other) == setup.part(node)
+            && (is_replica || matches!(its, NodeRole::Config(_)))
     };
-    let peers: Vec<NodeId> = stage.nodes().filter(is_peer).collect();
+    let peers: Vec<NodeId> = setup.nodes().filter(is_peer).collect();
     if peers.is_empty() {
         return Vec::new();
     }
-    let mut cuts = vec![fault_between(kind, (stage.named(&[node]), stage.named(&peers)), STRONG)];
-    if duty == Duty::TakesWrites && matches!(post, Post::Mysql { .. }) {
-        cuts.push(fault_between(kind, (stage.named(&peers), Selector::all()), STRONG));
+    let mut cuts = vec![fault_between(kind, (setup.named(&[node]), setup.named(&peers)), STRONG)];
+    if duty == Duty::TakesWrites && matches!(post, NodeRole::Mysql { .. }) {
+        cuts.push(fault_between(kind, (setup.named(&peers), Selector::all()), STRONG));
     }
     cuts
 }
 
 impl SingleFaults {
-    /// Of a pass with these schedules, none of which has been tried.
-    pub(super) fn planned(stage: &Stage, schedules: &[Schedule]) -> SingleFaults {
+    /// Returns the progress record for the given single-fault schedules, none of which has been tried.
+    pub(super) fn planned(setup: &SearchSetup, schedules: &[Schedule]) -> SingleFaults {
         let faults = || schedules.iter().flatten().map(|one| &one.fault);
         let is_in_pass = |kind: &Kind| faults().any(|fault| Kind::of(fault) == Some(*kind));
-        let is_network = stage.model.kinds.iter().any(|kind| kind.has_sides()) && !stage.model.zones;
-        let nodes = stage.targets.iter().chain(stage.providers.iter().filter(|_| is_network));
-        let parts: BTreeSet<u8> = nodes.map(|node| stage.part(*node)).collect();
+        let is_network = setup.model.kinds.iter().any(|kind| kind.has_sides()) && !setup.model.zones;
+        let nodes = setup.targets.iter().chain(setup.providers.iter().filter(|_| is_network));
+        let parts: BTreeSet<u8> = nodes.map(|node| setup.part(*node)).collect();
         SingleFaults {
             planned: schedules.len() as u32,
             tried: 0,
             is_cut_short: false,
             kinds: Kind::ALL.into_iter().filter(is_in_pass).collect(),
-            parts: parts.into_iter().map(|part| stage.design.parts[usize::from(part)].key.clone()).collect(),
+            parts: parts.into_iter().map(|part| setup.design.parts[usize::from(part)].key.clone()).collect(),
             sentence: String::new(),
         }
     }
 
-    /// The same after `schedules` schedules of the search. `is_at_limit` says that the search may try no more.
-    pub(super) fn after(&self, stage: &Stage, schedules: u32, is_at_limit: bool) -> SingleFaults {
+    /// Returns the progress through the single faults after the search has tried `schedules` schedules.
+    /// `is_at_limit` means that the search may try no more.
+    pub(super) fn after(&self, setup: &SearchSetup, schedules: u32, is_at_limit: bool) -> SingleFaults {
         let (planned, tried) = (self.planned, schedules.min(self.planned));
         let is_cut_short = is_at_limit && tried < planned;
         let kinds = Vec::from_iter(self.kinds.iter().map(|kind| kind.describe())).join(", ");
         let parts =
-            (0..stage.design.parts.len()).filter(|part| stage.design.kind_of(*part) != PartKind::Users);
+            (0..setup.design.parts.len()).filter(|part| setup.design.kind_of(*part) != PartKind::Users);
         let has_all_parts = parts.count() == self.parts.len()
-            && stage.nodes().all(|node| !stage.post(node).has_machine() || stage.targets.contains(&node));
+            && setup.nodes().all(|node| !setup.post(node).has_machine() || setup.targets.contains(&node));
         let sentence = match () {
             () if is_cut_short => text!("search.pass.cut-short", tried, planned),
             () if tried < planned || planned == 0 => String::new(),
-            () if stage.model.zones => text!("search.pass.zones", kinds),
+            () if setup.model.zones => text!("search.pass.zones", kinds),
             () if !has_all_parts => text!("search.pass.allowed-parts", kinds),
             () if self.kinds == [Crash] => text!("search.pass.crash").to_string(),
             () => text!("search.pass.parts", kinds),

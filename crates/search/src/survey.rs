@@ -15,66 +15,71 @@
 //!
 //! Each store on a write's way is surveyed by itself, so a queue, a cache or a log in front of it hides nothing.
 
-use super::stage::Stage;
+use super::setup::SearchSetup;
 use faultline_cluster::tap::{Journey, Tap};
 use faultline_engine::NodeId;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_workload::operation::OperationId;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The length of a survey, which covers periodic work such as heartbeats and the flush of a window.
+/// How long messages are observed to classify the nodes, in ms. Long enough to cover periodic work such as
+/// heartbeats and window flushes.
 pub(super) const SURVEY_MS: f64 = 5_000.0;
-/// The length of one tap. A tap keeps a bounded number of messages.
+/// Duration of one message recording, in ms. Several are made in a row, because each keeps a bounded number
+/// of messages.
 pub(super) const SLICE_MS: f64 = 500.0;
-/// The time between a message and a fault just before or after it.
+/// The offset in ms between a message and a fault aimed just before or after it.
 const INSTANT_MS: f64 = 0.002;
-/// Maximum number of writes with different routes that are followed through one role.
+/// Maximum number of sample writes, each with a different route, that are followed through one class of
+/// nodes.
 const ROUTES_MAX: usize = 3;
-/// Maximum number of messages of one write before which a fault strikes. The last ones count: they are those of the commit.
+/// Maximum number of a write's messages before which a fault is injected. The last ones are used, because
+/// they belong to the commit.
 const STEPS_MAX: usize = 3;
 
-/// A part and a role in it.
+/// A group of nodes, identified by part index and role name.
 type Group = (u8, &'static str);
 
-/// The group from which a node got a write, if that was seen, and the groups to which it sent messages about the write.
+/// A write's route through a node: the group that sent the write, if observed, and the groups that the node
+/// contacted about it.
 type Route = (Option<Group>, BTreeSet<Group>);
 
-/// The most responsible work that a node was seen to do.
+/// The most significant kind of work that a node was observed doing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) enum Duty {
     #[default]
     Idle,
-    /// Sends control messages to other roles, as the leader of a configuration service does.
+    /// The node sends control messages to other roles, as the leader of a configuration service does.
     Controls,
-    /// Gets operations only from nodes of its own role, as a replica does.
+    /// The node receives operations only from nodes of its own role, as a replica does.
     Follows,
     ServesReads,
     TakesWrites,
 }
 
-/// Equivalent nodes.
+/// A class of equivalent nodes, with the best times to inject a fault into it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Role {
-    /// The one that handled most operations.
+    /// The class's representative: the node that handled the most operations.
     pub node: NodeId,
     pub duty: Duty,
-    /// The middle of that node's longest time without an operation.
+    /// The midpoint of the representative node's longest idle period, in ms.
     pub quiet_ms: f64,
     pub critical: Vec<Moment>,
 }
 
-/// A moment at which a node has done part of its work on a write.
+/// A time at which a node has done only part of its work on a write, and so a good time to inject a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Moment {
     pub node: NodeId,
     pub at_ms: f64,
-    /// The same moment for a fault of the network, which would also stop the messages that are in flight at `at_ms`.
+    /// The injection time for a network fault, which has to wait for the messages in flight at `at_ms`.
     pub delivered_ms: f64,
     pub follows_acknowledgement: bool,
 }
 
-/// When a message left, and when it arrived.
+/// A message's destination, send time and arrival time.
 #[derive(Clone, Copy)]
 struct Sent {
     to: NodeId,
@@ -82,7 +87,7 @@ struct Sent {
     arrived_ms: f64,
 }
 
-/// The way of one write through one node.
+/// The messages that one node received and sent about one write.
 #[derive(Clone, Default)]
 struct Passage {
     /// The sender of the first message about the write, and the time of its arrival.
@@ -90,9 +95,10 @@ struct Passage {
     sends: Vec<Sent>,
 }
 
-/// The most exposed write of a route so far.
+/// The best times to inject a fault into the most vulnerable write seen so far on one route through a node.
 struct Sample {
-    /// Compared in order: the time from the acknowledgement until the write is passed on, the number of steps, and a tie-break.
+    /// The write's vulnerability, compared in order: time from acknowledgement until it is forwarded, number
+    /// of steps, and a tie-break.
     rank: (f64, usize, f64),
     moments: Vec<Moment>,
 }
@@ -102,15 +108,16 @@ struct Observed {
     duty: Duty,
     messages: u32,
     last_ms: f64,
-    /// The longest time without an operation: its length and its middle.
+    /// The length and the midpoint of the node's longest idle period, in ms.
     quiet: (f64, f64),
     samples: BTreeMap<Route, Sample>,
 }
 
 pub(super) struct Survey<'s> {
-    stage: &'s Stage,
+    setup: &'s SearchSetup,
     nodes: Vec<Observed>,
-    /// When each write of a user was sent; none for a read. An operation that is missing here was made by the design itself.
+    /// The send time of each user write, or `None` for a read. Operations absent from the map originated
+    /// inside the design.
     operations: BTreeMap<u64, Option<f64>>,
 }
 
@@ -120,25 +127,25 @@ impl Sent {
     }
 }
 
-/// The same number for all attempts and branches of an operation.
+/// Returns an id shared by all attempts and branches of an operation.
 fn identity(operation: OperationId) -> u64 {
     operation.trunk().in_attempt(0).0
 }
 
 impl Survey<'_> {
-    pub fn new(stage: &Stage, from_ms: f64) -> Survey<'_> {
+    pub fn new(setup: &SearchSetup, from_ms: f64) -> Survey<'_> {
         let node = |_| Observed { last_ms: from_ms, quiet: (0.0, from_ms), ..Observed::default() };
-        Survey { stage, nodes: stage.nodes().map(node).collect(), operations: BTreeMap::new() }
+        Survey { setup, nodes: setup.nodes().map(node).collect(), operations: BTreeMap::new() }
     }
 
     fn group(&self, node: NodeId) -> Group {
-        let post = self.stage.post(node);
+        let post = self.setup.post(node);
         // It makes no difference which users sent a request.
-        (if matches!(post, Post::Client(_)) { u8::MAX } else { self.stage.part(node) }, post.role())
+        (if matches!(post, NodeRole::Client(_)) { u8::MAX } else { self.setup.part(node) }, post.role())
     }
 
-    /// Takes in the next slice of the run.
-    pub fn hear(&mut self, tap: &Tap) {
+    /// Analyses the messages recorded in the next time slice of the run.
+    pub fn observe(&mut self, tap: &Tap) {
         for operation in &tap.operations {
             let invoked_ms = operation.kind.is_write().then(|| operation.invoked.as_ms_f64());
             self.operations.insert(identity(operation.id), invoked_ms);
@@ -201,12 +208,13 @@ impl Survey<'_> {
         }
     }
 
-    /// Keeps a passage if it is the most exposed one of its route.
+    /// Keeps a write as the sample for its route through a node, if it is the most vulnerable to a fault so
+    /// far.
     fn sample(&mut self, node: NodeId, write: u64, passage: &Passage, acknowledgement: Option<Sent>) {
         let mut steps: Vec<Sent> = passage.sends.iter().copied().chain(acknowledgement).collect();
         steps.sort_by(|one, other| one.sent_ms.total_cmp(&other.sent_ms));
         steps.dedup_by_key(|step| step.sent_ms);
-        let moments = critical_moments(self.stage.post(node), node, passage, &steps, acknowledgement);
+        let moments = critical_moments(self.setup.post(node), node, passage, &steps, acknowledgement);
         let others =
             || passage.sends.iter().filter(|sent| Some(sent.to) != acknowledgement.map(|answer| answer.to));
         let passed_on = others().find(|sent| self.group(sent.to) == self.group(node)).or(others().next());
@@ -214,7 +222,7 @@ impl Survey<'_> {
             passed_on.zip(acknowledgement).map_or(0.0, |(copy, answer)| copy.sent_ms - answer.sent_ms);
         let tie_break = match (passage.source, acknowledgement) {
             // The quickest answer is the least likely to have been preceded by a sync.
-            (Some((_, arrived_ms)), Some(answer)) if !calls_stores(self.stage.post(node)) => {
+            (Some((_, arrived_ms)), Some(answer)) if !calls_stores(self.setup.post(node)) => {
                 arrived_ms - answer.sent_ms
             }
             // The oldest write of a request is its first, after which the request is half done.
@@ -232,10 +240,10 @@ impl Survey<'_> {
         }
     }
 
-    /// The roles of the nodes that faults may hit.
+    /// Groups the nodes that faults may target into classes of equivalent nodes.
     pub fn roles(&self) -> Vec<Role> {
         let mut classes: BTreeMap<(Group, Duty), Vec<NodeId>> = BTreeMap::new();
-        for node in self.stage.targets.iter().chain(&self.stage.providers) {
+        for node in self.setup.targets.iter().chain(&self.setup.providers) {
             classes.entry((self.group(*node), self.nodes[node.index()].duty)).or_default().push(*node);
         }
         classes.into_iter().map(|((_, duty), nodes)| self.role(duty, &nodes)).collect()
@@ -250,7 +258,7 @@ impl Survey<'_> {
                 best.insert(route, sample);
             }
         }
-        // The end of a slice cuts some passages short. Their routes are contained in those of whole ones.
+        // The end of a slice truncates some passages. Their routes are subsets of complete ones.
         let is_part_of = |route: &Route, other: &Route| {
             route != other && (route.0.is_none() || route.0 == other.0) && route.1.is_subset(&other.1)
         };
@@ -261,13 +269,14 @@ impl Survey<'_> {
     }
 }
 
-fn calls_stores(post: Post) -> bool {
-    matches!(post, Post::Service(_) | Post::Worker(_) | Post::Connector | Post::Collector(_))
+fn calls_stores(post: NodeRole) -> bool {
+    matches!(post, NodeRole::Service(_) | NodeRole::Worker(_) | NodeRole::Connector | NodeRole::Collector(_))
 }
 
-/// One moment in each interval between the messages that a node sends about a write. `steps` are those messages, in order.
+/// Returns one injection time in each interval between the messages that a node sends about a write. `steps`
+/// lists those messages in order.
 fn critical_moments(
-    post: Post,
+    post: NodeRole,
     node: NodeId,
     passage: &Passage,
     steps: &[Sent],
@@ -277,7 +286,7 @@ fn critical_moments(
     let after = |step: &Sent| at(step.sent_ms + INSTANT_MS, step.arrived_ms + INSTANT_MS);
     let before = |step: &Sent| at(step.sent_ms - INSTANT_MS, step.sent_ms - INSTANT_MS);
     let Some(pivot) = acknowledgement.or(steps.last().copied()) else {
-        // The node keeps the write, and tells nobody.
+        // The node stores the write and sends nothing.
         return Vec::from_iter(passage.source.map(|(_, ms)| at(ms + INSTANT_MS, ms + INSTANT_MS)));
     };
     let mut moments = vec![Moment { follows_acknowledgement: true, ..after(&pivot) }];
@@ -289,8 +298,10 @@ fn critical_moments(
         moments.push(after(first));
         struck_after.push(first.sent_ms);
     }
-    let relays =
-        matches!(post, Post::LoadBalancer(_) | Post::Edge(_) | Post::QueryProxy(_) | Post::ShardProxy { .. });
+    let relays = matches!(
+        post,
+        NodeRole::LoadBalancer(_) | NodeRole::Edge(_) | NodeRole::QueryProxy(_) | NodeRole::ShardProxy { .. }
+    );
     for (place, step) in steps.iter().enumerate().skip(steps.len().saturating_sub(STEPS_MAX)) {
         let is_new = match place.checked_sub(1) {
             Some(previous) => !struck_after.contains(&steps[previous].sent_ms),

@@ -1,29 +1,29 @@
-//! Does the jobs of a search in several threads.
+//! Runs the jobs of a fault search on several threads.
 
 use super::Search;
 use super::rig::{Done, Job, Rig};
 use faultline_sweep::pool::Pool;
 
-/// Whoever follows a search, and may remember results of an earlier one.
+/// An observer of a fault search, which can also supply cached job results.
 pub trait Follower {
-    /// The result of a job, if it need not be run.
+    /// Returns a cached result for a job, so that it need not be run.
     fn knows(&mut self, _job: &Job) -> Option<Done> {
         None
     }
 
-    /// A job was run.
+    /// Called after a job has been run.
     fn hear(&mut self, _search: &Search, _job: &Job, _done: &Done) {}
 }
 
 impl Follower for () {}
 
-/// Goes on until the search is over.
+/// Runs a search to completion on `threads` threads.
 pub fn finish(search: &mut Search, threads: usize, follower: &mut impl Follower) {
-    let quest = &search.quest().clone();
+    let request = &search.quest().clone();
     let new_worker = || {
         let mut rig = None;
         move |(ticket, job): (u32, Job)| {
-            let rig = rig.get_or_insert_with(|| Rig::new(quest).expect("the search has checked it"));
+            let rig = rig.get_or_insert_with(|| Rig::new(request).expect("the search has checked it"));
             (ticket, rig.work(&job), job)
         }
     };

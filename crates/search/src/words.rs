@@ -1,18 +1,18 @@
-//! A schedule as instructions: "cut the replica off, then 500 ms later crash the primary".
+//! Describes a fault schedule as instructions: "cut the replica off, then 500 ms later crash the primary".
 
 use super::Schedule;
-use super::stage::Stage;
+use super::setup::SearchSetup;
 use faultline_quantity::Unit;
 use faultline_scenario::design::Content;
 use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_texts::text;
 
-/// All faults in their order, as a clause.
-pub fn steps(stage: &Stage, faults: &Schedule) -> String {
-    let mut said = faults.first().map_or(String::new(), |first| step(stage, first, true));
+/// Describes all faults of a schedule in order, as one clause.
+pub fn steps(setup: &SearchSetup, faults: &Schedule) -> String {
+    let mut said = faults.first().map_or(String::new(), |first| step(setup, first, true));
     for pair in faults.windows(2) {
-        let (step, after_ms) = (step(stage, &pair[1], false), libm::round(pair[1].at_ms - pair[0].at_ms));
+        let (step, after_ms) = (step(setup, &pair[1], false), libm::round(pair[1].at_ms - pair[0].at_ms));
         said = match after_ms {
             0.0 => text!("search.step.and", before = said, step),
             _ => text!("search.step.then", before = said, time = Unit::Ms.written(after_ms), step),
@@ -21,10 +21,10 @@ pub fn steps(stage: &Stage, faults: &Schedule) -> String {
     said
 }
 
-fn step(stage: &Stage, scheduled: &ScheduledFault, is_first: bool) -> String {
+fn step(setup: &SearchSetup, scheduled: &ScheduledFault, is_first: bool) -> String {
     let time = Unit::Ms.written(scheduled.for_ms.unwrap_or_default());
     // After the first fault, another server may be the primary.
-    let who = |nodes: &Selector| if is_first { with_roles(stage, nodes) } else { nodes.describe() };
+    let who = |nodes: &Selector| if is_first { with_roles(setup, nodes) } else { nodes.describe() };
     match &scheduled.fault {
         FaultSpec::Crash { nodes, disk_lost } => {
             text!("search.step.crash", who = who(nodes), time, is_disk_lost = disk_lost)
@@ -65,22 +65,23 @@ fn step(stage: &Stage, scheduled: &ScheduledFault, is_first: bool) -> String {
     }
 }
 
-/// The machines that stand in the zone which a schedule hits first, as a sentence; none if it hits no zone.
-pub fn zone_hit(stage: &Stage, faults: &Schedule) -> Option<String> {
+/// Returns a sentence listing the machines in the first zone that a schedule hits, or `None` if it hits no
+/// zone.
+pub fn zone_hit(setup: &SearchSetup, faults: &Schedule) -> Option<String> {
     let zone = faults
         .iter()
         .filter_map(|one| one.fault.selectors().first().copied())
         .find(|side| !side.zones.is_empty())?;
-    let machines: Vec<_> = stage.directory.machines(zone).iter().collect();
-    Some(text!("search.zone", zone = zone.describe(), machines = with_roles(stage, &stage.named(&machines))))
+    let machines: Vec<_> = setup.directory.machines(zone).iter().collect();
+    Some(text!("search.zone", zone = zone.describe(), machines = with_roles(setup, &setup.named(&machines))))
 }
 
-/// Names of nodes. A server that has replicas, or is one, is called so.
-fn with_roles(stage: &Stage, nodes: &Selector) -> String {
+/// Lists node names, labelling replicated database servers as primary or replica.
+fn with_roles(setup: &SearchSetup, nodes: &Selector) -> String {
     let called = |name: &String| {
-        let node = stage.directory.find(name)?;
-        match (stage.post(node), &stage.design.parts[usize::from(stage.part(node))].content) {
-            (Post::Mysql { member, .. }, Content::Database(sql)) if sql.replicas > 0 => {
+        let node = setup.directory.find(name)?;
+        match (setup.post(node), &setup.design.parts[usize::from(setup.part(node))].content) {
+            (NodeRole::Mysql { member, .. }, Content::Database(sql)) if sql.replicas > 0 => {
                 Some(text!("search.step.server", is_primary = member == 1, name))
             }
             _ => None,

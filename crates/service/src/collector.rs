@@ -14,34 +14,35 @@ use super::settings::ServiceSettings;
 use super::view::View;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
 use faultline_event_log::message::{LogMessage, LogTimer};
-use faultline_event_log::producer::{Fate, Producer};
+use faultline_event_log::producer::{DeliveryOutcome, Producer};
 use faultline_event_log::settings::Acks;
 use faultline_workload::operation::{Cause, Request, Response, Versioned};
 use std::rc::Rc;
 
-/// One collector.
+/// A stateless front node that accepts video views and produces them to the event log.
 #[derive(Clone)]
 pub struct Collector {
     settings: Rc<ServiceSettings>,
     producer: Producer,
     hot: HotVideos,
-    /// Views of hot videos so far.
+    /// Number of views of hot videos so far, used to spread them round-robin over a video's counter shards.
     turns: u32,
 }
 
 impl Collector {
-    /// The collector at this place of the settings' list.
+    /// Creates the collector at `index` in the settings' collector list.
     pub fn new(settings: Rc<ServiceSettings>, index: usize) -> Collector {
         let producer = Producer::new(Rc::clone(&settings.log), settings.ingest.producing, index);
         Collector { settings, producer, hot: HotVideos::default(), turns: 0 }
     }
 
-    /// Views that it has taken and not answered.
+    /// Returns the number of video views that the collector has accepted and whose delivery to the log has
+    /// not yet ended.
     pub fn held_views(&self) -> usize {
         self.producer.held()
     }
 
-    /// For each of them, the broker that it waits for.
+    /// Returns the broker that each video view on its way to the log waits for, once for each view.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.producer.awaited()
     }
@@ -84,7 +85,7 @@ impl Collector {
         }
     }
 
-    /// A broker has refused or reset the connection.
+    /// Handles a broker's refused or reset connection.
     pub fn on_disconnected<P: ServiceHost>(&mut self, broker: NodeId, ctx: &mut Context<P>) {
         self.producer.on_disconnected(broker, &mut answer, ctx);
     }
@@ -93,22 +94,22 @@ impl Collector {
         self.producer.on_timer(timer, &mut answer, ctx);
     }
 
-    /// Core time of a view.
+    /// Returns the CPU time that a collector needs to ingest one video view.
     pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
         self.settings.ingest.service.sample(stream)
     }
 }
 
-fn answer<P: ServiceHost>(event: &Request, viewer: NodeId, fate: Fate, ctx: &mut Context<P>) {
+fn answer<P: ServiceHost>(event: &Request, viewer: NodeId, fate: DeliveryOutcome, ctx: &mut Context<P>) {
     let response = match fate {
-        Fate::Written(offset) => written(event, Some(offset)),
-        Fate::NeverSent(cause) => Response::failed(event.id, cause),
-        Fate::Unknown(cause) => Response::unknown(event.id, cause),
+        DeliveryOutcome::Written(offset) => written(event, Some(offset)),
+        DeliveryOutcome::NeverSent(cause) => Response::failed(event.id, cause),
+        DeliveryOutcome::Unknown(cause) => Response::unknown(event.id, cause),
     };
     ctx.send(viewer, response);
 }
 
-/// What a viewer is told: the sub-count that its view went to, and where it is in the log.
+/// Builds the success response for a recorded video view, with its counter shard and log offset.
 fn written(event: &Request, offset: Option<u64>) -> Response {
     let version = offset.map_or(0, |offset| offset + 1);
     Response::ok(event.id, Versioned::of(event.value, version), 0)

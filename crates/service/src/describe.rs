@@ -1,10 +1,10 @@
-//! How the roles of the counting service describe themselves.
+//! Describes the roles of the counting service to observers.
 
 use crate::collector::Collector;
 use crate::object_store::ObjectStore;
 use crate::reader::Reader;
 use crate::worker::Worker;
-use crate::worker::scaling::Standing;
+use crate::worker::scaling::ScalingState;
 use faultline_describe::Describe;
 use faultline_describe::activity::Activity;
 use faultline_describe::fact::{Count, Fact, hit_share};
@@ -36,16 +36,16 @@ impl Describe for Worker {
     fn activity(&self, _time: Time) -> Option<Activity> {
         let (memory, disk) = self.waiting_rows();
         Some(match self.standing() {
-            Standing::StandsBy => Activity::StandingBy,
-            Standing::Leaves => Activity::ReleasingPartitions,
-            Standing::Runs if !self.is_working() => Activity::Idle,
-            Standing::Runs if self.is_stuck() => Activity::Stuck,
-            Standing::Runs if self.holds_back() => Activity::Backpressure { rows: memory + disk },
-            Standing::Runs if disk > 0 => Activity::Spilling { rows: disk },
-            Standing::Runs if self.is_in_trouble() => Activity::CannotWriteRows { rows: memory },
-            Standing::Runs if self.partitions().next().is_none() => Activity::WithoutPartition,
-            Standing::Runs if self.open_rows() > 0 => Activity::Counting { counts: self.open_rows() },
-            Standing::Runs => return None,
+            ScalingState::StandsBy => Activity::StandingBy,
+            ScalingState::Leaves => Activity::ReleasingPartitions,
+            ScalingState::Runs if !self.is_working() => Activity::Idle,
+            ScalingState::Runs if self.is_stuck() => Activity::Stuck,
+            ScalingState::Runs if self.holds_back() => Activity::Backpressure { rows: memory + disk },
+            ScalingState::Runs if disk > 0 => Activity::Spilling { rows: disk },
+            ScalingState::Runs if self.is_in_trouble() => Activity::CannotWriteRows { rows: memory },
+            ScalingState::Runs if self.partitions().next().is_none() => Activity::WithoutPartition,
+            ScalingState::Runs if self.open_rows() > 0 => Activity::Counting { counts: self.open_rows() },
+            ScalingState::Runs => return None,
         })
     }
 

@@ -1,34 +1,34 @@
-//! Which endpoint of a database a worker or a reader asks.
+//! Chooses the database endpoint for a worker's or reader's request.
 
 use crate::message::ServiceHost;
 use faultline_engine::{Context, NodeId, SimTime};
 use faultline_workload::heartbeat::DownNodes;
 
-/// The endpoints that one caller leaves out until they answer a heartbeat.
+/// One caller's choice of database endpoints. Failed endpoints are skipped until they answer a heartbeat.
 #[derive(Clone, Default)]
 pub struct Endpoints {
     down: DownNodes,
 }
 
 impl Endpoints {
-    /// One of `all` at random; if it is down, the next that is not.
+    /// Picks a random endpoint from `all`, skipping those that are marked down.
     pub fn pick<P: ServiceHost>(&mut self, all: &[NodeId], ctx: &mut Context<P>) -> NodeId {
         let drawn = ctx.random().below(all.len() as u32) as usize;
         self.down.send_heartbeats(ctx);
         all[self.down.next_up(all, drawn)]
     }
 
-    /// A node did not answer in time, or lost or refused a connection.
+    /// Marks an endpoint as down after a time-out, or a refused or reset connection.
     pub fn mark_down(&mut self, node: NodeId, now: SimTime) {
         self.down.mark_down(node, now);
     }
 
-    /// A node has answered a heartbeat.
+    /// Marks an endpoint as up after it has answered a heartbeat.
     pub fn mark_up(&mut self, node: NodeId) {
         self.down.mark_up(node);
     }
 
-    /// A node has refused a connection: another one of `all` that is not down.
+    /// Marks an endpoint that refused a connection as down, and returns another one that is up, if any.
     pub fn instead_of<P: ServiceHost>(
         &mut self,
         refused: NodeId,

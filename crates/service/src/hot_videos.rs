@@ -1,9 +1,9 @@
-//! Which videos are watched so much that one row cannot take their counts.
+//! Detects hot videos, which get too many views for a single counter row.
 //!
-//! Counted each second with a few counters, by Space-Saving (Metwally et al., "Efficient Computation of Frequent and
-//! Top-k Elements in Data Streams", ICDT 2005): a video without a counter takes over the smallest one, with its
-//! count as its possible error. Only what is surely counted makes a video hot, so that none is by mistake;
-//! one that is over the share by less than the error is missed.
+//! Views are counted each second with the Space-Saving algorithm (Metwally et al., "Efficient Computation of
+//! Frequent and Top-k Elements in Data Streams", ICDT 2005). A video without a counter takes over the
+//! smallest one, and inherits its count as the error bound. Only the guaranteed count makes a video hot, so
+//! there are no false positives. A video that exceeds the share by less than the error is missed.
 
 use faultline_engine::{SimDuration, SimTime};
 use faultline_workload::operation::KeyId;
@@ -18,7 +18,7 @@ struct Counter {
     error: u32,
 }
 
-/// The hot ones of the last full second.
+/// Tracks the videos that exceeded a share of all views in the last full second.
 #[derive(Clone, Default)]
 pub struct HotVideos {
     since: SimTime,
@@ -28,7 +28,7 @@ pub struct HotVideos {
 }
 
 impl HotVideos {
-    /// Counts a view.
+    /// Counts one view of a video. The video becomes hot when it gets more than `share` of a second's views.
     pub fn note(&mut self, video: KeyId, share: f64, now: SimTime) {
         let passed = now.since(self.since);
         if passed >= COUNTED_FOR {

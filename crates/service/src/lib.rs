@@ -1,17 +1,19 @@
-//! What stands in front of a database: event log, processing service, read service.
+//! The counting service: the ingest, stream processing and read services around an event log and a database.
 //!
 //! ```text
 //! viewers ─► collectors ─► event log: partitions on brokers ─► workers ─► database ◄─ readers ◄─ viewers
 //!                                                                 └► object store ◄──┘
 //! ```
 //!
-//! Read in this order: [`view`] (what happens), [`tables`] (what is stored of it), [`settings`], [`message`];
-//! then the roles along the path: [`collector`], the [event log](faultline_event_log), [`worker`], [`object_store`].
+//! Read in this order: [`view`] (the event), [`tables`] (the stored rows), [`settings`], [`message`]; then
+//! the roles along the path: [`collector`], the [event log](faultline_event_log), [`worker`],
+//! [`object_store`].
 //!
-//! **To add a mechanism of the counting service.** Its settings go through `crates/scenario/src/service_schema.rs`,
-//! `crates/cluster/src/building/service_settings.rs` and `crates/service/src/settings.rs`. Tests: on and off in
-//! `crates/report/tests/suite/service_mechanisms.rs`; what it must never do to counts is drawn in
-//! `crates/report/tests/suite/service.rs`.
+//! **To add a mechanism of the counting service.** Pass its settings through
+//! `crates/scenario/src/service_schema.rs`, `crates/cluster/src/building/service_settings.rs` and
+//! `crates/service/src/settings.rs`. Test it switched on and off in
+//! `crates/report/tests/suite/service_mechanisms.rs`. Add it to the random options of
+//! `crates/report/tests/suite/service.rs`, which checks the invariants of the counts.
 
 pub mod collector;
 mod describe;

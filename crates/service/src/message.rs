@@ -1,4 +1,4 @@
-//! What the parts of the counting service say to each other, set timers for and report.
+//! The messages, timers and reported events of the counting service.
 
 use super::object_store::{Object, ObjectName};
 use faultline_engine::{NodeId, Process, SimDuration, SimTime, Ticket, Transport};
@@ -7,10 +7,11 @@ use faultline_workload::heartbeat::Heartbeat;
 use faultline_workload::operation::{HEADER_BYTES, KeyId, Request, Response, Selected};
 use std::rc::Rc;
 
-/// Anything that travels between them.
+/// A request to the object store, or its reply.
 #[derive(Clone, Debug)]
 pub enum ServiceMessage {
-    /// To the object store. A checkpoint is refused if a later generation has asked for that partition.
+    /// Writes an object to the object store. A checkpoint is refused if a later generation has claimed its
+    /// partition.
     Put {
         ticket: Ticket,
         object: Object,
@@ -29,7 +30,7 @@ pub enum ServiceMessage {
     },
 }
 
-/// Classes of messages: to show, and for the trace.
+/// The message class of object store requests. Classes are used for display and in the trace.
 pub const CLASS_OBJECT_REQUEST: u8 = 46;
 pub const CLASS_OBJECT_REPLY: u8 = 47;
 
@@ -55,49 +56,49 @@ impl ServiceMessage {
     }
 }
 
-/// What they set timers for.
+/// The timers of workers, readers and the object store.
 #[derive(Clone, Copy, Debug)]
 pub enum ServiceTimer {
-    /// Requests have run out of time.
+    /// A worker's oldest fetch, or a reader's oldest request, may have timed out.
     TimeOut,
-    /// Worker: those to the object store, those to the queue of dead letters, and those to the database.
+    /// A worker's oldest request to the object store may have timed out.
     ObjectTimeOut,
     DeadLetterTimeOut,
     DatabaseTimeOut,
-    /// Worker.
+    /// A worker's next heartbeat to its consumer group is due.
     MemberHeartbeat,
     Flush,
     Checkpoint,
     Job,
-    /// Reader: a new version of it is out.
+    /// A reader is upgraded to the version that knows a newly added field.
     Deploy,
-    /// Worker: what was put off is tried again.
+    /// A worker's backoff has ended, or a reader's pause between the row writes of a channel rename.
     Retry,
-    /// Object store: a request is done.
+    /// The object store's simulated latency for a request has elapsed.
     Served {
         ticket: Ticket,
     },
 }
 
-/// What comes back when something is done.
+/// Identifies a worker's completed CPU work or disk transfer.
 #[derive(Clone, Copy, Debug)]
 pub enum ServiceToken {
-    /// Worker: a chunk of a partition has been processed.
+    /// A worker has finished one CPU time slice on a batch of video views from one partition.
     Processed {
         partition: u16,
         generation: u64,
     },
-    /// Worker: rows are on its disk, or back from there.
+    /// A worker has spilled waiting rows to its disk. `Unspilled` marks reading them back.
     Spilled,
     Unspilled,
 }
 
-/// Something to tell whoever watches.
+/// A notable event in the view-counting service, reported to observers.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum ServiceEvent {
-    /// Of its event log.
+    /// An event of the service's event log.
     Log(LogEvent),
-    /// A worker has a partition, and goes on from a checkpoint at this offset.
+    /// A worker took over a partition, and resumes from a checkpoint at `offset`.
     Resumed {
         node: NodeId,
         partition: u16,
@@ -112,48 +113,49 @@ pub enum ServiceEvent {
         node: NodeId,
         partition: u16,
     },
-    /// A view went to the queue of dead letters.
+    /// A video view event was sent to the dead-letter queue.
     DeadLetter {
         node: NodeId,
         video: KeyId,
         at: SimTime,
         is_late: bool,
     },
-    /// A partition stands still at a malformed view.
+    /// A malformed video view event blocks a log partition.
     Stuck {
         node: NodeId,
         partition: u16,
     },
-    /// Rows go to a worker's disk, and are all back.
+    /// A worker began to spill rows to its disk. `SpillEmpty` follows when all are read back.
     Spills {
         node: NodeId,
     },
     SpillEmpty {
         node: NodeId,
     },
-    /// A worker fetches nothing more, and does so again.
+    /// A worker stopped fetching because of backpressure. `GoesOn` follows when it resumes.
     HoldsBack {
         node: NodeId,
     },
     GoesOn {
         node: NodeId,
     },
-    /// The database does not answer a worker, and does so again.
+    /// A worker's database requests keep failing. `StoreBack` follows when they succeed again.
     StoreTrouble {
         node: NodeId,
     },
     StoreBack {
         node: NodeId,
     },
-    /// A view that is followed is in the database, so long after it happened.
+    /// A video view that was sampled to measure freshness reached the database, with the end-to-end delay
+    /// `after`.
     Followed {
         after: SimDuration,
     },
-    /// A row was written, and again because its first time was not answered.
+    /// A worker's row write ended. `is_retry` is set if the write did not succeed.
     Written {
         is_retry: bool,
     },
-    /// A partition was counted again, from the views in the object store; or there are none.
+    /// A worker finished recounting a partition from the raw video views in the object store.
     Recounted {
         node: NodeId,
         partition: u16,
@@ -161,27 +163,27 @@ pub enum ServiceEvent {
     NothingToRecount {
         node: NodeId,
     },
-    /// A page showed a channel by this name.
+    /// A reader served a video's page, which showed `name` as the channel's name.
     Page {
         channel: u32,
         name: u64,
-        /// That the database was asked for it, and how many of them for what stands in another table than its views;
-        /// none where the page was remembered.
+        /// Number of database queries for the page, or zero on a cache hit. `joined` counts those that read
+        /// titles or names.
         queries: u16,
         joined: u16,
     },
-    /// A channel has another name, in so many rows.
+    /// A channel's rename is complete, after writing `rows` rows.
     Renamed {
         node: NodeId,
         channel: u32,
         rows: u32,
     },
-    /// A job of a batch or micro-batch has begun or ended: its machine is switched on or off.
+    /// A batch or micro-batch job began or ended, which switches the worker's machine on or off.
     Job {
         node: NodeId,
         begins: bool,
     },
-    /// An operator has added a worker, whose machine is on unless it waits for its next job; or has taken one away.
+    /// An operator added a worker. Its machine is on, unless the worker waits for its next job.
     Added {
         node: NodeId,
         is_on: bool,
@@ -197,13 +199,14 @@ pub enum ServiceEvent {
 }
 
 impl ServiceEvent {
-    /// Whether it is more than one of many.
+    /// Returns whether the event deserves a line in the run's narration, unlike routine events that are only
+    /// counted.
     pub fn is_worth_telling(&self) -> bool {
         use ServiceEvent::{Followed, Page, Restarted, Written};
         !matches!(self, Followed { .. } | Page { .. } | Restarted { .. } | Written { .. })
     }
 
-    /// A word for the trace hash.
+    /// Encodes the event as one 64-bit word for the trace hash.
     pub fn word(&self) -> u64 {
         use ServiceEvent as E;
         let (kind, node, value) = match *self {
@@ -234,7 +237,7 @@ impl ServiceEvent {
     }
 }
 
-/// A process that can contain the parts of the service.
+/// A process that can host the nodes of the view-counting service.
 pub trait ServiceHost:
     LogHost
     + Process<

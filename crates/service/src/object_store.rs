@@ -21,14 +21,14 @@ use super::worker::checkpoint::Checkpoint;
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimDuration, Stream};
 use faultline_workload::generator::Traffic;
-use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit};
+use faultline_workload::holding::{Custody, Held, Holder, Inspection, Medium, StorageState, Visit};
 use faultline_workload::operation::{
     Cell, KeyId, Number, OperationKind, Request, Response, Selected, ServedBy, Versioned,
 };
 use faultline_workload::tally::Tally;
 use std::rc::Rc;
 
-/// What is put.
+/// An object that workers keep in the object store: a checkpoint, raw video views or archived counts.
 #[derive(Clone, Debug)]
 pub enum Object {
     Checkpoint {
@@ -36,13 +36,13 @@ pub enum Object {
         generation: u64,
         state: Rc<Checkpoint>,
     },
-    /// Views from an offset on.
+    /// Consecutive raw video views from one log partition.
     Segment(Segment),
-    /// Counts of closed windows: row and tally.
+    /// The view counts of closed time windows, archived in cold storage, by row key.
     Cold(Rc<[(KeyId, Tally)]>),
 }
 
-/// Views of a partition that follow each other.
+/// Consecutive video view events of one log partition, starting at offset `base`.
 #[derive(Clone, Debug)]
 pub struct Segment {
     pub partition: u16,
@@ -50,14 +50,14 @@ pub struct Segment {
     pub views: Rc<[View]>,
 }
 
-/// What is asked for.
+/// Identifies the object that a `Get` request asks for.
 #[derive(Clone, Copy, Debug)]
 pub enum ObjectName {
-    /// The newest checkpoint of a partition. Whoever asked with an earlier generation puts none any more.
+    /// A partition's newest checkpoint. Getting it fences off writers with an earlier generation.
     Checkpoint { partition: u16, generation: u64 },
-    /// The segment that has an offset, or the first one after it.
+    /// The stored batch of video views that contains log offset `offset`, or else the first one after it.
     Segment { partition: u16, offset: u64 },
-    /// The counts of so many rows, as far as they are there.
+    /// The archived view counts that exist for `rows` consecutive keys, starting at `first`.
     Cold { first: KeyId, rows: u16 },
 }
 
@@ -77,12 +77,12 @@ impl Segment {
     }
 }
 
-/// Requests under way at most.
+/// Maximum number of in-flight requests at the object store.
 const REQUESTS_MAX: usize = 65_536;
-/// A request cannot take longer.
+/// Upper bound on the duration of an object store request.
 const REQUEST_MAX: SimDuration = SimDuration::from_ms(600_000);
 
-/// A reply that waits for its time.
+/// A reply that is held back until its simulated latency has elapsed.
 #[derive(Clone)]
 struct Waiting {
     to: NodeId,
@@ -91,29 +91,30 @@ struct Waiting {
 
 #[derive(Clone)]
 enum Reply {
-    /// To a part of a counting service.
+    /// A reply to a worker or reader of the counting service.
     Service(ServiceMessage),
     Row(Response),
     Rows(Selected),
 }
 
-/// What is kept of a partition.
+/// The objects stored for one log partition: its checkpoint, fencing generation and raw video views.
 #[derive(Clone, Default)]
-struct Kept {
+struct PartitionObjects {
     generation: u64,
     checkpoint: Option<Rc<Checkpoint>>,
-    /// By offset; no two overlap.
+    /// Batches of raw video views, sorted by log offset and not overlapping.
     segments: Vec<Segment>,
 }
 
-/// The store.
+/// A managed, S3-like object store.
 #[derive(Clone)]
 pub struct ObjectStore {
     speed: Rc<ObjectStoreSpeed>,
-    kept: Vec<Kept>,
-    /// By row: the greatest tally that was put; zero: none.
+    kept: Vec<PartitionObjects>,
+    /// The highest packed count ([`Tally`], ordered by code version first) archived in cold storage for each
+    /// row, or zero if there is none.
     cold: PagedVec<u64>,
-    /// By key, on its own: what was put last, and how often something was.
+    /// The latest value of each key, when the store is used as a plain key-value store.
     rows: PagedVec<Cell>,
     last_version: u64,
     puts: u64,
@@ -123,7 +124,8 @@ pub struct ObjectStore {
 }
 
 impl ObjectStore {
-    /// With room for what workers put aside of so many partitions, or for so many rows.
+    /// Creates an object store with room for the checkpoints of `partitions` partitions and for `rows` plain
+    /// objects.
     pub fn new(speed: Rc<ObjectStoreSpeed>, partitions: u16, rows: usize) -> ObjectStore {
         let partitions = usize::from(partitions);
         ObjectStore {
@@ -133,41 +135,43 @@ impl ObjectStore {
             gets: 0,
             traffic: None,
             speed,
-            kept: vec![Kept::default(); partitions],
+            kept: vec![PartitionObjects::default(); partitions],
             cold: PagedVec::default(),
             waiting: PendingTable::new(REQUEST_MAX, REQUESTS_MAX),
         }
     }
 
-    /// The offset that the checkpoint of a partition goes on from; 0 if it has none.
+    /// Returns the offset in a partition's checkpoint, or 0 if it has none.
     pub fn checkpointed(&self, partition: u16) -> u64 {
         let checkpoint = self.kept.get(usize::from(partition)).and_then(|kept| kept.checkpoint.as_ref());
         checkpoint.map_or(0, |checkpoint| checkpoint.offset)
     }
 
-    /// Bytes of views that are kept.
+    /// Returns the total size in bytes of the stored video views and key-value objects.
     pub fn stored_bytes(&self) -> u64 {
         let segments = self.kept.iter().flat_map(|kept| &kept.segments);
         let views: u64 = segments.map(|segment| u64::from(VIEW_BYTES) * segment.views.len() as u64).sum();
         views + self.rows.iter().map(|row| u64::from(row.bytes)).sum::<u64>()
     }
 
-    /// How often rows were put, and got. A delete counts as neither: nobody pays for it.
+    /// Returns the numbers of billable puts and gets of plain objects. Deletes are free, and count as
+    /// neither.
     pub fn puts_and_gets(&self) -> (u64, u64) {
         (self.puts, self.gets)
     }
 
-    /// A row as it is now.
+    /// Returns the current value of a key-value object.
     pub fn row(&self, key: KeyId) -> Cell {
         self.rows.get(key as usize).copied().unwrap_or_default()
     }
 
-    /// Gives rows that nobody has written the size of their kind of data, as objects that were there before the run.
+    /// Gives each unwritten object the size configured for its data category, as if it had existed before the
+    /// run.
     pub fn with_sizes(self, traffic: Rc<Traffic>) -> ObjectStore {
         ObjectStore { traffic: Some(traffic), ..self }
     }
 
-    /// Takes a row that is there when the run begins.
+    /// Preloads an object at the start of a run.
     pub fn load(&mut self, key: KeyId, number: Number) {
         if let Some(row) = self.rows.get_mut(key as usize) {
             row.content = Versioned::initial(number);
@@ -175,7 +179,7 @@ impl ObjectStore {
         }
     }
 
-    /// Somebody gets, puts or deletes a row.
+    /// Handles a get, put or delete of a plain object.
     pub fn on_request<P: ServiceHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         if request.kind == OperationKind::Select {
             // The sums of a key are one object.
@@ -208,12 +212,12 @@ impl ObjectStore {
         self.answer(from, bytes.max(request.bytes), Reply::Row(response), ctx);
     }
 
-    /// The count of a row in cold storage.
+    /// Returns the view count archived for a row in cold storage.
     pub fn cold(&self, key: KeyId) -> Tally {
         Tally(self.cold.get(key as usize).copied().unwrap_or(0))
     }
 
-    /// Views by kind of device; none if there are none.
+    /// Returns the number of stored video views for each kind of device, or `None` if none are stored.
     pub fn views_by_device(&self) -> Option<Vec<u64>> {
         let views = self.kept.iter().flat_map(|kept| &kept.segments).flat_map(|segment| segment.views.iter());
         let mut by_device = None;
@@ -259,7 +263,7 @@ impl ObjectStore {
             Object::Segment(segment) => {
                 let Some(kept) = self.kept.get_mut(usize::from(segment.partition)) else { return false };
                 let end = kept.segments.last().map_or(0, Segment::end);
-                // What was there before is the same: views have their offsets for good.
+                // The overlap is identical, because a view's offset never changes.
                 let known = end.saturating_sub(segment.base) as usize;
                 if known < segment.views.len() {
                     let views = segment.views[known..].into();
@@ -305,11 +309,11 @@ impl ObjectStore {
         }
     }
 
-    /// Answers when the request has taken its time.
+    /// Schedules a reply after the first-byte latency plus the transfer time.
     fn answer<P: ServiceHost>(&mut self, to: NodeId, bytes: u32, reply: Reply, ctx: &mut Context<P>) {
         let transfer = SimDuration::from_ms_f64(f64::from(bytes) / (self.speed.mb_per_s * 1_000.0));
         let takes = self.speed.first_byte.sample(ctx.random()) + transfer;
-        // Beyond that nobody is answered, and has to ask again.
+        // With the table full, the request gets no reply and the caller has to retry.
         if let Ok(ticket) = self.waiting.insert(ctx.monotonic(), Waiting { to, reply }) {
             ctx.set_timer(takes, ServiceTimer::Served { ticket });
         }
@@ -327,7 +331,7 @@ impl ObjectStore {
         }
     }
 
-    /// It is managed: its machines are none of anybody's business.
+    /// Returns zero: the CPU time of a managed store is not simulated.
     pub fn service_time(&self, _stream: &mut Stream) -> SimDuration {
         SimDuration::ZERO
     }
@@ -345,7 +349,7 @@ impl Holder for ObjectStore {
 
     fn show(&self, at: &mut Inspection) -> bool {
         for key in at.stored_as {
-            at.content(&ObjectStore::row(self, *key).content, Keeping::Durable);
+            at.content(&ObjectStore::row(self, *key).content, StorageState::Durable);
         }
         !at.stored_as.is_empty()
     }

@@ -1,4 +1,4 @@
-//! What the parts of the counting service are set up with.
+//! The settings of the counting service.
 
 use super::tables::Tables;
 use super::view::View;
@@ -9,9 +9,10 @@ use faultline_workload::operation::Request;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
-/// What all parts share.
+/// Settings shared by all nodes of the view-counting service.
 pub struct ServiceSettings {
-    /// Of the database of counts, and of the one of titles and names: the same, unless they are two.
+    /// The table layout of the view counts database. `metadata_tables` is the same, unless video titles and
+    /// channel names have their own database.
     pub tables: Tables,
     pub metadata_tables: Tables,
     pub nodes: Nodes,
@@ -23,7 +24,7 @@ pub struct ServiceSettings {
 }
 
 impl ServiceSettings {
-    /// Reads an event of a partition of the log.
+    /// Decodes an event from a log partition into a video view.
     #[inline]
     pub fn view_of(&self, event: &Request, partition: u16) -> View {
         match self.processing.intake {
@@ -37,33 +38,37 @@ impl ServiceSettings {
     }
 }
 
-/// Who is who.
+/// The node ids of the counting service's roles and databases.
 pub struct Nodes {
     pub collectors: Vec<NodeId>,
     pub workers: Vec<NodeId>,
     pub readers: Vec<NodeId>,
     pub object_store: NodeId,
-    /// Where the database takes requests. Without any, the host of a worker [takes its writes](crate::worker::Worker::take_writes).
+    /// The endpoints of the view counts database. If there are none, the process that hosts a worker
+    /// [collects and delivers its writes](crate::worker::Worker::take_writes).
     pub database: Vec<NodeId>,
-    /// Where titles and names are asked for: the same, or another database.
+    /// The endpoints of the database of video titles and channel names, which may be the view counts
+    /// database.
     pub metadata: Vec<NodeId>,
 }
 
 impl Nodes {
-    /// Where titles and names are asked for, or counts.
+    /// Returns the endpoints of the metadata database if `is_metadata`, otherwise those of the counts
+    /// database.
     pub fn store(&self, is_metadata: bool) -> &[NodeId] {
         if is_metadata { &self.metadata } else { &self.database }
     }
 }
 
-/// Collectors: what viewers talk to, with a producer of the log in each.
+/// Settings of the collectors, which accept video views and produce them to the event log.
 pub struct Ingest {
     pub producing: Producing,
-    /// Views that one collector holds at most; the next is turned away.
+    /// Maximum number of video views that one collector buffers. Further views are refused.
     pub buffer_views: usize,
-    /// Core time for each view.
+    /// CPU time to ingest one video view.
     pub service: Distribution,
-    /// A video with more than this share of a collector's views is spread over its sub-counts.
+    /// A video with more than this share of a collector's views is hot, and is spread over several counter
+    /// shards.
     pub hot_share: f64,
 }
 
@@ -72,13 +77,15 @@ pub struct Ingest {
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Delivery {
-    /// Views: offsets are committed before the work is done, and what was under way is lost.
+    /// A crash can lose views: offsets are committed before the work is done, and what was under way is lost.
     #[setting(choice = "at most once")]
     AtMostOnce,
-    /// Double counts: offsets are committed after the work is done, and what was stored since is added again.
+    /// A crash can count views twice: offsets are committed after the work is done, and what was stored since
+    /// is added again.
     #[setting(choice = "at least once")]
     AtLeastOnce,
-    /// Nothing: a count is stored together with its offset, so that writing it twice is as good as once.
+    /// A crash changes no count: a count is stored together with its offset, so that writing it twice is as
+    /// good as once.
     #[setting(choice = "effectively once")]
     EffectivelyOnce,
 }
@@ -99,84 +106,89 @@ pub enum Stored {
     Both,
 }
 
-/// When workers work.
+/// Whether workers run continuously or as periodic batch jobs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Trigger {
     Stream,
-    /// Jobs, so long apart; between them workers are switched off.
+    /// Batch jobs at this interval. Workers are switched off between jobs.
     Every(SimDuration),
 }
 
-/// Where workers get their events.
+/// The source from which workers read their events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Intake {
-    /// From a log that collectors write to. Each event names its sub-count.
+    /// A log that the view-counting service's collectors write to. Each event names its counter shard.
     Collectors,
-    /// From a log that anybody writes to. The sub-counts of a key are in consecutive partitions.
+    /// A log that any producer writes to. A key's counter shards are in consecutive partitions.
     Log,
-    /// From a queue. Each worker is a partition and a sub-count of its own.
+    /// A message queue. Each worker acts as its own partition, with its own counter shard.
     Queue,
 }
 
-/// The processing service.
+/// Settings of the workers that aggregate video views into counts.
 pub struct Processing {
     pub intake: Intake,
-    /// The object store numbers its partitions from here on, so that several parts of workers can share one store.
+    /// Added to partition numbers in the object store, so that several groups of workers can share one store.
     pub first_slot: u16,
-    /// That run in the beginning; those after them stand by.
+    /// Number of workers that run at the start. The others stand by.
     pub workers: usize,
     pub delivery: Delivery,
     pub stored: Stored,
     pub trigger: Trigger,
-    /// Whether counts are gathered in memory; otherwise every view is a write.
+    /// Whether counts are aggregated in memory. Otherwise every video view causes a database write.
     pub aggregates: bool,
     pub flush_every: SimDuration,
     pub checkpoint_every: SimDuration,
-    /// Windows stay open so long after they have ended.
+    /// The allowed lateness: how long a window stays open after its end.
     pub lateness: SimDuration,
     pub fetch_views: u32,
-    /// Core time for each view.
+    /// CPU time to process one video view.
     pub service: Distribution,
-    /// Views by which duplicates are known; none: duplicates are counted.
+    /// Number of recent event ids that a worker remembers for deduplication. With zero, duplicate video views
+    /// are counted.
     pub dedup_views: usize,
-    /// Channels of videos that are remembered; without it each view is looked up. None: nothing is looked up.
+    /// Capacity of a worker's cache of video metadata. With zero, every video view causes a database lookup.
+    /// `None` disables lookups.
     pub lookups: Option<usize>,
-    /// Rows that wait in memory to be written, and on disk.
+    /// Maximum number of rows that wait in memory to be written. Up to `spill_rows` more wait on disk.
     pub buffer_rows: usize,
     pub spill_rows: usize,
     pub writes_in_flight: usize,
     pub write_timeout: SimDuration,
     pub backoff_first: SimDuration,
     pub backoff_max: SimDuration,
-    /// Whether malformed views go to a queue of their own; otherwise they block their partition.
+    /// Whether malformed events go to a dead-letter queue. Otherwise they block their partition.
     pub dead_letters: bool,
     /// Whether the most watched videos of each window are written as rows of their own.
     pub writes_tops: bool,
-    /// Every so many views of a viewer is followed to where it can be read.
+    /// One in `tag_every` of a viewer's video views is sampled to measure when it becomes readable. Zero
+    /// disables sampling.
     pub tag_every: u64,
-    /// Windows older than so many go from the database to the object store; none: all stay.
+    /// Number of windows after which counts move from the database to cold storage. `None` keeps all counts
+    /// in the database.
     pub hot_windows: Option<u32>,
 }
 
-/// The read service.
+/// Settings of the readers, which answer viewers' queries.
 pub struct Reading {
     pub cache_entries: usize,
     pub cache_ttl: SimDuration,
-    /// Windows that a range and a top go over.
+    /// Number of recent windows that a query for a video's views covers.
     pub range_windows: u32,
     pub top_videos: u16,
-    /// Whether pages are joined when they are read, or were put together when they were written.
+    /// Whether the data for a video's page is joined at read time (normalized), instead of assembled at write
+    /// time (denormalized).
     pub joins: bool,
-    /// Whether a reader takes rows with a field that it does not know.
+    /// Whether a reader ignores unknown fields in rows, instead of failing.
     pub is_tolerant: bool,
     pub service: Distribution,
     pub timeout: SimDuration,
 }
 
-/// How fast the object store is; it is managed, and does any number of requests at once.
+/// The latency and bandwidth of the object store, which serves any number of requests in parallel.
 pub struct ObjectStoreSpeed {
     pub first_byte: Distribution,
-    /// Megabytes a second, of one request.
+    /// Bandwidth of one request, in megabytes per second.
     pub mb_per_s: f64,
 }

@@ -1,6 +1,6 @@
-//! The tables of the counting service, and where each row stands among all keys of its database.
+//! The tables of the counting service, and the mapping of their rows to database keys.
 //!
-//! Rows of one video stand together: a range of windows is one read, of one shard or of one partition of a ring.
+//! The rows of one video are adjacent, so a range of windows is one read from one shard or ring partition.
 //!
 //! ```text
 //! counts    video ▸ window ▸ sub-count     a tally each
@@ -17,26 +17,26 @@ use faultline_workload::operation::KeyId;
 use faultline_workload::sums::SumTable;
 use std::ops::Range;
 
-/// How many rows each table has. A table of none is not there.
+/// The dimensions of the counting service's tables. A table with no rows does not exist.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TableSizes {
     pub videos: u32,
     pub windows: u32,
     pub window: SimDuration,
     pub sub_counts: u32,
-    /// Slots for views of one window, if each view is stored. The last ones take what finds no other, one for each
-    /// kind of device.
+    /// Number of rows for individual views of one video in one time window. The last rows, one for each kind
+    /// of device, count the views that do not fit.
     pub raw_slots: u32,
     pub videos_per_channel: u32,
     pub partitions: u32,
-    /// Ranks of the table of the most watched videos.
+    /// Number of entries in each list of most watched videos.
     pub ranks: u32,
-    /// Whether titles and names stand in the same database.
+    /// Whether this database also holds the video titles and channel names.
     pub has_metadata: bool,
     pub has_counts: bool,
 }
 
-/// Where the rows of each table stand.
+/// The key layout of the counting service's tables.
 #[derive(Clone)]
 pub struct Tables {
     pub sizes: TableSizes,
@@ -53,7 +53,7 @@ impl TableSizes {
         self.videos.div_ceil(self.videos_per_channel)
     }
 
-    /// The window of a moment; the last one takes what comes after it.
+    /// Returns the index of the time window that contains `at`. The last window also covers all later times.
     pub fn window_of(&self, at: SimTime) -> u32 {
         ((at.0 / self.window.0) as u32).min(self.windows - 1)
     }
@@ -66,7 +66,8 @@ impl TableSizes {
         video % self.channels()
     }
 
-    /// Slots that take one view.
+    /// Returns how many of the rows for a video's time window hold one view each, which excludes the overflow
+    /// rows.
     pub fn own_raw_slots(&self) -> u32 {
         self.raw_slots - DEVICES as u32
     }
@@ -81,7 +82,7 @@ impl Tables {
         Tables::of_videos(sizes, &KeySpace::generated(sizes.videos))
     }
 
-    /// The rows of each video are placed as its key among `names` is.
+    /// Lays out the tables so that each video's rows are partitioned like that video's key in `names`.
     pub fn of_videos(sizes: TableSizes, names: &KeySpace) -> Tables {
         let videos = sizes.videos;
         let raw = videos * sizes.counts_per_video();
@@ -110,7 +111,8 @@ impl Tables {
         }
     }
 
-    /// Only counts, in a store that has other rows too. Their [keys](Self::keys) are those of the design.
+    /// Lays out only the table of counts, inside a store that has other rows too. Its [keys](Self::keys) come
+    /// from the design's key space.
     pub fn of_sums(sums: SumTable, partitions: u32, keys: &KeySpace) -> Tables {
         let SumTable { first, subjects: videos, windows, sub_counts, window } = sums;
         let sizes = TableSizes {
@@ -129,12 +131,12 @@ impl Tables {
         Tables { sizes, counts: first, raw: end, videos: end, channels: end, top: end, keys: keys.clone() }
     }
 
-    /// The rows of all tables.
+    /// Returns the key range that covers all tables.
     pub fn rows(&self) -> Range<KeyId> {
         self.counts..self.top + self.sizes.partitions * self.sizes.windows * self.sizes.ranks
     }
 
-    /// All of them, for the database.
+    /// Returns the key space of the database that holds the tables.
     pub fn keys(&self) -> &KeySpace {
         &self.keys
     }
@@ -143,7 +145,7 @@ impl Tables {
         self.counts + (video * self.sizes.windows + window) * self.sizes.sub_counts + sub_count
     }
 
-    /// The window and the sub-count of a row of counts.
+    /// Returns the video, time window and counter shard of a view count row.
     pub fn of_count(&self, key: KeyId) -> (KeyId, u32, u32) {
         let key = key - self.counts;
         let (row, sub_count) = (key / self.sizes.sub_counts, key % self.sizes.sub_counts);
@@ -154,13 +156,13 @@ impl Tables {
         self.raw + (video * self.sizes.windows + window) * self.sizes.raw_slots + slot
     }
 
-    /// The video and the window of a row of views.
+    /// Returns the video and time window of a row that stores an individual view.
     pub fn of_raw(&self, key: KeyId) -> (KeyId, u32) {
         let row = (key - self.raw) / self.sizes.raw_slots;
         (row / self.sizes.windows, row % self.sizes.windows)
     }
 
-    /// The video and the window of a row of counts or of single views.
+    /// Returns the video and time window of a row that stores a view count or an individual view.
     pub fn sum_of(&self, key: KeyId) -> (KeyId, u32) {
         if self.is_raw(key) {
             return self.of_raw(key);
@@ -169,12 +171,12 @@ impl Tables {
         (video, window)
     }
 
-    /// Whether a row is a count.
+    /// Returns whether `key` is in the counts table.
     pub fn is_count(&self, key: KeyId) -> bool {
         (self.counts..self.raw).contains(&key)
     }
 
-    /// Whether a row has views.
+    /// Returns whether `key` is in the table of individual video views.
     pub fn is_raw(&self, key: KeyId) -> bool {
         (self.raw..self.videos).contains(&key)
     }

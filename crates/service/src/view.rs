@@ -5,27 +5,27 @@ use faultline_engine::random::mix;
 use faultline_workload::client::MALFORMED_ROWS;
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Request};
 
-/// Kinds of devices that videos are watched on: the field by which views are sliced.
+/// Number of kinds of device on which videos are watched. Views can be grouped by device.
 pub const DEVICES: usize = 4;
 
-/// Somebody watched a video.
+/// The event that a viewer watched a video.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct View {
-    /// Of the operation that reported it: unique.
+    /// The unique id of the operation that reported the video view.
     pub id: OperationId,
     pub video: KeyId,
-    /// When, by the viewer's clock (which is right).
+    /// When the video was watched, by the viewer's clock, which is always correct.
     pub at: SimTime,
-    /// Below [`DEVICES`].
+    /// The kind of device on which the video was watched, less than [`DEVICES`].
     pub device: u8,
-    /// Which of the video's sub-counts it goes to.
+    /// The index of the video's counter shard that this view is added to.
     pub sub_count: u8,
-    /// Nobody can make sense of it.
+    /// Whether the event is malformed, so that no worker can process it.
     pub is_malformed: bool,
 }
 
 impl View {
-    /// As a viewer reports it: `after` of the request is the time.
+    /// Decodes a video view from a viewer's request, whose `after` field holds the event time.
     pub fn of(request: &Request) -> View {
         View {
             id: request.id,
@@ -37,23 +37,24 @@ impl View {
         }
     }
 
-    /// As a collector writes it to the log.
+    /// Encodes the video view as the event that a collector writes to the log.
     pub fn event(&self) -> Request {
         let rows = if self.is_malformed { MALFORMED_ROWS } else { 1 };
         let event = Request::point(self.id, OperationKind::Write, self.video, VIEW_BYTES);
         Request { rows, after: self.at.0, value: self.sub_count.into(), ..event }
     }
 
-    /// An event of any other publisher. A call that is repeated can have another name, and has the same identity.
+    /// Decodes a video view from an event of a generic producer rather than a collector. The event's value
+    /// serves as the id, because a retried call can have a new operation id.
     pub fn published(event: &Request, sub_count: u8) -> View {
         View { sub_count, ..View::of(&Request { id: OperationId(event.value), ..*event }) }
     }
 
-    /// An event of a collector.
+    /// Decodes a video view from an event that a collector wrote to the log.
     pub fn logged(event: &Request) -> View {
         View { sub_count: event.value as u8, ..View::of(event) }
     }
 }
 
-/// Bytes of one view on the wire and on disk: a name, a time, a device, a session.
+/// Size in bytes of one video view event, on the wire and on disk: a name, a time, a device and a session.
 pub const VIEW_BYTES: u32 = 100;

@@ -1,41 +1,42 @@
-//! Faults while they last, and what is said of them when they are lifted.
+//! Tracks the faults that have begun, and summarizes their impact when they are lifted.
 
 use super::answers::lately;
 use super::frame::{Answers, FaultTouch, Severity};
-use super::script::NumberedFault;
-use super::story::Told;
+use super::schedule::NumberedFault;
+use super::story::PendingLine;
 use faultline_cluster::run::{Bucket, ClusterRun};
 use faultline_engine::{FaultId, SimTime, Touched};
 use faultline_measure::recorder::Counts;
 use faultline_measure::written::whole;
-use faultline_scenario::fault::{FaultSpec, Undertaking};
-use faultline_scenario::names::Post;
+use faultline_scenario::fault::{AdminOperation, FaultSpec};
+use faultline_scenario::names::NodeRole;
 use faultline_texts::text;
 
-/// So many times as slow is worth a word.
+/// Minimum factor by which p99 latency must rise during a fault for the slowdown to be reported.
 const SLOWER_MIN: f32 = 2.0;
-/// So many seconds before a fault are what it is held against.
+/// Length in seconds of the period before a fault that provides the baseline latency.
 const SECONDS_BEFORE: usize = 5;
-/// So many times as many old reads as before are a fault's doing.
+/// Minimum factor by which stale reads must exceed their earlier rate to be attributed to a fault.
 const STALE_READS_MIN: f64 = 2.0;
 
-/// A fault that has begun.
+/// A fault that has begun, with the baseline metrics against which its impact is measured.
 #[derive(Clone, Debug)]
 pub struct BegunFault {
     pub number: u32,
-    /// Its name in each cluster that is simulated here.
+    /// The fault's id in each cluster. `None` for a cluster that another worker simulates.
     ids: Vec<Option<FaultId>>,
     began: SimTime,
     counts_before: Vec<Counts>,
-    /// By cluster, just before it began.
+    /// Each cluster's headline metrics just before the fault began.
     pub(super) answers_before: Vec<Answers>,
-    /// What an operator asked for, if that is what it is, and by cluster when it was over and what it had touched.
-    operation: Option<(Undertaking, u16)>,
+    /// If the fault is an administrative operation, such as a shard split: its kind and its shard or node.
+    /// `over` has its end time and impact in each cluster.
+    operation: Option<(AdminOperation, u16)>,
     over: Vec<Option<(SimTime, FaultTouch)>>,
-    /// When it was lifted, or over.
+    /// When the fault was lifted, or its procedure finished. `None` while it is active.
     pub ended: Option<SimTime>,
     is_lifted: bool,
-    /// What it touched, once it has ended.
+    /// The fault's impact on each cluster. Empty until the fault has ended.
     touched: Vec<FaultTouch>,
 }
 
@@ -44,7 +45,7 @@ fn counts(cluster: &ClusterRun) -> Counts {
 }
 
 impl BegunFault {
-    /// Lets a fault act on every cluster.
+    /// Begins a fault in every cluster that is simulated locally.
     pub fn begin(fault: &NumberedFault, clusters: &mut [ClusterRun]) -> BegunFault {
         BegunFault {
             number: fault.number,
@@ -66,10 +67,10 @@ impl BegunFault {
         }
     }
 
-    /// Lifts it; nothing if it was lifted before.
+    /// Lifts the fault in every cluster. Returns `false` if it had already ended.
     pub fn lift(&mut self, now: SimTime, clusters: &mut [ClusterRun]) -> bool {
         if self.ended.is_some() {
-            // The clusters take back what is over already: nothing happens.
+            // The procedure has finished, so this only removes the fault from the clusters.
             if !std::mem::replace(&mut self.is_lifted, true) {
                 for (cluster, id) in clusters.iter_mut().zip(&self.ids) {
                     id.map(|id| cluster.lift_fault(id));
@@ -88,13 +89,21 @@ impl BegunFault {
         true
     }
 
-    /// Whether the clusters still count it.
+    /// Whether the fault is still registered in the clusters. A finished administrative operation stays
+    /// registered until it is lifted.
     pub fn lasts(&self) -> bool {
         !self.is_lifted
     }
 
-    /// What an operator asked for is over in a cluster; with the last one it has ended.
-    pub fn operation_is_over(&mut self, cluster: usize, over: (Undertaking, u16), at: SimTime, errors: u64) {
+    /// Records that an operator's procedure has finished in one cluster. The fault ends when it has finished
+    /// in all clusters.
+    pub fn operation_is_over(
+        &mut self,
+        cluster: usize,
+        over: (AdminOperation, u16),
+        at: SimTime,
+        errors: u64,
+    ) {
         if self.operation != Some(over) || self.ended.is_some() || self.over[cluster].is_some() {
             return;
         }
@@ -107,7 +116,7 @@ impl BegunFault {
         }
     }
 
-    /// What it has touched, per cluster, so far or in all.
+    /// Returns the fault's impact on each cluster: so far, or in total if the fault has ended.
     pub fn touched(&self, clusters: &[ClusterRun]) -> Vec<FaultTouch> {
         if self.ended.is_some() {
             return self.touched.clone();
@@ -122,14 +131,14 @@ impl BegunFault {
             .collect()
     }
 
-    /// What happened in a cluster since it began.
+    /// Measures a cluster's errors, lost writes, stale reads and slowdown since the fault began.
     fn damage(&self, at: usize, cluster: &ClusterRun) -> FaultTouch {
         if !cluster.is_here() {
             return FaultTouch::default();
         }
         let before = &self.counts_before[at];
         let since = counts(cluster).since(before);
-        // Where some reads are old at all times, those are none of its doing.
+        // Stale reads at the usual rate are not the fault's doing.
         let elapsed = cluster.world().now().since(self.began).0 as f64 / self.began.0.max(1) as f64;
         let usual = before.stale_reads as f64 * elapsed;
         let is_unusual = since.stale_reads as f64 >= STALE_READS_MIN * usual;
@@ -143,10 +152,17 @@ impl BegunFault {
         }
     }
 
-    /// That it is over, and what it did to each cluster. A restart is over at once: there is nothing to tell but that it was.
-    pub fn told(&self, fault: &NumberedFault, at: SimTime, clusters: &[ClusterRun]) -> Vec<Told> {
-        let told =
-            |cluster, severity, text| Told { at, cluster, topic: None, severity, text, evidence: None };
+    /// Returns the narration for the end of a fault: that it was lifted, and its impact on each cluster. A
+    /// restart ends at once, and gets a single line.
+    pub fn told(&self, fault: &NumberedFault, at: SimTime, clusters: &[ClusterRun]) -> Vec<PendingLine> {
+        let told = |cluster, severity, text| PendingLine {
+            at,
+            cluster,
+            topic: None,
+            severity,
+            text,
+            evidence: None,
+        };
         let what = fault.fault.describe();
         if let FaultSpec::Restart { .. } = fault.fault {
             return vec![told(None, Severity::Warning, format!("**{what}**."))];
@@ -159,7 +175,8 @@ impl BegunFault {
     }
 }
 
-/// How many times as long as before the slowest hundredth of requests took in the worst second since then.
+/// Returns the ratio of the p99 latency in the worst second after `since` to the p99 latency before it, or 0
+/// if the ratio is too small to report.
 fn slower(cluster: &ClusterRun, since: SimTime) -> f32 {
     let a_second = (1_000_000_000 / cluster.bucket().0).max(1) as usize;
     let began = (since.0 / cluster.bucket().0) as usize;
@@ -175,28 +192,30 @@ fn slowest_ms(bucket: &Bucket) -> f32 {
     bucket.latency.read_ms_p99.max(bucket.latency.write_ms_p99)
 }
 
-/// Of those that there are: in some moments nobody was answered.
+/// Returns the mean of the finite values. A bucket without responses has a latency of NaN.
 fn mean(values: &[f32]) -> f32 {
     let there = || values.iter().filter(|value| value.is_finite());
     there().sum::<f32>() / there().count().max(1) as f32
 }
 
-/// A ring has no shards, and not every cluster has a ring with this node: what is asked for is over there at once.
+/// Checks whether an operator's procedure cannot begin in this cluster, such as a shard split in a ring. If so,
+/// returns an end time of zero and an empty impact, so that it counts as already over there. Returns `None` if
+/// the procedure applies, or if the fault is not a procedure.
 fn never_begins(
     cluster: &ClusterRun,
-    operation: Option<(Undertaking, u16)>,
+    operation: Option<(AdminOperation, u16)>,
 ) -> Option<(SimTime, FaultTouch)> {
     let (what, number) = operation?;
     let blueprint = cluster.blueprint();
     let has = if what.is_of_ring() {
-        blueprint.directory.seats.iter().any(|seat| seat.post == Post::RingNode(u32::from(number)))
+        blueprint.directory.seats.iter().any(|seat| seat.post == NodeRole::RingNode(u32::from(number)))
     } else {
         blueprint.map.is_some()
     };
     (!has).then_some((SimTime::ZERO, FaultTouch::default()))
 }
 
-/// What a fault did, in words: first what people felt.
+/// Describes a fault's impact in words, beginning with the effects that users notice.
 pub fn describe(touch: &FaultTouch) -> String {
     let FaultTouch { messages, operations, rejected, lost_writes, stale_reads, slower } = *touch;
     let operations = operations - rejected;

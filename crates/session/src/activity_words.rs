@@ -1,4 +1,4 @@
-//! The line of state beside a node, in words.
+//! Formats the one-line status that is shown beside a node.
 
 use super::sql_words::raft_words;
 use faultline_cluster::run::ClusterRun;
@@ -6,7 +6,7 @@ use faultline_describe::activity::{Activity, BrokenShards, Membership};
 use faultline_engine::NodeId;
 use faultline_texts::text;
 
-/// `None` if the node has nothing to say.
+/// Returns a node's one-line status, or `None` if the node reports no activity.
 pub(super) fn of_node(run: &ClusterRun, node: NodeId) -> Option<String> {
     Some(match run.node(node).activity(run.time_at(node))? {
         Activity::Recovering => text!("said.state.recovers").to_string(),

@@ -1,4 +1,5 @@
-//! The [`Answers`] to the four questions that stand above every design.
+//! Computes the four headline figures ([`Answers`]) above every design: availability, correctness, latency
+//! and cost.
 
 use super::frame::{Answers, Checked, Figures};
 use faultline_cluster::run::ClusterRun;
@@ -8,7 +9,8 @@ use faultline_measure::written::{decimals, whole};
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// Counts of the closed buckets of the last second, with their length; at first, those of the bucket that is open.
+/// Returns the request counts of the last second's closed buckets, and the time that they cover. Before the
+/// first bucket closes, returns the counts so far.
 pub(super) fn last_second(run: &ClusterRun) -> (Counts, SimDuration) {
     if run.buckets().is_empty() {
         return (run.recorder().counts, SimDuration(run.world().now().0));
@@ -25,12 +27,13 @@ pub(super) fn last_second(run: &ClusterRun) -> (Counts, SimDuration) {
     (sum, SimDuration(span))
 }
 
-/// Whether it answered, and how fast, in the last second; what it has lost until now. The cost is left out.
+/// Returns a cluster's availability and latency in the last second, and its lost writes and stale reads so
+/// far. The cost is left at zero.
 pub(super) fn lately(run: &ClusterRun) -> Answers {
     let (counts, _) = last_second(run);
     let [_, read_ms, _, write_ms] = run.recorder().recent_quantiles_ms(run.world().now());
     let views = run.audited_views(run.world().now()).map(|views| views.lost);
-    // Requests that hang have not failed yet, but nobody is answered either.
+    // Hanging requests have not failed yet, but they are not answered either.
     let is_stuck = counts.invoked >= STUCK_MIN && counts.ok + counts.errors() == 0;
     Answers {
         answered: if is_stuck {
@@ -45,19 +48,19 @@ pub(super) fn lately(run: &ClusterRun) -> Answers {
     }
 }
 
-/// So many requests of one second without any end are more than chance.
+/// A cluster counts as stuck if at least this many requests began in one second and none ended.
 const STUCK_MIN: u64 = 10;
 
 pub(super) fn share(part: u64, whole: u64) -> Option<f64> {
     (whole > 0).then(|| part as f64 / whole as f64)
 }
 
-/// The larger of two latencies, of those that there are.
+/// Returns the larger of the read and the write latency. `None` if neither was measured.
 pub(super) fn slower(read_ms: f64, write_ms: f64) -> Option<f64> {
     Some(read_ms.max(write_ms)).filter(|ms| *ms > 0.0)
 }
 
-/// A share with the digits that matter: `71 %`, `99.6 %`. It says all, or none, only where that is so.
+/// Formats a share as a percentage, such as `71 %` or `99.6 %`. Never rounds to exactly 0 % or 100 %.
 pub fn percent(share: f64) -> String {
     let percent = share * 100.0;
     let shown = match percent {
@@ -67,7 +70,7 @@ pub fn percent(share: f64) -> String {
     format!("{shown} %")
 }
 
-/// How much attention an answer needs.
+/// How much attention a headline figure needs, from good to bad.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Tone {
@@ -88,18 +91,18 @@ impl Tone {
     }
 }
 
-/// The answer to "Is it right?".
+/// The headline on a design's correctness, which answers the page's question "Is it right?".
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Correctness {
     /// The worst finding, such as `12 lost`.
     pub value: String,
-    /// The next one, such as `none twice`.
+    /// The second line of the headline, such as `none twice`.
     pub note: String,
     pub tone: Tone,
 }
 
-/// Sums up what the checkers have found.
+/// Summarizes the checkers' findings as the correctness headline.
 pub fn correctness(figures: &Figures) -> Correctness {
     let now = figures.answers;
     let twice = figures.service.map_or(0, |service| service.views_counted_twice);
@@ -111,7 +114,7 @@ pub fn correctness(figures: &Figures) -> Correctness {
     let right =
         if figures.service.is_some() { text!("question.none-twice") } else { text!("question.none-old") };
     let tone_of_wrong = if twice > 0 { Tone::Bad } else { Tone::Watch };
-    // The worst stands first.
+    // The worst finding comes first.
     let inconsistency = super::ending::inconsistency(figures);
     let (value, note, tone) = match (now.lost, wrong) {
         (0, wrong) if figures.views.as_ref().is_some_and(|views| views.is_undecided) => (
@@ -152,4 +155,22 @@ pub fn correctness(figures: &Figures) -> Correctness {
         ),
     };
     Correctness { value, note, tone }
+}
+
+/// Formats a duration given in ms: `0.31 ms`, `9.1 ms`, `212 ms`, `1.24 s`. A non-finite value gives a dash.
+pub fn milliseconds(value: f64) -> String {
+    faultline_texts::localised(match value {
+        _ if !value.is_finite() => "–".to_string(),
+        _ if value >= 10_000.0 => format!("{:.1} s", value / 1_000.0),
+        _ if value >= 1_000.0 => format!("{:.2} s", value / 1_000.0),
+        _ if value >= 100.0 => format!("{value:.0} ms"),
+        _ if value >= 1.0 => format!("{value:.1} ms"),
+        _ if value <= 0.0 => "0 ms".to_string(),
+        _ => format!("{value:.2} ms"),
+    })
+}
+
+/// Formats an amount in dollars: `$1,904`, `$0.41`.
+pub fn dollars(value: f64) -> String {
+    format!("${}", if value < 10.0 { decimals(value.max(0.0), 2) } else { whole((value + 0.5) as u64) })
 }

@@ -1,20 +1,21 @@
-//! Which behaviour of the simulator a run was made with.
+//! The simulator's behaviour version, which identifies the simulator that produced a run.
 //!
-//! A run is a pure function of scenario, seed and commands as long as the simulator stays the same. Once a mechanism is
-//! corrected, the same run does other things and has another trace hash, and nobody has forged anything. So whatever is
-//! kept of a run says with which behaviour it was made: share links ([`packed`](super::packed)), hand-ins and reports.
-//! Whoever opens something of another behaviour is told so, and gets the run as it is now.
+//! A run is a pure function of scenario, seed and commands as long as the simulator stays the same. Once a
+//! mechanism is corrected, the same run behaves differently and has another trace hash, although nothing was
+//! forged. So every saved form of a run records its behaviour version: share links
+//! ([`packed`](super::packed)), submissions and reports. A user who opens a run of another version gets a
+//! notice, and sees the run as the current simulator plays it.
 
 use faultline_texts::text;
 
-/// The behaviour of this simulator. A correction that changes trace hashes raises it by one; `crates/report/tests/suite/behaviours.rs`
-/// notices such a correction, and says what to do.
+/// The version number of the simulator's behaviour. Increment it with every fix that changes trace hashes;
+/// `crates/report/tests/suite/behaviours.rs` detects such a fix, and says what to do.
 pub const BEHAVIOUR: u16 = 16;
 
-/// The behaviour of all that says none: it was made before there was a number.
+/// The behaviour version assumed for links and files that predate the version number.
 pub const FIRST_BEHAVIOUR: u16 = 1;
 
-/// What whoever opens a run has to know, if it was made with another behaviour than this simulator's.
+/// Returns a notice for the user if a run was made with another behaviour version than this simulator's.
 pub fn remark_on(made_with: u16) -> Option<String> {
     if made_with == BEHAVIOUR {
         return None;

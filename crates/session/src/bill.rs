@@ -1,6 +1,7 @@
-//! The bill of one cluster: what it costs, what it would need under more load, and what people have to do.
+//! The bill of one cluster: its cost, a forecast for more load, and the operational effort.
 //!
-//! The same words and numbers for the page, the table and the report's page: each shows the tables of [`tables`].
+//! The page, the command line and the report's page all show the output of [`tables`], so their words and
+//! numbers agree.
 
 use super::frame::{Bill, BillTable, CostBar, PriceLine};
 use super::run::Session;
@@ -18,7 +19,7 @@ use faultline_scenario::prices::Provenance;
 use faultline_service::settings::Stored;
 use faultline_texts::text;
 
-/// The bill of a cluster, for the page.
+/// Returns a cluster's bill for the page. `None` if the cluster is not simulated locally.
 pub fn bill(session: &Session, cluster: u8) -> Option<Bill> {
     let run = session.clusters().get(usize::from(cluster)).filter(|run| run.is_here())?;
     Some(Bill {
@@ -30,7 +31,7 @@ pub fn bill(session: &Session, cluster: u8) -> Option<Bill> {
     })
 }
 
-/// What it costs, what ten times the load would cost, and what is full first.
+/// Summarizes a bill: the monthly cost, the cost at ten times the load, and the first resource to saturate.
 fn sentence(session: &Session, run: &ClusterRun) -> String {
     let forecast = run.forecast(session.now());
     let usd = run.summary(session.now()).cost.usd_per_hour * session.prices().hours_per_month;
@@ -52,7 +53,7 @@ fn sentence(session: &Session, run: &ClusterRun) -> String {
     ten.obstacles.iter().fold(look, |all, obstacle| format!("{all} {obstacle}"))
 }
 
-/// The settings to change for more load, and what that does not mend.
+/// Describes the settings to change for more load, and the obstacles that scaling does not remove.
 fn advice(forecast: &Forecast) -> String {
     let change = |Change { part, setting, from, to }: &Change| {
         let what = match *setting {
@@ -83,7 +84,7 @@ fn advice(forecast: &Forecast) -> String {
     said.join(" ")
 }
 
-/// Dollars a month of each role that costs any.
+/// Returns the monthly cost in USD of each role that costs anything.
 pub(super) fn by_role(session: &Session, run: &ClusterRun) -> Vec<(String, f64)> {
     let hours = session.prices().hours_per_month;
     let split = if run.is_here() { run.split(session.now()) } else { Vec::new() };
@@ -91,7 +92,7 @@ pub(super) fn by_role(session: &Session, run: &ClusterRun) -> Vec<(String, f64)>
     paid.map(|role| (role.role.to_string(), role.usd_per_hour.total() * hours)).collect()
 }
 
-/// The `costs` of all clusters on one scale.
+/// Turns the `costs` of all clusters into bars on a common scale.
 pub(super) fn bars(session: &Session, costs: Vec<Vec<(String, f64)>>) -> Vec<CostBar> {
     let sum = |parts: &[(String, f64)]| parts.iter().map(|(_, usd)| usd).sum::<f64>();
     let dearest = costs.iter().map(|parts| sum(parts)).fold(f64::MIN_POSITIVE, f64::max);
@@ -103,7 +104,7 @@ pub(super) fn bars(session: &Session, costs: Vec<Vec<(String, f64)>>) -> Vec<Cos
     session.clusters().iter().zip(costs).map(bar).collect()
 }
 
-/// What people have to do for a cluster, as far as its run shows.
+/// Estimates a cluster's operational effort, from its parts and from the incidents of its run.
 pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
     let mut incidents = run.incidents();
     for begun in &session.state().begun {
@@ -116,7 +117,7 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
         let once = acts_on.min(1);
         let service = run.blueprint().counting();
         let stores_views = service.is_some_and(|service| service.processing.stored == Stored::Both);
-        // What does not end by itself, somebody has to end.
+        // A fault without a scheduled end needs an operator.
         let if_it_lasts = |incident| (!comes_back).then_some((incident, acts_on));
         let work = match &fault.fault {
             FaultSpec::Errors { .. } => if_it_lasts(Incident::MachineDown),
@@ -139,7 +140,8 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
             FaultSpec::ScaleWorkers { .. } | FaultSpec::Rebalance {} => {
                 Some((Incident::WorkersChanged, once))
             }
-            // The network's and the users' part; restores, switchovers and rebuilds are counted where they are done.
+            // Faults of the network and of users need no operator. Restores, switchovers and rebuilds are
+            // counted where they run.
             FaultSpec::Partition { .. }
             | FaultSpec::OneWayCut { .. }
             | FaultSpec::Loss { .. }
@@ -163,7 +165,7 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
     Effort::of(&run.parts(), &incidents, &session.scenario().effort)
 }
 
-/// What a cluster costs, needs and asks for, in words and numbers.
+/// Returns the three tables of a cluster's bill: cost, forecast for more load, and operational effort.
 pub fn tables(session: &Session, run: &ClusterRun) -> Vec<BillTable> {
     let now = session.now();
     let hours_per_month = session.prices().hours_per_month;
@@ -178,7 +180,8 @@ pub fn tables(session: &Session, run: &ClusterRun) -> Vec<BillTable> {
     ]
 }
 
-/// What faults and spikes have added to the cost of the run so far, unless that is within the noise of what is paid by use.
+/// Returns the cost in USD that faults and spikes have added to the run so far. `None` if it is within the
+/// noise of usage-based charges.
 pub(super) fn added_by_faults(run: &ClusterRun, now: SimTime) -> Option<f64> {
     const NOISE: f64 = 0.1;
     let (added, calm) =
@@ -191,12 +194,12 @@ fn cost_table(session: &Session, split: &[RoleCost], cost: Cost) -> BillTable {
     let mut sum = CostKinds::default();
     split.iter().for_each(|role| sum.add(&role.usd_per_hour));
     let kinds_of_cost = CostKinds::words();
-    // What nobody pays for has no column.
+    // A kind of cost that is zero gets no column.
     let kinds: Vec<usize> = (0..kinds_of_cost.len()).filter(|kind| sum.all()[*kind] > 0.0).collect();
     let line = |role: &str, machines: u32, usd: &CostKinds| {
         let mut cells =
             vec![role.to_string(), if machines > 0 { machines.to_string() } else { String::new() }];
-        // On a narrow screen the first columns are seen.
+        // The total comes first, because a narrow screen shows only the first columns.
         cells.push(money(usd.total() * hours));
         cells.extend(kinds.iter().map(|kind| money(usd.all()[*kind] * hours)));
         cells
@@ -223,7 +226,8 @@ fn cost_table(session: &Session, split: &[RoleCost], cost: Cost) -> BillTable {
     BillTable { title: text!("bill.cost").to_string(), head, rows, note, assumes }
 }
 
-/// A role, and for how much of the time its machines are paid for if they are off now and then.
+/// Returns a role's label in the cost table, with its billed share of the time if its machines are sometimes
+/// off.
 fn role_words(cost: &RoleCost) -> String {
     match cost.paid_share {
         share if share < 1.0 => {
@@ -322,7 +326,7 @@ fn work(hours: f64, usd: f64) -> String {
     format!("{} h, {} USD", decimals(hours, 1), decimals(usd, 0))
 }
 
-/// USD: cents where they matter, and what is less than a cent as it is.
+/// Formats an amount in USD: four decimals below a cent, two below 1,000, and none above.
 fn money(usd: f64) -> String {
     match usd {
         _ if usd == 0.0 => "0".to_string(),
@@ -332,7 +336,7 @@ fn money(usd: f64) -> String {
     }
 }
 
-/// A price as one would type it.
+/// Formats a price with up to five decimals and no trailing zeros.
 fn price_words(usd: f64) -> String {
     let digits = format!("{usd:.5}");
     digits.trim_end_matches('0').trim_end_matches('.').to_string()
@@ -342,7 +346,7 @@ fn words(words: &[&str]) -> Vec<String> {
     words.iter().map(|word| word.to_string()).collect()
 }
 
-/// The prices that a cluster is billed by, each once.
+/// Returns the price sheet's items for a cluster's machine types, without duplicates.
 fn prices(session: &Session, run: &ClusterRun) -> Vec<PriceLine> {
     let blueprint = run.blueprint();
     let sheet = session.prices();

@@ -1,4 +1,4 @@
-//! What a user does to a run while it runs.
+//! The commands that a user gives to a run in progress.
 
 use faultline_engine::SimTime;
 use faultline_scenario::Scenario;
@@ -6,11 +6,11 @@ use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::validate::validate_command;
 use serde::{Deserialize, Serialize};
 
-/// Most commands that one run may have.
+/// Maximum number of commands in one run.
 pub const COMMANDS_MAX: usize = 1_000;
 
-/// Something done to a run. Faults are numbered in the order in which they
-/// stand: the scenario's schedule first, then the user's.
+/// A user's command to a run: begin or lift a fault. Faults are numbered in order, first those of the
+/// scenario's schedule and then the user's.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[allow(clippy::large_enum_variant, reason = "commands are few, and most of them begin a fault")]
 pub enum Command {
@@ -20,18 +20,18 @@ pub enum Command {
     Lift { fault: u32 },
 }
 
-/// A command with its simulated time: it acts after everything that happens at that time.
+/// A command with its simulated time. The command takes effect after all events at that time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct LoggedCommand {
     pub at: SimTime,
     pub command: Command,
 }
 
-/// Commands of a run on a changed scenario: those whose targets are gone are left out, and faults keep their own lifts.
-/// The old scenario had `scheduled` faults of its own.
+/// Adapts a run's commands to a changed scenario: drops the commands whose targets are gone, and renumbers
+/// the lifts. `scheduled` is the number of faults in the old scenario's schedule.
 pub fn still_right(scenario: &Scenario, scheduled: usize, commands: &[LoggedCommand]) -> Vec<LoggedCommand> {
     let mut kept = Vec::new();
-    // By place among the user's own faults: the number that each has now.
+    // The new number of each of the user's faults, in their old order.
     let mut numbers: Vec<Option<u32>> = Vec::new();
     let mut next = scenario.faults.len() as u32;
     for logged in commands {

@@ -1,7 +1,7 @@
-//! How each node, part and wire is doing, for the picture.
+//! Derives the condition of each node, part and wire, for the picture.
 //!
-//! The cause of failures is the one that the story tells (`crates/cluster/src/diagnosing/blame.rs`), so the two cannot disagree. Trouble that
-//! costs no request is shown too, as less grave.
+//! The cause of failures is the same as in the story (`crates/cluster/src/diagnosing/blame.rs`), so the two
+//! cannot disagree. Trouble that fails no request is shown too, as less severe.
 
 use super::answers::{last_second, percent};
 use super::frame::{Condition, PartFrame, WireFrame};
@@ -16,22 +16,23 @@ use faultline_quantity::Unit;
 use faultline_scenario::design::Wire;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_texts::text;
 
-/// Fewer requests than this are no queue, nor are fewer than arrive in this many seconds.
+/// A part's queue is shown only if it has at least `QUEUE_MIN` requests, and at least as many as arrive in
+/// `QUEUE_SECONDS_MIN` seconds.
 const QUEUE_MIN: f32 = 10.0;
 const QUEUE_SECONDS_MIN: f32 = 0.1;
-/// A part refuses if it fails this share of its requests by itself.
+/// A part is shown as refusing if it originates errors for at least this share of its requests.
 const REFUSED_MIN: f32 = 0.01;
 
-/// One cluster, with what all of its conditions depend on.
+/// The health of one cluster's nodes, and the inputs for computing the health of its parts and wires.
 pub(super) struct Conditions<'a> {
     run: &'a ClusterRun,
     cause: Option<&'a RootCause>,
     /// The share of the last second's requests that failed.
     failed: f64,
-    /// By node.
+    /// The health of each node, indexed by node.
     nodes: Vec<Condition>,
     /// The machines that autoscalers keep out of service.
     stopped: Vec<NodeId>,
@@ -60,7 +61,8 @@ impl<'a> Conditions<'a> {
         self.cause.is_some_and(|cause| cause.node == node)
     }
 
-    /// Why a node is full, if its cores are not the reason.
+    /// Returns a label for the resource that saturates the root cause's node. `None` for other nodes, or if
+    /// the resource is the CPU.
     pub fn bottleneck(&self, node: NodeId) -> Option<&'static str> {
         bottleneck(self.cause.filter(|cause| cause.node == node)?.trouble)
     }
@@ -97,7 +99,7 @@ impl<'a> Conditions<'a> {
                 ),
             ) => Condition::Full,
             (_, Some(Trouble::TooSlow)) => Condition::Stalled,
-            // Its fault is over, and requests still fail from it.
+            // The node's fault is over, but requests still fail because of it.
             (_, Some(_)) => Condition::Recovering,
             _ if f64::from(run.loads()[node.index()]) >= FULL => Condition::Full,
             _ if self.cause.is_some_and(|cause| cause.overloads == Some(node)) => Condition::Full,
@@ -107,7 +109,7 @@ impl<'a> Conditions<'a> {
         }
     }
 
-    /// Whether it is a worker that cannot go on. No request fails for that.
+    /// Whether a node is a worker that cannot make progress. A stalled worker fails no request.
     fn is_held_up(&self, node: NodeId) -> bool {
         use Activity::{Backpressure, CannotWriteRows, Spilling, Stuck};
         self.is(self.run.part_of(node), Kind::Workers)
@@ -163,11 +165,11 @@ impl<'a> Conditions<'a> {
         // Workers can have a node for their checkpoints, which does none of their work.
         let seats = &self.run.blueprint().directory.seats;
         let assists =
-            |node: NodeId| self.is(part, Kind::Workers) && seats[node.index()].post == Post::ObjectStore;
+            |node: NodeId| self.is(part, Kind::Workers) && seats[node.index()].post == NodeRole::ObjectStore;
         self.nodes_of(part).all(|node| assists(node) || self.run.outage_of(node).is_some())
     }
 
-    /// The other parts, by their places.
+    /// Returns the indexes of all parts except `part`.
     fn others(&self, part: usize) -> impl Iterator<Item = usize> {
         (0..self.run.blueprint().design.parts.len()).filter(move |other| *other != part)
     }
@@ -176,13 +178,14 @@ impl<'a> Conditions<'a> {
         self.others(part).map(|other| self.run.flow(other, part).requests).sum()
     }
 
-    /// By part, what has piled up for it: the requests that others wait for, less those that it has passed on, or its backlog.
+    /// Returns the queue length of each part: the requests that other parts await from it minus those that it
+    /// has forwarded, or the backlog of a log or queue.
     fn waiting(&self) -> Vec<u32> {
         let run = self.run;
         let mut held = vec![0_i64; run.blueprint().design.parts.len()];
         for node in run.world().node_ids().filter(|node| !run.world().body(*node).is_down()) {
             for awaited in run.world().process(node).awaited(node) {
-                // A node that is full has not come to read the answers of one that is well.
+                // A saturated node has not yet read the answers of a healthy node.
                 let is_own_delay =
                     self.node(node) == Condition::Full && self.node(awaited) == Condition::Calm;
                 if run.part_of(awaited) != run.part_of(node) && !is_own_delay {
@@ -251,7 +254,8 @@ impl<'a> Conditions<'a> {
         }
     }
 
-    /// Of a part that is not the cause: what was done to it goes first, then what comes of others' trouble.
+    /// Returns the health and status line of a part that is not the root cause of the failures. The part's
+    /// own trouble takes precedence over the effects of other parts' trouble.
     fn of_others(&self, part: usize, load: f32, waiting: u32) -> (Condition, String) {
         use Condition::{CutOff, Down, Full, Recovering, Stalled, Waiting};
         let has = |condition: &Condition| self.nodes_of(part).any(|node| self.node(node) == *condition);
@@ -286,7 +290,7 @@ impl<'a> Conditions<'a> {
         (Condition::Calm, words.unwrap_or_else(|| busy(load)))
     }
 
-    /// Of a part that has nodes in this condition.
+    /// Returns the health and status line of a part whose nodes include some in the health state `condition`.
     fn of_nodes(&self, part: usize, condition: Condition) -> (Condition, String) {
         let nodes = self.nodes_of(part).count();
         let some = self.nodes_of(part).filter(|node| self.node(*node) == condition).count();
@@ -314,7 +318,8 @@ impl<'a> Conditions<'a> {
         (condition, words)
     }
 
-    /// What a provider gets, and how many processes an autoscaler runs; none for other parts.
+    /// Returns the status line of a provider (calls per second) or an autoscaled service (running processes).
+    /// `None` for other parts.
     fn work(&self, part: usize) -> Option<String> {
         self.nodes_of(part).find_map(|node| match self.run.node(node).usage(self.run.world().now()) {
             Usage::Calls(_) => Some(text!("part.calls", rate = rounded(self.arriving(part)))),
@@ -323,7 +328,8 @@ impl<'a> Conditions<'a> {
         })
     }
 
-    /// Workers that wait for others run out of threads while their cores are idle; none where the cores are busier.
+    /// Returns the thread utilization and status line of workers, which can run out of threads while their
+    /// cores are idle. `None` if the cores are busier than the threads.
     fn threads(&self, part: usize, load: f32) -> Option<(f32, String)> {
         let workers = self.nodes_of(part).filter(|node| self.run.node(*node).gauges().events_done.is_some());
         let share = workers.map(|node| self.run.pool_share(node)).reduce(f32::max)?;
@@ -331,7 +337,7 @@ impl<'a> Conditions<'a> {
             .then(|| (share, text!("part.threads", percent = (share * 20.0).round() * 5.0)))
     }
 
-    /// How much of what it was asked a cache has answered since its start; none for other parts.
+    /// Returns a status line with a cache's hit rate since its start. `None` for other parts.
     fn hits(&self, part: usize) -> Option<String> {
         let lookups = self.nodes_of(part).filter_map(|node| self.run.node(node).gauges().lookups);
         let (hits, misses) = lookups.fold((0, 0), |sum, (hits, misses)| (sum.0 + hits, sum.1 + misses));
@@ -351,7 +357,7 @@ fn bottleneck(trouble: Trouble) -> Option<&'static str> {
     }
 }
 
-/// A rate to two digits, which are enough to read and change seldom.
+/// Formats a rate with two significant digits, so that it is easy to read and rarely changes.
 pub fn rounded(rate: f32) -> String {
     let rate = (rate + 0.5) as u64;
     let mut unit = 1;
@@ -361,7 +367,7 @@ pub fn rounded(rate: f32) -> String {
     whole((rate + unit / 2) / unit * unit)
 }
 
-/// How busy a part is, in steps of 5 % so that the words stand still.
+/// Formats a part's utilization in steps of 5 %, so that the text does not flicker.
 pub fn busy(load: f32) -> String {
     match (load * 20.0).round() * 5.0 {
         0.0 if load > 0.0 => text!("part.hardly-busy").to_string(),

@@ -1,4 +1,4 @@
-//! All derived copies of a design together, as the page shows them.
+//! Figures for the page, summed over all derived copies of a design.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
@@ -12,20 +12,21 @@ use serde::{Deserialize, Serialize};
 pub struct CopyFigures {
     pub missing: u64,
     pub waiting: u64,
-    /// Second effects at providers.
+    /// Number of duplicate side effects at third-party providers.
     pub effects_twice: u64,
-    /// The writes that had these.
+    /// Number of writes that had duplicate side effects at providers.
     pub repeated: u64,
     /// Writes that took effect in a copy, and that the source of truth has lost.
     pub orphaned: u64,
     pub conflicts: u64,
-    /// Rows whose value in a copy differs from the source of truth. They are compared only when the run is over.
+    /// Number of rows whose value in a copy differs from the source of truth. Zero until the run is over.
     #[serde(default)]
     pub diverged_rows: u64,
-    /// Whether most effects at a provider take longer than a queue hides their message.
+    /// Whether the median delay until a write takes effect at a third-party provider exceeds a queue's
+    /// visibility timeout.
     #[serde(default)]
     pub outlasts_visibility: bool,
-    /// Of the slowest copy.
+    /// The p99 replication delay of the slowest derived copy, in milliseconds.
     pub age_ms_p99: Option<f64>,
 }
 
@@ -52,12 +53,14 @@ impl CopyFigures {
         })
     }
 
-    /// The gravest that is wrong: in a few words, as a sentence, and what helps.
+    /// Returns the most severe problem of the derived copies, as a short label, a sentence and a remedy.
+    /// `None` if there is no problem.
     pub fn wrong(&self) -> Option<(String, String, &'static str)> {
         self.all_wrong().next()
     }
 
-    /// The same for all that is wrong, the gravest first.
+    /// Returns every problem of the derived copies, most severe first, each as a short label, a sentence and
+    /// a remedy.
     pub(super) fn all_wrong(&self) -> impl Iterator<Item = (String, String, &'static str)> {
         let shown = |count: u64| (count > 0).then(|| whole(count));
         let repeated = shown(self.repeated).map(|count| {

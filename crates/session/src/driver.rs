@@ -1,10 +1,10 @@
-//! Drives a session for a page: slices of work, frames, messages.
+//! Drives a session for the page: handles the page's messages, simulates in time slices, and sends frames.
 //!
-//! Wall time decides how far a slice gets, never what happens in it. A frame is
-//! sent when the last one was drawn, so that a slow page gets fewer frames, not
-//! a longer queue. The clock is handed in: the same driver runs under test.
+//! Wall time decides how far a slice gets, never what happens in it. A frame is sent only after the previous
+//! frame was drawn, so a slow page gets fewer frames instead of a longer queue. The clock is passed in, so
+//! that tests run the same driver.
 
-mod following;
+mod lane_support;
 mod undo;
 
 use super::bill::bill;
@@ -25,80 +25,84 @@ use faultline_texts::{text, translate};
 use faultline_workload::recorded::{KeyParts, Recording};
 use std::rc::Rc;
 
-/// How long a slice works, in ms of wall time.
+/// Wall time budget of one slice of simulation, in milliseconds.
 const SLICE_MS: f64 = 8.0;
-/// How long a run that has caught up with the clock waits for it, in ms: four times in what a screen shows of it.
+/// Sleep between slices once a run has caught up with the wall clock, in milliseconds. This is about a
+/// quarter of a display frame.
 const REST_MS: i32 = 4;
-/// Simulated time between two looks at the clock while running, at most.
+/// Maximum simulated time between two checks of the wall clock.
 const STRIDE_MAX: SimDuration = SimDuration::from_ms(5);
-/// Time between two frames of a run that goes as fast as it can, in ms: drawing takes a core from simulating.
+/// Wall time between two frames while fast-forwarding, in milliseconds. Drawing takes a core away from
+/// simulating.
 const HURRIED_FRAME_MS: f64 = 250.0;
-/// A run that plays heads for where it will be after this much wall time, in ns.
+/// How far ahead playback looks when it decides where to place checkpoints, in nanoseconds of wall time.
 const AHEAD_NS: f64 = 0.5e9;
-/// Simulated seconds per real second.
+/// Minimum and maximum playback speed, in simulated seconds per real second.
 pub const SPEED_MIN: f64 = 0.001;
 pub const SPEED_MAX: f64 = 100.0;
 
 /// A wall clock in milliseconds.
 pub type Clock<'a> = &'a mut dyn FnMut() -> f64;
 
-/// What the page has been told already.
+/// Tracks what has already been sent to the page, so that updates carry only changes.
 #[derive(Default)]
-struct Told {
+struct SentToPage {
     leaps: Option<u64>,
     lines: u64,
     marks: usize,
     buckets: usize,
-    /// By cluster: the version of the shard map by which its nodes are called.
+    /// For each cluster, the version of the shard map whose node labels the page has.
     labelled: Vec<Option<u32>>,
 }
 
-/// Where a run is being taken without regard to speed.
+/// The target of a fast-forward, which runs at full speed instead of the playback speed.
 #[derive(Clone, Copy, PartialEq)]
-enum Errand {
-    /// To a time that was asked for.
+enum FastForward {
+    /// Fast-forward to a given simulated time.
     Seek(SimTime),
-    /// To the end.
+    /// Fast-forward to the end of the run.
     Finish,
 }
 
-/// A session with its speed, and a page that watches it.
+/// Plays a session at a chosen speed, handles the page's messages, and produces the snapshots (frames) that
+/// the page draws.
 pub struct Driver {
     session: Option<Session>,
-    /// The scenario as it was before it was redesigned.
+    /// The scenario as it was opened, before any redesign.
     as_opened: Option<Scenario>,
-    /// What the run replays in place of generated traffic.
+    /// The recorded traffic that the run replays instead of generated traffic, if any.
     recording: Option<Rc<Recording>>,
-    /// The file that it was read from.
+    /// The file from which the recorded traffic was read.
     recorded_in: RecordedIn,
-    /// The time that slices stop at, until [lanes](super::lanes) have come there too.
+    /// The simulated time at which this driver waits for the [parallel workers](super::lanes) to catch up.
     pub(super) horizon: SimTime,
-    /// Wall time before which an errand sends no frame.
+    /// Wall time before which a fast-forward sends no frame, in milliseconds.
     quiet_until_ms: f64,
     playing: bool,
-    /// See [`ToWorker::Rest`].
+    /// Whether the page has declared with [`ToWorker::Rest`] that it will not show this run again.
     pub(super) rests: bool,
     speed: f64,
-    /// Where playing pauses by itself.
+    /// The simulated time at which playback pauses automatically.
     pause_at: Option<SimTime>,
-    errand: Option<Errand>,
+    fast_forward: Option<FastForward>,
     inspected: Option<(u8, u16)>,
-    /// The cluster whose bill is asked for.
+    /// Index of the cluster whose bill the page has requested.
     billed: Option<u8>,
-    /// The page has drawn the last frame.
+    /// Whether the page has drawn the last frame.
     drawn: bool,
-    /// Something changed since the last frame.
+    /// Whether anything has changed since the last frame.
     dirty: bool,
-    /// Wall time of the last slice that played, and simulated time owed since then.
+    /// The wall time at which playback last advanced, and the simulated time that is due but not yet
+    /// simulated.
     last_slice_ms: Option<f64>,
     owed_ns: f64,
     speed_meter: SpeedMeter,
-    told: Told,
-    /// None until a page asks for a history.
+    sent: SentToPage,
+    /// The undo history. `None` until the page asks for it.
     steps: Option<Steps>,
 }
 
-/// A file of recorded traffic, and how it was read.
+/// A file of recorded traffic, with the options used to read it.
 #[derive(Default)]
 struct RecordedIn {
     file_name: String,
@@ -107,7 +111,7 @@ struct RecordedIn {
     key: KeyParts,
 }
 
-/// How fast the last second went.
+/// Measures the playback speed that was actually achieved.
 #[derive(Default)]
 struct SpeedMeter {
     since_ms: f64,
@@ -134,7 +138,7 @@ impl Driver {
             rests: false,
             speed: 1.0,
             pause_at: None,
-            errand: None,
+            fast_forward: None,
             inspected: None,
             billed: None,
             drawn: true,
@@ -142,17 +146,18 @@ impl Driver {
             last_slice_ms: None,
             owed_ns: 0.0,
             speed_meter: SpeedMeter::default(),
-            told: Told::default(),
+            sent: SentToPage::default(),
             steps: None,
         }
     }
 
-    /// The run that is open, unless it [rests](ToWorker::Rest).
+    /// Returns the open session. `None` if there is none, or the page has [retired](ToWorker::Rest) it.
     pub fn session(&self) -> Option<&Session> {
         self.session.as_ref().filter(|_| !self.rests)
     }
 
-    /// What the run replays, the name of its file, and how its times were scaled; none where traffic is generated.
+    /// Returns the recorded traffic that the run replays, its file name and its time scale. `None` if traffic
+    /// is generated.
     pub fn recording(&self) -> Option<(&Recording, &str, f64)> {
         let RecordedIn { file_name, time_scale, .. } = &self.recorded_in;
         self.recording.as_deref().map(|recording| (recording, file_name.as_str(), *time_scale))
@@ -160,20 +165,21 @@ impl Driver {
 
     /// Whether [`slice`](Self::slice) has something to do.
     pub fn wants_slice(&self) -> bool {
-        self.session.is_some() && (self.playing || self.errand.is_some() || self.wants_frame())
+        self.session.is_some() && (self.playing || self.fast_forward.is_some() || self.wants_frame())
     }
 
     fn wants_frame(&self) -> bool {
         self.dirty && self.drawn && !self.rests
     }
 
-    /// How long the next slice can wait, in ms. Without that, a run that keeps up would keep a core busy all the same.
+    /// Returns how long to sleep before the next slice, in milliseconds. Without the sleep, a run that keeps
+    /// up would still occupy a core.
     pub fn rest_ms(&self) -> i32 {
-        let has_caught_up = self.playing && self.errand.is_none() && self.owed_ns < 1.0;
+        let has_caught_up = self.playing && self.fast_forward.is_none() && self.owed_ns < 1.0;
         if has_caught_up { REST_MS } else { 0 }
     }
 
-    /// Carries out what the page asks for.
+    /// Handles a message from the page, and returns the replies.
     pub fn handle(&mut self, message: ToWorker, clock: Clock) -> Vec<FromWorker> {
         let is_step = matches!(
             message,
@@ -260,7 +266,7 @@ impl Driver {
             ToWorker::Pause => self.pause(),
             ToWorker::RunToEnd => {
                 let pause_at = self.pause_at.filter(|pause_at| *pause_at > session.now());
-                self.errand = Some(pause_at.map_or(Errand::Finish, Errand::Seek));
+                self.fast_forward = Some(pause_at.map_or(FastForward::Finish, FastForward::Seek));
                 self.quiet_until_ms = clock() + HURRIED_FRAME_MS;
             }
             message => return self.handle_run(message),
@@ -268,7 +274,7 @@ impl Driver {
         Ok(Vec::new())
     }
 
-    /// Carries out what goes beyond playing the open run.
+    /// Handles the messages other than playback controls, such as seeks, commands, edits and undo.
     fn handle_run(&mut self, message: ToWorker) -> Result<Vec<FromWorker>, String> {
         let session = self.session.as_mut().ok_or_else(|| text!("said.refused.no_run"))?;
         match message {
@@ -281,11 +287,11 @@ impl Driver {
                 if time < session.now() {
                     session.rewind(time);
                 }
-                self.errand = Some(Errand::Seek(time));
+                self.fast_forward = Some(FastForward::Seek(time));
             }
             ToWorker::Act(command) => {
-                // A seek that is under way is finished first: the command is meant for where it leads.
-                if let Some(Errand::Seek(time)) = self.errand.take() {
+                // A seek in progress is finished first, because the command is meant for its target time.
+                if let Some(FastForward::Seek(time)) = self.fast_forward.take() {
                     session.run_until(time);
                 }
                 session.act(command).map_err(|error| error.to_string())?;
@@ -307,12 +313,12 @@ impl Driver {
                 });
             }
             ToWorker::Redraw { scenario } => {
-                let (play, moment) = (self.playing, leads_to(self.errand, session));
+                let (play, moment) = (self.playing, leads_to(self.fast_forward, session));
                 return Ok(match redraw(&scenario, session, self.recording.clone()) {
                     Ok(Redrawn::Alike(scenario)) => self.redrawn(*scenario),
                     Ok(Redrawn::Anew(session)) => {
                         let answers = self.open(*session, play);
-                        self.errand = Some(Errand::Seek(moment));
+                        self.fast_forward = Some(FastForward::Seek(moment));
                         answers
                     }
                     Err(error) => vec![redesign_refused(&error)],
@@ -325,18 +331,18 @@ impl Driver {
             ToWorker::InspectNothing => self.inspected = None,
             ToWorker::Bill { cluster } => self.billed = cluster,
             ToWorker::Share => return Ok(vec![FromWorker::Link(sharing::share(session)?)]),
-            // Carried out by the caller.
+            // Handled by the caller.
             _ => {}
         }
         Ok(Vec::new())
     }
 
-    /// Lets the run go on with a scenario that runs alike.
+    /// Continues the run with a scenario that differs only in how it is drawn.
     fn redrawn(&mut self, scenario: Scenario) -> Vec<FromWorker> {
         let Some(session) = &mut self.session else { return Vec::new() };
         session.redraw(scenario);
-        // A layout has the labels of the beginning, and the story is read with other titles.
-        self.told = Told::default();
+        // The new layout has the initial labels and new titles, so resend everything.
+        self.sent = SentToPage::default();
         let mut answers = vec![FromWorker::Redrawn(Box::new(layout(session)))];
         answers.extend(self.description());
         answers
@@ -344,15 +350,15 @@ impl Driver {
 
     pub(super) fn pause(&mut self) {
         self.playing = false;
-        self.errand = None;
+        self.fast_forward = None;
     }
 
-    /// Whether it goes as fast as it can.
-    pub(super) fn is_hurried(&self) -> bool {
-        self.errand.is_some()
+    /// Whether the run is fast-forwarding.
+    pub(super) fn is_fast_forwarding(&self) -> bool {
+        self.fast_forward.is_some()
     }
 
-    /// Opens a run of another scenario.
+    /// Opens a run of a different scenario, and discards the undo history and the recorded traffic.
     fn open_new(&mut self, session: Session, play: bool) -> Vec<FromWorker> {
         self.as_opened = Some(session.scenario().clone());
         self.steps = None;
@@ -366,20 +372,20 @@ impl Driver {
         self.session = Some(session);
         self.playing = play;
         self.rests = false;
-        self.errand = None;
+        self.fast_forward = None;
         self.inspected = None;
         self.dirty = true;
         self.drawn = true;
         self.last_slice_ms = None;
         self.owed_ns = 0.0;
         self.speed_meter = SpeedMeter::default();
-        self.told = Told::default();
+        self.sent = SentToPage::default();
         let mut answers = vec![FromWorker::Opened(Box::new(layout))];
         answers.extend(self.description());
         answers
     }
 
-    /// The scenario of the run.
+    /// Builds the message that sends the run's scenario to the page.
     fn description(&self) -> Option<FromWorker> {
         let session = self.session.as_ref()?;
         let as_opened = describe(self.as_opened.as_ref()?);
@@ -416,18 +422,18 @@ impl Driver {
         Ok(answers)
     }
 
-    /// Works for about [`SLICE_MS`] and sends a frame if the last one was drawn.
+    /// Simulates for about [`SLICE_MS`] of wall time, and returns a frame if the previous frame was drawn.
     pub fn slice(&mut self, clock: Clock) -> Vec<FromWorker> {
         let began = clock();
         if let Some(session) = &mut self.session {
-            if let Some(errand) = self.errand {
-                if run_errand(session, errand, self.horizon, began + SLICE_MS, clock) {
-                    self.errand = None;
+            if let Some(fast_forward) = self.fast_forward {
+                if run_fast_forward(session, fast_forward, self.horizon, began + SLICE_MS, clock) {
+                    self.fast_forward = None;
                     self.playing &= !session.is_over();
-                    // The result does not wait for the page to ask.
-                    self.drawn |= errand == Errand::Finish;
+                    // The final frame is sent without waiting for the page.
+                    self.drawn |= fast_forward == FastForward::Finish;
                 }
-                if self.errand.is_none() || began >= self.quiet_until_ms {
+                if self.fast_forward.is_none() || began >= self.quiet_until_ms {
                     self.dirty = true;
                     self.quiet_until_ms = began + HURRIED_FRAME_MS;
                 }
@@ -439,7 +445,7 @@ impl Driver {
         self.frame_if_wanted().into_iter().collect()
     }
 
-    /// Goes on by the simulated time that has come due since the last slice.
+    /// Advances the run by the simulated time that has become due since playback last advanced.
     fn play(&mut self, began: f64, clock: Clock) {
         let Some(session) = &mut self.session else {
             return;
@@ -460,7 +466,7 @@ impl Driver {
             }
         }
         let went = session.now().since(before).0 as f64;
-        // What could not be done in time is not owed for ever: the run is slower than asked.
+        // Cap the deficit: a run that cannot keep up just plays slower than requested.
         self.owed_ns = (self.owed_ns - went).clamp(0.0, 40e6 * self.speed);
         self.dirty |= went > 0.0;
         self.speed_meter.measure(began, session.now(), self.speed);
@@ -482,14 +488,14 @@ impl Driver {
 
     fn frame(&mut self) -> Option<Frame> {
         let session = self.session.as_ref()?;
-        let reset = self.told.leaps != Some(session.leaps());
+        let reset = self.sent.leaps != Some(session.leaps());
         if reset {
-            self.told = Told { leaps: Some(session.leaps()), ..Told::default() };
+            self.sent = SentToPage { leaps: Some(session.leaps()), ..SentToPage::default() };
         }
-        let series_from = self.told.buckets;
+        let series_from = self.sent.buckets;
         let runs = session.clusters();
-        self.told.labelled.resize(runs.len(), None);
-        let labelled = self.told.labelled.iter_mut();
+        self.sent.labelled.resize(runs.len(), None);
+        let labelled = self.sent.labelled.iter_mut();
         let clusters: Vec<_> = runs
             .iter()
             .zip(labelled)
@@ -499,23 +505,23 @@ impl Driver {
                 frame
             })
             .collect();
-        self.told.buckets += clusters.iter().map(|cluster| cluster.series.len()).min().unwrap_or(0);
+        self.sent.buckets += clusters.iter().map(|cluster| cluster.series.len()).min().unwrap_or(0);
         let story = session.state().story();
-        let narration: Vec<Line> = story.since(self.told.lines).cloned().collect();
-        self.told.lines = story.changes();
+        let narration: Vec<Line> = story.since(self.sent.lines).cloned().collect();
+        self.sent.lines = story.changes();
         let marks = session.state().marks();
-        let new_marks = marks.iter().skip(self.told.marks);
+        let new_marks = marks.iter().skip(self.sent.marks);
         let new_marks = new_marks.map(|mark| MarkFrame {
             at_ns: mark.at_ns,
             cluster: mark.cluster,
             is_promised: mark.is_promised,
         });
-        self.told.marks = marks.len();
+        self.sent.marks = marks.len();
         Some(Frame {
             time_ns: session.now().0,
             frontier_ns: session.frontier().0,
-            playing: self.playing || self.errand.is_some(),
-            leads_to_ns: self.errand.map(|errand| leads_to(Some(errand), session).0),
+            playing: self.playing || self.fast_forward.is_some(),
+            leads_to_ns: self.fast_forward.map(|fast_forward| leads_to(Some(fast_forward), session).0),
             finished: session.is_over(),
             speed: self.speed,
             reached_speed: self.speed_meter.reached,
@@ -546,18 +552,25 @@ impl SpeedMeter {
     }
 }
 
-/// Where a run will stand when its errand is done; where it stands, if it has none.
-fn leads_to(errand: Option<Errand>, session: &Session) -> SimTime {
-    match errand {
-        Some(Errand::Seek(time)) => time,
-        Some(Errand::Finish) => session.end(),
+/// Returns the target time of a fast-forward, or the current time if there is none.
+fn leads_to(fast_forward: Option<FastForward>, session: &Session) -> SimTime {
+    match fast_forward {
+        Some(FastForward::Seek(time)) => time,
+        Some(FastForward::Finish) => session.end(),
         None => session.now(),
     }
 }
 
-/// Goes on until the errand is done (true) or the time is up.
-fn run_errand(session: &mut Session, errand: Errand, horizon: SimTime, deadline: f64, clock: Clock) -> bool {
-    let target = leads_to(Some(errand), session);
+/// Fast-forwards until the target time, the wall-clock deadline, or the time at which parallel workers must
+/// catch up. Returns whether the target was reached.
+fn run_fast_forward(
+    session: &mut Session,
+    fast_forward: FastForward,
+    horizon: SimTime,
+    deadline: f64,
+    clock: Clock,
+) -> bool {
+    let target = leads_to(Some(fast_forward), session);
     session.head_for(target);
     while session.now() < target {
         let stride = target.min(session.now() + STRIDE_MAX);
@@ -570,7 +583,7 @@ fn run_errand(session: &mut Session, errand: Errand, horizon: SimTime, deadline:
 }
 
 fn redesigned(scenario: &str, seed: u64, recording: Option<Rc<Recording>>) -> Result<Session, ScenarioError> {
-    // As a tree: nobody wrote this text, so that no message should name its lines.
+    // Parse from a tree: the text is generated, so errors should not cite its lines.
     let tree = document::parse_tree(scenario).unwrap_or_default();
     let scenario = scenario::parse::from_tree(&tree, None)?;
     Session::open(scenario, Some(seed), Vec::new(), recording)

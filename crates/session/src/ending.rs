@@ -1,35 +1,39 @@
-//! What came of a run: a sentence and a few figures for each design, and one thing to try next.
+//! Summarizes a finished run: a sentence and a few figures for each design, and one suggestion for what to
+//! try next.
 
 use super::frame::{Checked, Figures};
 use faultline_measure::written::{decimals, whole};
 use faultline_texts::text;
 
-/// Of so many requests a design may leave one without an answer, and has answered them all the same.
+/// Minimum share of answered requests for which a design still counts as available.
 const ANSWERED_MIN: f64 = 0.999;
 
-/// What is said when a run is over.
+/// The summary that is shown when a run is over.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Ending {
-    pub designs: Vec<Came>,
-    /// One thing to try next.
+    pub designs: Vec<DesignResult>,
+    /// A suggestion for what to try next.
     pub next: String,
 }
 
-/// What came of one design.
+/// The result of one design in the summary of a run.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Came {
+pub struct DesignResult {
     pub name: String,
     pub is_good: bool,
     pub sentence: String,
-    /// One for each of [`columns`].
+    /// The design's cells in the summary table, one for each of the [`columns`].
     pub cells: [String; 4],
 }
 
-/// What helps against each kind of wrong data in a run. A kind that did not occur has no advice.
+#[doc(hidden)]
+pub use self::DesignResult as Came;
+
+/// Advice for each kind of wrong data in a run. A field is `None` if that kind did not occur.
 #[derive(Clone, Debug, Default, PartialEq, serde::Serialize)]
 pub struct Remedies {
     pub lost: Option<String>,
-    /// Against what a checker of transactions, derived copies or views has found.
+    /// Advice against inconsistencies in transactions, derived copies or counts of video views.
     pub inconsistent: Option<String>,
     pub stale: Option<String>,
 }
@@ -46,7 +50,7 @@ impl Remedies {
     }
 }
 
-/// What went wrong, the gravest last.
+/// The kinds of problem that a design can have had, in ascending order of severity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Wrong {
     Nothing,
@@ -54,19 +58,19 @@ enum Wrong {
     Old,
     Behind,
     Failed,
-    /// A checker of transactions, of derived copies or of views has found something.
+    /// A checker found an inconsistency in transactions, derived copies or counts of video views.
     Inconsistent,
     Lost,
 }
 
-/// What stands above the cells.
+/// Returns the column headings of the summary table.
 pub fn columns() -> [&'static str; 4] {
     [text!("ending.answered"), text!("ending.lost"), text!("ending.old"), text!("ending.cost")]
 }
 
-/// Of designs with their names, kinds and figures at the end.
+/// Summarizes a finished run from the name, the kind and the final metrics of each design.
 pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>) -> Ending {
-    let (mut worst, mut worst_kind, mut came) = (Wrong::Nothing, "", Vec::new());
+    let (mut worst, mut worst_kind, mut results) = (Wrong::Nothing, "", Vec::new());
     let (mut cause, mut remedies) = ("", Remedies::default());
     let (mut all, mut advice, mut had_faults) = (Vec::new(), None, false);
     for (name, kind, figures) in designs {
@@ -85,7 +89,7 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
             _ => whole(count),
         };
         let is_undecided = figures.views.as_ref().is_some_and(|views| views.is_undecided);
-        came.push(Came {
+        results.push(DesignResult {
             name: name.to_string(),
             is_good: wrong <= Wrong::Old,
             sentence: sentence(figures, wrong),
@@ -108,14 +112,14 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         Wrong::Inconsistent => remedies.inconsistent.as_deref().unwrap_or_default(),
         Wrong::Lost => remedies.lost.as_deref().unwrap_or_default(),
     };
-    // With the same traffic and the same faults.
+    // All designs had the same traffic and the same faults.
     let better = all.iter().find(|(_, kind, wrong)| *kind == worst_kind && *wrong < worst);
     let next = match better {
         Some((name, ..)) if worst == Wrong::Lost => text!("ending.next.compare", name),
         Some((name, ..)) if worst == Wrong::Failed => text!("ending.next.compare-answers", name),
         _ => next.to_string(),
     };
-    Ending { designs: came, next }
+    Ending { designs: results, next }
 }
 
 fn is_conflict(cause: &str) -> bool {
@@ -130,7 +134,7 @@ pub(super) fn ended(figures: &Figures) -> u64 {
     answered(figures) + figures.unanswered()
 }
 
-/// Writes or views that were confirmed and are gone.
+/// Returns the number of acknowledged writes and video views that were lost.
 pub(super) fn lost(figures: &Figures) -> u64 {
     figures.views.as_ref().map_or(figures.lost_acknowledged_writes, |views| views.lost + views.lost_rows)
 }
@@ -146,7 +150,8 @@ pub fn inconsistency(figures: &Figures) -> Option<(String, String, &'static str)
     figures.transactions.and_then(|transactions| transactions.wrong()).or_else(|| figures.copies?.wrong())
 }
 
-/// A sentence for what is wrong with its transactions, and one for each thing that is wrong with its copies.
+/// Returns one sentence for the worst problem of a design's transactions, and one for each problem of its
+/// derived copies.
 fn inconsistencies(figures: &Figures) -> impl Iterator<Item = String> + '_ {
     let of_transactions = figures.transactions.and_then(|transactions| transactions.wrong());
     let of_copies = figures.copies.iter().flat_map(|copies| copies.all_wrong());
@@ -222,7 +227,7 @@ fn good(failed: u64) -> String {
     }
 }
 
-/// In per cent: all of them, or none, only where it is so.
+/// Formats `part` of `whole` as a percentage. Never rounds to exactly 0 % or 100 %.
 fn share(part: u64, whole: u64) -> String {
     let share = part as f64 / whole.max(1) as f64 * 100.0;
     let shown = match (part, whole - part) {

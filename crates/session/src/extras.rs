@@ -1,4 +1,4 @@
-//! The paths that release 2 had for these items.
+//! Re-exports that keep the public paths of release 2 working.
 
 pub use super::redraw::Redrawn;
 pub use super::replay::note_on_idle_faults;

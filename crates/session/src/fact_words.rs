@@ -1,4 +1,4 @@
-//! The facts of a node in words, for the inspector.
+//! Formats the facts about a node for the inspector.
 
 use super::activity_words::{broken_shards, membership};
 use super::sql_words::raft_words;
@@ -7,7 +7,7 @@ use faultline_describe::fact::{Count, Fact, PeerBelief, Rumour};
 use faultline_engine::NodeId;
 use faultline_texts::{filled, text};
 
-/// The term and the description of a fact. `None` if there is nothing to say.
+/// Returns the label and the value of a fact about a node. `None` if the fact should not be shown.
 pub(super) fn words(run: &ClusterRun, node: NodeId, fact: Fact) -> Option<(String, String)> {
     let name = |node: NodeId| run.world().body(node).name();
     let names = |nodes: Vec<NodeId>| list(nodes.into_iter().map(|node| name(node).to_string()));
@@ -240,7 +240,7 @@ fn term(count: Count) -> &'static str {
     }
 }
 
-/// `alive, φ 0.4, heartbeat 17 from ring-2 by 3 hops`.
+/// Formats a ring node's belief about a peer, such as `alive, φ 0.4, heartbeat 17 from ring-2 by 3 hops`.
 fn belief_words(run: &ClusterRun, belief: PeerBelief) -> String {
     let standing = match belief {
         PeerBelief { is_alive: false, .. } => text!("inspector.belief.dead"),

@@ -1,11 +1,11 @@
-//! What the interface needs to draw one moment, and what it needs to know once.
+//! The data that the page draws: a frame for each moment, and a layout that is sent once.
 //!
-//! Frames are plain values: the page never sees a node. All times are simulated
-//! nanoseconds on the run's clock.
+//! Frames are plain values: the page never sees a node. All times are simulated nanoseconds on the run's
+//! clock.
 //!
-//! **To add a field to frames.** Designs run on workers of their own (`crates/session/src/lanes`). A field of `ClusterFrame`
-//! needs nothing more; any other that depends on the simulation is put together in `crates/session/src/lanes/merge.rs`.
-//! Test: `crates/report/tests/suite/lanes.rs` compares whole frames.
+//! **To add a field to frames.** Each design runs on its own worker (`crates/session/src/lanes`). A field of
+//! `ClusterFrame` needs no further work. Any other field that depends on the simulation must be merged in
+//! `crates/session/src/lanes/merge.rs`. Test: `crates/report/tests/suite/lanes.rs` compares whole frames.
 
 mod costs;
 mod figures;
@@ -19,190 +19,201 @@ pub use fixed::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayo
 use faultline_engine::Touched;
 use serde::{Deserialize, Serialize};
 
-/// Messages under way that one frame shows at most, per cluster.
+/// Maximum number of in-flight messages that a frame shows for each cluster.
 pub const MESSAGES_SHOWN_MAX: usize = 160;
-/// Narrator lines that are kept.
+/// Maximum number of lines of a run's narration that are kept.
 pub const NARRATION_MAX: usize = 400;
 
-/// One moment of a run.
+/// A snapshot of a run at one moment, with everything that the page needs to draw it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Frame {
     pub time_ns: u64,
-    /// How far this future has been run; scrubbing goes from 0 to here.
+    /// The latest time to which the current branch of the run has been simulated. The timeline can be
+    /// scrubbed from 0 to this time.
     pub frontier_ns: u64,
     pub playing: bool,
-    /// Where it is going as fast as it can, if it is.
+    /// The target time of the current fast-forward. `None` if the run is not fast-forwarding.
     pub leads_to_ns: Option<u64>,
     pub finished: bool,
-    /// Simulated seconds per real second that were asked for.
+    /// The requested playback speed, in simulated seconds per real second.
     pub speed: f64,
-    /// Simulated seconds per real second that the last second reached.
+    /// The recently achieved playback speed, in simulated seconds per real second.
     pub reached_speed: f64,
     pub trace_hash: u64,
     pub events: u64,
     pub clusters: Vec<ClusterFrame>,
     pub faults: Vec<FaultFrame>,
     pub branches: Vec<BranchFrame>,
-    /// Lines that are new or otherwise since the last frame; all that are kept if `reset`.
+    /// The narration lines that are new or changed since the last update of the page. If `reset` is set, all
+    /// retained lines.
     pub narration: Vec<Line>,
-    /// Promises that were found broken since the last frame; all of them if `reset`.
+    /// The violations found since the last frame. If `reset` is set, all violations.
     pub marks: Vec<MarkFrame>,
-    /// The series, from bucket `series_from` on; the page keeps what came before.
+    /// Index of the first time series bucket in this update. The page keeps the earlier buckets.
     pub series_from: u32,
-    /// Everything that the page keeps (narration, series) starts anew: the run was seeked or loaded.
+    /// Whether the page must discard its accumulated narration and time series, because the run was rewound
+    /// or loaded.
     pub reset: bool,
     pub inspector: Option<Inspector>,
     pub bill: Option<Box<Bill>>,
 }
 
-/// One cluster at one moment.
+/// A snapshot of one cluster for the page.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ClusterFrame {
     pub figures: Figures,
     pub nodes: Vec<NodeFrame>,
     pub parts: Vec<PartFrame>,
     pub wires: Vec<WireFrame>,
-    /// Up to [`MESSAGES_SHOWN_MAX`] of those under way; the same ones from frame to frame.
+    /// A sample of up to [`MESSAGES_SHOWN_MAX`] in-flight messages. A sampled message stays in the sample
+    /// from frame to frame.
     pub messages: Vec<MessageFrame>,
-    /// How many are under way in all.
+    /// The total number of messages in flight.
     pub messages_under_way: u32,
-    /// Messages that a cut or a loss stopped in the last moments.
+    /// Messages that a network cut or packet loss has recently stopped.
     pub stops: Vec<StopFrame>,
     pub series: Vec<SeriesPoint>,
     pub trace_hash: u64,
-    /// The [label](NodeLayout::label) of every node from now on; nothing if the page knows it.
+    /// The new [label](NodeLayout::label) of every node. Empty if the labels have not changed.
     pub labels: Vec<String>,
-    /// The partitions of the log of a counting service; nothing without one.
+    /// The partitions of a counting service's log. Empty without a counting service.
     pub partitions: Vec<PartitionFrame>,
-    /// The arcs of every node of a ring from now on ([`NodeLayout::arcs`]); nothing if the page knows them.
+    /// The new token ranges of every ring node ([`NodeLayout::arcs`]). Empty if they have not changed.
     pub arcs: Vec<Vec<(f32, f32)>>,
-    /// The same for [`NodeLayout::moving_arcs`].
+    /// The token ranges that each ring node is taking over or giving away ([`NodeLayout::moving_arcs`]).
+    /// Empty if they have not changed.
     #[serde(default)]
     pub moving_arcs: Vec<Vec<(f32, f32)>>,
 }
 
-/// How a part or a node is doing. The picture has a look for each.
+/// The health of a part or a node. The diagram draws each state differently.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Condition {
     #[default]
     Calm,
-    /// Users whose requests fail.
+    /// The part consists of users whose requests fail.
     Failing,
-    /// It has more work than it can do.
+    /// The part or node is saturated.
     Full,
-    /// Its requests wait for another part.
+    /// The part or node waits for another part.
     Waiting,
-    /// It turns requests away.
+    /// The part or node refuses requests.
     Refusing,
-    /// It is dead or killed; of a part, some of its nodes are.
+    /// The node has crashed or was killed. A part is down if some of its nodes are.
     Down,
     CutOff,
-    /// It is paused, or a fault slows it.
+    /// The part or node is paused, or slowed by a fault.
     Stalled,
-    /// It starts, warms up or catches up.
+    /// The part or node is starting, warming up or catching up.
     Recovering,
 }
 
-/// One part at one moment.
+/// A snapshot of one part of a design for the page.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PartFrame {
-    /// See [`PartLayout::key`]. A draft has other parts than its run.
+    /// The part's [key](PartLayout::key). Parts are matched by key, because the drawing being edited can have
+    /// other parts than the running design.
     pub key: String,
     pub condition: Condition,
-    /// Whether users feel its trouble, or it does no work at all.
+    /// Whether the part's trouble is severe: users notice it, or the part does no work at all.
     pub is_grave: bool,
-    /// Whether the requests that fail now are put down to it.
+    /// Whether the part is the root cause of the current failures.
     pub is_cause: bool,
-    /// Its state in one short line.
+    /// The part's status, in one short line.
     pub words: String,
-    /// Utilisation of its busiest node, 0 to 1.
+    /// CPU utilization of the part's busiest node, from 0 to 1.
     pub load: f32,
-    /// How full the resource is that its words name, 0 to 1. None if they name none.
+    /// Utilization of the resource that the status line names, from 0 to 1. `None` if the line names no
+    /// resource.
     #[serde(default)]
     pub bar: Option<f32>,
-    /// Requests or events that have piled up for it; zero while they are merely on their way.
+    /// Number of requests or events queued for the part. Zero while the number is no more than is normally in
+    /// transit.
     pub waiting: u32,
 }
 
-/// One wire at one moment.
+/// A snapshot of one wire of a design for the page.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct WireFrame {
     /// The keys of the caller and of the part that it calls.
     pub from: String,
     pub to: String,
-    /// Requests or events, averaged over a second.
+    /// Requests or events per second on the wire, averaged over the last second.
     pub per_second: f32,
-    /// Whether it leads to the cause of the failures.
+    /// Whether the wire leads to the root cause of the failures, or to a part that the root cause overloads.
     pub is_troubled: bool,
 }
 
-/// A partition of the log.
+/// A snapshot of one partition of a counting service's log.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PartitionFrame {
-    /// The broker that leads it, and the worker that has it.
+    /// The node ids of the partition's leading broker and of the worker that owns it.
     pub leader: Option<u16>,
     pub worker: Option<u16>,
-    /// Views written for good, those of them that are not counted yet, and those that are in no checkpoint yet.
+    /// The log partition's high watermark, its number of uncounted video views, and its number of views that
+    /// no checkpoint covers yet.
     pub end: u64,
     pub lag: u64,
     pub at_risk: u64,
 }
 
-/// What a clock-like arc round a node stands for.
+/// The meaning of the progress arc that is drawn around a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ArcKind {
-    /// Missed health checks, of the threshold.
+    /// The node's missed health checks, as a share of the failure threshold.
     HealthCheck,
-    /// Suspicion by its neighbours, of what convicts it.
+    /// The neighbours' suspicion of the node, as a share of the level at which they declare it dead.
     Suspicion,
-    /// Time since a worker's last checkpoint, of the time between two.
+    /// The time since a worker's last checkpoint, as a share of the checkpoint interval.
     Checkpoint,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct NodeFrame {
     pub condition: Condition,
-    /// Whether the requests that fail now are put down to it.
+    /// Whether the node is the root cause of the current failures.
     pub is_cause: bool,
     pub up: bool,
-    /// Not crashed: its power was taken away, to fence it.
+    /// Whether the node was powered off to fence it, as opposed to having crashed.
     pub switched_off: bool,
-    /// An autoscaler keeps it out of service.
+    /// Whether an autoscaler keeps the node out of service.
     #[serde(default)]
     pub stands_by: bool,
-    /// It runs and serves nobody: it goes through its logs, or takes a copy.
+    /// Whether the node is running but not serving, because it replays its logs or restores a snapshot.
     pub recovers: bool,
     pub paused: bool,
-    /// Machine or disk slowed by a fault.
+    /// Whether a fault slows the node's machine or disk.
     pub slow: bool,
-    /// Clock offset by skew, in ns.
+    /// The error of the node's wall clock, in nanoseconds.
     pub clock_offset_ns: i64,
-    /// Jobs that wait for a core; of a worker: rows that wait to be written, in memory and on disk.
+    /// Number of jobs that wait for a core. For a worker, the number of rows that wait to be written, in
+    /// memory and on disk.
     pub queue: u32,
     pub queue_limit: u32,
-    /// Utilisation of its cores over the last moments, 0 to 1.
+    /// The node's CPU utilization over the last time bucket, from 0 to 1.
     pub load: f32,
-    /// What it is now, in a few words: `primary, epoch 4`, `replica, 12 ms behind`.
+    /// The node's status in a few words, such as `primary, epoch 4` or `replica, 12 ms behind`.
     pub state: String,
-    /// Why it is [full](Condition::Full), in a few words, if its cores are not the reason.
+    /// A label for the resource that [saturates](Condition::Full) the node. `None` if the node is not
+    /// saturated, or the resource is the CPU.
     #[serde(default)]
     pub bottleneck: Option<String>,
-    /// A primary that takes writes, or the leader of the configuration service.
+    /// Whether the node is a primary that accepts writes, or the leader of the configuration service.
     pub primary: bool,
-    /// Another node of its shard takes writes too.
+    /// Whether the node is in a split brain: another node of its shard also accepts writes.
     pub conflict: bool,
     pub arc: Option<(f32, ArcKind)>,
-    /// Ring nodes: whom it believes dead, the first 64.
+    /// For a ring node, the first 64 peers that it believes dead.
     pub believes_dead: Vec<u16>,
-    /// Services: the fencing token of a lock that it has taken, and whether the lease is over.
+    /// For a service that holds a lock, the fencing token and whether the lease has expired.
     #[serde(default)]
     pub lease: Option<(u64, bool)>,
-    /// Clients: the requests that have ended in about the last second, and those of them that failed.
+    /// For a client, the numbers of requests that ended and that failed in about the last second.
     pub requests_ended: u32,
     pub requests_failed: u32,
 }
 
-/// What a message is, for the picture.
+/// The category of a message, which decides how the picture draws it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MessageUse {
     Request,
@@ -228,34 +239,34 @@ pub struct StopFrame {
     pub at_ns: u64,
 }
 
-/// One bucket of the series.
+/// One point of a cluster's time series, covering one time bucket.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct SeriesPoint {
-    /// Invoked, per second.
+    /// Operations started per second.
     pub throughput: f32,
-    /// Succeeded, per second.
+    /// Successful operations per second.
     pub goodput: f32,
-    /// Failed or unknown, per second.
+    /// Operations per second that failed or have an unknown outcome.
     pub errors: f32,
-    /// Of those: rejected on purpose, per second.
+    /// Deliberately rejected operations per second. They are included in `errors`.
     pub rejected: f32,
-    /// NaN where there was none.
+    /// Latency percentiles in milliseconds. NaN if the bucket had no such operation.
     pub read_ms_p50: f32,
     pub read_ms_p99: f32,
     pub write_ms_p50: f32,
     pub write_ms_p99: f32,
-    /// Per second.
+    /// Stale reads per second.
     pub stale_reads: f32,
     /// Acknowledged writes found lost in this bucket.
     pub lost_writes: f32,
-    /// Largest; NaN where there are no replicas of that kind.
+    /// The largest replication lag in milliseconds. NaN if there are no replicas whose lag is measured.
     pub lag_ms: f32,
-    /// Views in the log that are not counted yet, and views taken that are not in the database, at the end of the
-    /// bucket; NaN without a counting service.
+    /// At the end of the time bucket: the number of uncounted video views in the log, and of acknowledged
+    /// views that are not in the database. NaN without a counting service.
     pub log_lag: f32,
     pub views_missing: f32,
-    /// Views that are known to be lost, overdue and waiting, or counted twice at the end of the bucket; zero without a
-    /// counting service.
+    /// Numbers of video views that are known to be lost, overdue and waiting, or counted twice at the end of
+    /// the time bucket. Zero without a counting service.
     pub views_lost: f32,
     pub views_waiting: f32,
     pub views_counted_twice: f32,
@@ -265,22 +276,22 @@ pub struct SeriesPoint {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FaultFrame {
     pub number: u32,
-    /// Its name in scenario files: `partition`, `crash` …
+    /// The fault's name in scenario files, such as `partition` or `crash`.
     pub name: String,
     pub label: String,
     pub begin_ns: u64,
-    /// When it was lifted or will be by schedule.
+    /// When the fault was lifted, or is scheduled to be. `None` if it has no end yet.
     pub end_ns: Option<u64>,
     pub active: bool,
-    /// Per cluster, what it touched so far.
+    /// The fault's impact so far on each cluster.
     pub touched: Vec<FaultTouch>,
-    /// The nodes it acts on, per cluster.
+    /// The nodes that the fault affects, for each cluster.
     pub nodes: Vec<Vec<u16>>,
-    /// For cuts: the group of each node, per cluster (255: none).
+    /// For a network cut, each node's side of the cut, for each cluster. 255 means neither side.
     pub groups: Vec<Vec<u8>>,
-    /// A cut that is open the other way.
+    /// Whether the fault is a network cut in one direction only.
     pub one_way: bool,
-    /// Whether it names a zone or a region.
+    /// Whether the fault selects a zone or a region.
     #[serde(default)]
     pub is_about_zones: bool,
 }
@@ -288,18 +299,19 @@ pub struct FaultFrame {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct FaultTouch {
     pub messages: Touched,
-    /// What happened to operations while it lasted: those that failed or whose outcome is unknown, acknowledged writes that
-    /// are lost, and reads that got something old.
+    /// Number of operations that failed or had an unknown outcome during the fault. `lost_writes` and
+    /// `stale_reads` cover the same period.
     pub operations: u64,
-    /// Of those operations, the ones that were rejected on purpose.
+    /// Number of the failed operations that were deliberately rejected.
     pub rejected: u64,
     pub lost_writes: u64,
     pub stale_reads: u64,
-    /// How many times as long as before the slowest hundredth took in its worst second; 0 if that is not worth a word.
+    /// The factor by which p99 latency rose in the fault's worst second. 0 if the rise is too small to
+    /// report.
     pub slower: f32,
 }
 
-/// One future.
+/// Describes one branch of a run's timeline for the page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct BranchFrame {
     pub id: u32,
@@ -307,74 +319,76 @@ pub struct BranchFrame {
     pub forked_at_ns: u64,
     pub frontier_ns: u64,
     pub current: bool,
-    /// Its first own command in words, or `as it was`.
+    /// The timeline branch's label: a description of the first command after the fork, or `as it was` if
+    /// there is none.
     pub label: String,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Severity {
     Plain,
-    /// Something is well again.
+    /// The narration line reports a recovery.
     Good,
-    /// Worth watching.
+    /// The narration line reports trouble that violates no guarantee.
     Warning,
-    /// Something promised was broken.
+    /// The narration line reports a violated guarantee.
     Violation,
 }
 
-/// One sentence of the narrator. A later one with the same number takes its place.
+/// One line of a run's narration. A later line with the same number replaces it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Line {
     pub number: u32,
     pub at_ns: u64,
-    /// The cluster it is about; none if it is about all.
+    /// Index of the cluster that the line is about. `None` if it is about all clusters.
     pub cluster: Option<u8>,
     pub severity: Severity,
-    /// Plain text; `**` marks what stands out.
+    /// The line's text. `**` marks emphasis.
     pub text: String,
-    /// What shows why it came about, if anything does.
+    /// The evidence that shows why the reported event happened, if there is any.
     pub evidence: Option<Evidence>,
-    /// The number of lost writes that it names. Zero once a later line counts them too.
+    /// The number of lost writes that this narration line reports. Zero once a later line includes them in
+    /// its count.
     #[serde(default)]
     pub lost_writes: Option<u64>,
 }
 
-/// By what can be seen why something happened.
+/// A reference to the evidence that explains a line of a run's narration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Evidence {
-    /// A broken promise, by when it was found.
+    /// The evidence is the consistency violation that was found at this time.
     Mark { at_ns: u64 },
-    /// What these nodes heard and said, and did not hear; operations aside.
+    /// The evidence is the control messages that these nodes sent, received or missed.
     Messages { nodes: Vec<u16> },
-    /// Copies of what was written that these nodes sent, and what was answered.
+    /// The evidence is the replication messages that these nodes sent, and the replies.
     Copies { nodes: Vec<u16> },
-    /// Requests that failed.
+    /// The evidence is the requests that failed.
     Failures,
-    /// What became of the views of a counting service.
+    /// The evidence is a counting service's tally of video views by outcome, such as lost or counted twice.
     Views,
 }
 
-/// That something was found which should not be: when, and in which cluster. The evidence can be [asked
-/// for](super::question::Sight::Mark).
+/// Marks the time and the cluster at which a checker found a violation. The page can [request the
+/// evidence](super::question::Sight::Mark).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MarkFrame {
     pub at_ns: u64,
     pub cluster: u8,
-    /// Whether the design had promised that it does not happen. Of old data from a cache, nobody had.
+    /// Whether the violation breaks a guarantee of the design. A stale read from a cache does not.
     pub is_promised: bool,
 }
 
-/// What a node is and believes.
+/// The state and the beliefs of one node, as the inspector shows them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Inspector {
     pub cluster: u8,
     pub node: u16,
-    /// Term and description, in reading order.
+    /// The label and the value of each fact, in display order.
     pub facts: Vec<(String, String)>,
 }
 
 impl NodeFrame {
-    /// How far its clock is off, in words, if that is worth a word.
+    /// Formats the node's clock skew. `None` if the skew is below 50 ms.
     pub fn skew(&self) -> Option<String> {
         let ms = self.clock_offset_ns as f64 / 1e6;
         (ms.abs() >= 50.0)

@@ -1,4 +1,4 @@
-//! Builds what the page draws of one moment.
+//! Builds the frames that the page draws.
 
 use super::activity_words;
 use super::answers::{last_second, lately, share, slower};
@@ -36,13 +36,13 @@ use faultline_sql::message::{CLASS_CONTROL, CLASS_REPLICATION, CLASS_REPLY};
 use faultline_sql::query_proxy::QueryProxy;
 use faultline_texts::text;
 
-/// Stopped messages are shown for this long.
+/// How long a message that the network stopped stays visible.
 const STOPS_SHOWN_FOR: SimDuration = SimDuration::from_ms(400);
-/// Nodes that a ring node believes dead and that a frame names, at most.
+/// Maximum number of peers that a frame lists as believed dead by one ring node.
 const DOUBTED_SHOWN_MAX: usize = 64;
 
-/// One cluster now, with its series from a bucket on, and with labels or arcs unless they are those of a version of
-/// its map.
+/// Builds a cluster's snapshot for the page, with its time series from bucket `series_from` on. Node labels
+/// and token ranges are included only if the map version differs from `labelled`.
 pub fn cluster_frame(
     session: &Session,
     run: &ClusterRun,
@@ -75,7 +75,7 @@ pub fn cluster_frame(
     }
 }
 
-/// The series from a bucket on.
+/// Returns a cluster's time series, starting at bucket `from`.
 pub fn series(run: &ClusterRun, bucket: SimDuration, from: usize) -> Vec<SeriesPoint> {
     let views = |number: usize| run.audited_views(SimTime(run.bucket().0 * (number as u64 + 1)));
     let points = run.buckets().iter().skip(from).zip(from..);
@@ -106,8 +106,8 @@ fn series_point(bucket: &Bucket, views: ViewOutcome, length: SimDuration) -> Ser
     }
 }
 
-/// The figures above a cluster: rates and latencies of the last second while it
-/// runs; of the whole run, as its report has them, when it is over.
+/// Returns the metrics that are shown above a cluster. During the run, rates and latencies cover the last
+/// second. Afterwards they cover the whole run, as in the report.
 pub fn figures(session: &Session, run: &ClusterRun) -> Figures {
     let now = session.now();
     let summary = run.summary(now);
@@ -177,7 +177,7 @@ pub fn figures(session: &Session, run: &ClusterRun) -> Figures {
     };
     figures.answers.usd_per_month = figures.usd_per_month;
     figures.answers.lost = lost(&figures);
-    // The story tells of the first old read at once, and then counts by buckets.
+    // The story reports the first stale read at once, and then counts by buckets.
     let told: u64 = run.buckets().iter().map(|bucket| bucket.counts.stale_reads).sum();
     if !over && told > 0 {
         (figures.answers.stale_reads, figures.stale_reads) = (told, told);
@@ -196,7 +196,8 @@ fn sent_per_second(run: &ClusterRun) -> f32 {
     of_users.map(|wire| run.flow(wire.from, wire.to).requests).sum()
 }
 
-/// The answers before the first of the faults that act; without any, before the last one; at the end, before all.
+/// Returns the headline metrics from before the earliest active fault, or else before the most recent fault.
+/// Once the run is over, returns those from before the first fault.
 fn before_fault(session: &Session, run: &ClusterRun) -> Option<Answers> {
     let begun = &session.state().begun;
     let fault = begun.iter().find(|fault| fault.ended.is_none() || session.is_over()).or(begun.last())?;
@@ -204,13 +205,14 @@ fn before_fault(session: &Session, run: &ClusterRun) -> Option<Answers> {
     Some(fault.answers_before[cluster]).filter(|answers| answers.answered.is_some())
 }
 
-/// What came of a session as it stands, in words.
+/// Summarizes a session's results so far, in words.
 pub fn ending_of(session: &Session) -> Ending {
     let all: Vec<Figures> = session.clusters().iter().map(|run| figures(session, run)).collect();
     ending(session.clusters().iter().zip(&all).map(|(run, figures)| (run.name(), run.kind(), figures)))
 }
 
-/// Of a counting service: what the database had when it was last looked at, or has when the run is over.
+/// Returns a counting service's statistics: from the latest periodic comparison with its database, or exact
+/// once the run is over.
 fn service_figures(run: &ClusterRun, over: bool) -> Option<ServiceFigures> {
     let summary = run.recorder().service.as_ref()?.summary();
     let compared = if over { run.compared_views()? } else { summary.compared };
@@ -287,13 +289,14 @@ fn leads(run: &ClusterRun, node: NodeId) -> bool {
     !run.world().body(node).is_down() && run.node(node).leads(run.time_at(node).clock)
 }
 
-/// Whether it is one of several primaries of its shard. Of two Raft leaders, only one can commit.
+/// Whether a node is one of several primaries of its shard (split brain). Raft is exempt, because only one of
+/// two leaders can commit.
 fn is_in_conflict(run: &ClusterRun, node: NodeId) -> bool {
     let Some(server) = run.node(node).server().filter(|server| server.raft.is_none()) else { return false };
     leads(run, node) && server.servers.iter().any(|other| *other != node && leads(run, *other))
 }
 
-/// Why no process listens at a node; none if one does.
+/// Returns a label for why a node is down. `None` if the node is up.
 pub(super) fn down_words(body: &Body<Role>) -> Option<&'static str> {
     body.is_down().then(|| match () {
         () if body.is_switched_off() => text!("said.state.switched_off"),
@@ -303,14 +306,14 @@ pub(super) fn down_words(body: &Body<Role>) -> Option<&'static str> {
     })
 }
 
-/// The shards that a query proxy does not ask now, in words.
+/// Describes the shards for which a query proxy's circuit breaker is open. `None` if there are none.
 pub fn broken_shards(proxy: &QueryProxy) -> Option<String> {
     let Activity::Routing { broken, .. } = proxy.activity(Time::default())? else { return None };
     broken.map(activity_words::broken_shards)
 }
 
-/// The arc round a node: the health checks that it has missed, the highest suspicion of a neighbour that still trusts it, or the
-/// time since its last checkpoint.
+/// Returns the progress arc that is drawn around a node. It shows missed health checks, the highest suspicion
+/// among neighbours that still trust the node, or the time since its last checkpoint.
 fn arc(run: &ClusterRun, node: NodeId) -> Option<(f32, ArcKind)> {
     let (world, described) = (run.world(), run.node(node));
     let (now, is_up) = (world.now(), |node: &NodeId| !world.body(*node).is_down());
@@ -335,14 +338,14 @@ fn arc(run: &ClusterRun, node: NodeId) -> Option<(f32, ArcKind)> {
         let suspicions =
             watchers.into_iter().filter(is_up).filter_map(|watcher| run.node(watcher).suspicion(member, now));
         let share = suspicions.fold(0.0, f64::max) as f32;
-        // Below a quarter it is the ordinary wait for the next rumour.
+        // Suspicion below a quarter is the ordinary wait for the next rumour.
         return (share > 0.25).then_some((share, ArcKind::Suspicion));
     }
     Some((described.checkpoint_share(now)? as f32, ArcKind::Checkpoint))
 }
 
-/// A sample of the messages under way, and how many there are. Which ones are in
-/// it is a property of the message itself: what is shown stays shown.
+/// Returns a sample of the messages in flight, and their total number. Sampling uses a hash of each message,
+/// so a message that is shown stays shown.
 fn messages(run: &ClusterRun) -> (Vec<MessageFrame>, u32) {
     let travelling = || run.world().in_flight().filter(|message| message.from != message.to);
     let count = travelling().count();
@@ -362,7 +365,7 @@ fn messages(run: &ClusterRun) -> (Vec<MessageFrame>, u32) {
     (frames.collect(), count as u32)
 }
 
-/// What a message is for, by its class.
+/// Maps a message class to the category that the picture draws.
 pub fn message_use(class: u8) -> MessageUse {
     match class {
         CLASS_REQUEST => MessageUse::Request,
@@ -375,7 +378,7 @@ pub fn message_use(class: u8) -> MessageUse {
     }
 }
 
-/// Every fault that has begun or is to come, in the current future.
+/// Describes every past, active and scheduled fault of the current timeline branch for the page.
 pub fn fault_frames(session: &Session) -> Vec<FaultFrame> {
     let state = session.state();
     let clusters = session.clusters();
@@ -414,7 +417,7 @@ pub fn fault_frames(session: &Session) -> Vec<FaultFrame> {
         .collect()
 }
 
-/// Every future.
+/// Describes every branch of a session's timeline for the page.
 pub fn branch_frames(session: &Session) -> Vec<BranchFrame> {
     let current = session.current_future().id;
     session.futures().iter().map(|future| branch_frame(session, future, current)).collect()

@@ -1,4 +1,4 @@
-//! The events of the parts between users and stores, in words.
+//! Turns the events of the parts between users and stores into sentences.
 
 use super::frame::Severity;
 use super::story::Topic;
@@ -8,14 +8,19 @@ use faultline_front::message::FrontEvent;
 use faultline_scenario::kind::Kind;
 use faultline_texts::text;
 
-/// What people call a part.
+/// Returns a part's display name.
 pub(super) fn part_name(run: &ClusterRun, part: usize) -> String {
     let part = &run.blueprint().design.parts[part];
-    part.content.kind().name_of(&part.key, part.name())
+    faultline_texts::name(&part.content.kind().name_of(&part.key, part.name())).to_string()
 }
 
-/// A second write of the same row does no harm, and a second mail does.
-pub(super) fn tell_repeats(run: &ClusterRun, part: usize, writes: u64) -> (Option<Topic>, Severity, String) {
+/// Returns the narration line for writes that a derived copy applied twice. That is a violation only at a
+/// third-party provider: rewriting a row is harmless, but a second e-mail is not.
+pub(super) fn narrate_repeats(
+    run: &ClusterRun,
+    part: usize,
+    writes: u64,
+) -> (Option<Topic>, Severity, String) {
     let (topic, name) = (Some(Topic::CopyRepeats(part as u8)), part_name(run, part));
     match run.blueprint().design.kind_of(part) {
         Kind::ThirdParty => {
@@ -25,8 +30,9 @@ pub(super) fn tell_repeats(run: &ClusterRun, part: usize, writes: u64) -> (Optio
     }
 }
 
-/// What is told of an event; none if it is not worth a sentence.
-pub(super) fn tell(run: &ClusterRun, event: &FrontEvent) -> Option<(Severity, String)> {
+/// Returns the severity and the sentence for an event of a load balancer, service, worker, queue or cache.
+/// `None` if the event is not narrated.
+pub(super) fn narrate(run: &ClusterRun, event: &FrontEvent) -> Option<(Severity, String)> {
     let name = |node: &NodeId| run.world().body(*node).name().to_string();
     Some(match event {
         FrontEvent::Out { balancer, backend, by_check: true } => (

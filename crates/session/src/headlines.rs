@@ -1,4 +1,5 @@
-//! The few sentences of a story that stay in sight: the latest fault, what it did to each design and why, and the recovery.
+//! Selects the few sentences of a story that stay visible: the latest fault, its effect and cause in each
+//! design, and the recovery.
 
 use super::frame::{Evidence, Severity};
 use super::story::Sentence;
@@ -8,7 +9,8 @@ use std::cmp::Reverse;
 
 pub const HEADLINES_MAX: usize = 5;
 
-/// The indexes of those sentences, in the order of time. A story that is short enough is shown whole.
+/// Returns the indexes of the narration's sentences to show as headlines, in chronological order. A short
+/// narration is shown whole.
 pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
     let all = || 0..sentences.len();
     let (severity, is_of_all) =
@@ -19,7 +21,7 @@ pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
             text!("said.lifted", fault = sentences[*at].line.text.split("**").nth(1).unwrap_or_default());
         sentences[*at..].iter().any(|later| later.line.text == end)
     };
-    // A fault that lasts goes before a later one that has ended.
+    // An active fault takes precedence over a later fault that has ended.
     let fault = faults().rfind(|at| !has_ended(at)).or(faults().next_back());
     let since = fault.unwrap_or(0);
     let lifted = all().rfind(|at| *at > since && is_of_all(*at) && severity(*at) == Severity::Good);
@@ -27,7 +29,7 @@ pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
     let stands_alone = |at: usize| sentences[at].line.text != text!("said.none_lost");
     let recovery = lifted
         .or_else(|| all().rfind(|at| *at > since && severity(*at) == Severity::Good && stands_alone(*at)));
-    // One sentence tells of all the writes that a design has lost: that of its largest loss.
+    // One sentence stands for all lost writes of a design: the sentence of its largest loss.
     let is_smaller_loss = |at: usize| {
         let size = |at: usize| sentences[at].line.lost_writes.map(|writes| (writes, at));
         size(at).is_some()
@@ -40,7 +42,8 @@ pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
                     later > at && is_cause(sentences[later]) && covers(sentences[later], sentences[at])
                 })
     };
-    // Damage stays in sight when the next fault begins. Of failures, the latest sentence has the cause that holds now.
+    // Damage stays visible when the next fault begins. For failures, the latest sentence has the current
+    // cause.
     let rank = |at: &usize| match (severity(*at), &sentences[*at].line.evidence) {
         (Severity::Violation, _) => {
             (u8::from(*at < since), Reverse(usize::from(sentences[*at].line.lost_writes.is_some())), *at)
@@ -64,7 +67,7 @@ pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
                 |at: usize| sentences.len() > HEADLINES_MAX && at < since && severity(at) == Severity::Plain;
             let candidates =
                 all().filter(|at| is_own(at) && !chosen.contains(at) && !is_replaced(*at) && !is_aside(*at));
-            // The second sentence of a design says why, however much damage there is to tell.
+            // A design's second headline gives the cause, however much damage there is to report.
             let pick = candidates.min_by_key(|at| {
                 (round == 1 && severity(*at) == Severity::Violation && *at >= since, rank(at))
             });
@@ -81,7 +84,8 @@ pub fn headlines(sentences: &[&Sentence], designs: u8) -> Vec<usize> {
     chosen
 }
 
-/// The words of a sentence as a headline: its first statement. A cause that no longer holds says so.
+/// Shortens a narration line to its first sentence. A root cause that no longer holds is put in the past
+/// tense.
 pub fn headline(sentences: &[&Sentence], at: usize) -> String {
     let (own, text) = (sentences[at], sentences[at].line.text.as_str());
     let end_of = |mark: &str| Some(text.find(mark)? + mark.trim_end().len());
@@ -95,7 +99,8 @@ pub fn headline(sentences: &[&Sentence], at: usize) -> String {
     }
 }
 
-/// A [headline] that agrees with the figures above the picture. `lost` has the writes that each design has lost so far.
+/// Returns a [headline] whose count of lost writes matches the metrics above the diagram. `lost` has each
+/// design's total so far.
 pub fn headline_with_total(sentences: &[&Sentence], at: usize, lost: &[u64]) -> String {
     let (own, words) = (sentences[at].line, headline(sentences, at));
     let total = own.cluster.and_then(|cluster| lost.get(usize::from(cluster)));
@@ -118,12 +123,12 @@ fn is_cause(sentence: &Sentence) -> bool {
     sentence.line.text.starts_with(&text!("said.root", cause = ""))
 }
 
-/// How the sentence begins that ends an outage.
+/// Returns the opening words of the sentence that reports the end of an outage.
 fn recovered() -> &'static str {
     text!("said.succeeding.again")
 }
 
-/// Whether one sentence is about every design that another is about.
+/// Whether the first narration sentence applies to every design that the second applies to.
 fn covers(one: &Sentence, other: &Sentence) -> bool {
     other.clusters.iter().all(|cluster| one.clusters.contains(cluster))
 }

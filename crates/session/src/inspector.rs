@@ -1,4 +1,4 @@
-//! What a node is and believes, in words.
+//! Describes a node's state and beliefs for the inspector.
 
 use super::fact_words;
 use super::frame::{FaultFrame, Inspector};
@@ -9,14 +9,15 @@ use faultline_engine::NodeId;
 use faultline_engine::disk::File;
 use faultline_texts::text;
 
-/// The facts about one node; none if there is no such node.
+/// Returns the inspector's facts about one node. `None` if there is no such node, or its cluster is not
+/// simulated locally.
 pub fn inspect(session: &Session, cluster: u8, node: u16) -> Option<Inspector> {
     let run = session.clusters().get(usize::from(cluster)).filter(|run| run.is_here())?;
     if usize::from(node) >= run.world().node_count() {
         return None;
     }
     let mut facts = facts(run, NodeId(node));
-    // After its condition, which they are the reason for.
+    // List the active faults right after the condition that they explain.
     let acts_here = |fault: &FaultFrame| {
         fault.active && fault.nodes.get(usize::from(cluster)).is_some_and(|nodes| nodes.contains(&node))
     };

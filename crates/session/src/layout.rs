@@ -1,8 +1,8 @@
-//! What the page has to know once of a run.
+//! Builds the static description of a run, which the page receives once.
 
 use super::frame::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
 use super::run::Session;
-use super::titles::entitle;
+use super::titles::assign_titles;
 use faultline_board::Drawing;
 use faultline_cluster::blueprint::Blueprint;
 use faultline_cluster::effective_faults;
@@ -13,19 +13,20 @@ use faultline_scenario::design::{Content, Design, Part, Wire};
 use faultline_scenario::draft::Draft;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::{Meaning, Operations};
-use faultline_scenario::names::{Post, Seat};
+use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_scenario::schema::{
     FencingMode, GossipPeers, LevelName, ReadFrom, RegionSection, ReplicationMode, WorkloadSection,
 };
 use faultline_sql::shard_map::ShardMap;
 use faultline_texts::text;
 
-/// Nodes of the largest ring in which a line is drawn between every two that know each other, if all do.
+/// Largest ring size for which the picture draws all gossip links of a full mesh.
 const ALL_LINKED_MAX: u16 = 12;
-/// The keys from which a picture of a ring chooses.
+/// Maximum number of popular keys that the diagram of a token ring may label.
 const RING_KEYS_MAX: usize = 24;
 
-/// The layout of a session. Its parts and wires are those of the draft, if there is one.
+/// Builds the static description of a run for the page. If the user has a drawing that cannot run yet, the
+/// parts and wires come from that drawing.
 pub fn layout(session: &Session) -> Layout {
     let scenario = session.scenario();
     let runs = session.clusters().iter().zip(&scenario.clusters);
@@ -64,7 +65,8 @@ pub fn layout(session: &Session) -> Layout {
     }
 }
 
-/// Lays a cluster out as it is drawn: its parts have the nodes that they had in the run, and others have none.
+/// Replaces a cluster's parts and wires with those of a drawing. Parts that exist in the run keep their
+/// nodes, and new parts have none.
 pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
     let parts = drawing.parts();
     let place = |key: &str| parts.iter().position(|part| part.key == key).map(|place| place as u8);
@@ -99,10 +101,10 @@ pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
     };
     cluster.parts = parts.iter().map(part).collect();
     (cluster.wires, cluster.wire_data) = wires.unzip();
-    entitle(cluster, &drawing.node_names());
+    assign_titles(cluster, &drawing.node_names());
 }
 
-/// `design` is what runs, as it is drawn now.
+/// Builds one cluster's layout. `design` is the running design, with its current names and positions.
 fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> ClusterLayout {
     let place = |key: &String| design.parts.iter().position(|part| part.key == *key).map(|place| place as u8);
     let mut cluster = ClusterLayout {
@@ -134,11 +136,12 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
     let board = design.board();
     let given: Vec<(&str, &str)> =
         board.names.iter().map(|given| (given.node.as_str(), given.name.as_str())).collect();
-    entitle(&mut cluster, &given);
+    assign_titles(&mut cluster, &given);
     cluster
 }
 
-/// The operations and the share that a wire is for, if those are not all.
+/// Returns a label for the operations and the share of requests that a wire is restricted to. Empty for an
+/// unrestricted wire.
 fn scope(wire: &Wire) -> String {
     let is_usual = |on: &Operations| {
         *on == if wire.meaning == Meaning::Notifies { Operations::Writes } else { Operations::Both }
@@ -150,8 +153,9 @@ fn scope(wire: &Wire) -> String {
 }
 
 impl ClusterLayout {
-    /// The wires that say which part stands behind which. Workers stand behind what they read, however that is drawn. A CDN that
-    /// workers purge still stands near its users, two primaries stand beside each other, and a loop leads back.
+    /// Returns the wires that determine the order of parts in the layout, each from the front part to the
+    /// part behind it. Workers come after the log or queue that they read, however the wire is drawn. Wires
+    /// that purge, replicate or requeue count only if no other wire reaches their target.
     pub fn leading_wires(&self) -> Vec<(u8, u8)> {
         let kind = |part: u8| self.parts.get(usize::from(part)).and_then(|part| Kind::of(&part.kind));
         let is_channel = |part: u8| kind(part).is_some_and(Kind::is_channel);
@@ -179,7 +183,7 @@ fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout 
     let (shard, number) = seat.post.numbers();
     let machine = blueprint.machine(seat);
     let ring = blueprint.ring.as_ref().zip(match seat.post {
-        Post::RingNode(number) => Some(number as u16 - 1),
+        NodeRole::RingNode(number) => Some(number as u16 - 1),
         _ => None,
     });
     let arcs = ring.map_or_else(Vec::new, |(ring, own)| arcs(ring, own));
@@ -188,12 +192,12 @@ fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout 
             .into_iter()
             .map(String::from)
             .collect(),
-        adds_up: matches!(seat.post, Post::Worker(_)) && blueprint.design.counts_in(seat.part.into()),
+        adds_up: matches!(seat.post, NodeRole::Worker(_)) && blueprint.design.counts_in(seat.part.into()),
         has_raft: blueprint.directory.is_raft_server(node),
         name: blueprint.directory.names[node.index()].clone(),
         title: blueprint.directory.names[node.index()].clone(),
         caption: String::new(),
-        leads: matches!(seat.post, Post::Mysql { member: 1, .. }),
+        leads: matches!(seat.post, NodeRole::Mysql { member: 1, .. }),
         role: seat.role().to_string(),
         label: label(blueprint.database, run.map(), seat),
         zone: blueprint.directory.zones_of[node.index()],
@@ -214,20 +218,21 @@ fn arcs(ring: &TokenRing, own: u16) -> Vec<(f32, f32)> {
     own_ranges.map(|(_, end, length)| ((end - length) as f32, length as f32)).collect()
 }
 
-/// The arcs of every node while a token ring is in force.
+/// Returns every node's token ranges in `ring`, as arcs for the picture.
 pub fn all_arcs(run: &ClusterRun, ring: &TokenRing) -> Vec<Vec<(f32, f32)>> {
-    let of = |seat: &Seat| match seat.post {
-        Post::RingNode(number) => arcs(ring, number as u16 - 1),
+    let of = |seat: &NodeSlot| match seat.post {
+        NodeRole::RingNode(number) => arcs(ring, number as u16 - 1),
         _ => Vec::new(),
     };
     run.blueprint().directory.seats.iter().map(of).collect()
 }
 
-/// The arcs that the node which joins or leaves takes over or gives away, by node. Empty without a ring.
+/// Returns, for each node, the token ranges that it takes over while joining or gives away while leaving.
+/// Empty without a ring.
 pub(super) fn moving_arcs(run: &ClusterRun) -> Vec<Vec<(f32, f32)>> {
     let Some(view) = run.ring_view() else { return Vec::new() };
-    let of = |seat: &Seat| match (seat.post, &view.change) {
-        (Post::RingNode(number), Some(change)) if number == u32::from(change.mover) + 1 => {
+    let of = |seat: &NodeSlot| match (seat.post, &view.change) {
+        (NodeRole::RingNode(number), Some(change)) if number == u32::from(change.mover) + 1 => {
             [arcs(&view.current, change.mover), arcs(&change.next, change.mover)].concat()
         }
         _ => Vec::new(),
@@ -244,16 +249,17 @@ fn ring_keys(blueprint: &Blueprint) -> Vec<(String, f32)> {
     popular.map(|key| (keys.name(key), ((keys.token(key) as u64 ^ 1 << 63) as f64 / WHOLE) as f32)).collect()
 }
 
-/// The [label](NodeLayout::label) of every node while a shard map is in force.
+/// Returns the [label](NodeLayout::label) of every node under the shard map `map`.
 pub fn labels(run: &ClusterRun, map: &ShardMap) -> Vec<String> {
     let Blueprint { directory, database, .. } = run.blueprint();
     directory.seats.iter().map(|seat| label(*database, Some(map), *seat)).collect()
 }
 
-/// `A–M` for a node of a shard, or `spare` while that stands by.
-fn label(database: Option<usize>, map: Option<&ShardMap>, seat: Seat) -> String {
+/// Returns a node's shard label: a key range such as `A–M`, or `spare` for a shard without a range. Empty for
+/// a node outside a shard.
+fn label(database: Option<usize>, map: Option<&ShardMap>, seat: NodeSlot) -> String {
     let range = |shard: u32| {
-        // The map is that of one database; the shards of others are numbered.
+        // The map belongs to the main database. The shards of other databases are numbered.
         if database != Some(usize::from(seat.part)) {
             return shard.to_string();
         }
@@ -261,7 +267,7 @@ fn label(database: Option<usize>, map: Option<&ShardMap>, seat: Seat) -> String 
         range.unwrap_or_else(|| text!("said.state.spare").to_string())
     };
     match seat.post {
-        Post::ShardProxy { shard, .. } | Post::Mysql { shard, .. } => range(shard),
+        NodeRole::ShardProxy { shard, .. } | NodeRole::Mysql { shard, .. } => range(shard),
         _ => String::new(),
     }
 }
@@ -269,12 +275,14 @@ fn label(database: Option<usize>, map: Option<&ShardMap>, seat: Seat) -> String 
 /// The parts of a design, as the board draws them.
 fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<PartLayout> {
     let (idle, callers) = design.passed_by(workload);
-    let callers = Vec::from_iter(callers.iter().map(|caller| design.parts[*caller].name())).join(", ");
+    let callers =
+        Vec::from_iter(callers.iter().map(|caller| faultline_texts::name(design.parts[*caller].name())))
+            .join(", ");
     let (seats, board) = (&run.blueprint().directory.seats, design.board());
-    let assists = |seat: &Seat| {
+    let assists = |seat: &NodeSlot| {
         matches!(
             (design.kind_of(seat.part.into()), seat.post),
-            (Kind::Workers, Post::ObjectStore) | (Kind::EventLog, Post::Service(_))
+            (Kind::Workers, NodeRole::ObjectStore) | (Kind::EventLog, NodeRole::Service(_))
         )
     };
     let of_part = |part: usize| {
@@ -294,10 +302,12 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
     parts.collect()
 }
 
-/// What a cluster is, in a few words: of a drawn one, what its parts are.
+/// Returns a short description of a cluster: its main settings, or for a drawn design the names of its parts.
 fn summary(design: &Design) -> String {
     if design.system() == "design" {
-        let title = |part: &Part| part.content.kind().name_of(&part.key, part.name());
+        let title = |part: &Part| {
+            faultline_texts::name(&part.content.kind().name_of(&part.key, part.name())).to_string()
+        };
         return Vec::from_iter(design.parts.iter().map(title)).join(", ");
     }
     let mut parts = Vec::new();
@@ -361,17 +371,17 @@ fn summary(design: &Design) -> String {
 
 fn links(blueprint: &Blueprint) -> Vec<LinkLayout> {
     let seats = &blueprint.directory.seats;
-    let nodes = |wanted: fn(&Post) -> bool| {
+    let nodes = |wanted: fn(&NodeRole) -> bool| {
         seats.iter().enumerate().filter(move |(_, seat)| wanted(&seat.post)).map(|(at, _)| at as u16)
     };
-    let of_part = |part: usize, wanted: fn(&Post) -> bool| {
+    let of_part = |part: usize, wanted: fn(&NodeRole) -> bool| {
         nodes(wanted).filter(move |node| usize::from(seats[usize::from(*node)].part) == part)
     };
     let mut links = Vec::new();
     let mut link = |from: u16, to: u16, use_for: LinkUse| links.push(LinkLayout { from, to, use_for });
     let maps = blueprint.maps.iter().enumerate();
     for (part, map) in maps.filter_map(|(part, map)| Some((part, map.as_ref()?))) {
-        for proxy in of_part(part, |post| matches!(post, Post::QueryProxy(_))) {
+        for proxy in of_part(part, |post| matches!(post, NodeRole::QueryProxy(_))) {
             let shard_proxies = map.shards.iter().flat_map(|shard| &shard.proxies);
             shard_proxies.for_each(|shard_proxy| link(proxy, shard_proxy.0, LinkUse::Query));
         }
@@ -384,15 +394,15 @@ fn links(blueprint: &Blueprint) -> Vec<LinkLayout> {
             }
             let replicas = shard.nodes.iter().filter(|node| **node != shard.primary);
             replicas.for_each(|node| link(shard.primary.0, node.0, LinkUse::Replication));
-            for store in of_part(part, |post| matches!(post, Post::BackupStore)) {
+            for store in of_part(part, |post| matches!(post, NodeRole::BackupStore)) {
                 shard.nodes.iter().for_each(|node| link(store, node.0, LinkUse::HealthCheck));
             }
-            for config in of_part(part, |post| matches!(post, Post::Config(_))) {
+            for config in of_part(part, |post| matches!(post, NodeRole::Config(_))) {
                 shard.nodes.iter().for_each(|node| link(config, node.0, LinkUse::HealthCheck));
             }
         }
     }
-    let ring: Vec<u16> = nodes(|post| matches!(post, Post::RingNode(_))).collect();
+    let ring: Vec<u16> = nodes(|post| matches!(post, NodeRole::RingNode(_))).collect();
     let knows_all = blueprint.design.ring().is_some_and(|ring| ring.gossip.peers == GossipPeers::Everybody);
     let nodes = blueprint.neighbours.len() as u16;
     let all: Vec<u16> = (0..if nodes <= ALL_LINKED_MAX { nodes } else { 0 }).collect();

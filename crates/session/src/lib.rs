@@ -1,13 +1,16 @@
-//! Clusters in lockstep, commands, checkpoints, futures, frames.
+//! Runs clusters in lockstep, with commands, checkpoints, futures and frames.
 //!
-//! [`run`] is a session; its [`state`] at a moment goes through a [`script`] of
-//! faults, is kept in [`checkpoints`], and told by the [`narrator`] as a [`story`]. [`driver`]
-//! runs it for a page, which sees [`frame`]s (made by [`frames`], [`layout`], [`bill`] and
-//! [`inspector`], with [`answers`], [`conditions`] and [`titles`]) and speaks the [`protocol`], in which later parts of it ask [`question`]s. [`link`] is a run as text,
-//! [`measured`] what came of one in a few figures, and [`ending`] in a few words;
-//! [`behaviour`] says which simulator it was made with; [`lookback`] goes through a stretch of it once more;
-//! [`sharing`] makes and opens links, [`redraw`] takes a changed design,
-//! [`replay`] recorded traffic; [`lanes`] spreads a run over several workers.
+//! Begin with [`run`], which has the session. Its [`state`] advances through a [`schedule`] of faults, is saved
+//! in [`checkpoints`], and is described by the [`narrator`] as a [`story`].
+//!
+//! The [`driver`] runs a session for the page, and [`lanes`] spread it over several workers. The page speaks
+//! the [`protocol`], and its lazily loaded parts send [`question`]s. It draws [`frame`]s, which [`frames`],
+//! [`layout`], [`bill`] and [`inspector`] build with [`answers`], [`conditions`] and [`titles`].
+//!
+//! [`link`] encodes a run as text, [`sharing`] makes and opens such links, and [`behaviour`] identifies the
+//! simulator version behind them. [`measured`] reduces a run to a few figures, and [`ending`] to a few
+//! sentences. [`lookback`] replays an interval to capture its messages. [`redraw`] applies a changed design,
+//! and [`replay`] loads recorded traffic.
 
 pub mod active;
 mod activity_words;
@@ -15,13 +18,13 @@ mod advice;
 pub mod answers;
 pub mod behaviour;
 pub mod bill;
-mod causes;
 pub mod checkpoints;
 pub mod command;
 pub mod conditions;
 pub mod copy_figures;
 pub mod driver;
 pub mod ending;
+mod evidence;
 #[doc(hidden)]
 pub mod extras;
 mod fact_words;
@@ -46,7 +49,7 @@ pub mod redraw;
 pub mod replay;
 pub mod root_cause_words;
 pub mod run;
-pub mod script;
+pub mod schedule;
 mod service_words;
 pub mod sharing;
 pub mod sql_words;
@@ -55,7 +58,11 @@ pub mod story;
 pub mod titles;
 mod transaction_figures;
 pub mod transaction_words;
-pub mod unknown_names;
 mod view_figures;
+pub mod warnings;
 
 pub use run::Session;
+#[doc(hidden)]
+pub use schedule as script;
+#[doc(hidden)]
+pub use warnings as unknown_names;

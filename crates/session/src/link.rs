@@ -1,12 +1,11 @@
-//! Share links: a run as text, to stand behind the `#` of an address.
+//! Share links: a run encoded as text, for the fragment of a URL.
 //!
-//! Scenario, seed and commands are the whole reproduction of a run; a link
-//! holds them, and with them the trace hash that the run then had, so that
-//! whoever opens it can see that theirs is the same, as long as the simulator's [`behaviour`](super::behaviour) is. How
-//! they are packed, [`packed`](super::packed) says.
+//! Scenario, seed and commands fully reproduce a run. A link holds them together with the run's trace hash,
+//! so the recipient can verify that their run is identical, provided that the simulator's
+//! [`behaviour`](super::behaviour) version is the same. [`packed`](super::packed) describes the encoding.
 //!
-//! Links come from strangers. Length, unpacked length, scenario and every
-//! command are checked before anything runs; no text makes this panic or grow without bound.
+//! Links are untrusted input. Length, unpacked length, scenario and every command are checked before anything
+//! runs. No input causes a panic or unbounded memory use.
 
 use super::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
 use super::command::{COMMANDS_MAX, Command, LoggedCommand};
@@ -21,22 +20,22 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use thiserror::Error;
 
-/// A run that can be opened again.
+/// The contents of a share link: everything that is needed to reproduce a run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ShareLink {
     pub scenario: Scenario,
     pub seed: u64,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub commands: Vec<LoggedCommand>,
-    /// Of the run at `at`.
+    /// The run's trace hash at the time `at`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trace_hash: Option<u64>,
-    /// Where the run stood.
+    /// The simulated time at which the run was shared.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at: Option<SimTime>,
 }
 
-/// Why a link cannot be made or opened. Nothing was changed.
+/// The reason why a share link cannot be made or opened. No state has changed.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum LinkError {
     #[error(
@@ -71,7 +70,7 @@ pub enum LinkError {
     After { at: SimTime, end: SimTime },
 }
 
-/// What stands in a link, beside its scenario.
+/// The fields of a share link other than its scenario.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Content {
@@ -85,30 +84,31 @@ struct Content {
 }
 
 impl ShareLink {
-    /// The text of the link, without `#`.
+    /// Encodes the run as the text of a share link, without the `#`.
     pub fn encode(&self) -> Result<String, LinkError> {
         self.encode_as_made(BEHAVIOUR)
     }
 
-    /// The same, of a run that was made with this behaviour of the simulator.
+    /// Encodes the run as a share link that records the given behaviour version of the simulator.
     pub fn encode_as_made(&self, behaviour: u16) -> Result<String, LinkError> {
         let mut tree = serde_json::to_value(self).map_err(not_a_run)?;
         drop_unused_raft(&mut tree, &serde_json::to_value(RaftSection::default()).map_err(not_a_run)?);
         pack_as_made(&tree.to_string(), behaviour)
     }
 
-    /// Opens a link, with or without its `#`. What it gives can be run as it is.
+    /// Decodes and validates a share link, with or without its `#`. The result is ready to run.
     pub fn decode(link: &str) -> Result<ShareLink, LinkError> {
         ShareLink::decode_as_made(link).map(|(run, _)| run)
     }
 
-    /// The same, with the behaviour of the simulator that the link was made with.
+    /// Decodes and validates a share link, and also returns the simulator's behaviour version that made it.
     pub fn decode_as_made(link: &str) -> Result<(ShareLink, u16), LinkError> {
         let Unpacked { json, behaviour } = unpack(link)?;
         Ok((ShareLink::from_tree(document::parse_tree(&json).map_err(not_a_run)?)?, behaviour))
     }
 
-    /// Reads a run that was saved as a file: what a link holds, and the behaviour that it was made with. It can be run as it is.
+    /// Parses and validates a run that was saved as a JSON file, and also returns the simulator's behaviour
+    /// version that made it.
     pub fn from_json(json: &str) -> Result<(ShareLink, u16), LinkError> {
         let mut tree = document::parse_tree(json).map_err(not_a_run)?;
         let behaviour = match tree.as_object_mut().and_then(|fields| fields.remove("behaviour")) {
@@ -134,7 +134,8 @@ impl ShareLink {
         Ok(link)
     }
 
-    /// Whether it can be run: commands in order, within the run, and of faults that are there.
+    /// Checks that the link's commands are valid, in order and within the run, and that they lift only
+    /// existing faults.
     pub fn validate(&self) -> Result<(), LinkError> {
         let end = super::run::latest_end(&self.scenario);
         if let Some(at) = self.at.filter(|at| *at > end) {
@@ -170,8 +171,8 @@ impl ShareLink {
     }
 }
 
-/// A link holds every setting, so that it keeps its run if a default changes. Those of Raft would only make it longer in a database
-/// that has no Raft, unless somebody has set one.
+/// Removes default Raft settings from databases that do not use Raft, to shorten a link. A link otherwise
+/// holds every setting, so that its run survives a change of defaults.
 fn drop_unused_raft(tree: &mut Value, defaults: &Value) {
     match tree {
         Value::Object(fields) => {

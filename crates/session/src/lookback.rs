@@ -1,10 +1,10 @@
-//! A stretch of a run, gone through once more to see what travelled in it.
+//! Replays an interval of a run to capture its messages and operations.
 //!
-//! It starts from the nearest checkpoint and ends where it has seen enough; the run itself stays as it is. As any run
-//! it goes on in steps of any length.
+//! The replay starts from the nearest checkpoint, and leaves the run itself unchanged. Like any run, it can
+//! advance in steps of any length.
 
 use super::run::Session;
-use super::script::Script;
+use super::schedule::FaultSchedule;
 use super::state::State;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::tap::Tap;
@@ -12,7 +12,7 @@ use faultline_engine::SimTime;
 
 pub use faultline_cluster::tap::Wanted;
 
-/// What is to be looked at.
+/// Selects the cluster, the time interval and the messages that a replay captures.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stretch {
     pub cluster: usize,
@@ -21,18 +21,20 @@ pub struct Stretch {
     pub wanted: Wanted,
 }
 
-/// A second run through a stretch.
+/// A replay of an interval of a run, which captures messages and operations.
 pub struct Lookback {
     stretch: Stretch,
     state: State,
-    script: Script,
+    script: FaultSchedule,
     is_tapped: bool,
 }
 
 impl Lookback {
-    /// Of the current future of a session. A stretch that is not run yet is looked at as it would go on.
+    /// Prepares a replay in the session's current timeline branch. An interval that has not been run yet is
+    /// simulated as it would happen.
     ///
     /// # Panics
+    ///
     /// If there is no such cluster.
     pub fn new(session: &Session, stretch: Stretch) -> Lookback {
         assert!(stretch.cluster < session.clusters().len(), "a lookback is of a cluster of its session");
@@ -40,7 +42,7 @@ impl Lookback {
         Lookback { stretch, state, script: session.script().clone(), is_tapped: false }
     }
 
-    /// Goes on until a time at most; true once it has seen everything.
+    /// Advances the replay to `until` at most. Returns `true` once the whole interval has been captured.
     pub fn run_until(&mut self, until: SimTime) -> bool {
         let Stretch { cluster, from, to, ref wanted } = self.stretch;
         if !self.is_tapped {
@@ -59,7 +61,7 @@ impl Lookback {
         self.state.now
     }
 
-    /// Of the cluster that is looked at, so far.
+    /// Returns the current trace hash of the cluster that is being replayed.
     pub fn trace_hash(&self) -> u64 {
         self.cluster().trace_hash()
     }
@@ -68,17 +70,17 @@ impl Lookback {
         &self.stretch
     }
 
-    /// What it saw so far; it sees no more.
+    /// Ends the capture, and returns the messages and operations captured so far.
     pub fn take_tap(&mut self) -> Tap {
         self.state.clusters[self.stretch.cluster].end_tap().unwrap_or_default()
     }
 
-    /// Goes on without looking.
+    /// Advances the replay to `until`, regardless of the interval, and without starting a capture.
     pub fn go_on_until(&mut self, until: SimTime) {
         self.state.run_until(until, &self.script);
     }
 
-    /// The cluster that is looked at, as it is now.
+    /// Returns the replayed cluster in its current state.
     pub fn cluster(&self) -> &ClusterRun {
         &self.state.clusters[self.stretch.cluster]
     }

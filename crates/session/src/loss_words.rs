@@ -1,4 +1,4 @@
-//! Lost writes in words: what happened to them.
+//! Describes in words how writes were lost.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_ledger::loss::{Loss, LossCause};
@@ -6,7 +6,7 @@ use faultline_measure::written::whole;
 use faultline_texts::text;
 use faultline_workload::operation::{KeyId, OperationId};
 
-/// Why writes were lost, as a clause that names the node.
+/// Describes why writes were lost, in a clause that names the node.
 pub fn describe(run: &ClusterRun, loss: &Loss, writes: u64) -> String {
     let node = run.world().body(loss.node).name();
     match loss.cause {
@@ -29,13 +29,13 @@ pub fn describe(run: &ClusterRun, loss: &Loss, writes: u64) -> String {
     }
 }
 
-/// A line of the story, for all writes that were lost for the cause of the latest loss.
-pub(super) fn tell(run: &ClusterRun, latest: &Loss, so_far: u64) -> String {
+/// Returns the narration line for all writes that were lost to the same cause as `latest`.
+pub(super) fn narrate(run: &ClusterRun, latest: &Loss, so_far: u64) -> String {
     let at_others = run.losses().iter().any(|other| other.cause == latest.cause && other.node != latest.node);
     text!("said.lost", lost = whole(so_far), why = describe(run, latest, so_far), at_others)
 }
 
-/// Whether a write that a read has missed was only waiting for its store.
+/// Whether a write that a read missed was merely in transit to its store, rather than lost.
 pub(super) fn was_on_its_way(run: &ClusterRun, key: KeyId, write: OperationId) -> bool {
     let blueprint = run.blueprint();
     let is_buffered = blueprint.design.is_written_later(blueprint.kind_of(key));

@@ -1,4 +1,5 @@
-//! One cluster of one run, to its end, in a few figures: what a search for a better design judges by.
+//! Runs one cluster to its end and reduces it to a few figures, by which a search for a better design
+//! compares candidates.
 
 use super::run::Session;
 use faultline_measure::load::Spare;
@@ -7,46 +8,50 @@ use faultline_workload::recorded::Recording;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
-/// What came of a cluster. What there was none of is none, never 0.
+/// The key figures of one cluster's finished run. A figure that could not be measured is `None`, never 0.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Measured {
-    /// Of this cluster alone, as in its report.
+    /// The trace hash of this cluster alone, as in its report.
     pub trace_hash: u64,
     pub events: u64,
     pub usd_per_month: f64,
-    /// Whether its traffic has any reads, and any writes: without a latency, all of them failed.
+    /// Whether the traffic had any reads, and any writes. If so, a missing latency means that all of them
+    /// failed.
     pub has_reads: bool,
     pub has_writes: bool,
     pub read_ms_p99: Option<f64>,
     pub write_ms_p99: Option<f64>,
-    /// Of the operations that ended: those that succeeded.
+    /// The share of completed operations that succeeded.
     pub success_share: Option<f64>,
-    /// Stale reads for each read that succeeded.
+    /// The share of successful reads that were stale.
     pub stale_share: Option<f64>,
     pub lost_writes: u64,
-    /// Whether a replica or a worker works without a pause: clients notice nothing yet, and its lag grows for ever.
+    /// Whether a replica or a worker is saturated, so that its lag grows without bound although clients
+    /// notice nothing yet.
     pub falls_behind: bool,
     pub spare: Spare,
-    /// Of a counting service; none without one.
+    /// Statistics on the counting of video views. `None` without a counting service.
     pub views: Option<MeasuredViews>,
 }
 
-/// What came of the views of a counting service.
+/// The key metrics of a service that counts video views.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct MeasuredViews {
-    /// From when a view happened to when a reader shows it, of those that are followed; none if none was shown.
+    /// The p99 delay from a sampled video view until queries include it, in milliseconds. `None` if no
+    /// sampled view appeared.
     pub shown_ms_p99: Option<f64>,
-    /// Not counted, long after they should have been.
+    /// Number of video views that are still uncounted long after they were due.
     pub overdue: u64,
     pub counted_twice: u64,
 }
 
-/// Runs a scenario for the sake of one of its clusters; the others, which change nothing of it, are left out.
+/// Runs one cluster of a scenario to its end, and returns its key figures. The other clusters cannot affect
+/// it, and are not simulated.
 pub fn measure(scenario: Scenario, seed: u64, cluster: usize) -> Result<Measured, ScenarioError> {
     measure_replay(scenario, seed, cluster, None)
 }
 
-/// The same, under recorded traffic if there is some.
+/// Runs one cluster of a scenario to its end, under recorded traffic if given, and returns its key figures.
 pub fn measure_replay(
     scenario: Scenario,
     seed: u64,

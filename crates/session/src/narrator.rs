@@ -1,17 +1,17 @@
-//! Turns what happened into plain sentences.
+//! Turns the events of a run into plain sentences.
 //!
-//! Captions, the screen reader's text and the transcript are these sentences.
-//! Names of nodes stand between `**`. A shard is called by the range that it had then.
+//! Captions, the screen reader's text and the transcript all use these sentences. Node names are enclosed in
+//! `**`. A shard is named by the key range that it had at the time.
 //!
-//! **To let something be told.** `crates/cluster/src/measuring/watcher.rs` reports it as `Notable`, this file has its sentence. What
-//! can happen often gets a `Topic` (`crates/session/src/story.rs`): then it is one line, which changes until something else
-//! breaks. Test: `crates/report/tests/suite/story.rs`.
+//! **To narrate a new event.** Report it as a `Notable` in `crates/cluster/src/measuring/watcher.rs`, and add
+//! its sentence here. Give a frequent event a `Topic` (`crates/session/src/story.rs`): it then has a single
+//! line, which is updated until the next fault begins or ends. Test: `crates/report/tests/suite/story.rs`.
 
 use super::frame::Severity;
 use super::loss_words;
-use super::service_words::tell as tell_service;
-use super::story::{Told, Topic};
-use super::{causes, front_words, root_cause_words, sql_words, transaction_words};
+use super::service_words::narrate as narrate_service;
+use super::story::{PendingLine, Topic};
+use super::{evidence, front_words, root_cause_words, sql_words, transaction_words};
 use faultline_check::staleness::Stale;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::watcher::{Findings, Notable};
@@ -20,7 +20,7 @@ use faultline_front::message::FrontEvent;
 use faultline_measure::recorder::Finding;
 use faultline_measure::written::whole;
 use faultline_ring::event::RingEvent;
-use faultline_ring::place::{Move, MoveEnd};
+use faultline_ring::ring_status::{Move, MoveEnd};
 use faultline_scenario::schema::RingSection;
 use faultline_sql::event::SqlEvent;
 use faultline_sql::shard_map::KeyRange;
@@ -28,41 +28,41 @@ use faultline_texts::{filled, text};
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::ServedBy;
 
-/// Nodes that one sentence names.
+/// Maximum number of nodes that one sentence names.
 const NAMED_MAX: usize = 4;
 
-/// What the narrator remembers of one cluster, so as not to repeat itself.
+/// Turns one cluster's events into sentences, and remembers enough to avoid repeating itself.
 #[derive(Clone, Debug)]
 pub struct Narrator {
-    /// By node: how many believe it dead.
+    /// For each node, the number of ring peers that believe it dead.
     believed_dead_by: Vec<u16>,
-    /// By shard: its range as far as is told.
+    /// Each shard's key range as of the latest narrated event.
     ranges: Vec<Option<KeyRange>>,
-    /// Those that were told to be primaries last.
+    /// The primary of each shard as of the latest narrated event.
     primaries: Vec<NodeId>,
-    /// The server that became primary last, if it had been that before.
+    /// The most recently promoted server, if it was already its shard's primary before that promotion.
     returned: Option<NodeId>,
-    /// Those that were told to count as dead, and not to answer again.
+    /// The servers that were reported as failing their health checks, and not yet as answering again.
     silent: Vec<NodeId>,
-    /// By kind: how many findings are told.
+    /// For each kind of violation, such as stale reads, the number narrated so far.
     found: [u64; Findings::KINDS],
-    /// What happened again and again since something last broke or was mended.
+    /// The counts of repeated events since a fault last began or ended.
     tallies: Vec<Tally>,
 }
 
-/// What is told in one line.
+/// Accumulates repeated events of one kind, which share a single line of the narration.
 #[derive(Clone, Debug)]
 struct Tally {
     topic: Topic,
     count: u64,
     nodes: Vec<NodeId>,
-    /// The first of its kind, in words.
+    /// A description of the first event of this topic.
     first: String,
-    /// Whether a promise was broken.
+    /// Whether any of the events broke a guarantee of the design.
     is_promised: bool,
 }
 
-/// What is to be said, and whether it goes into a line that is there.
+/// A sentence of narration: its topic if it may update an existing line, its severity, and its text.
 type Sentence = (Option<Topic>, Severity, String);
 
 impl Narrator {
@@ -79,25 +79,32 @@ impl Narrator {
         }
     }
 
-    /// All that happened until now is told.
+    /// Refreshes the shards' key ranges after all pending events have been narrated.
     pub fn has_told_all(&mut self, run: &ClusterRun) {
         self.ranges = ranges(run);
     }
 
-    /// Something broke or is mended.
+    /// Resets the counts of repeated events, because a fault has begun or ended.
     pub fn begin_episode(&mut self) {
         self.tallies.clear();
     }
 
-    /// The sentence for something that happened in a cluster; none if it is not worth one.
-    pub fn tell(&mut self, cluster: u8, run: &ClusterRun, at: SimTime, notable: &Notable) -> Option<Told> {
+    /// Returns the sentence for an event in a cluster. `None` if the event is not narrated.
+    pub fn tell(
+        &mut self,
+        cluster: u8,
+        run: &ClusterRun,
+        at: SimTime,
+        notable: &Notable,
+    ) -> Option<PendingLine> {
         let (topic, severity, text) = self.say(run, at, notable)?;
-        // What goes its way needs no reason.
-        let evidence = (severity != Severity::Plain).then(|| causes::of(run, notable)).flatten();
-        Some(Told { at, cluster: Some(cluster), topic, severity, text, evidence })
+        // Routine events need no evidence.
+        let evidence = (severity != Severity::Plain).then(|| evidence::of(run, notable)).flatten();
+        Some(PendingLine { at, cluster: Some(cluster), topic, severity, text, evidence })
     }
 
-    /// The number of lost writes in the sentence that was just [told](Self::tell) for something.
+    /// Returns the number of lost writes in the sentence that [`tell`](Self::tell) has just produced for an
+    /// event. `None` for an event without losses.
     pub(crate) fn lost_writes(&mut self, notable: &Notable) -> Option<u64> {
         match *notable {
             Notable::PromotionLost { lost, .. } => (lost > 0).then_some(lost),
@@ -162,7 +169,7 @@ impl Narrator {
                     return None;
                 }
                 let was_primary = self.was_primary(run, event);
-                let told = sql_words::tell(run, &self.ranges, event, was_primary)?;
+                let told = sql_words::narrate(run, &self.ranges, event, was_primary)?;
                 if let SqlEvent::RangeMoved { source, target, range, .. } = *event {
                     self.range_moved(usize::from(source), usize::from(target), range);
                 }
@@ -189,11 +196,11 @@ impl Narrator {
                 ),
             ),
             Notable::OperationOver { .. } | Notable::Violated(_) => return None,
-            Notable::Ring(event) => return self.tell_ring(run, at, event),
-            Notable::Service(event) => tell_service(run, event)?,
-            Notable::Views(finding) => return super::view_figures::tell(run, *finding),
+            Notable::Ring(event) => return self.narrate_ring(run, at, event),
+            Notable::Service(event) => narrate_service(run, event)?,
+            Notable::Views(finding) => return super::view_figures::narrate(run, *finding),
             Notable::Front(event) => {
-                let (severity, text) = front_words::tell(run, event)?;
+                let (severity, text) = front_words::narrate(run, event)?;
                 let topic = match event {
                     FrontEvent::DeadLetter { .. } => Some(Topic::DeadLetters),
                     FrontEvent::LeaseOver { .. } => Some(Topic::LeaseOver),
@@ -207,7 +214,7 @@ impl Narrator {
                 return Some((Some(Topic::CopyLacks(*part as u8)), Severity::Violation, text));
             }
             Notable::CopyRepeats { part, writes } => {
-                return Some(front_words::tell_repeats(run, *part, *writes));
+                return Some(front_words::narrate_repeats(run, *part, *writes));
             }
             Notable::CopyOrphans { part, writes } => {
                 let text = text!("said.copy.orphans", part = front_words::part_name(run, *part), writes);
@@ -220,7 +227,7 @@ impl Narrator {
                     text!("said.copy.conflicts", conflicts),
                 ));
             }
-            Notable::Overlay { parts, part_of } => tell_overlay(run, *parts, part_of),
+            Notable::Overlay { parts, part_of } => narrate_overlay(run, *parts, part_of),
             Notable::UpdatesLost { lost, acknowledged } => {
                 let text =
                     text!("said.updates_lost", lost = whole(*lost), acknowledged = whole(*acknowledged));
@@ -257,7 +264,7 @@ impl Narrator {
                 (Severity::Warning, text!("said.still_asked", node = name(run, *node), by = name(run, *by)))
             }
             Notable::Lost { loss, so_far } => {
-                let text = loss_words::tell(run, loss, *so_far);
+                let text = loss_words::narrate(run, loss, *so_far);
                 return Some((Some(Topic::Lost(loss.cause)), Severity::Violation, text));
             }
             #[allow(deprecated)]
@@ -286,9 +293,9 @@ impl Narrator {
                     tally.first = first_of_its_kind(run, operation, finding);
                 }
                 tally.is_promised |= *what != Findings::StaleReads || is_fresh_by_design(run, operation);
-                return self.tell_findings(*what, *so_far);
+                return self.narrate_findings(*what, *so_far);
             }
-            Notable::FoundMore { what, so_far } => return self.tell_findings(*what, *so_far),
+            Notable::FoundMore { what, so_far } => return self.narrate_findings(*what, *so_far),
         };
         Some((None, severity, text))
     }
@@ -298,7 +305,8 @@ impl Narrator {
         (self.ranges[source], self.ranges[target]) = moved;
     }
 
-    /// That a node answers again is told only if it was told to be silent.
+    /// Whether a database event should be narrated. A server's answer to a health check is narrated only if
+    /// its silence was.
     fn is_news(&mut self, event: &SqlEvent) -> bool {
         match *event {
             SqlEvent::MissedHealthCheck { node, missed, threshold, .. } if missed >= threshold => {
@@ -314,7 +322,8 @@ impl Narrator {
         }
     }
 
-    /// Whether somebody becomes primary who was it before; from now on it is.
+    /// Records a promotion, and returns whether the promoted server was already its shard's primary. `false`
+    /// for other events.
     fn was_primary(&mut self, run: &ClusterRun, event: &SqlEvent) -> bool {
         let SqlEvent::Promoted { node, .. } = *event else { return false };
         let was = self.primaries.contains(&node);
@@ -341,14 +350,15 @@ impl Narrator {
         &mut self.tallies[at]
     }
 
-    /// So many more; how many there are in all.
+    /// Adds `more` events to a topic's count, and returns the new total.
     fn count(&mut self, topic: Topic, more: u64) -> u64 {
         let tally = self.tally(topic);
         tally.count += more;
         tally.count
     }
 
-    /// One more node to which the same happened: their names, and whether it is one. None if it was named.
+    /// Adds a node to those that a narration line names, and returns the formatted names and whether there is
+    /// only one. `None` if the node was already listed.
     fn name_too(&mut self, run: &ClusterRun, topic: Topic, node: NodeId) -> Option<(String, bool)> {
         let nodes = &mut self.tally(topic).nodes;
         if nodes.contains(&node) {
@@ -362,8 +372,9 @@ impl Narrator {
         Some((if more > 0 { text!("said.and_more", names, more) } else { names }, one))
     }
 
-    /// How many of a kind there are by now; nothing as long as nobody has seen one since something last broke or was mended.
-    fn tell_findings(&mut self, what: Findings, so_far: u64) -> Option<Sentence> {
+    /// Returns the sentence with the updated count of one kind of violation. `None` unless an example was
+    /// narrated since a fault last began or ended.
+    fn narrate_findings(&mut self, what: Findings, so_far: u64) -> Option<Sentence> {
         let topic = topic_of(what);
         let more = so_far - self.found[what as usize];
         let tally = self.tally(topic);
@@ -382,12 +393,12 @@ impl Narrator {
         Some((Some(topic), severity, text))
     }
 
-    fn tell_ring(&mut self, run: &ClusterRun, at: SimTime, event: &RingEvent) -> Option<Sentence> {
+    fn narrate_ring(&mut self, run: &ClusterRun, at: SimTime, event: &RingEvent) -> Option<Sentence> {
         use Severity::{Good, Plain, Warning};
         let (topic, severity, text) = match event {
             RingEvent::Convicted { peer, .. } => {
                 self.believed_dead_by[peer.index()] += 1;
-                // The run is further by now, and the node may have started since.
+                // The run has advanced since the event, and the node may have started in the meantime.
                 let had_started = run.world().body(*peer).restarted_at().is_none_or(|started| started <= at);
                 let is_up = had_started && run.could_answer(*peer);
                 let topic = if is_up { Topic::Unheard } else { Topic::Dead };
@@ -410,7 +421,7 @@ impl Narrator {
             | RingEvent::Received { .. }
             | RingEvent::HandsOver { .. }
             | RingEvent::MoveOver { .. } => {
-                let (severity, text) = tell_move(run, event);
+                let (severity, text) = narrate_move(run, event);
                 return Some((None, severity, text));
             }
             RingEvent::HandedOff { peer, .. } => {
@@ -466,7 +477,7 @@ impl Narrator {
         Some((Some(topic), severity, text))
     }
 
-    /// A node crashed: what it believed is forgotten.
+    /// Forgets that a crashing ring node believed these peers dead.
     pub fn forget_beliefs_of(&mut self, dead_in_its_view: impl Iterator<Item = NodeId>) {
         for peer in dead_in_its_view {
             let believers = &mut self.believed_dead_by[peer.index()];
@@ -483,8 +494,8 @@ fn topic_of(what: Findings) -> Topic {
     }
 }
 
-/// Whether whoever answered had promised that nothing old comes from there. Caches, copies, logs and quorums that need not meet
-/// have not.
+/// Whether the design guarantees that this read is not stale. Caches, replicas, logs and quorums that need
+/// not overlap give no such guarantee.
 fn is_fresh_by_design(run: &ClusterRun, read: &Completed) -> bool {
     let quorums_overlap =
         |ring: &RingSection| !ring.n_per_region && ring.quorums_overlap(1) && !ring.sloppy_quorum;
@@ -516,7 +527,7 @@ fn first_of_its_kind(run: &ClusterRun, operation: &Completed, finding: &Finding)
     }
 }
 
-/// As people say it.
+/// Formats a duration for a sentence, in milliseconds or seconds.
 fn duration(time: SimDuration) -> String {
     let ms = time.as_ms_f64();
     match ms {
@@ -526,8 +537,8 @@ fn duration(time: SimDuration) -> String {
     }
 }
 
-/// A node that joins, leaves or takes another one's place.
-fn tell_move(run: &ClusterRun, event: &RingEvent) -> (Severity, String) {
+/// Returns the sentence for a ring node that joins, leaves or replaces another node.
+fn narrate_move(run: &ClusterRun, event: &RingEvent) -> (Severity, String) {
     let (node, text) = match *event {
         RingEvent::Received { node, rows } => {
             return (Severity::Plain, text!("said.received", node = name(run, node), rows));
@@ -552,7 +563,7 @@ fn tell_move(run: &ClusterRun, event: &RingEvent) -> (Severity, String) {
     (Severity::Plain, filled(text, "node", &[&name(run, node)]))
 }
 
-fn tell_overlay(run: &ClusterRun, parts: u16, part_of: &[Option<u16>]) -> (Severity, String) {
+fn narrate_overlay(run: &ClusterRun, parts: u16, part_of: &[Option<u16>]) -> (Severity, String) {
     if parts == 1 {
         return (Severity::Good, text!("said.overlay_whole").to_string());
     }
@@ -569,7 +580,7 @@ pub(super) fn name(run: &ClusterRun, node: NodeId) -> &str {
     run.world().body(node).name()
 }
 
-/// What stands behind the word shard: its range, or its number while it stands by.
+/// Returns a shard's name for a sentence: its key range, or its number if it is a spare.
 pub(super) fn shard_name(run: &ClusterRun, ranges: &[Option<KeyRange>], shard: u8) -> String {
     match ranges.get(usize::from(shard)).copied().flatten() {
         Some(range) => format!("**{}**", range_name(run, range)),

@@ -23,32 +23,32 @@ use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 
-/// Longest link, in characters.
+/// Maximum length of a share link, in characters.
 pub const LINK_CHARS_MAX: usize = 64 << 10;
-/// Most bytes that a link may unpack to.
+/// Maximum size of a share link's decompressed contents, in bytes.
 pub const UNPACKED_BYTES_MAX: usize = 1 << 20;
 
-/// What stands before a link in the address of the page on which requests are sent by hand.
+/// The prefix of a share link that opens the "by hand" page, on which users send requests step by step.
 pub const BY_HAND: &str = "/by-hand/";
 
 pub(super) const VERSION: &str = "1";
 const COMPRESSION_LEVEL: u8 = 9;
 const CHECKSUM_BYTES: usize = 4;
 
-/// What a link holds.
+/// The decompressed contents of a share link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unpacked {
     pub json: String,
-    /// Of the simulator that the link was made with.
+    /// The behaviour version of the simulator that made the link.
     pub behaviour: u16,
 }
 
-/// The text of a link, without `#`.
+/// Packs JSON into the text of a share link, without the `#`.
 pub fn pack(json: &str) -> Result<String, LinkError> {
     pack_as_made(json, BEHAVIOUR)
 }
 
-/// The same, of what was made with this behaviour of the simulator.
+/// Packs JSON into a share link that records the given behaviour version of the simulator.
 pub(super) fn pack_as_made(json: &str, behaviour: u16) -> Result<String, LinkError> {
     let mut bytes = compress_to_vec(json.as_bytes(), COMPRESSION_LEVEL);
     bytes.extend(behaviour.to_le_bytes());
@@ -60,7 +60,7 @@ pub(super) fn pack_as_made(json: &str, behaviour: u16) -> Result<String, LinkErr
     Ok(link)
 }
 
-/// What was packed, of a link with or without its `#`.
+/// Verifies and decompresses a share link, with or without its `#`.
 pub fn unpack(link: &str) -> Result<Unpacked, LinkError> {
     if link.len() > LINK_CHARS_MAX {
         return Err(LinkError::TooLong { chars: link.len() });
@@ -68,7 +68,7 @@ pub fn unpack(link: &str) -> Result<Unpacked, LinkError> {
     let (link, _) = without_moment(link.trim().trim_start_matches('#').trim_start_matches(BY_HAND));
     let (version, text) = link.split_once('.').ok_or(LinkError::NotALink)?;
     if version != VERSION {
-        // A short number is a version that is yet to come; anything else was never a link.
+        // A short number is a future version. Anything else was never a link.
         let is_version =
             (1..=4).contains(&version.len()) && version.bytes().all(|byte| byte.is_ascii_digit());
         return Err(if is_version { LinkError::Version(version.to_string()) } else { LinkError::NotALink });
@@ -92,7 +92,7 @@ pub fn unpack(link: &str) -> Result<Unpacked, LinkError> {
     Ok(Unpacked { json, behaviour })
 }
 
-/// What is deflated in these bytes, and the bytes after it.
+/// Decompresses a deflate stream, and returns its output and the input bytes that follow the stream.
 fn inflate(packed: &[u8]) -> Result<(Vec<u8>, &[u8]), LinkError> {
     let mut text = vec![0; UNPACKED_BYTES_MAX];
     let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
@@ -113,7 +113,8 @@ fn checksum(packed: &[u8]) -> [u8; CHECKSUM_BYTES] {
     ((hash ^ (hash >> 32)) as u32).to_le_bytes()
 }
 
-/// A link may end in `@16000`: the page then opens it paused at that millisecond.
+/// Splits an optional suffix such as `@16000` off a link. The page opens such a link paused at that
+/// millisecond.
 pub fn without_moment(link: &str) -> (&str, Option<u32>) {
     link.split_once('@').and_then(|(run, ms)| Some((run, Some(ms.parse().ok()?)))).unwrap_or((link, None))
 }

@@ -1,4 +1,4 @@
-//! What the page and its worker say to each other, as postcard bytes.
+//! The messages between the page and its worker, which are sent as postcard bytes.
 
 use super::command::{Command, LoggedCommand};
 use super::frame::{Frame, Layout};
@@ -7,11 +7,11 @@ use faultline_board::History;
 use faultline_workload::recorded::KeyParts;
 use serde::{Deserialize, Serialize};
 
-/// From the page to the worker.
+/// A message from the page to its worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[allow(clippy::large_enum_variant, reason = "the page sends few of them, one at a time")]
 pub enum ToWorker {
-    /// Says everything in another language from now on: pairs of key and text (see [`faultline_texts`]).
+    /// Switches the worker's language, given pairs of text key and translation (see [`faultline_texts`]).
     Speak {
         texts: Vec<(String, String)>,
     },
@@ -23,37 +23,38 @@ pub enum ToWorker {
         commands: Vec<LoggedCommand>,
         play: bool,
     },
-    /// Opens what a share link holds (the part after `#`).
+    /// Opens the run in a share link (the part of the URL after `#`).
     OpenLink {
         link: String,
         play: bool,
     },
-    /// Replays recorded traffic in the open scenario, from the start. The text
-    /// of the file; its name is for messages only.
+    /// Restarts the open scenario with recorded traffic. `text` is the file's content, and `file_name` is
+    /// used only in messages.
     Record {
         file_name: String,
         text: String,
         time_scale: f64,
         key: KeyParts,
     },
-    /// Puts a changed scenario (JSON) in the place of the open one and begins anew: same seed, same
-    /// recorded traffic, without live commands. Plays on unless it was paused.
+    /// Replaces the open scenario (JSON) and restarts, with the same seed and recorded traffic but without
+    /// the user's commands. Keeps playing unless the run was paused.
     Redesign {
         scenario: String,
     },
-    /// The same while a design is drawn: what was done to the run is done again, where it still hits something, and the
-    /// new one goes to the moment where the old one was. Where only the drawing differs, the run goes on. So it does
-    /// where the drawing cannot run: that becomes its [draft](faultline_scenario::draft).
+    /// Replaces the open scenario (JSON) while the user edits the board. Commands that still have a target
+    /// are replayed, and the new run seeks to the old run's time. The old run continues if only the drawing
+    /// changed, or if the new design cannot run; that design then becomes the
+    /// [draft](faultline_scenario::draft).
     Redraw {
         scenario: String,
     },
     Play,
     Pause,
-    /// Simulated seconds per real second, 0.001 to 100.
+    /// Sets the playback speed in simulated seconds per real second, from 0.001 to 100.
     Speed(f64),
     /// Processes one event (of the cluster whose next event is earliest).
     StepEvent,
-    /// Goes to a time; back by checkpoint and replay, forward by running.
+    /// Seeks to a simulated time: backwards by checkpoint and replay, forwards by running.
     Seek {
         time_ns: u64,
     },
@@ -61,19 +62,19 @@ pub enum ToWorker {
     SwitchBranch {
         id: u32,
     },
-    /// From the start, same seed unless another is given, without live commands.
+    /// Restarts the run without the user's commands. The seed stays the same unless another is given.
     Restart {
         seed: Option<u64>,
     },
-    /// Runs to the end as fast as it goes, or to where it pauses by itself.
+    /// Fast-forwards to the end of the run, or to the time of an automatic pause.
     RunToEnd,
-    /// Fills the inspector in each frame.
+    /// Asks the worker to include a node's detailed state in each update of the page.
     Inspect {
         cluster: u8,
         node: u16,
     },
     InspectNothing,
-    /// Fills the bill of a cluster in each frame, or of none.
+    /// Asks the worker to include a cluster's bill in each update of the page. `None` turns the bill off.
     Bill {
         cluster: Option<u8>,
     },
@@ -81,155 +82,166 @@ pub enum ToWorker {
     Drawn,
     /// Asks for a share link of the run as it is.
     Share,
-    /// Runs a scenario (JSON) to its end for the sake of one of its clusters, all at once: whoever does not
-    /// want to wait ends the worker. What is open stays as it is.
+    /// Runs one cluster of a scenario (JSON) to its end, and replies with its key figures. The call blocks
+    /// the worker, and can be cancelled only by terminating it. The open run is unaffected.
     Measure {
         scenario: String,
         seed: u64,
         cluster: u8,
     },
-    /// Takes recorded traffic as the load of all that is [measured](ToWorker::Measure) from now on.
+    /// Sets recorded traffic as the workload for all later [`Measure`](ToWorker::Measure) requests.
     MeasureUnder {
         text: String,
         key: KeyParts,
     },
-    /// Runs a scenario (JSON) to its end, all at once, and answers with all that came of it. What is open stays as it is.
+    /// Runs a scenario (JSON) to its end in one blocking call, and replies with its full results. The open
+    /// run is unaffected.
     Report {
         scenario: String,
-        /// In place of the scenario's.
+        /// Overrides the scenario's seed.
         seed: Option<u64>,
     },
-    /// Where playing pauses by itself from now on, in whatever run is opened next too; nowhere without a time.
+    /// Sets the simulated time at which playback pauses automatically, in this run and in later runs. `None`
+    /// clears it.
     PauseAt {
         time_ns: Option<u64>,
     },
-    /// Asks what came of the run so far. Reports stand above sessions: see `report::for_page`.
+    /// Requests the report of the run so far. The `report` crate handles this message: see
+    /// `report::for_page`.
     Standing,
-    /// A [`Question`](super::question::Question), which only later parts of the page know how to ask and to answer.
+    /// A serialized [`Question`](super::question::Question). Only lazily loaded code can write and answer it.
     Ask(Vec<u8>),
-    /// Asks for one file of the run as it stands, by its name in `report::files`.
+    /// Requests one export file for the current state of the run, by its name in `report::files`.
     File {
         name: String,
     },
-    /// An order to a [lane](super::lanes), from the worker that leads it.
+    /// A serialized instruction from the coordinating worker to a [parallel worker](super::lanes).
     Follow(Vec<u8>),
-    /// Ends a run that the page will not show again, so that its lanes give their memory back. It can still be shared and
-    /// described; nothing else is heard until another one is opened.
+    /// Retires a run that the page will not show again, so that its parallel workers release their memory.
+    /// The run can still be shared and described; other messages are ignored until another run is opened.
     Rest,
-    /// Takes back the last edit or command, or makes it again. The run goes to the moment where it was.
+    /// Undoes or redoes the last edit or command. The run seeks back to the same simulated time.
     Undo,
     Redo,
-    /// Keeps a history for the run that was just opened, and goes on with an earlier one where that belongs to it.
+    /// Starts an undo history for the run that was just opened, continuing the `earlier` history if `how`
+    /// allows it.
     Resume {
         earlier: Option<Steps>,
         how: Resumption,
     },
 }
 
-/// A run and its history, each state as a share link.
+/// A run's undo history and its current state, with each state stored as a share link.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Steps {
     pub now: String,
     pub history: History,
 }
 
-/// What a run that was just opened has to do with an earlier history.
+/// The rule by which a newly opened run continues an earlier undo history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Resumption {
-    /// It takes the history if it is the very run that the history has come to.
+    /// The run adopts the undo history only if it equals the history's current state.
     IfSame,
-    /// It is a board that was kept without its commands. With the same scenario, it takes them and the history.
+    /// The opened run is a saved drawing without the user's commands. If its scenario matches the undo
+    /// history's, the run adopts that history and its commands.
     Board,
-    /// It is the next step of that history.
+    /// The run is appended to the undo history as its next step.
     Next,
 }
 
-/// From the worker to the page.
+/// A message from the worker to the page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum FromWorker {
-    /// The worker has started and can be talked to.
+    /// The worker has started, and accepts messages.
     Ready,
     Opened(Box<Layout>),
-    /// The run goes on, and its designs are drawn otherwise.
+    /// The run continues with a new layout, because only the drawing of its designs changed.
     Redrawn(Box<Layout>),
-    /// Follows [`Opened`](FromWorker::Opened): the scenario of the run, every field of it but its draft, as JSON.
+    /// The run's scenario as JSON, with every field except the draft. Sent after
+    /// [`Opened`](FromWorker::Opened).
     Scenario {
         running: String,
-        /// As it was before it was redesigned.
+        /// The scenario as it was opened, before any redesign.
         as_opened: String,
         kept: Kept,
     },
     Frame(Box<Frame>),
-    /// Follows [`Opened`](FromWorker::Opened) where there is something to know about that run. In words for the user.
+    /// A notice for the user about the run that was just [opened](FromWorker::Opened).
     Remark(String),
-    /// The part after `#`.
+    /// The requested share link: the part of the URL after `#`.
     Link(String),
-    /// Traffic was recorded: lines taken, lines that could not be read, the first of those for each reason, and how
-    /// the file was read.
+    /// Recorded traffic was loaded. Gives the numbers of lines read and skipped, the first skipped line for
+    /// each reason, and notes on how the file was interpreted.
     Recorded {
         taken: u64,
         skipped: u64,
         first_skipped: Vec<String>,
         notes: Vec<String>,
     },
-    /// What was asked for can't be done; nothing changed. In words for the user.
+    /// The request was refused, and nothing changed. The text explains why to the user.
     Refused(String),
     /// The scenario of a [`Redesign`](ToWorker::Redesign) can't be run; the old run goes on.
     RedesignRefused {
-        /// Such as `clusters[0].sharded_sql.replicas`; empty where no field is to blame.
+        /// The path of the invalid field, such as `clusters[0].sharded_sql.replicas`. Empty if no single
+        /// field is at fault.
         field: String,
-        /// Continues the field's name.
+        /// The problem with the field, phrased to follow the field's name.
         problem: String,
     },
-    /// What came of a [`Measure`](ToWorker::Measure).
+    /// The result of a [`Measure`](ToWorker::Measure) request.
     Measured(Measured),
-    /// What came of a [`Report`](ToWorker::Report), as JSON: `report::outcome` says what stands in it.
+    /// The result of a [`Report`](ToWorker::Report) request, as JSON in the format of `report::outcome`.
     Reported(String),
-    Standing(Box<Standing>),
-    /// The [`Answer`](super::question::Answer) to what was [asked](ToWorker::Ask).
+    Standing(Box<RunStatus>),
+    /// The serialized [`Answer`](super::question::Answer) to an [`Ask`](ToWorker::Ask) request.
     Told(Vec<u8>),
-    /// What a [`File`](ToWorker::File) holds.
+    /// The export file that a [`File`](ToWorker::File) request asked for.
     File {
         name: String,
         text: String,
     },
-    /// A lane's answer to [`Follow`](ToWorker::Follow); empty if it could not.
+    /// A parallel worker's serialized reply to [`Follow`](ToWorker::Follow). Empty if that worker failed.
     Followed(Vec<u8>),
-    /// The history has changed. It is told only after [`Resume`](ToWorker::Resume).
+    /// The undo history has changed. Sent only after [`Resume`](ToWorker::Resume).
     Steps(Steps),
 }
 
-/// What it takes to have a board again, with all that does not run yet.
+/// The data that is needed to restore the design editor's drawing, including the parts that cannot run yet.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Kept {
     /// The scenario with its [draft](faultline_scenario::draft), as JSON.
     pub scenario: String,
-    /// Why the draft can't be run: field and problem, as in [`RedesignRefused`](FromWorker::RedesignRefused).
+    /// The reason why the draft cannot run, as the field and the problem of
+    /// [`RedesignRefused`](FromWorker::RedesignRefused). `None` if it can.
     pub refusal: Option<(String, String)>,
-    /// Whether the run is that of the draft without its idle parts and wires.
+    /// Whether the running design is the user's drawing minus its invalid parts and wires.
     pub rest_runs: bool,
-    /// Whether it comes from the history, and answers no change of the page.
+    /// Whether this drawing was restored from the undo history, rather than being the reply to an edit.
     pub is_restored: bool,
 }
 
-/// What came of a run so far, and what it takes to have the very same run again.
+/// The report of a run so far, with the seed and the commands that reproduce the run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Standing {
-    /// As `faultline run --json` prints it.
+pub struct RunStatus {
+    /// The report, as `faultline run --json` prints it.
     pub report: String,
     pub seed: u64,
-    /// What was done to it, in order of time.
+    /// The user's commands, in chronological order.
     #[serde(with = "as_json")]
     pub commands: Vec<LoggedCommand>,
-    /// Where the run stands.
+    /// The run's current simulated time, in nanoseconds.
     pub time_ns: u64,
     pub trace_hash: u64,
-    /// Whether that is its end.
+    /// Whether the run has reached its end.
     pub is_over: bool,
 }
 
-/// Commands travel as JSON: the code that writes and reads them so is there for
-/// share links, and another copy for postcard would be downloaded too.
+#[doc(hidden)]
+pub use self::RunStatus as Standing;
+
+/// Serializes commands as JSON inside postcard messages. Share links already need the JSON code, and a second
+/// copy for postcard would enlarge the download.
 pub(super) mod as_json {
     use faultline_scenario::document;
     use serde::de::{Deserialize, DeserializeOwned, Deserializer, Error};

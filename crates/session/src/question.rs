@@ -1,77 +1,82 @@
-//! What later parts of the page ask of its worker, and are told.
+//! The requests that lazily loaded parts of the page send to the worker, and their replies.
 //!
-//! In the [protocol](super::protocol) these are bytes: so the first page has no code that writes or reads them.
+//! The [protocol](super::protocol) carries them as opaque bytes, so the initial download needs no code to
+//! serialize them.
 
 use faultline_check::violation::Broken;
 use serde::{Deserialize, Serialize};
 
-/// From the page to its worker.
+/// A request from a lazily loaded part of the page to its worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Question {
-    /// Asks for the evidence of a broken promise, or for what went on in a stretch of the run.
+    /// Requests the evidence for a violated guarantee, or a diagram of an interval of the run.
     Look(Sight),
-    /// Asks whether a history of any store is linearizable. What is open stays as it is.
+    /// Checks whether an imported history of any store is linearizable. The open run is unaffected.
     CheckHistory {
         file_name: String,
         text: String,
-        /// What it is of, as the command line calls it; none lets its operations tell.
+        /// The data model to check against, by its command-line name. `None` infers the model from the
+        /// operations.
         model: Option<String>,
-        /// The value of every key at first, as it was typed; empty for nothing.
+        /// The initial value of every key, as the user typed it. Empty for no value.
         initial: String,
         failed_cas_compared: bool,
     },
-    /// Looks for a smaller run than that of a share link, which breaks the same promise in a cluster. Goes on until it has
-    /// [found](Answer::Shrinking) one, or the worker is ended.
+    /// Shrinks the run of a share link to a smaller run that violates the same guarantee in a cluster.
+    /// Continues until it has a [result](Answer::Shrinking), or the worker is terminated.
     Shrink { link: String, cluster: u8, broken: Broken },
-    /// Does one job of a search for faults; both are JSON.
+    /// Runs one job of a fault search. The search request and the job are both JSON.
     Work { quest: String, job: String },
-    /// Draws a night of an incident, which is a file's text.
+    /// Generates a variant of an on-call incident from the incident file's text and a seed.
     OnCall { incident: String, seed: u32 },
-    /// Judges the design of a scenario by a challenge, each of them a file's text. Tells after every run how far it
-    /// [is](Answer::Attempted).
+    /// Judges a design against a challenge, each given as a file's text. Reports
+    /// [progress](Answer::Attempted) after every run.
     Attempt { challenge: String, design: String },
-    /// Does a `learn::grades::job::Job` for the teacher's page, and tells its `Done` in place of an [`Answer`].
+    /// Runs a serialized `learn::grades::job::Job` for the teacher's page. The reply is the job's `Done`
+    /// instead of an [`Answer`].
     Teach(Vec<u8>),
     /// Plays the script of a scenario, which is JSON.
     Play { scenario: String },
-    /// Computes the table of anomalies, and tells its rows in place of an [`Answer`].
+    /// Computes the table of isolation anomalies. The reply is the table's rows instead of an [`Answer`].
     Anomalies,
 }
 
-/// From the worker to the page.
+/// The worker's reply to a request from a lazily loaded part of the page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Answer {
     Seen(Picture),
-    /// The result of a job, as JSON.
+    /// The result of a fault search job, as JSON.
     Worked(String),
-    /// The model that a history was held against, and a picture of it.
+    /// The result of a linearizability check: the model that was used, and a diagram of the history.
     Checked {
         model: String,
         picture: Picture,
     },
-    /// An `on_call::case::Drawn` as bytes: only the page that asks has code to read them.
+    /// A serialized `on_call::case::Drawn`. Only the on-call page has the code to read it.
     OnCall(Vec<u8>),
-    /// How far a search is.
+    /// The progress of a search for a smaller run.
     Shrinking(Shrinking),
-    /// How many runs of a challenge are over, and after the last one the verdict as JSON, or why there is none.
+    /// The number of a challenge's runs that have finished. After the last run, `verdict` has the verdict as
+    /// JSON, or an error.
     Attempted {
         runs: u32,
         verdict: Option<Result<String, String>>,
     },
-    /// A `by_hand::playback::Playback` as bytes.
+    /// The result of playing a script, as a serialized `by_hand::playback::Playback`.
     Played(Vec<u8>),
 }
 
-/// What is to be looked at.
+/// Selects the part of a run that the page wants explained with a diagram or a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Sight {
-    /// The evidence of the broken promise that was found in a cluster at a time.
+    /// Selects the evidence for the violation that was found in a cluster at a given time.
     Mark { cluster: u8, at_ns: u64 },
-    /// What led to what a line of the story tells, by its number.
+    /// Selects the events that led to the narration line with this number.
     Turn { cluster: u8, line: u32 },
-    /// Whatever went on in a cluster for a while.
+    /// All activity of a cluster in a time interval.
     Stretch { cluster: u8, from_ns: u64, to_ns: u64 },
-    /// What became of the writes that both sides of a cut had accepted, by the number of the fault.
+    /// Selects what became of the writes that both sides of a network partition accepted. `fault` is the
+    /// partition's fault number.
     Cut { cluster: u8, fault: u32 },
 }
 
@@ -86,39 +91,42 @@ impl Sight {
     }
 }
 
-/// What was seen, drawn and in words.
+/// An explanation of part of a run or a history, as a diagram, a table and text.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Picture {
-    /// What went wrong, if anything did; names stand between `**`.
+    /// A sentence on what went wrong, if anything did. Names are enclosed in `**`.
     pub sentence: String,
-    /// What is not in the picture.
+    /// A note on what the diagram leaves out.
     pub note: String,
-    /// A space-time diagram, to be shown in the page, and as a file.
+    /// A space-time diagram as SVG, once for embedding in the page and once as a standalone file.
     pub svg: String,
     pub file: String,
-    /// A table: its head, then its rows; the first cell of each names it.
+    /// A table, with the heading row first. The first cell of each row is the row's label.
     pub table: Vec<Vec<String>>,
-    /// What the table comes to, as counts of one whole.
+    /// A summary of the table, as labelled counts that add up to one total.
     pub parts: Vec<(String, u64)>,
-    /// The same in words: when, and what.
+    /// The diagram as text: the time and the description of each step.
     pub steps: Vec<(String, String)>,
-    /// When it begins.
+    /// The simulated time at which the diagram begins, in nanoseconds.
     pub from_ns: u64,
-    /// What it takes to look for a smaller run: this one as a share link, and what is broken in it.
+    /// The input for shrinking the run to a smaller counterexample: its share link, and the guarantee that it
+    /// violates.
     pub search: Option<(String, Broken)>,
-    /// The row of a violation, message by message: a `by_hand::playback::Playback` as bytes, or nothing.
+    /// A message-by-message playback of the row that the violation concerns, as a serialized
+    /// `by_hand::playback::Playback`. Empty if there is none.
     pub followed: Vec<u8>,
 }
 
-/// A search for a smaller run.
+/// The progress of a search for a smaller run that violates the same guarantee.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Shrinking {
     pub runs: u32,
     pub runs_max: u32,
-    /// The first run and the smallest so far: faults, seconds, clients, keys, nodes.
+    /// The size of the original run and of the smallest run so far, as numbers of faults, seconds, clients,
+    /// keys and nodes.
     pub before: [f64; 5],
     pub now: [f64; 5],
-    /// The smallest as a share link, once nothing more is tried.
+    /// A share link to the smallest run. `None` until the search has finished.
     pub link: Option<String>,
 }
 

@@ -1,10 +1,10 @@
-//! What becomes of a run whose designs are drawn otherwise.
+//! Applies an edited scenario to an open run: the run either continues or is replaced.
 
 use super::Session;
 use super::command::still_right;
 use super::protocol::Kept;
-use faultline_scenario::alike::run_alike;
 use faultline_scenario::design::draw;
+use faultline_scenario::equivalence::run_alike;
 use faultline_scenario::idle::without_idle;
 use faultline_scenario::parse::from_tree;
 use faultline_scenario::{Scenario, ScenarioError, document};
@@ -12,27 +12,27 @@ use faultline_workload::recorded::Recording;
 use serde_json::Value;
 use std::rc::Rc;
 
-/// What comes of a scenario whose designs were drawn otherwise.
+/// The result of applying an edited scenario to an open run.
 pub enum Redrawn {
-    /// Its run is the one that there is: it runs alike, or has the drawing as its draft.
+    /// The open run continues: the edit does not affect the simulation, or cannot run and is kept as a draft.
     Alike(Box<Scenario>),
-    /// It has a run of its own, which is to begin.
+    /// The edited scenario needs a new run, which has not started yet.
     Anew(Box<Session>),
 }
 
-/// Puts a scenario (JSON) in the place of an open one, whose recorded traffic is replayed again.
-/// Commands whose targets are gone are left out of the new run.
+/// Applies an edited scenario (JSON) to the open run `old`. A new run replays the recorded traffic, and the
+/// commands whose targets still exist.
 pub fn redraw(
     scenario: &str,
     old: &Session,
     recording: Option<Rc<Recording>>,
 ) -> Result<Redrawn, ScenarioError> {
-    // As a tree: nobody wrote this text, so that no message should name its lines.
+    // Parse from a tree: the text is generated, so errors should not cite its lines.
     let tree = document::parse_tree(scenario).unwrap_or_default();
     let scenario = match from_tree(&tree, None) {
         Ok(scenario) => scenario,
         Err(error) => {
-            // What has no meaning idles, and the rest runs. If nothing can, the run before goes on.
+            // Invalid parts and wires idle, and the rest runs. If nothing can run, the old run continues.
             let rest = without_idle(&tree).map(|(rest, _)| rest);
             rest.as_ref().unwrap_or(old.scenario()).with_draft(&tree).map_err(|_| error)?
         }
@@ -50,14 +50,15 @@ pub(super) fn runs_alike(one: &Scenario, other: &Scenario) -> bool {
     run_alike(&written_out(one), &written_out(other))
 }
 
-/// A scenario with all of its clusters as parts and wires: so they are drawn, whatever a file says.
+/// Returns a scenario as a JSON tree with every cluster expanded to parts and wires, whatever form its file
+/// used.
 fn written_out(scenario: &Scenario) -> Value {
     let mut scenario = scenario.clone();
     draw(&mut scenario);
     document::parse_tree(&describe(&scenario)).expect("what was written can be read")
 }
 
-/// Every field of a scenario but its draft, as JSON.
+/// Serializes every field of a scenario except its draft, as JSON.
 pub(super) fn describe(scenario: &Scenario) -> String {
     serde_json::to_string(&scenario.without_draft()).expect("a scenario is JSON")
 }
@@ -71,12 +72,13 @@ pub(super) fn keep(session: &Session) -> Kept {
     }
 }
 
-/// Whether what runs is all that has a meaning in the draft.
+/// Whether the running scenario is the user's drawing minus its invalid parts and wires.
 fn rest_runs(scenario: &Scenario) -> bool {
     scenario.rest_of_draft().is_some_and(|rest| runs_alike(&rest, scenario))
 }
 
-/// The field that is to blame, or nothing, and how the sentence about it goes on.
+/// Splits a scenario error into the path of the invalid field, which may be empty, and the rest of the
+/// message.
 pub(super) fn field_and_problem(error: &ScenarioError) -> (String, String) {
     let field = error.field().unwrap_or_default();
     let words = error.to_string();

@@ -1,4 +1,4 @@
-//! Recorded traffic in the place of a scenario's own workload.
+//! Loads recorded traffic, which replaces a scenario's generated workload.
 
 use faultline_scenario::Scenario;
 use faultline_scenario::fault::FaultSpec;
@@ -17,7 +17,8 @@ pub fn read_traffic(text: &str, time_scale: f64, key: recorded::KeyParts) -> Res
     Ok(recording)
 }
 
-/// Names the faults of a scenario that do nothing under recorded traffic: its designs would seem to stand them.
+/// Returns a note that lists the scenario's faults which have no effect under recorded traffic. Without it,
+/// the designs would seem to withstand them.
 pub fn note_on_idle_faults(scenario: &Scenario) -> Option<String> {
     let is_idle =
         |fault: &&FaultSpec| matches!(fault, FaultSpec::LoadSpike { .. } | FaultSpec::HotKey { .. });

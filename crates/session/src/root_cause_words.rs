@@ -1,4 +1,4 @@
-//! A root cause in words.
+//! Describes the root cause of failures in words.
 
 pub use super::advice::against_failures as advice;
 use super::narrator::name;
@@ -7,7 +7,7 @@ use faultline_cluster::root_cause::{RootCause, Trouble};
 use faultline_cluster::run::ClusterRun;
 use faultline_texts::text;
 
-/// What is wrong with which node, and who waits for it, in whole sentences.
+/// Describes a root cause in full sentences: the node, its trouble, and the nodes that wait for it.
 pub fn describe(run: &ClusterRun, cause: &RootCause) -> String {
     let (node, body) = (name(run, cause.node), run.world().body(cause.node));
     let mut said = match cause.trouble {

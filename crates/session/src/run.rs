@@ -1,10 +1,10 @@
 //! A session: clusters in lockstep, with commands, checkpoints and futures.
 //!
-//! A run is a pure function of scenario, seed and command log. Going back is the
-//! nearest checkpoint and replay. A command given in the past starts another
-//! future; the one that was there stays, and can be returned to.
+//! A run is a pure function of scenario, seed and command log. Rewinding restores the nearest checkpoint and
+//! replays from there. A command given in the past forks a new future, which is a branch of the run. The old
+//! future stays, and the user can switch back to it.
 
-pub(super) mod following;
+pub(super) mod lane_support;
 mod scripted;
 
 pub use scripted::{ScriptPlayer, latest_end};
@@ -12,7 +12,7 @@ pub use scripted::{ScriptPlayer, latest_end};
 use super::checkpoints::Checkpoints;
 use super::command::{COMMANDS_MAX, Command, LoggedCommand};
 use super::frame::Line;
-use super::script::Script;
+use super::schedule::FaultSchedule;
 use super::state::State;
 use faultline_cluster::build::traffic;
 use faultline_cluster::run::ClusterRun;
@@ -29,16 +29,17 @@ use faultline_workload::recorded::Recording;
 use std::rc::Rc;
 use thiserror::Error;
 
-/// Futures that one run keeps.
+/// Maximum number of branches of one run's timeline.
 pub const FUTURES_MAX: usize = 16;
-/// Points of the series, at most.
+/// Maximum number of points in a run's time series.
 pub const BUCKETS_MAX: u64 = 400;
-/// Checkpoints are this part of a run apart, before they are thinned.
+/// Number of checkpoints over the length of a run at the densest spacing, before any are evicted.
 const CHECKPOINTS_PER_RUN: u64 = 120;
-/// Far from where a run is heading, checkpoints are up to this many times as far apart.
+/// Maximum factor by which checkpoints are spaced further apart while the run is far from the time that it is
+/// advancing to.
 const SPARSER_MAX: u64 = 16;
 
-/// Why a command was not carried out. Nothing changed.
+/// The reason why a command was refused. The session is unchanged.
 #[derive(Debug, Error)]
 pub enum CommandError {
     #[error(transparent)]
@@ -61,43 +62,44 @@ pub enum CommandError {
     NoSuchFuture(u32),
 }
 
-/// One future of a run.
+/// One branch of a run, with its own command log and checkpoints.
 #[derive(Clone)]
 pub struct Future {
     pub id: u32,
     pub parent: Option<u32>,
     pub forked_at: SimTime,
     pub commands: Vec<LoggedCommand>,
-    /// How far it has been run.
+    /// The latest time to which this timeline branch has been simulated.
     pub frontier: SimTime,
-    script: Script,
+    script: FaultSchedule,
     checkpoints: Checkpoints,
 }
 
-/// A run with everything that can be done to it.
+/// An interactive run of a scenario, which accepts commands and can be rewound and forked.
 pub struct Session {
     scenario: Rc<Scenario>,
     seed: u64,
     end: SimTime,
     bucket: SimDuration,
     checkpoint_every: SimDuration,
-    /// Where the run is being taken, in however many steps.
+    /// The target time of the current advance, which may take many calls. Used to space checkpoints.
     heads_for: SimTime,
     state: State,
     futures: Vec<Future>,
     current: usize,
     prices: PriceSheet,
     recorded: bool,
-    /// Goes up whenever the state is not a continuation of what it was.
+    /// Number of times that the session has jumped in time, as in a rewind, instead of running on.
     leaps: u64,
 }
 
 impl Session {
-    /// Opens a run at time zero. `seed` in place of the scenario's; `commands` of a
-    /// shared run; `recording` in place of generated traffic, and then the run lasts
-    /// until a second after its last operation. A scenario's script is played once here, to find its end.
+    /// Opens a run at time zero. `seed` overrides the scenario's seed, and `commands` are those of a shared
+    /// run. A `recording` replaces generated traffic, and the run then lasts until a second after its last
+    /// operation. A scenario's script is played once here, to find its end.
     ///
     /// # Errors
+    ///
     /// If the scenario or a command is not valid.
     pub fn open(
         scenario: Scenario,
@@ -114,7 +116,7 @@ impl Session {
         Ok(session)
     }
 
-    /// The same, without regard to when a script ends.
+    /// Opens a run at time zero, without extending its end to the end of the scenario's script.
     fn prepare(
         scenario: Scenario,
         seed: Option<u64>,
@@ -146,7 +148,7 @@ impl Session {
         if scenario.checks.promised().any(|promise| promise == Promise::Linearizable) {
             state.clusters.iter_mut().for_each(ClusterRun::keep_history);
         }
-        let script = Script::new(&scenario.faults, &commands);
+        let script = FaultSchedule::new(&scenario.faults, &commands);
         let checkpoints = Checkpoints::new(state.clone());
         let first = Future {
             id: 0,
@@ -173,7 +175,7 @@ impl Session {
         })
     }
 
-    /// Ends the run earlier, or lets a recorded one go on longer. Before it has run.
+    /// Changes the run's end time. Panics if the run has already begun.
     pub fn set_end(&mut self, end: SimTime) {
         assert_eq!(self.state.now, SimTime::ZERO, "the end is set before the run begins");
         self.end = end;
@@ -182,15 +184,15 @@ impl Session {
         self.checkpoint_every = SimDuration((end.0 / CHECKPOINTS_PER_RUN).max(1));
     }
 
-    /// Leaves out all clusters but one, which goes on as it would have beside them: each has a world of its
-    /// own. Before it has run.
+    /// Removes all clusters but one. Each cluster has its own world, so the remaining cluster runs unchanged.
+    /// Panics if the run has already begun.
     pub fn keep_only(&mut self, cluster: usize) {
         assert_eq!(self.state.now, SimTime::ZERO, "clusters are left out before the run begins");
         self.state = State::new(vec![self.state.clusters.swap_remove(cluster)]);
         self.futures[self.current].checkpoints = Checkpoints::new(self.state.clone());
     }
 
-    /// Keeps every operation, for a history file. Before it has run.
+    /// Keeps every operation, for a history file. Must be called before the run begins.
     pub fn keep_history(&mut self) {
         for cluster in &mut self.state.clusters {
             cluster.keep_history();
@@ -198,7 +200,8 @@ impl Session {
         self.futures[self.current].checkpoints = Checkpoints::new(self.state.clone());
     }
 
-    /// Goes on with a scenario that [runs alike](faultline_scenario::alike::run_alike), and is only drawn otherwise.
+    /// Replaces the scenario with one that [runs alike](faultline_scenario::equivalence::run_alike) and differs
+    /// only in its drawing. The run continues.
     pub fn redraw(&mut self, scenario: Scenario) {
         for (run, section) in self.state.clusters.iter_mut().zip(&scenario.clusters) {
             run.rename(section.name());
@@ -206,12 +209,12 @@ impl Session {
         self.scenario = Rc::new(scenario);
     }
 
-    /// Checkpoints that the current future keeps.
+    /// Returns the number of checkpoints of the current timeline branch.
     pub fn checkpoint_count(&self) -> usize {
         self.futures[self.current].checkpoints.count()
     }
 
-    /// Keeps no checkpoints but the first: for runs that are never gone back in.
+    /// Disables all checkpoints but the first, for runs that are never rewound.
     pub fn without_checkpoints(&mut self) {
         self.checkpoint_every = SimDuration::MAX;
     }
@@ -236,7 +239,7 @@ impl Session {
         self.state.now >= self.end
     }
 
-    /// Whether it replays recorded traffic (which no share link holds).
+    /// Whether the run replays recorded traffic, which a share link cannot hold.
     pub fn is_recorded(&self) -> bool {
         self.recorded
     }
@@ -257,7 +260,7 @@ impl Session {
         &self.state
     }
 
-    /// Events processed, over all clusters.
+    /// Returns the number of events processed in all clusters.
     pub fn events(&self) -> u64 {
         self.state.clusters.iter().map(ClusterRun::events).sum()
     }
@@ -280,8 +283,8 @@ impl Session {
         &self.futures[self.current]
     }
 
-    /// The script of the current future.
-    pub fn script(&self) -> &Script {
+    /// Returns the fault schedule of the current timeline branch.
+    pub fn script(&self) -> &FaultSchedule {
         &self.futures[self.current].script
     }
 
@@ -289,22 +292,23 @@ impl Session {
         &self.futures[self.current].commands
     }
 
-    /// How far the current future has been run.
+    /// Returns the latest time to which the current timeline branch has been simulated.
     pub fn frontier(&self) -> SimTime {
         self.futures[self.current].frontier
     }
 
-    /// Changes whenever the state is not a continuation of what it was.
+    /// Returns a counter that changes whenever the state jumps, as in a rewind, instead of continuing.
     pub fn leaps(&self) -> u64 {
         self.leaps
     }
 
-    /// Says where the next steps lead. Checkpoints far before that would be thinned out soon, so they are not made.
+    /// Announces the target time of the next calls to `run_until`. Checkpoints far before the target would
+    /// soon be evicted, so fewer are made.
     pub fn head_for(&mut self, time: SimTime) {
         self.heads_for = time;
     }
 
-    /// Runs on to `until`, at most to the end.
+    /// Advances the run to `until`, or to its end if that is earlier.
     pub fn run_until(&mut self, until: SimTime) {
         let until = until.min(self.end);
         while self.state.now < until {
@@ -336,7 +340,7 @@ impl Session {
         checkpoints.keep(self.state.clone());
     }
 
-    /// Makes a future the current one.
+    /// Makes the timeline branch with this index current, and frees most checkpoints of the previous branch.
     fn enter(&mut self, future: usize) {
         if future != self.current {
             self.futures[self.current].checkpoints.put_aside();
@@ -359,7 +363,7 @@ impl Session {
         stepped
     }
 
-    /// Goes to a time: on, or back by checkpoint and replay.
+    /// Seeks to a simulated time: forwards by running, backwards by checkpoint and replay.
     pub fn seek(&mut self, time: SimTime) {
         let time = time.min(self.end);
         if time < self.state.now {
@@ -368,11 +372,11 @@ impl Session {
         self.run_until(time);
     }
 
-    /// Goes back to the nearest checkpoint that is not later than `time`; replay is the caller's.
+    /// Restores the latest checkpoint at or before `time`. The caller replays from there.
     pub fn rewind(&mut self, time: SimTime) {
         let mut state = self.futures[self.current].checkpoints.before(time).clone();
         self.head_for(time);
-        // What clusters are called may have changed since it was kept.
+        // Clusters may have been renamed since the checkpoint.
         for (run, now) in state.clusters.iter_mut().zip(&self.state.clusters) {
             run.rename(now.name());
         }
@@ -380,7 +384,8 @@ impl Session {
         self.leaps += 1;
     }
 
-    /// A copy of the nearest state that is kept of the current future and not later than `time`.
+    /// Returns a copy of the current timeline branch's latest available state at or before `time`: a
+    /// checkpoint, or the current state.
     pub fn state_before(&self, time: SimTime) -> State {
         let nearest = self.futures[self.current].checkpoints.before(time);
 
@@ -391,13 +396,14 @@ impl Session {
         }
     }
 
-    /// Does something to the run now, in another future if this one has gone on from here.
+    /// Applies a user's command at the current time. If the run was already simulated beyond this time, the
+    /// command forks a new timeline branch.
     pub fn act(&mut self, command: Command) -> Result<(), CommandError> {
         if self.is_over() {
             return Err(CommandError::Over);
         }
         match &command {
-            // It would change nothing, and the design would seem to stand it.
+            // The fault would change nothing, and the design would seem to withstand it.
             Command::Begin { fault: FaultSpec::LoadSpike { .. }, .. } if self.recorded => {
                 return Err(CommandError::LoadIsRecorded);
             }
@@ -434,7 +440,7 @@ impl Session {
         Ok(())
     }
 
-    /// Starts another future here. The old one keeps everything.
+    /// Forks a new timeline branch at `now`, and makes it current. The old branch keeps all its commands.
     fn fork(&mut self, now: SimTime) -> Result<(), CommandError> {
         if self.futures.len() >= FUTURES_MAX {
             return Err(CommandError::TooManyFutures);
@@ -447,7 +453,7 @@ impl Session {
             parent: Some(parent.id),
             forked_at: now,
             frontier: now,
-            script: Script::new(&self.scenario.faults, &commands),
+            script: FaultSchedule::new(&self.scenario.faults, &commands),
             checkpoints: parent.checkpoints.until(now),
             commands,
         };
@@ -456,7 +462,7 @@ impl Session {
         Ok(())
     }
 
-    /// Goes over to another future, at the time where this one is or as far as that one goes.
+    /// Switches to another timeline branch, at the current time or as far as that branch has been simulated.
     pub fn switch(&mut self, id: u32) -> Result<(), CommandError> {
         let at =
             self.futures.iter().position(|future| future.id == id).ok_or(CommandError::NoSuchFuture(id))?;
@@ -468,7 +474,7 @@ impl Session {
     }
 }
 
-/// The widest bucket of a round length with which a run has few enough of them.
+/// Returns the shortest round bucket length that keeps a run's time series within [`BUCKETS_MAX`] points.
 fn bucket_for(end: SimTime) -> SimDuration {
     const ROUND_MS: [u64; 14] = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000];
     let fits = |ms: &&u64| end.0.div_ceil(SimDuration::from_ms(**ms).0) <= BUCKETS_MAX;

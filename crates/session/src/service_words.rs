@@ -1,4 +1,4 @@
-//! The events of event logs and of the counting service, in words.
+//! Turns the events of event logs and of the counting service into sentences.
 
 use super::frame::Severity;
 use super::narrator::name;
@@ -9,8 +9,9 @@ use faultline_scenario::kind::Kind;
 use faultline_service::message::ServiceEvent;
 use faultline_texts::text;
 
-/// The sentence for an event; none if it is not worth one.
-pub fn tell(run: &ClusterRun, event: &ServiceEvent) -> Option<(Severity, String)> {
+/// Returns the severity and the sentence for an event of a log or a counting service. `None` if the event is
+/// not narrated.
+pub fn narrate(run: &ClusterRun, event: &ServiceEvent) -> Option<(Severity, String)> {
     use ServiceEvent as E;
     use Severity::{Plain, Violation, Warning};
     let of = |node: NodeId| name(run, node);
@@ -46,7 +47,7 @@ pub fn tell(run: &ClusterRun, event: &ServiceEvent) -> Option<(Severity, String)
         E::GoesOn { node } => (Plain, text!("said.fetches_again", node = of(node))),
         E::StoreTrouble { node } => (Warning, text!("said.database_gone", node = of(node))),
         E::StoreBack { node } => (Plain, text!("said.database_back", node = of(node))),
-        // Workers keep what they could not publish, and try again. `StoreTrouble` tells of that.
+        // Workers keep what they could not publish, and retry. `StoreTrouble` reports that.
         E::Log(LogEvent::BatchLost { node, .. })
             if run.blueprint().design.kind_of(run.part_of(node)) == Kind::Workers =>
         {

@@ -1,14 +1,14 @@
-//! From a run to its share link, and back.
+//! Converts a run to its share link, and back.
 
 use super::Session;
 use super::behaviour::remark_on;
 use super::link::ShareLink;
 use faultline_texts::text;
 
-/// A run that was opened, and what whoever opens it has to know, if there is something.
+/// An opened run, with an optional notice for the user, such as a different simulator version.
 pub type OpenedRun = (Session, Option<String>);
 
-/// The run of a link. The error is for users.
+/// Opens the run in a share link. The error is a message for the user.
 pub fn open(link: &str) -> Result<OpenedRun, String> {
     let (shared, behaviour) = ShareLink::decode_as_made(link).map_err(|error| error.to_string())?;
     let session = Session::open(shared.scenario, Some(shared.seed), shared.commands, None)
@@ -16,12 +16,13 @@ pub fn open(link: &str) -> Result<OpenedRun, String> {
     Ok((session, remark_on(behaviour)))
 }
 
-/// The text of a link to the run as it is. The error is for users.
+/// Returns a share link to the run at its current time. The error is a message for the user.
 pub fn share(session: &Session) -> Result<String, String> {
     run_of(session)?.encode().map_err(|error| error.to_string())
 }
 
-/// All that it takes to have the run again as it stands; recorded traffic can't be taken along. The error is for users.
+/// Returns the data that reproduces the run at its current time. Fails for recorded traffic, with a message
+/// for the user.
 pub fn run_of(session: &Session) -> Result<ShareLink, String> {
     if session.is_recorded() {
         return Err(text!("said.refused.recorded").to_string());

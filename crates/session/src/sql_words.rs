@@ -1,4 +1,4 @@
-//! What the nodes of a sharded database report, in words.
+//! Turns the events of a sharded database into sentences.
 
 use super::frame::Severity;
 use super::narrator::{name, range_name, shard_name};
@@ -10,8 +10,9 @@ use faultline_sql::shard_map::KeyRange;
 use faultline_sql::tables::Tables;
 use faultline_texts::text;
 
-/// The sentence for an event; none if it is not worth one. Whether a primary was so before, the caller knows.
-pub(super) fn tell(
+/// Returns the severity and the sentence for a database event, or `None` if it is not narrated. `was_primary`
+/// says whether a promoted server was already the primary.
+pub(super) fn narrate(
     run: &ClusterRun,
     ranges: &[Option<KeyRange>],
     event: &SqlEvent,
@@ -22,7 +23,7 @@ pub(super) fn tell(
     let shard_name = |shard| shard_name(run, ranges, shard);
     let has_raft = |node| run.blueprint().directory.is_raft_server(node);
     Some(match *event {
-        // The picture shows each of them.
+        // The picture shows each missed health check.
         SqlEvent::MissedHealthCheck { missed, threshold, .. } if missed < threshold => return None,
         SqlEvent::MissedHealthCheck { node, missed, .. } => {
             (Warning, text!("said.counts_as_dead", node = node_name(node), missed))
@@ -35,7 +36,7 @@ pub(super) fn tell(
             return None;
         }
         SqlEvent::LockWaited { .. } | SqlEvent::Logged { .. } | SqlEvent::Decided { .. } => return None,
-        // It is told when it is done.
+        // A promotion is narrated when it completes.
         SqlEvent::Promoting { .. } => return None,
         SqlEvent::NobodyToPromote { shard } => {
             (Warning, text!("said.nobody_to_promote", shard = shard_name(shard)))
@@ -154,7 +155,7 @@ pub(super) fn tell(
         SqlEvent::PointReached { node, transactions, .. } => {
             (Plain, text!("said.point_reached", node = node_name(node), transactions))
         }
-        // Told with its figures.
+        // Narrated through `Notable::Restored`, which has the figures.
         SqlEvent::ShardRestored { .. } => return None,
         SqlEvent::NothingToRestore { shard } => {
             (Warning, text!("said.nothing_to_restore", shard = shard_name(shard)))
@@ -171,12 +172,12 @@ pub(super) fn tell(
     })
 }
 
-/// What a server of a Raft shard is now, in a few words.
+/// Returns a short status of a Raft server, with its role and its term.
 pub fn raft_state(raft: &Raft<Tables>) -> String {
     raft_words(RaftStatus::of(raft))
 }
 
-/// The same from its description.
+/// Formats a Raft server's status, with its role and its term.
 #[doc(hidden)]
 pub fn raft_words(raft: RaftStatus) -> String {
     let term = raft.term;

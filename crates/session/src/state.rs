@@ -1,10 +1,10 @@
-//! The state of a run at one moment: what a checkpoint keeps.
+//! The state of a run at one moment, which is what a checkpoint saves.
 
 use super::active::BegunFault;
 use super::frame::{Evidence, Line, Severity};
 use super::narrator::Narrator;
-use super::script::{Act, Script};
-use super::story::{Story, Told};
+use super::schedule::{Act, FaultSchedule};
+use super::story::{PendingLine, Story};
 use faultline_check::violation::Violation;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::watcher::Notable;
@@ -15,31 +15,31 @@ use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_texts::text;
 use std::rc::Rc;
 
-/// Broken promises that are kept, of all clusters; later ones are counted only.
+/// Maximum number of violations that are stored, over all clusters. Later violations are only counted.
 pub const MARKS_MAX: usize = 500;
 
-/// A promise that was broken.
+/// A violation that a checker found in a run, with its time and its cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mark {
-    /// When it was found.
+    /// The simulated time at which the violation was found, in nanoseconds.
     pub at_ns: u64,
     pub cluster: u8,
     pub violation: Violation,
-    /// Whether the design had promised that it does not happen.
+    /// Whether the violation breaks a guarantee of the design.
     pub is_promised: bool,
 }
 
-/// All clusters at one moment, with what has been done to them and told of them.
+/// The state of all clusters at one simulated time, with the faults that have begun and the narration so far.
 #[derive(Clone)]
 pub struct State {
     pub now: SimTime,
     pub clusters: Vec<ClusterRun>,
-    /// Acts of the script that have been done.
+    /// Number of actions of the fault schedule that have been executed.
     pub acts_done: usize,
     pub begun: Vec<BegunFault>,
     narrators: Vec<Narrator>,
     story: Story,
-    /// Promises that were broken, and what nobody had promised, the first [`MARKS_MAX`].
+    /// The first [`MARKS_MAX`] violations, whether or not they break a guarantee of the design.
     marks: Vec<Rc<Mark>>,
 }
 
@@ -56,8 +56,8 @@ impl State {
         }
     }
 
-    /// Goes on to `until`, doing what the script says on the way.
-    pub fn run_until(&mut self, until: SimTime, script: &Script) {
+    /// Advances all clusters to `until`, and begins and lifts the scheduled faults on the way.
+    pub fn run_until(&mut self, until: SimTime, script: &FaultSchedule) {
         loop {
             let act = script.act_after(self.acts_done).filter(|(at, _)| *at <= until);
             let upto = act.map_or(until, |(at, _)| at);
@@ -65,7 +65,7 @@ impl State {
                 cluster.run_until(upto);
             }
             self.now = self.now.max(upto);
-            self.tell_notable();
+            self.narrate_notable();
             match act {
                 Some((_, act)) => self.do_act(act, script),
                 None => return,
@@ -73,9 +73,9 @@ impl State {
         }
     }
 
-    /// Processes the one event that is next over all clusters, if there is one by
-    /// `limit`; acts of the script that are due before are done first.
-    pub fn step(&mut self, limit: SimTime, script: &Script) -> bool {
+    /// Processes the earliest pending event of any cluster, after any scheduled fault actions that precede
+    /// it. Returns `false` if there is no event by `limit`.
+    pub fn step(&mut self, limit: SimTime, script: &FaultSchedule) -> bool {
         let next = |clusters: &[ClusterRun]| {
             let times = clusters.iter().enumerate();
             times.filter_map(|(at, cluster)| Some((cluster.next_event_time()?, at))).min()
@@ -92,11 +92,12 @@ impl State {
         };
         self.clusters[cluster].step(limit);
         self.now = self.now.max(time);
-        self.tell_notable();
+        self.narrate_notable();
         true
     }
 
-    /// Whether it names some nodes that are there, or is an order that some node can carry out.
+    /// Whether a fault selects at least one existing node, or is an operator command that some node can
+    /// execute.
     pub fn has_target(&self, fault: &FaultSpec) -> bool {
         let mut directories = self.clusters.iter().map(|cluster| &cluster.blueprint().directory);
         directories.any(|directory| match fault.selectors().is_empty() {
@@ -105,16 +106,16 @@ impl State {
         })
     }
 
-    fn do_act(&mut self, act: Act, script: &Script) {
+    fn do_act(&mut self, act: Act, script: &FaultSchedule) {
         self.acts_done += 1;
-        // What was over before is over, in however many steps the run came here.
-        self.tell_notable();
+        // Process earlier events first, so that the result does not depend on the step size.
+        self.narrate_notable();
         match act {
             Act::Begin { number } => {
                 let fault = script.fault(number).expect("the script numbers its own faults");
-                // Live commands are refused before; a shared run's are not.
+                // Live commands beyond the limit are refused earlier, but a shared run's commands are not.
                 if self.lasting() >= ACTIVE_FAULTS_MAX {
-                    self.tell(text!("said.not_begun", fault = fault.fault.describe()));
+                    self.announce(text!("said.not_begun", fault = fault.fault.describe()));
                     return;
                 }
                 self.begin_episode();
@@ -126,9 +127,9 @@ impl State {
                 }
                 self.begun.push(BegunFault::begin(fault, &mut self.clusters));
                 if !self.has_target(&fault.fault) {
-                    self.tell(text!("said.no_target", fault = fault.fault.describe()));
+                    self.announce(text!("said.no_target", fault = fault.fault.describe()));
                 } else if !matches!(fault.fault, FaultSpec::Restart { .. }) {
-                    self.tell(format!("**{}**.", fault.fault.describe()));
+                    self.announce(format!("**{}**.", fault.fault.describe()));
                 }
             }
             Act::Lift { number } => {
@@ -145,15 +146,15 @@ impl State {
                 }
             }
         }
-        self.tell_notable();
+        self.narrate_notable();
     }
 
-    /// Bytes that two states do not share.
+    /// Estimates the bytes that a clone of this state would not share with the original.
     pub fn unshared_bytes(&self) -> usize {
         self.clusters.iter().map(ClusterRun::unshared_bytes).sum()
     }
 
-    /// What a crashing node believed of others is gone with its memory.
+    /// Tells the narrators that the crashing nodes no longer believe any peer dead.
     fn forget_beliefs(&mut self, nodes: &Selector) {
         for (cluster, narrator) in self.clusters.iter().zip(&mut self.narrators) {
             for node in cluster.blueprint().directory.machines(nodes).iter() {
@@ -164,31 +165,38 @@ impl State {
         }
     }
 
-    /// Something broke or is mended.
+    /// Makes repeated events get new narration lines from now on, because a fault has begun or ended.
     fn begin_episode(&mut self) {
         self.story.begin_episode();
         self.narrators.iter_mut().for_each(Narrator::begin_episode);
     }
 
-    /// Tells of something that was done to all clusters.
-    fn tell(&mut self, text: String) {
+    /// Adds a warning that concerns all clusters to the run's narration.
+    fn announce(&mut self, text: String) {
         let severity = Severity::Warning;
-        self.story.tell(Told { at: self.now, cluster: None, topic: None, severity, text, evidence: None });
+        self.story.tell(PendingLine {
+            at: self.now,
+            cluster: None,
+            topic: None,
+            severity,
+            text,
+            evidence: None,
+        });
     }
 
-    fn tell_notable(&mut self) {
-        let mut told: Vec<(Told, Option<u64>)> = Vec::new();
+    fn narrate_notable(&mut self) {
+        let mut told: Vec<(PendingLine, Option<u64>)> = Vec::new();
         for (at, cluster) in self.clusters.iter_mut().enumerate() {
-            // Where the last sentence of this cluster stands.
+            // The index of this cluster's latest sentence.
             let mut last = None;
             for (time, notable) in cluster.take_notable() {
                 if let Notable::Violated(violation) = &notable
                     && self.marks.len() < MARKS_MAX
-                    // A page knows them by when and where they were found.
+                    // The page identifies a mark by its time and its cluster.
                     && !self.marks.iter().rev().take_while(|mark| mark.at_ns == time.0).any(|mark| mark.cluster == at as u8)
                 {
                     let violation = violation.clone();
-                    // It is the evidence of what was just told.
+                    // The violation is the evidence for the sentence that was just produced.
                     let tells_of_it = last
                         .and_then(|last: usize| told.get_mut(last))
                         .map(|(told, _)| told)
@@ -221,27 +229,27 @@ impl State {
         told.into_iter().for_each(|(told, lost_writes)| self.story.tell_counted(told, lost_writes));
     }
 
-    /// What happened so far.
+    /// Returns the narration of the run so far.
     pub fn story(&self) -> &Story {
         &self.story
     }
 
-    /// The lines that are kept, oldest first.
+    /// Returns the retained narration lines, oldest first.
     pub fn lines(&self) -> impl ExactSizeIterator<Item = &Line> {
         self.story.lines()
     }
 
-    /// Promises that were broken so far, as they were found.
+    /// Returns the violations found so far, in the order of their discovery.
     pub fn marks(&self) -> &[Rc<Mark>] {
         &self.marks
     }
 
-    /// Whether a fault lasts now.
+    /// Whether the fault with this number is active.
     pub fn lasts(&self, number: u32) -> bool {
         self.begun.iter().any(|begun| begun.number == number && begun.ended.is_none())
     }
 
-    /// Faults that last now.
+    /// Returns the number of faults that have begun and have not been lifted.
     pub fn lasting(&self) -> usize {
         self.begun.iter().filter(|begun| begun.lasts()).count()
     }

@@ -1,7 +1,8 @@
-//! The lines that tell a run: its turning points, in order.
+//! The story of a run: lines of text for its turning points, in order.
 //!
-//! From one fault to the next, what happens again changes the line that told it first. So a story is as long as what happened is
-//! varied, however often it happened.
+//! An episode lasts from one beginning or end of a fault to the next. Within an episode, a repeated event
+//! updates the line that first reported it. So the story grows with the variety of events, not with their
+//! number.
 
 use super::frame::{Evidence, Line, NARRATION_MAX, Severity};
 use super::run::Session;
@@ -11,13 +12,15 @@ use faultline_texts::text;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// What several clusters tell within this time is told of all of them at once.
+/// Identical narration lines of different clusters within this interval, in nanoseconds, are merged into one
+/// sentence.
 const TOGETHER_NS: u64 = 500_000_000;
 
-/// What is told of several nodes of a part within this time is read once.
+/// Similar narration lines about different nodes of one part within this interval, in nanoseconds, are merged
+/// into one sentence.
 const ALIKE_NS: u64 = 2_000_000_000;
 
-/// What there is one line about until something else breaks or is mended.
+/// A kind of repeated event that shares a single narration line until the next fault begins or ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Topic {
     StaleReads,
@@ -32,7 +35,7 @@ pub enum Topic {
     ViewsTwice,
     ViewsLost,
     ViewsWaiting,
-    /// Of a derived copy, by its part.
+    /// A derived copy lacks writes. The field is the index of the copy's part.
     CopyLacks(u8),
     CopyRepeats(u8),
     Conflicts,
@@ -42,9 +45,9 @@ pub enum Topic {
     InDoubt,
     Resolved,
     CommittedInPart,
-    /// An outage, by its number.
+    /// Requests fail during the outage with this number.
     Failing(u32),
-    /// Ring nodes that others believe dead, and are; that are not; that are believed alive again.
+    /// Ring nodes that peers believe dead: rightly (`Dead`), wrongly (`Unheard`), or no longer (`Alive`).
     Dead,
     Unheard,
     Alive,
@@ -65,62 +68,66 @@ pub enum Topic {
     CopyOrphans(u8),
 }
 
-/// A sentence that is to be told.
+/// A sentence about an event, before it is added to the run's narration.
 #[derive(Clone, Debug)]
-pub struct Told {
+pub struct PendingLine {
     pub at: SimTime,
-    /// None if it is about all.
+    /// Index of the cluster that the sentence is about. `None` if it is about all clusters.
     pub cluster: Option<u8>,
     pub topic: Option<Topic>,
     pub severity: Severity,
     pub text: String,
-    /// What shows why it came about, if anything does.
+    /// The evidence that shows why the reported event happened, if there is any.
     pub evidence: Option<Evidence>,
 }
 
-/// A line, and what has become of it.
+#[doc(hidden)]
+pub use self::PendingLine as Told;
+
+/// A narration line, with its topic and the number of times that its event occurred.
 #[derive(Clone, Debug)]
 struct Entry {
     line: Rc<Line>,
     topic: Option<Topic>,
     times: u32,
-    /// Which of all changes of the story was its last.
+    /// The value of the narration's change counter when this line last changed.
     change: u64,
 }
 
-/// All lines that are kept.
+/// The retained lines of a run's narration, which describes its events to the user.
 #[derive(Clone, Debug, Default)]
 pub struct Story {
     entries: VecDeque<Entry>,
-    /// The number of the next line, and of the first since something last broke or was mended.
+    /// The number of the next narration line, and the number of the first line since a fault last began or
+    /// ended.
     next: u32,
     episode: u32,
     changes: u64,
 }
 
 impl Story {
-    /// Something broke or is mended: what happens from now on is told anew.
+    /// Makes repeated events get new narration lines from now on, because a fault has begun or ended.
     pub fn begin_episode(&mut self) {
         self.episode = self.next;
     }
 
-    pub fn tell(&mut self, told: Told) {
+    pub fn tell(&mut self, told: PendingLine) {
         self.tell_counted(told, None);
     }
 
     /// Like [`tell`](Self::tell), for a sentence that can name a number of lost writes.
-    pub(crate) fn tell_counted(&mut self, told: Told, lost_writes: Option<u64>) {
+    pub(crate) fn tell_counted(&mut self, told: PendingLine, lost_writes: Option<u64>) {
         self.changes += 1;
         // An outage has its own beginning and end.
         let since = if matches!(told.topic, Some(Topic::Failing(_))) { 0 } else { self.episode };
         let of_episode = self.entries.iter_mut().rev().take_while(|entry| entry.line.number >= since);
-        if let Some(entry) = of_episode.into_iter().find(|entry| entry.is_told_again_by(&told)) {
+        if let Some(entry) = of_episode.into_iter().find(|entry| entry.is_repeated_by(&told)) {
             Rc::make_mut(&mut entry.line).lost_writes = lost_writes;
-            return entry.tell_again(told, self.changes);
+            return entry.update(told, self.changes);
         }
         // These topics count from the start of the run.
         if matches!(told.topic, Some(Topic::Lost(_) | Topic::UpdatesLost)) {
-            for entry in self.entries.iter_mut().filter(|entry| entry.is_told_again_by(&told)) {
+            for entry in self.entries.iter_mut().filter(|entry| entry.is_repeated_by(&told)) {
                 (Rc::make_mut(&mut entry.line).lost_writes, entry.change) = (Some(0), self.changes);
             }
         }
@@ -141,24 +148,25 @@ impl Story {
         self.entries.push_back(Entry { line, topic, times: 1, change: self.changes });
     }
 
-    /// The lines that are kept, oldest first.
+    /// Returns the retained narration lines, oldest first.
     pub fn lines(&self) -> impl ExactSizeIterator<Item = &Line> {
         self.entries.iter().map(|entry| &*entry.line)
     }
 
-    /// How often something was told so far.
+    /// Returns the number of additions and updates to the narration so far.
     pub fn changes(&self) -> u64 {
         self.changes
     }
 
-    /// Lines that are new or otherwise since there were so many changes.
+    /// Returns the narration lines that were added or updated after the change counter had the value
+    /// `changes`.
     pub fn since(&self, changes: u64) -> impl Iterator<Item = &Line> {
         self.entries.iter().filter(move |entry| entry.change > changes).map(|entry| &*entry.line)
     }
 }
 
 impl Entry {
-    fn is_told_again_by(&self, told: &Told) -> bool {
+    fn is_repeated_by(&self, told: &PendingLine) -> bool {
         let is_same = match (self.topic, told.topic) {
             (None, None) => {
                 let rest = self.line.text.strip_prefix(&told.text);
@@ -169,7 +177,7 @@ impl Entry {
         is_same && self.line.cluster == told.cluster
     }
 
-    fn tell_again(&mut self, told: Told, change: u64) {
+    fn update(&mut self, told: PendingLine, change: u64) {
         self.times += 1;
         self.change = change;
         let line = Rc::make_mut(&mut self.line);
@@ -183,20 +191,21 @@ impl Entry {
     }
 }
 
-/// Which line goes where there are too many: the first that tells of nothing grave, or one from the middle. Beginning and end
-/// are what people look for.
+/// Returns the index of the line to drop when the narration is full: the first routine line, or else the
+/// middle line, because readers look for the beginning and the end.
 pub fn least_missed(mut severities: impl ExactSizeIterator<Item = Severity>) -> usize {
     let middle = severities.len() / 2;
     severities.position(|severity| severity == Severity::Plain).unwrap_or(middle)
 }
 
-/// A line as it is read, with the clusters that it is about; none if it is about all.
+/// A narration line for display, with the clusters that it applies to. `clusters` is empty if it applies to
+/// all.
 pub struct Sentence<'a> {
     pub line: &'a Line,
     pub clusters: Vec<u8>,
 }
 
-/// What lines say, where clusters that tell the same do so together.
+/// Prepares narration lines for display, merging identical lines of different clusters.
 pub fn read<'a>(lines: impl Iterator<Item = &'a Line>) -> Vec<Sentence<'a>> {
     let mut read: Vec<Sentence> = Vec::new();
     for line in lines {
@@ -217,8 +226,9 @@ pub fn read<'a>(lines: impl Iterator<Item = &'a Line>) -> Vec<Sentence<'a>> {
     read
 }
 
-/// The same for the page, where nodes have their titles. What is told alike of several nodes of a part is read once, with the number of
-/// the others.
+/// Prepares narration lines for the page. Merges identical lines of different clusters, and similar lines
+/// about different nodes of one part. Each sentence comes with the number of further nodes that it stands
+/// for.
 pub fn read_once<'a>(lines: impl Iterator<Item = &'a Line>) -> Vec<(Sentence<'a>, usize)> {
     let about = |sentence: &Sentence<'a>| {
         let (before, rest) = sentence.line.text.split_once("**")?;
@@ -248,7 +258,8 @@ pub fn read_once<'a>(lines: impl Iterator<Item = &'a Line>) -> Vec<(Sentence<'a>
     once
 }
 
-/// The names of the clusters that a sentence is about; none if it is about all.
+/// Returns the names of the clusters that a sentence is about. `None` if it is about all of several clusters,
+/// or names none.
 pub fn names(session: &Session, clusters: &[u8]) -> Option<String> {
     let all = session.clusters();
     let names: Vec<&str> = clusters.iter().filter_map(|at| Some(all.get(usize::from(*at))?.name())).collect();

@@ -1,7 +1,7 @@
-//! What people call nodes: `Posts, copy 2`, where files and the command line say `db-mysql-1-2`.
+//! Display names (titles) for nodes: `Posts, copy 2` where files and the command line say `db-mysql-1-2`.
 //!
-//! The simulator tells everything by the names that faults are written with. The page puts titles in their place, in whatever it
-//! shows: the story, the labels of faults, what a scenario suggests.
+//! The simulator's texts use the node names that faults are written with. The page substitutes titles in
+//! everything that it shows: the story, the labels of faults, and a scenario's suggestions.
 
 use super::frame::{ClusterLayout, Layout, NodeLayout, PartLayout};
 use faultline_board::Kind;
@@ -9,15 +9,18 @@ use faultline_scenario::names;
 use faultline_texts::text;
 use std::collections::BTreeMap;
 
-/// What people call a part: as somebody named it, else by its kind.
+/// Returns a part's display name: the name that the user gave it, or else the name of its kind.
 pub fn part_title(part: &PartLayout) -> String {
-    Kind::of(&part.kind).map_or_else(|| part.name.clone(), |kind| kind.name_of(&part.key, &part.name))
+    let title =
+        Kind::of(&part.kind).map_or_else(|| part.name.clone(), |kind| kind.name_of(&part.key, &part.name));
+    faultline_texts::name(&title).to_string()
 }
 
-/// Gives every node of a cluster its title, by the parts that it is drawn with now. `given` are the names and titles of single nodes.
-pub(super) fn entitle(cluster: &mut ClusterLayout, given: &[(&str, &str)]) {
+/// Sets the title of every node of a cluster, from the part that it is drawn in. `given` has pairs of node
+/// name and user-chosen title, which take precedence.
+pub(super) fn assign_titles(cluster: &mut ClusterLayout, given: &[(&str, &str)]) {
     for part in &cluster.parts {
-        // The store of a finished cluster bears the name of the whole.
+        // In a predefined cluster, the store has the name of the whole cluster.
         let is_whole = cluster.kind != "design" && part.name == cluster.name;
         let name = Kind::of(&part.kind)
             .filter(|_| is_whole)
@@ -28,7 +31,10 @@ pub(super) fn entitle(cluster: &mut ClusterLayout, given: &[(&str, &str)]) {
         for (node, caption) in part.nodes.iter().zip(captions) {
             let node = &mut cluster.nodes[usize::from(*node)];
             (node.title, node.caption) = match given.iter().find(|(name, _)| *name == node.name) {
-                Some((_, title)) => (title.to_string(), title.to_string()),
+                Some((_, title)) => {
+                    let title = faultline_texts::name(title);
+                    (title.to_string(), title.to_string())
+                }
                 None if caption.is_empty() => (name.clone(), caption),
                 None => (format!("{name}, {caption}"), caption),
             };
@@ -36,7 +42,8 @@ pub(super) fn entitle(cluster: &mut ClusterLayout, given: &[(&str, &str)]) {
     }
 }
 
-/// A number stands in a title only where it tells nodes apart.
+/// Returns a node's display name within its part, such as `copy 2`. The name has a number only if that is
+/// needed to distinguish nodes.
 fn caption(node: &NodeLayout, all: &[&NodeLayout]) -> String {
     let is_alone =
         all.iter().filter(|other| other.role == node.role && other.shard == node.shard).count() == 1;
@@ -66,7 +73,7 @@ fn caption(node: &NodeLayout, all: &[&NodeLayout]) -> String {
     pieces.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
-/// What the page calls the nodes of a role, if that is not the role's name.
+/// Returns the display name of a role. `None` if the page uses the role's own name.
 pub fn role_title(role: &str) -> Option<&'static str> {
     Some(match role {
         names::MYSQL => text!("title.role.server"),
@@ -78,7 +85,7 @@ pub fn role_title(role: &str) -> Option<&'static str> {
     })
 }
 
-/// The titles of nodes, by their names.
+/// A map from node names to their display names.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Titles(BTreeMap<String, String>);
 
@@ -89,14 +96,16 @@ impl FromIterator<(String, String)> for Titles {
 }
 
 impl Titles {
-    /// Of all clusters of a run. Where several have a node of one name, `preferred` decides, and else the first.
+    /// Collects the node titles of all clusters of a run. If several clusters have a node of the same name,
+    /// the `preferred` cluster wins, or else the first.
     pub fn of(layout: &Layout, preferred: Option<u8>) -> Titles {
         let preferred = preferred.and_then(|cluster| layout.clusters.get(usize::from(cluster)));
         let nodes = layout.clusters.iter().rev().chain(preferred).flat_map(|cluster| &cluster.nodes);
         Titles(nodes.map(|node| (node.name.clone(), node.title.clone())).collect())
     }
 
-    /// The same with the nodes that a remedy may add to the parts of one drawn design.
+    /// Collects the display names of a run's nodes, and of the nodes that a suggested fix may add to
+    /// `cluster`.
     pub fn with_added(layout: &Layout, cluster: u8) -> Titles {
         const ADDED_MAX: u16 = 4;
         let Titles(mut titles) = Titles::of(layout, Some(cluster));
@@ -117,7 +126,8 @@ impl Titles {
         Titles(titles)
     }
 
-    /// The same with the parts, by their keys, and with roles. Those are ordinary words, so this is only for the labels of faults.
+    /// Collects the titles of a run's nodes, parts and roles. The names of parts and roles are ordinary
+    /// words, so use this only for the labels of faults.
     pub fn with_parts(layout: &Layout) -> Titles {
         let Titles(mut titles) = Titles::of(layout, None);
         let drawn = layout.clusters.iter().rev().filter(|cluster| cluster.kind == "design");
@@ -130,13 +140,13 @@ impl Titles {
         Titles(titles)
     }
 
-    /// A text with titles in the place of names.
+    /// Replaces the node names in a text with their titles.
     pub fn put_into(&self, text: &str) -> String {
         words(text).map(|word| self.0.get(word).map_or(word, String::as_str)).collect()
     }
 
-    /// Like [`put_into`](Self::put_into), but a title leaves out the beginning that it shares with the one before it:
-    /// `Posts, copy 1 cut from copy 2`.
+    /// Like [`put_into`](Self::put_into), but omits a prefix that a node's title shares with the previous
+    /// title: `Posts, copy 1 cut from copy 2`.
     pub fn put_briefly_into(&self, text: &str) -> String {
         let mut previous = "";
         let brief = |word| {
@@ -149,13 +159,13 @@ impl Titles {
         words(text).map(brief).collect()
     }
 
-    /// The first node that a text names.
+    /// Returns the first node name that occurs in a text.
     pub fn first_in<'t>(&self, text: &'t str) -> Option<&'t str> {
         words(text).find(|word| self.0.contains_key(*word))
     }
 }
 
-/// A text in pieces: each run of letters that a name may have, and what stands between two such runs.
+/// Splits a text into alternating runs of characters that can and cannot be part of a node name.
 fn words(mut text: &str) -> impl Iterator<Item = &str> {
     let is_of_name = |letter: char| letter.is_alphanumeric() || letter == '-' || letter == '_';
     std::iter::from_fn(move || {

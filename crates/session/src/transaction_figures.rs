@@ -1,11 +1,11 @@
-//! What the page shows of a cluster's transactions.
+//! The figures on a cluster's transactions that the page shows.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// Since the start.
+/// Statistics on a cluster's transactions since the start of the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct TransactionFigures {
     pub committed: u64,
@@ -16,16 +16,18 @@ pub struct TransactionFigures {
     pub lock_wait_ms_mean: Option<f64>,
     pub anomalies: u64,
     pub repeated_effects: u64,
-    /// None if no rows have to keep their sum.
+    /// The change in the sum of the rows that must keep their total, such as account balances. `None` if
+    /// there are no such rows.
     pub total_change: Option<i64>,
-    /// The lowest value of a row, if it is below zero and rows began with a value.
+    /// The lowest value of any row, if it is negative and the rows had initial values.
     pub negative: Option<i32>,
     /// Whether the design has no database, so that nothing isolates its transactions.
     pub lacks_database: bool,
 }
 
 impl TransactionFigures {
-    /// While a run goes on, what the checkers say is that of their last audit.
+    /// Collects a cluster's transaction statistics. During the run, the checkers' results come from the
+    /// latest periodic audit. `None` without transactions.
     pub(super) fn of(run: &ClusterRun, is_over: bool) -> Option<TransactionFigures> {
         let ledger = run.recorder().transactions.as_ref()?;
         let (counts, audit) = (ledger.counts, if is_over { run.audit() } else { run.last_audit().clone() });
@@ -48,7 +50,8 @@ impl TransactionFigures {
         })
     }
 
-    /// The gravest thing that is wrong: in a few words, as a sentence, and what to try against it.
+    /// Returns the most severe problem of the transactions, as a short label, a sentence and a remedy. `None`
+    /// if there is no problem.
     pub fn wrong(&self) -> Option<(String, String, &'static str)> {
         let isolate = if self.lacks_database {
             text!("ending.next.ring-batch")

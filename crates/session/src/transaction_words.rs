@@ -1,15 +1,15 @@
-//! What the checkers of transactions have found, in words.
+//! Describes the findings of the transaction checkers in words.
 
 use faultline_check::dependencies::{Anomaly, Findings, Pattern};
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{AcrossShardsMode, SqlSection};
 use faultline_scenario::script::{Action, Request, Verb};
 use faultline_texts::text;
 use faultline_workload::operation::{KeyId, OperationId};
 
-/// A row as a script calls it, or by its kind of data and its name.
+/// Returns a row's display name: its label in the script, or else its kind of data and its key.
 pub fn row_name(run: &ClusterRun, key: KeyId) -> String {
     let blueprint = run.blueprint();
     match (run.runner().and_then(|runner| runner.cast().label(key)), blueprint.kind_of(key)) {
@@ -19,11 +19,12 @@ pub fn row_name(run: &ClusterRun, key: KeyId) -> String {
     }
 }
 
-/// The smallest cycle of an anomaly: `T1 ─rw(stock)→ T2 ─ww(stock)→ T1`. Those of a script are called after their clients.
+/// Formats the smallest dependency cycle of an anomaly, such as `T1 ─rw(stock)→ T2 ─ww(stock)→ T1`. A
+/// script's transactions also show their client's label.
 pub fn describe_cycle(run: &ClusterRun, anomaly: &Anomaly) -> String {
     let client = |id: u64| {
         let is_its = |node: usize| {
-            run.blueprint().directory.seats[node].post == Post::Client(OperationId(id).client() + 1)
+            run.blueprint().directory.seats[node].post == NodeRole::Client(OperationId(id).client() + 1)
         };
         run.runner()?
             .cast()
@@ -42,7 +43,8 @@ pub fn describe_cycle(run: &ClusterRun, anomaly: &Anomaly) -> String {
     })
 }
 
-/// Whether a range was read twice, and a row came or went in between. To the checker, a range reads every key in it.
+/// Whether an anomaly is a phantom: a range was read twice, and a row was inserted or deleted in between. The
+/// checker treats a range as a read of every key in it.
 pub fn is_phantom(run: &ClusterRun, anomaly: &Anomaly) -> bool {
     let Some(runner) = run.runner().filter(|_| anomaly.pattern == Pattern::NonRepeatableRead) else {
         return false;
@@ -60,12 +62,12 @@ pub fn is_phantom(run: &ClusterRun, anomaly: &Anomaly) -> bool {
     requests().any(comes_or_goes) && requests().any(|request| matches!(request.verb, Verb::Range(_)))
 }
 
-/// The lecture's word for an anomaly.
+/// Returns the textbook name of an anomaly.
 pub fn anomaly_name(run: &ClusterRun, anomaly: &Anomaly) -> &'static str {
     if is_phantom(run, anomaly) { "phantom" } else { anomaly.pattern.name() }
 }
 
-/// The most frequent anomaly, with its smallest cycle.
+/// Returns a sentence on the most frequent anomaly, with its smallest cycle. `None` without anomalies.
 pub(super) fn anomalies(run: &ClusterRun, findings: &Findings) -> Option<String> {
     let most = findings.anomalies.iter().max_by_key(|anomaly| anomaly.count)?;
     let count = whole(findings.anomalies.iter().map(|anomaly| anomaly.count).sum());

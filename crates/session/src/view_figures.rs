@@ -1,4 +1,5 @@
-//! What the page shows and says about views that a counting service has lost, has not counted in time, or has counted twice.
+//! The page's figures and sentences on views that a counting service has lost, has not counted in time, or
+//! has counted twice.
 
 use super::frame::Severity;
 use super::narrator::name;
@@ -10,30 +11,32 @@ use faultline_service::settings::Delivery;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// A [`ViewOutcome`] with its words.
+/// The counts of lost, waiting and twice counted video views ([`ViewOutcome`]), with an explanation and
+/// advice.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct ViewFigures {
     pub lost: u64,
-    /// Further views that may be lost.
+    /// Number of further video views that may or may not be lost.
     #[serde(default)]
     pub maybe_lost: u64,
-    /// The lost writes of the design's other rows, which are not added up.
+    /// Number of lost writes to the design's ordinary rows, which are not aggregated.
     #[serde(default)]
     pub lost_rows: u64,
-    /// Overdue, and still held by the log or a worker.
+    /// Number of video views that should have been counted by now, and are still in the log or a worker.
     pub waiting: u64,
     pub counted_twice: u64,
-    /// Whether it is unknown how many views are lost.
+    /// Whether it is unknown how many video views are lost.
     pub is_undecided: bool,
-    /// The sentence that says what the waiting views wait for. Empty if none wait.
+    /// A sentence on what delays the overdue video views. Empty if none is waiting.
     pub waits_for: String,
-    /// What to try against the worst finding. Empty without one.
+    /// Advice against the worst problem in the counting of video views. Empty if there is none.
     pub advice: String,
 }
 
 impl ViewFigures {
-    /// As of the latest audit, or exact if the run is over. `None` without a counting service.
+    /// Collects the statistics on video views: from the latest audit, or exact if the run is over. `None`
+    /// without a counting service.
     pub(crate) fn of(run: &ClusterRun, is_over: bool) -> Option<ViewFigures> {
         let outcome = if is_over { run.view_outcome() } else { run.audited_views(run.world().now()) }?;
         Some(ViewFigures {
@@ -48,7 +51,8 @@ impl ViewFigures {
         })
     }
 
-    /// The worst finding other than a loss in a few words, and all findings in sentences. `None` without such a finding.
+    /// Returns a short label for the worst problem in the counting of video views other than a loss, and
+    /// sentences for all problems. `None` without such a problem.
     pub(crate) fn wrong(&self) -> Option<(String, String, &'static str)> {
         let words = match (self.counted_twice, self.waiting) {
             (0, 0) if self.is_undecided => text!("question.undecided-views").to_string(),
@@ -59,7 +63,7 @@ impl ViewFigures {
         Some((words, self.sentences(), ""))
     }
 
-    /// A sentence for each finding, the worst first.
+    /// Describes each problem in the counting of video views in a sentence, the worst first.
     pub(crate) fn sentences(&self) -> String {
         let sentences = [
             (self.lost > 0).then(|| text!("ending.lost-views", views = whole(self.lost))),
@@ -75,8 +79,9 @@ impl ViewFigures {
     }
 }
 
-/// The line of the story for a finding. A figure that is back at zero gets a line of its own.
-pub(crate) fn tell(run: &ClusterRun, finding: ViewFinding) -> Option<(Option<Topic>, Severity, String)> {
+/// Returns the narration line for a changed count of lost, waiting or twice counted video views. A count that
+/// has returned to zero gets a separate line.
+pub(crate) fn narrate(run: &ClusterRun, finding: ViewFinding) -> Option<(Option<Topic>, Severity, String)> {
     let good = |text: &str| (None, Severity::Good, text.to_string());
     Some(match finding {
         ViewFinding::CountedTwice(0) => good(text!("said.views.none_twice")),

@@ -1,6 +1,6 @@
-//! Finds the first value that is not in its range, and says where it stands.
+//! Finds the first setting that is out of range, and reports its path.
 //!
-//! What depends on a type is as little as can be: each field is one call of a function that all share.
+//! Little of this code is generic: checking a field is one call to a function that all fields share.
 
 use super::range::{Characters, Entries, Numbers, shortened};
 use super::{Ranged, Settings};
@@ -10,31 +10,32 @@ use faultline_engine::{Distribution, DistributionError};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-/// A value that is not in its range.
+/// The error for a setting whose value is out of range.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Outside {
-    /// Such as `clusters[0].sharded_sql.retries.max`.
+pub struct OutOfRange {
+    /// The setting's path, such as `clusters[0].sharded_sql.retries.max`.
     pub field: String,
-    /// Continues the field's name: what it is, and what it must be.
+    /// The message that follows the setting's path: the value found, and what it must be.
     pub problem: String,
 }
 
-/// A walk through a scenario, or a part of it.
+/// A visitor that range-checks a scenario or one of its sections, and keeps the first error.
 pub struct Check {
-    /// Where it has come to.
+    /// The path of the value being visited.
     path: String,
-    found: Option<Outside>,
+    found: Option<OutOfRange>,
 }
 
 impl Check {
-    /// Walks through all that `settings` hold; `path` is where they stand.
-    pub fn all(path: &str, settings: &impl Settings) -> Result<(), Outside> {
+    /// Checks every value in `settings`, and returns the first that is out of range. `path` prefixes the
+    /// error's field path.
+    pub fn all(path: &str, settings: &impl Settings) -> Result<(), OutOfRange> {
         let mut check = Check { path: path.to_string(), found: None };
         settings.check(&mut check);
         check.found.map_or(Ok(()), Err)
     }
 
-    /// A field that holds other settings.
+    /// Checks a field that contains nested settings.
     #[inline]
     pub fn part<T: Settings>(&mut self, name: &str, part: &T) {
         if T::HAS_RANGES {
@@ -44,7 +45,8 @@ impl Check {
         }
     }
 
-    /// Goes into a field; gives back what [`leave`](Self::leave) needs.
+    /// Appends a field name to the current path. Returns the previous path length, to pass to
+    /// [`leave`](Self::leave).
     #[inline(never)]
     pub fn enter(&mut self, name: &str) -> usize {
         let before = self.path.len();
@@ -55,11 +57,11 @@ impl Check {
         before
     }
 
-    /// Goes into an entry of the list where it is.
+    /// Appends a list index to the current path, and returns the previous path length.
     #[inline(never)]
     pub fn enter_entry(&mut self, index: usize) -> usize {
         let before = self.path.len();
-        write!(self.path, "[{index}]").expect("a string takes everything");
+        write!(self.path, "[{index}]").expect("writing to a string cannot fail");
         before
     }
 
@@ -74,7 +76,7 @@ impl Check {
         }
     }
 
-    /// The first thing that is wrong is reported. An empty name is the place itself.
+    /// Records an error, unless one is already recorded. An empty `name` refers to the current path itself.
     #[cold]
     #[inline(never)]
     fn wrong(&mut self, name: &str, problem: String) {
@@ -83,7 +85,7 @@ impl Check {
             if !name.is_empty() {
                 self.enter(name);
             }
-            self.found = Some(Outside { field: self.path.clone(), problem });
+            self.found = Some(OutOfRange { field: self.path.clone(), problem });
             self.leave(before);
         }
     }
@@ -124,7 +126,7 @@ impl Ranged for String {
     }
 }
 
-/// One that is not there is right.
+/// Checks an optional value if it is present. `None` is always valid.
 impl<T: Ranged> Ranged for Option<T> {
     type Range = T::Range;
 
@@ -141,7 +143,7 @@ impl<T: Ranged> Ranged for Option<T> {
     }
 }
 
-/// A list has a length, and its entries what is right for them.
+/// Checks a list's length, and then its entries.
 impl<T: Settings> Ranged for Vec<T> {
     type Range = Entries;
 
@@ -158,7 +160,7 @@ impl<T: Settings> Ranged for Vec<T> {
     }
 }
 
-/// Each number has a range of its own.
+/// Checks a list's length, and each of its numbers against the element range.
 impl Ranged for Vec<f64> {
     type Range = (Entries, Numbers);
 
@@ -198,7 +200,7 @@ impl<T: Settings> Settings for Vec<T> {
     }
 }
 
-/// Entries have names that somebody chose.
+/// Checks each entry of a map whose keys the user chose.
 impl<T: Settings> Settings for BTreeMap<String, T> {
     const HAS_RANGES: bool = T::HAS_RANGES;
 
@@ -246,7 +248,8 @@ impl<T: Settings> Settings for Box<T> {
     }
 }
 
-/// What can be anything: a switch, or a name that `crates/scenario/src/validate/` looks up.
+/// Implements `Settings` for types without a range: booleans, positions, and names that
+/// `crates/scenario/src/validate/` looks up.
 macro_rules! free {
     ($($free:ty: $shape:ident)*) => {
         $(impl Settings for $free {

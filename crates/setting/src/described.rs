@@ -1,63 +1,64 @@
-//! What a setting is, for programs that write it down: the JSON Schema, the page's switches, sweeps.
+//! Run-time descriptions of settings, from which the JSON Schema, the page's controls and sweep parameters
+//! are generated.
 //!
-//! Native only: the page reads what is made of it from a file of its own.
+//! Native only: the page reads the generated result from a separate file.
 
 use super::range::Limits;
 use serde::Serialize;
 use serde_json::Value;
 
-/// A type that settings are made of.
+/// The description of a setting's type.
 #[derive(Clone, Debug)]
 pub struct Type {
-    /// As the program calls it; empty for what needs no name.
+    /// The Rust name of the type; empty for primitives and containers.
     pub name: &'static str,
     pub shape: Shape,
 }
 
 #[derive(Clone, Debug)]
 pub enum Shape {
-    /// True or false.
+    /// The setting is a boolean.
     Flag,
     Number,
     Whole,
     Text,
-    /// A distribution of times.
+    /// A probability distribution of durations.
     Times,
     Optional(Box<Type>),
     List(Box<Type>),
-    /// Fields, in their order.
+    /// A struct, with its fields in declaration order.
     Section(Vec<Field>),
-    /// One of several kinds, in their order.
+    /// An enum, with its variants in declaration order.
     Kinds(Vec<Kind>),
 }
 
-/// A setting in the section that it belongs to.
+/// The description of one setting: a field of a section.
 #[derive(Clone, Debug)]
 pub struct Field {
-    /// In a scenario file.
+    /// The field's name in a scenario file.
     pub name: &'static str,
-    /// Its type. Asked for when it is needed: a cluster can stand in a cluster.
+    /// Returns the field's type. This is lazy because types are recursive: a cluster can contain a cluster.
     pub of: fn() -> Type,
     pub range: Option<Limits>,
-    /// Its value if it is left out; none if it must be given.
+    /// The field's default value; `None` if the field is required.
     pub default: Option<Value>,
     pub words: Words,
 }
 
-/// One of several kinds.
+/// The description of one variant of an enum setting.
 #[derive(Clone, Debug)]
 pub struct Kind {
-    /// In a scenario file.
+    /// The variant's name in a scenario file.
     pub name: &'static str,
     pub words: Words,
     pub content: Content,
 }
 
-/// What a kind holds.
+/// The payload of an enum variant.
 #[derive(Clone, Debug)]
 pub enum Content {
     None,
-    /// One value, which has the kind's name.
+    /// A single value, described as a field with the variant's name.
     One(Box<Field>),
     Fields(Vec<Field>),
 }
@@ -75,12 +76,12 @@ impl Type {
         Type { name, shape: Shape::Kinds(kinds) }
     }
 
-    /// Whether a value of it may be missing.
+    /// Returns whether the type is an `Option`.
     pub fn is_optional(&self) -> bool {
         matches!(self.shape, Shape::Optional(_))
     }
 
-    /// The type of a value that is there.
+    /// Returns the type with any `Option` wrappers removed.
     pub fn there(&self) -> &Type {
         match &self.shape {
             Shape::Optional(of) => of.there(),
@@ -89,50 +90,52 @@ impl Type {
     }
 }
 
-/// A value as a scenario file has it.
+/// Serializes a setting's value as it appears in a scenario file.
 pub fn written(value: &impl Serialize) -> Value {
     serde_json::to_value(value).expect("a setting is JSON")
 }
 
-/// What is said of a setting where people change it. A setting without a label has no control.
+/// A setting's user interface metadata, such as its label, help and unit. A setting without a label gets no
+/// control.
 #[derive(Clone, Debug, Default)]
 pub struct Words {
-    /// One sentence: what it does.
+    /// One sentence of help that says what the setting does.
     pub help: String,
     pub label: &'static str,
-    /// Behind a number.
+    /// The unit shown after a number.
     pub unit: &'static str,
-    /// From one number to the next, where a control has arrows; 0: any.
+    /// The increment of a number control's arrows; 0 allows any value.
     pub step: f64,
-    /// It is shown only where there is something at this path, from the section that it stands in.
+    /// Shows the control only if the setting at this path, relative to the enclosing section, is set.
     pub when: &'static str,
-    /// What switching it on writes, where its default is off.
+    /// The value that a setting gets when the user switches it on, if it is off by default.
     pub on: Value,
-    /// What switching it off writes.
+    /// The value that a setting gets when the user switches it off.
     pub off: Value,
-    /// Label and help of the number that is asked for once it is on.
+    /// The label and help of the number control that appears once the setting is on.
     pub amount: Option<(&'static str, &'static str)>,
-    /// What it is called as one of several kinds.
+    /// The label of an enum variant in a list of choices.
     pub choice: &'static str,
-    /// What none of the kinds is called, where that is possible.
+    /// The label of the `None` choice of an optional enum.
     pub none: &'static str,
-    /// What is offered, in place of each kind once.
+    /// Explicit choices as values with labels, which replace the default list of one choice per variant.
     pub choices: Vec<(Value, &'static str)>,
-    /// What is called otherwise inside of it here than elsewhere: `{}` stands for its label.
+    /// A template for the labels of nested settings, in which `{}` stands for the nested setting's own label.
     pub named: &'static str,
-    /// Fields inside of it that mean nothing here.
+    /// Nested fields that do not apply here, and so get no control.
     pub without: &'static [&'static str],
-    /// Fields inside of it that are shown only where there is something at a path, from the section of this one.
+    /// Nested fields that are shown only if another setting is set. Each comes with that setting's path,
+    /// relative to this field's section.
     pub only_with: &'static [(&'static str, &'static str)],
-    /// Its defaults in real systems.
+    /// The setting's default values in real systems, by system name.
     pub systems: Vec<(&'static str, Value)>,
-    /// What else a JSON Schema says of it.
+    /// Extra JSON Schema keywords for the setting.
     pub keywords: Value,
-    /// What is inside has a place of its own.
+    /// Whether the nested settings are shown in a panel of their own.
     pub apart: bool,
 }
 
-/// As `#[setting(…)]` calls them.
+/// Defines a builder method for each key of `#[setting(…)]` that just sets a field.
 macro_rules! said {
     ($($name:ident: $value:ty)*) => {
         $(pub fn $name(mut self, $name: $value) -> Words {
@@ -143,7 +146,7 @@ macro_rules! said {
 }
 
 impl Words {
-    /// From the doc comment of a field, whose first sentence is its help.
+    /// Creates a setting's metadata from its doc comment, whose first sentence becomes the help.
     pub fn new(documentation: &str) -> Words {
         let end = documentation.find(". ").map_or(documentation.len(), |end| end + 1);
         Words { help: documentation[..end].to_string(), ..Words::default() }

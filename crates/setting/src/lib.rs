@@ -1,4 +1,4 @@
-//! A setting is written once: at its field.
+//! Declares each setting once, at its field.
 //!
 //! ```ignore
 //! /// An attempt without an answer after this counts as failed.
@@ -6,22 +6,22 @@
 //! pub attempt_timeout_ms: f64,
 //! ```
 //!
-//! From this line follow
+//! `#[derive(Settings)]` (`setting_derive/`) generates from this declaration:
 //!
-//! - its default, and that of the section that it stands in;
-//! - the check of a scenario, with the field, its value and what would be right ([`Check`]);
-//! - its range in the JSON Schema, and what a sweep may make of it ([`described`](Settings::described));
-//! - its control in the page's panel (`crates/scenario/src/switches.rs`).
+//! - the default of the setting, and of its section;
+//! - a range check that reports the field, its value and the valid range ([`Check`]);
+//! - the range in the JSON Schema, and the values that a sweep may use ([`described`](Settings::described));
+//! - the control in the page's panel (`crates/scenario/src/switches.rs`).
 //!
-//! `#[derive(Settings)]` (`setting_derive/`) reads the line. A number without a range does not compile.
-//! What one setting has to do with another (`r` is at most `n`) cannot stand at a field: `crates/scenario/src/validate/` holds it.
+//! A number without a range does not compile. Constraints between settings (`r` is at most `n`) cannot be
+//! declared at a field, and are in `crates/scenario/src/validate/`.
 
 mod check;
 #[cfg(not(target_arch = "wasm32"))]
 mod described;
 mod range;
 
-pub use check::{Check, Outside};
+pub use check::{Check, OutOfRange};
 #[cfg(not(target_arch = "wasm32"))]
 pub use described::{Content, Field, Kind, Shape, Type, Words, written};
 #[cfg(not(target_arch = "wasm32"))]
@@ -32,31 +32,34 @@ pub use range::{
 };
 pub use setting_derive::Settings;
 
-/// A part of a scenario: what is right for it stands at its own fields.
+/// A section of a scenario, whose fields declare their allowed values.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` needs a range",
     label = "say what it must keep to: #[setting(range = 1..=16)]",
     note = "crates/setting/src/lib.rs says what can be said of a setting"
 )]
 pub trait Settings {
-    /// Whether there is anything to check.
+    /// Whether the type contains any value with a range to check.
     const HAS_RANGES: bool = true;
 
-    /// Shows every value to `check`, in the order of the fields.
+    /// Passes every value to the range checker, in field order.
     fn check(&self, check: &mut Check);
 
-    /// What it is made of.
+    /// Returns a description of the type's fields or variants.
     #[cfg(not(target_arch = "wasm32"))]
     fn described() -> Type;
 }
 
-/// A value whose range stands at its field.
+/// A value whose valid range is declared at the field that holds it.
 pub trait Ranged {
     type Range: 'static;
 
-    /// Shows a value to `check`, with what is right for it.
+    /// Checks the value against `range`, and reports a violation to `check` under the field name `name`.
     fn check(&self, name: &'static str, range: &'static Self::Range, check: &mut Check);
 
     #[cfg(not(target_arch = "wasm32"))]
     fn described() -> Type;
 }
+
+#[doc(hidden)]
+pub use self::OutOfRange as Outside;

@@ -1,9 +1,9 @@
-//! What a value must keep to, and what is said of one that does not.
+//! The valid ranges of numbers, strings and lists, and the error messages for values outside them.
 
 #[cfg(not(target_arch = "wasm32"))]
 use serde_json::{Value, json};
 
-/// Which numbers are right.
+/// The valid range of a numeric setting.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Numbers {
     pub least: f64,
@@ -11,41 +11,41 @@ pub struct Numbers {
     pub ends: Ends,
 }
 
-/// What is particular about a range of numbers.
+/// How a numeric range treats its bounds and zero.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Ends {
-    /// Both ends are right.
+    /// Both bounds are valid values.
     Included,
-    /// `least` itself is not.
+    /// The lower bound is excluded from the range.
     LeastExcluded,
-    /// 0 is right too.
+    /// Zero is valid in addition to the inclusive range.
     OrZero,
-    /// 0 and the two ends alone are right, and why.
+    /// Only zero and the two bounds are valid. The string gives the reason, for the error message.
     Only(&'static str),
 }
 
-/// From one number to another, both included.
+/// Returns the range from `least` to `most`, inclusive.
 pub const fn between(least: f64, most: f64) -> Numbers {
     Numbers { least, most, ends: Ends::Included }
 }
 
-/// Greater than 0.
+/// Returns the range above 0, up to and including `most`.
 pub const fn above_zero(most: f64) -> Numbers {
     Numbers { least: 0.0, most, ends: Ends::LeastExcluded }
 }
 
-/// 0, which switches something off, or from one number to another.
+/// Returns an inclusive range that also allows 0, which switches a feature off.
 pub const fn zero_or(least: f64, most: f64) -> Numbers {
     Numbers { least, most, ends: Ends::OrZero }
 }
 
-/// 0, or one of two numbers, and why.
+/// Returns a range that allows only 0, `one` and `other`. `because` gives the reason in the error message.
 pub const fn zero_or_one_of(one: f64, other: f64, because: &'static str) -> Numbers {
     Numbers { least: one, most: other, ends: Ends::Only(because) }
 }
 
 impl Numbers {
-    /// Whatever the type can hold.
+    /// The range that allows every finite number.
     pub const ANY: Numbers = between(f64::MIN, f64::MAX);
 
     pub fn contains(&self, value: f64) -> bool {
@@ -57,7 +57,7 @@ impl Numbers {
         }
     }
 
-    /// What is wrong with a value outside: continues the field's name.
+    /// Returns the error message for an out-of-range number, worded to follow the field's path.
     #[cold]
     pub fn problem(&self, value: f64, is_whole: bool) -> String {
         let Numbers { least, most, ends } = self;
@@ -74,13 +74,13 @@ impl Numbers {
     }
 }
 
-/// A number as a message shows it: never hundreds of digits.
+/// Formats a number for an error message, in scientific notation if it is very large or very small.
 fn shown(value: f64) -> String {
     let size = value.abs();
     if size == 0.0 || (1e-6..1e15).contains(&size) { format!("{value}") } else { format!("{value:e}") }
 }
 
-/// How long a text is, in characters. It is one line.
+/// The valid length of a single-line string, in characters.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Characters {
     pub least: usize,
@@ -92,7 +92,8 @@ pub const fn characters(least: usize, most: usize) -> Characters {
 }
 
 impl Characters {
-    /// What is wrong with a text, if something is: continues the field's name.
+    /// Returns the error message for an invalid string, worded to follow the field's path; `None` if the
+    /// string is valid.
     pub fn problem(&self, text: &str) -> Option<String> {
         let Characters { least, most } = *self;
         let characters = text.chars().count();
@@ -110,10 +111,10 @@ impl Characters {
     }
 }
 
-/// Longest excerpt of what was found, in characters.
+/// Maximum length of an input excerpt in an error message, in characters.
 const SHOWN_MAX: usize = 80;
 
-/// `text`, cut after some characters so that a message stays readable.
+/// Truncates `text` with an ellipsis, so that an error message that quotes it stays readable.
 pub fn shortened(text: &str) -> String {
     match text.char_indices().nth(SHOWN_MAX) {
         Some((end, _)) => format!("{}…", &text[..end]),
@@ -121,7 +122,7 @@ pub fn shortened(text: &str) -> String {
     }
 }
 
-/// How many entries a list has, and what they are called.
+/// The valid number of entries in a list, and the noun for those entries in error messages.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Entries {
     pub least: usize,
@@ -134,7 +135,7 @@ pub const fn entries(least: usize, most: usize, called: &'static str) -> Entries
 }
 
 impl Entries {
-    /// What is wrong with a list that is too short or too long: continues the field's name.
+    /// Returns the error message for a list that is too short or too long, worded to follow the field's path.
     pub fn problem(&self, count: usize) -> Option<String> {
         let Entries { least, most, called } = *self;
         let is_right = (least..=most).contains(&count);
@@ -142,7 +143,7 @@ impl Entries {
     }
 }
 
-/// Any of these ranges, as programs read it.
+/// The allowed values of any setting: numeric bounds, string length or list length.
 #[cfg(not(target_arch = "wasm32"))]
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Limits {
@@ -153,7 +154,7 @@ pub enum Limits {
 
 #[cfg(not(target_arch = "wasm32"))]
 impl Limits {
-    /// In the words of a JSON Schema.
+    /// Returns a setting's allowed values as JSON Schema keywords.
     pub fn keywords(&self) -> Value {
         match *self {
             Limits::Numbers(Numbers::ANY) => json!({}),
@@ -172,7 +173,7 @@ impl Limits {
     }
 }
 
-/// As JSON, without a needless fraction.
+/// Converts a number to JSON, as an integer if it is integral.
 #[cfg(not(target_arch = "wasm32"))]
 fn number(value: f64) -> Value {
     if value == libm::trunc(value) && value.abs() < 9e15 { json!(value as i64) } else { json!(value) }
@@ -192,7 +193,7 @@ macro_rules! limits {
 #[cfg(not(target_arch = "wasm32"))]
 limits! { Numbers Characters Entries }
 
-/// Of a list only its length is told.
+/// Keeps the limits on a list's length, and drops the limits on its elements.
 #[cfg(not(target_arch = "wasm32"))]
 impl<T> From<(Entries, T)> for Limits {
     fn from((entries, _): (Entries, T)) -> Limits {

@@ -1,5 +1,5 @@
-//! `#[derive(Settings)]`: what is written at a field of a scenario, once, becomes its default, its check
-//! and its description.
+//! `#[derive(Settings)]`: generates a scenario field's default, range check and description from its
+//! attribute.
 //!
 //! ```text
 //! /// An attempt without an answer after this counts as failed.
@@ -7,16 +7,17 @@
 //! pub attempt_timeout_ms: f64,
 //! ```
 //!
-//! Three names mean something here; `crates/setting/src/lib.rs` says what they are for.
+//! The macro itself interprets three keys; `crates/setting/src/lib.rs` explains their purpose.
 //!
-//! - `default = …`: the value of a field that is left out; without it, that of the field's type.
-//!   `required` in its place: there is none, and then the type has none either.
-//! - `range = …`: what the value must keep to. `1..=16` is short for `between(1, 16)`.
+//! - `default = …`: the value of an omitted field. Without this key, the field type's `Default` is used.
+//! - `required`: the field has no default, so the enclosing type has none either.
+//! - `range = …`: the valid values. `1..=16` is short for `between(1, 16)`.
 //!
-//! Every other name is a method of `setting::Words`, called with what is given to it: `unit = "ms"` is
-//! `.unit("ms")`. Words are compiled natively only, so that no download carries them.
+//! Every other key calls the method of `setting::Words` with that name: `unit = "ms"` becomes `.unit("ms")`.
+//! This metadata is compiled only natively, which keeps it out of the WebAssembly download.
 //!
-//! A kind with a number, such as `LeaseMs(f64)`, is described at the kind, as if it were a field of that name.
+//! A variant with one value, such as `LeaseMs(f64)`, is annotated at the variant, as if it were a field of
+//! that name.
 
 use proc_macro::TokenStream;
 use proc_macro2::TokenStream as Tokens;
@@ -40,14 +41,14 @@ pub fn settings(input: TokenStream) -> TokenStream {
     made.unwrap_or_else(syn::Error::into_compile_error).into()
 }
 
-/// One thing said of a setting: `unit = "ms"`, `system("MySQL", 4)`, `apart`.
-struct Said {
+/// One argument of a `#[setting(…)]` attribute, such as `unit = "ms"`, `system("MySQL", 4)` or `apart`.
+struct Argument {
     name: Ident,
     values: Vec<Expr>,
 }
 
-impl Parse for Said {
-    fn parse(input: ParseStream) -> Result<Said> {
+impl Parse for Argument {
+    fn parse(input: ParseStream) -> Result<Argument> {
         let name = input.parse()?;
         let values = if input.peek(Token![=]) {
             input.parse::<Token![=]>()?;
@@ -59,19 +60,19 @@ impl Parse for Said {
         } else {
             Vec::new()
         };
-        Ok(Said { name, values })
+        Ok(Argument { name, values })
     }
 }
 
-/// A field, or a kind with its number, as it is described.
+/// The parsed declaration of a struct field, or of an enum variant with one value.
 struct Setting {
-    /// In a scenario file.
+    /// The setting's name in a scenario file.
     name: String,
     ty: Type,
     is_required: bool,
     default: Option<Expr>,
     range: Option<Expr>,
-    /// A chain of calls that gives `Words`.
+    /// The chain of builder calls that constructs the setting's `Words`.
     words: Tokens,
 }
 
@@ -88,8 +89,8 @@ impl Setting {
         let help = docs(attributes);
         let mut words = quote!(::faultline_setting::Words::new(#help));
         for attribute in attributes.iter().filter(|attribute| attribute.path().is_ident("setting")) {
-            let all = attribute.parse_args_with(Punctuated::<Said, Token![,]>::parse_terminated)?;
-            for Said { name, values } in all {
+            let all = attribute.parse_args_with(Punctuated::<Argument, Token![,]>::parse_terminated)?;
+            for Argument { name, values } in all {
                 match (name.to_string().as_str(), values.as_slice()) {
                     ("required", []) => setting.is_required = true,
                     ("default", [value]) => setting.default = Some(value.clone()),
@@ -102,7 +103,7 @@ impl Setting {
         Ok(setting)
     }
 
-    /// The value of a field that is left out.
+    /// Generates the expression for the setting's default value.
     fn default(&self) -> Tokens {
         match &self.default {
             Some(Expr::Lit(text)) if matches!(text.lit, Lit::Str(_)) => quote!(#text.to_string()),
@@ -126,7 +127,7 @@ impl Setting {
         Some(range)
     }
 
-    /// Shows the value, which is a reference, to a `check`.
+    /// Generates the statement that range-checks the setting. `value` must evaluate to a reference.
     fn check(&self, value: &Tokens) -> Tokens {
         let name = &self.name;
         let span = self.ty.span();
@@ -138,7 +139,7 @@ impl Setting {
         }
     }
 
-    /// What it is, for `Type`.
+    /// Generates the `Field` expression that describes the setting.
     fn described(&self) -> Tokens {
         let Setting { name, ty, words, .. } = self;
         let (of, range) = match self.range() {
@@ -201,7 +202,8 @@ fn of_section(section: &Ident, fields: &Fields) -> Result<Tokens> {
     })
 }
 
-/// Where a type as a whole has no default: `#[serde(default = "WorkloadSection::default_reads")]` names one.
+/// Generates a `default_FIELD` function for each default of a type that has no `Default`, for use as in
+/// `#[serde(default = "WorkloadSection::default_reads")]`.
 fn defaults_by_name<'a>(of: &Ident, settings: impl Iterator<Item = &'a Setting>) -> Tokens {
     let functions = settings.filter(|setting| setting.default.is_some()).map(|setting| {
         let function = format_ident!("default_{}", setting.name);
@@ -288,7 +290,7 @@ fn of_kinds<'a>(input: &DeriveInput, variants: impl Iterator<Item = &'a Variant>
     })
 }
 
-/// The doc comment, as one line.
+/// Returns an item's doc comment, joined into one line.
 fn docs(attributes: &[Attribute]) -> String {
     let lines = attributes.iter().filter_map(|attribute| match &attribute.meta {
         Meta::NameValue(doc) if doc.path.is_ident("doc") => match &doc.value {
@@ -303,7 +305,7 @@ fn docs(attributes: &[Attribute]) -> String {
     lines.collect::<Vec<String>>().join(" ")
 }
 
-/// The name that serde gives a field.
+/// Returns the name given by a field's `#[serde(rename)]`, if there is one.
 fn renamed(attributes: &[Attribute]) -> Result<Option<String>> {
     let mut name = None;
     for attribute in attributes.iter().filter(|attribute| attribute.path().is_ident("serde")) {
@@ -319,7 +321,7 @@ fn renamed(attributes: &[Attribute]) -> Result<Option<String>> {
     Ok(name)
 }
 
-/// As serde's `rename_all = "snake_case"` writes a kind.
+/// Converts a variant name as serde's `rename_all = "snake_case"` does.
 fn snake_case(name: &str) -> String {
     let mut text = String::new();
     for (at, character) in name.char_indices() {

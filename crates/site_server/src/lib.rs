@@ -1,4 +1,4 @@
-//! Serving the site on this machine, for `play`.
+//! A static HTTP server that serves the site on loopback, for `play`.
 
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
@@ -12,30 +12,31 @@ use oxhttp::model::header::{CACHE_CONTROL, CONTENT_TYPE};
 use oxhttp::model::{Body, Method, Request, Response, StatusCode};
 use percent_encoding::percent_decode_str;
 
-/// Only this machine can reach what is served.
+/// The loopback address, so that only this machine can reach the server.
 const ADDRESS: Ipv4Addr = Ipv4Addr::LOCALHOST;
 
-/// More than a browser opens to one server.
+/// Maximum number of concurrent connections, which is more than a browser opens to one server.
 const CONNECTIONS_MAX: usize = 64;
-/// A connection that is silent for this long gives its place to another.
+/// The idle timeout, after which a connection is closed to free its slot.
 const SILENCE_MAX: Duration = Duration::from_secs(120);
 
-/// The content of a file, by its name below the site's root.
+/// A callback that returns a file's content by its path relative to the site's root.
 type Read = dyn Fn(&str) -> Option<Vec<u8>> + Send + Sync;
 
-/// A server on this machine, until the program ends. Each connection has a thread of its own: browsers keep some open
-/// that they ask nothing on.
+/// A local HTTP server that runs until the program exits. Each connection has its own thread, because
+/// browsers keep idle connections open.
 pub struct Server {
     url: String,
-    /// Set when there is something to serve.
+    /// Set once the site's files are ready to be served.
     is_ready: Arc<OnceLock<()>>,
 }
 
 impl Server {
-    /// Takes `port`, or any free one for 0. Requests wait until the files are [ready](Self::is_ready).
+    /// Listens on `port`, or on any free port for 0. Requests block until the files are
+    /// [ready](Self::is_ready).
     ///
     /// # Errors
-    /// If the port can't be had; the message names the way out.
+    /// Fails if the port cannot be bound. The message says how to choose another.
     pub fn listen(read: Box<Read>, port: u16) -> io::Result<Self> {
         let port = if port == 0 { free_port()? } else { port };
         let is_ready = Arc::new(OnceLock::new());
@@ -53,13 +54,13 @@ impl Server {
         Ok(Self { url: format!("http://{ADDRESS}:{port}/"), is_ready })
     }
 
-    /// The files are there. Returns the address of the site.
+    /// Marks the files as ready, which releases waiting requests, and returns the site's URL.
     pub fn is_ready(&self) -> &str {
         self.is_ready.get_or_init(|| ());
         &self.url
     }
 
-    /// Serves until the program is ended, and shows the site in the user's browser if `open`.
+    /// Serves until the program is terminated. Opens the site in the user's browser if `open` is set.
     pub fn serve(self, open: bool) -> ! {
         let url = self.is_ready();
         if open && !open_in_browser(url) {
@@ -70,7 +71,7 @@ impl Server {
         }
     }
 
-    /// The sentence that tells people where to go.
+    /// Returns the startup message with the site's URL.
     pub fn greeting(&self) -> String {
         format!("Faultline runs on {} (Ctrl+C ends it).", self.url.trim_end_matches('/'))
     }
@@ -105,7 +106,7 @@ fn answer(request: &Request<Body>, read: &Read) -> Response<Body> {
     if request.method() == Method::HEAD { response.map(|_| Body::empty()) } else { response }
 }
 
-/// The file that a request's `path` names, if that can be a file of the site.
+/// Maps a request path to a site file's name. Returns `None` for hidden files and for paths outside the site.
 fn name_for(path: &str) -> Option<String> {
     let mut name = percent_decode_str(path.strip_prefix('/')?).decode_utf8().ok()?.into_owned();
     if name.is_empty() || name.ends_with('/') {
@@ -114,7 +115,8 @@ fn name_for(path: &str) -> Option<String> {
     name.split('/').all(is_plain).then_some(name)
 }
 
-/// Whether one part of a path is a name: not hidden, not a way up nor, on any platform, a way elsewhere.
+/// Returns whether a path segment is safe: not empty, not hidden, not `..`, and without a Windows separator
+/// or drive.
 fn is_plain(part: &str) -> bool {
     !part.is_empty() && !part.starts_with('.') && !part.contains(['\\', ':'])
 }
@@ -144,7 +146,7 @@ fn text(message: &str, status: StatusCode) -> Response<Body> {
     respond(status, "text/plain; charset=utf-8", format!("{message}\n").into_bytes())
 }
 
-/// What is served changes with every build: it is asked for anew each time.
+/// Builds a response with `Cache-Control: no-cache`, because the files change with every build.
 fn respond(status: StatusCode, media_type: &str, content: Vec<u8>) -> Response<Body> {
     let response = Response::builder().status(status).header(CONTENT_TYPE, media_type);
     response.header(CACHE_CONTROL, "no-cache").body(Body::from(content)).expect("our headers are plain ASCII")

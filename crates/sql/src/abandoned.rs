@@ -1,12 +1,13 @@
-//! Transactions that were aborted before their first statement was run.
+//! Transactions that were aborted before their first statement ran.
 //!
-//! On one connection an abort cannot pass a statement. Here messages take their turns on several cores, so it can, and the late
-//! statement would open a transaction that nobody ends.
+//! On a real connection, an abort cannot overtake a statement. Here messages are processed on several cores,
+//! so it can, and the late statement would open a transaction that never ends.
 
 use faultline_workload::transaction::TransactionId;
 use std::collections::VecDeque;
 
-/// An older one that is opened late ends as an idle transaction does.
+/// Maximum number of aborted transactions remembered. If a forgotten one is opened by a late statement, the
+/// idle time-out ends it.
 const REMEMBERED_MAX: usize = 256;
 
 #[derive(Clone, Default)]

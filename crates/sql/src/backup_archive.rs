@@ -1,4 +1,4 @@
-//! What a backup store keeps of one shard: snapshots, and the binlog after each.
+//! The backups of one shard: snapshots, and the binlog after each.
 
 use super::binlog::{Entry, EpochStart, Position, start_epoch};
 use super::holding::visit_rows;
@@ -9,20 +9,20 @@ use faultline_workload::operation::KeyId;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Transactions kept after one snapshot at most; then another is taken.
+/// Maximum number of transactions kept after one snapshot. Reaching it triggers a new snapshot.
 pub const ENTRIES_MAX: usize = 262_144;
 
-/// A snapshot.
+/// A full copy of a shard's tables at one binlog position.
 #[derive(Clone)]
 pub struct Snapshot {
-    /// On the wall clock of the server that it was taken from, in nanoseconds: nothing in it is later.
+    /// Wall-clock time of the snapshot on its server, in nanoseconds. The snapshot contains no later commit.
     pub taken: u64,
     pub position: Position,
     pub epochs: Rc<[EpochStart]>,
     pub tables: Tables,
 }
 
-/// A snapshot, and what was written after it.
+/// A snapshot and the binlog entries written after it.
 #[derive(Clone)]
 pub struct Generation {
     pub snapshot: Rc<Snapshot>,
@@ -31,12 +31,13 @@ pub struct Generation {
 }
 
 impl Generation {
-    /// The last transaction that it has.
+    /// Returns the position of the last transaction in this backup generation.
     pub fn end(&self) -> Position {
         self.entries.iter().next_back().map_or(self.snapshot.position, Entry::position)
     }
 
-    /// Transactions after one, committed at a time or before, so many at most; whether these are the last.
+    /// Returns up to `count` transactions after `sequence` that committed by time `to`, and whether no more
+    /// remain.
     pub fn after(&self, sequence: u64, to: u64, count: usize) -> (Vec<Entry>, bool) {
         let skipped = sequence.saturating_sub(self.snapshot.position.sequence) as usize;
         let wanted = (skipped..self.entries.len()).map_while(|at| self.entries.get(at).cloned());
@@ -46,21 +47,21 @@ impl Generation {
     }
 }
 
-/// All that is kept of one shard, the oldest first.
+/// All backup generations of one shard, oldest first.
 #[derive(Clone, Default)]
 pub struct Archive {
     generations: VecDeque<Generation>,
 }
 
 impl Archive {
-    /// Visits a row as each snapshot has it.
+    /// Passes a row's version in each backup snapshot to a visitor.
     pub(crate) fn visit_row(&self, key: KeyId, visit: Visit) {
         let rows = self.generations.iter().map(|generation| generation.snapshot.tables.row(key).content);
         rows.filter(|content| content.version > 0)
             .for_each(|content| visit(Held::new(key, content, Custody::Backup)));
     }
 
-    /// Visits the rows that the transactions after the snapshots have written.
+    /// Visits the rows written by the archived binlog entries.
     pub(crate) fn visit_entries(&self, visit: Visit) {
         visit_rows(
             self.generations.iter().flat_map(|generation| generation.entries.iter()),
@@ -69,12 +70,12 @@ impl Archive {
         );
     }
 
-    /// The position of the oldest snapshot.
+    /// Returns the binlog position of the oldest backup snapshot.
     pub(crate) fn start(&self) -> Option<Position> {
         self.generations.front().map(|oldest| oldest.snapshot.position)
     }
 
-    /// Adds a snapshot, and lets go of the oldest beyond so many.
+    /// Adds a snapshot, and drops the oldest snapshots beyond `keep`.
     pub fn begin(&mut self, snapshot: Rc<Snapshot>, keep: usize) {
         let bytes = snapshot.tables.bytes();
         self.generations.push_back(Generation { snapshot, entries: PagedVec::default(), bytes });
@@ -83,7 +84,7 @@ impl Archive {
         }
     }
 
-    /// Adds transactions that follow on the last.
+    /// Appends the entries that continue the newest archived binlog without a gap.
     pub fn append(&mut self, entries: &[Entry]) {
         if let Some(newest) = self.generations.back_mut() {
             for entry in entries {
@@ -95,7 +96,7 @@ impl Archive {
         }
     }
 
-    /// The last transaction that it has; none without a snapshot.
+    /// Returns the position of the last archived transaction, or `None` if there is no snapshot.
     pub fn end(&self) -> Option<Position> {
         self.generations.back().map(Generation::end)
     }
@@ -104,17 +105,17 @@ impl Archive {
         self.generations.back().is_some_and(|newest| newest.entries.len() >= ENTRIES_MAX)
     }
 
-    /// The newest snapshot that has nothing later than a time, with what follows it.
+    /// Returns the newest backup generation whose snapshot was taken at or before `to`.
     pub fn before(&self, to: u64) -> Option<&Generation> {
         self.generations.iter().rev().find(|generation| generation.snapshot.taken <= to)
     }
 
-    /// The one that was taken at a time.
+    /// Returns the backup generation whose snapshot was taken at time `taken`.
     pub fn taken_at(&self, taken: u64) -> Option<&Generation> {
         self.generations.iter().find(|generation| generation.snapshot.taken == taken)
     }
 
-    /// Bytes of all snapshots, each in full, and of the binlog after them.
+    /// Returns the total size in bytes of all snapshots, each counted in full, and their binlogs.
     pub fn bytes(&self) -> u64 {
         self.generations.iter().map(|generation| generation.bytes).sum()
     }
@@ -124,7 +125,7 @@ impl Archive {
     }
 }
 
-/// Notes the epochs under which transactions were written.
+/// Appends to `epochs` every new epoch that appears in `entries`.
 pub fn epochs_of(entries: &[Entry], epochs: &mut Vec<EpochStart>) {
     for entry in entries {
         let position = entry.position();

@@ -27,86 +27,88 @@ use faultline_workload::operation::Cell;
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
-/// A server that says nothing for so long is left for the next.
+/// Time to wait for a server's reply before the backup store tries the shard's next server.
 const ANSWER_WITHIN: SimDuration = SimDuration::from_ms(2_000);
-/// Transactions in one answer to a server that restores.
+/// Maximum number of transactions in one reply to a restoring server.
 const LOG_ENTRIES: usize = 2_000;
 
 /// A snapshot that is being fetched.
 #[derive(Clone)]
-struct Taking {
+struct PartialSnapshot {
     snapshot: Snapshot,
     next_page: usize,
 }
 
-/// One shard's backups, and how they are fetched.
+/// One shard's backup archive and the state of its current fetch.
 #[derive(Clone)]
-struct Shelf {
+struct ShardBackup {
     archive: Archive,
-    /// Which of the shard's servers is asked.
+    /// Index of the server to fetch from, modulo the number of servers in the shard.
     source: usize,
     asked: Option<SimTime>,
-    taking: Option<Taking>,
+    taking: Option<PartialSnapshot>,
     snapshot_due: SimTime,
 }
 
-/// The backup store.
+/// A node that fetches and stores the snapshots and binlogs of all shards.
 #[derive(Clone)]
 pub struct BackupStore {
     settings: Rc<SqlSettings>,
     backups: Backups,
-    shelves: Vec<Shelf>,
+    shard_backups: Vec<ShardBackup>,
 }
 
 impl BackupStore {
     pub fn new(settings: Rc<SqlSettings>, backups: Backups) -> BackupStore {
-        let shelf = |nodes: usize| Shelf {
+        let shard_backup = |nodes: usize| ShardBackup {
             archive: Archive::default(),
-            // The last one: a replica at the start, if there is any.
+            // // The last server starts as a replica, if the shard has replicas.
             source: nodes - 1,
             asked: None,
             taking: None,
             snapshot_due: SimTime::ZERO,
         };
-        let shelves = settings.first_map.shards.iter().map(|entry| shelf(entry.nodes.len())).collect();
-        BackupStore { shelves, backups, settings }
+        let shard_backups =
+            settings.first_map.shards.iter().map(|entry| shard_backup(entry.nodes.len())).collect();
+        BackupStore { shard_backups, backups, settings }
     }
 
     pub fn settings(&self) -> &SqlSettings {
         &self.settings
     }
 
-    /// Of a shard: how many snapshots there are, and the last transaction that is kept.
+    /// Returns a shard's number of snapshots and the position of its last archived transaction.
     pub fn kept(&self, shard: usize) -> (usize, Option<Position>) {
-        let archive = &self.shelves[shard].archive;
+        let archive = &self.shard_backups[shard].archive;
         (archive.snapshots(), archive.end())
     }
 
-    /// Bytes of all that is kept.
+    /// Returns the total size of all backups in bytes.
     pub fn bytes(&self) -> u64 {
-        self.shelves.iter().map(|shelf| shelf.archive.bytes()).sum()
+        self.shard_backups.iter().map(|shard_backup| shard_backup.archive.bytes()).sum()
     }
 
     pub fn on_start<P: SqlHost>(&mut self, disk: &BackupDisk, ctx: &mut Context<P>) {
-        for (shelf, archive) in self.shelves.iter_mut().zip(&disk.archives) {
-            shelf.archive = archive.clone();
+        for (shard_backup, archive) in self.shard_backups.iter_mut().zip(&disk.archives) {
+            shard_backup.archive = archive.clone();
         }
         ctx.set_timer(self.backups.binlog_every, SqlTimer::Backup);
     }
 
     pub fn on_timer<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
-        for shard in 0..self.shelves.len() {
-            let (shelf, nodes) = (&mut self.shelves[shard], &self.settings.first_map.shards[shard].nodes);
-            match shelf.asked {
+        for shard in 0..self.shard_backups.len() {
+            let (shard_backup, nodes) =
+                (&mut self.shard_backups[shard], &self.settings.first_map.shards[shard].nodes);
+            match shard_backup.asked {
                 Some(asked) if now.since(asked) < ANSWER_WITHIN => continue,
-                Some(_) if ctx.is_receiving(nodes[shelf.source % nodes.len()]) => {
-                    shelf.asked = Some(now);
+                Some(_) if ctx.is_receiving(nodes[shard_backup.source % nodes.len()]) => {
+                    shard_backup.asked = Some(now);
                     continue;
                 }
                 Some(_) => {
-                    shelf.taking = None;
-                    shelf.source += 1;
+                    shard_backup.taking = None;
+                    shard_backup.source += 1;
                 }
                 None => {}
             }
@@ -117,24 +119,27 @@ impl BackupStore {
 
     fn pull<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) {
         let nodes = &self.settings.first_map.shards[shard].nodes;
-        let shelf = &mut self.shelves[shard];
+        let shard_backup = &mut self.shard_backups[shard];
         let now = ctx.monotonic();
-        shelf.asked = Some(now);
-        let after = shelf.archive.end().filter(|_| now < shelf.snapshot_due && !shelf.archive.is_full());
-        ctx.send(nodes[shelf.source % nodes.len()], SqlMessage::BackupPull { after });
+        shard_backup.asked = Some(now);
+        let after = shard_backup
+            .archive
+            .end()
+            .filter(|_| now < shard_backup.snapshot_due && !shard_backup.archive.is_full());
+        ctx.send(nodes[shard_backup.source % nodes.len()], SqlMessage::BackupPull { after });
     }
 
-    /// The shard of a server that is being asked.
+    /// Returns the shard of `server` if a backup request to that server is outstanding.
     fn asks(&mut self, server: NodeId) -> Option<usize> {
         let shards = &self.settings.first_map.shards;
         let shard = shards.iter().position(|entry| entry.nodes.contains(&server))?;
-        let (nodes, shelf) = (&shards[shard].nodes, &self.shelves[shard]);
-        (shelf.asked.is_some() && nodes[shelf.source % nodes.len()] == server).then_some(shard)
+        let (nodes, shard_backup) = (&shards[shard].nodes, &self.shard_backups[shard]);
+        (shard_backup.asked.is_some() && nodes[shard_backup.source % nodes.len()] == server).then_some(shard)
     }
 
     fn store<P: SqlHost>(&mut self, shard: usize, change: BackupChange, ctx: &mut Context<P>) {
         let record = BackupRecord { shard: shard as u16, keep: self.backups.snapshots, change };
-        record.apply(&mut self.shelves[shard].archive);
+        record.apply(&mut self.shard_backups[shard].archive);
         ctx.disk_append(SqlRecord::Backup(record));
         ctx.disk_sync_background();
     }
@@ -146,13 +151,14 @@ impl BackupStore {
         end: u64,
         ctx: &mut Context<P>,
     ) {
-        let Some(shard) = self.asks(server).filter(|shard| self.shelves[*shard].taking.is_none()) else {
+        let Some(shard) = self.asks(server).filter(|shard| self.shard_backups[*shard].taking.is_none())
+        else {
             return;
         };
-        self.shelves[shard].asked = None;
+        self.shard_backups[shard].asked = None;
         if !entries.is_empty() {
             self.store(shard, BackupChange::Entries(entries), ctx);
-            if self.shelves[shard].archive.end().is_some_and(|kept| kept.sequence < end) {
+            if self.shard_backups[shard].archive.end().is_some_and(|kept| kept.sequence < end) {
                 self.pull(shard, ctx);
             }
         }
@@ -168,7 +174,7 @@ impl BackupStore {
     ) {
         if let Some(shard) = self.asks(server) {
             let snapshot = Snapshot { taken, position, epochs, tables: Tables::outlined(outline) };
-            self.shelves[shard].taking = Some(Taking { snapshot, next_page: 0 });
+            self.shard_backups[shard].taking = Some(PartialSnapshot { snapshot, next_page: 0 });
             ctx.send(server, SqlMessage::SnapshotPull { page: 0 });
         }
     }
@@ -183,24 +189,25 @@ impl BackupStore {
         let Some(shard) = self.asks(server) else {
             return;
         };
-        let shelf = &mut self.shelves[shard];
-        let Some(taking) = shelf.taking.as_mut().filter(|taking| taking.next_page == page as usize) else {
+        let shard_backup = &mut self.shard_backups[shard];
+        let Some(taking) = shard_backup.taking.as_mut().filter(|taking| taking.next_page == page as usize)
+        else {
             return;
         };
-        shelf.asked = Some(ctx.monotonic());
+        shard_backup.asked = Some(ctx.monotonic());
         taking.snapshot.tables.replace_page(page as usize, rows);
         taking.next_page += 1;
         if taking.next_page < taking.snapshot.tables.page_count() {
             ctx.send(server, SqlMessage::SnapshotPull { page: page + 1 });
-        } else if let Some(Taking { snapshot, .. }) = shelf.taking.take() {
-            shelf.asked = None;
-            shelf.snapshot_due = ctx.monotonic() + self.backups.snapshot_every;
+        } else if let Some(PartialSnapshot { snapshot, .. }) = shard_backup.taking.take() {
+            shard_backup.asked = None;
+            shard_backup.snapshot_due = ctx.monotonic() + self.backups.snapshot_every;
             self.store(shard, BackupChange::Snapshot(Rc::new(snapshot)), ctx);
             ctx.report(Report::Discarded { key: None, why: Release::Retention });
         }
     }
 
-    /// A server restores a shard.
+    /// Serves a snapshot offer, a page or binlog entries to a server that is restoring a shard.
     pub fn on_fetch<P: SqlHost>(
         &mut self,
         server: NodeId,
@@ -209,12 +216,12 @@ impl BackupStore {
         fetch: Fetch,
         ctx: &mut Context<P>,
     ) {
-        let Some(shelf) = self.shelves.get(usize::from(shard)) else {
+        let Some(shard_backup) = self.shard_backups.get(usize::from(shard)) else {
             return;
         };
         let generation = match fetch {
-            Fetch::Offer => shelf.archive.before(to),
-            Fetch::Page(_) | Fetch::Log { .. } => shelf.archive.taken_at(taken),
+            Fetch::Offer => shard_backup.archive.before(to),
+            Fetch::Page(_) | Fetch::Log { .. } => shard_backup.archive.taken_at(taken),
         };
         let Some(generation) = generation else {
             ctx.send(server, SqlMessage::NoBackup);
@@ -241,10 +248,10 @@ impl BackupStore {
 }
 
 impl BackupStore {
-    /// The archives, by shard.
+    /// Returns the backup archives, indexed by shard.
     fn archives<'s>(&'s self, medium: Medium<'s, BackupDisk>) -> Vec<&'s Archive> {
         match medium {
-            Medium::Memory => self.shelves.iter().map(|shelf| &shelf.archive).collect(),
+            Medium::Memory => self.shard_backups.iter().map(|shard_backup| &shard_backup.archive).collect(),
             Medium::Disk(disk) => disk.archives.iter().collect(),
         }
     }

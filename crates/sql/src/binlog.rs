@@ -13,10 +13,11 @@ use faultline_workload::operation::{Cell, KeyId, Versioned};
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
 
-/// Transactions that a log keeps at least; a replica further behind takes a snapshot.
+/// Minimum number of transactions that a binlog retains. A replica that is further behind needs a snapshot.
 pub const BINLOG_ENTRIES_MAX: usize = 65_536;
 
-/// The last transaction of a history; sequence 0 is the empty one.
+/// A binlog position: the epoch and sequence number of a transaction. Sequence 0 stands for the empty
+/// history.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Position {
     pub epoch: u32,
@@ -26,86 +27,89 @@ pub struct Position {
 const SEQUENCE_BITS: u32 = 40;
 
 impl Position {
-    /// As the version of what the transaction wrote: by epoch, then by sequence.
+    /// Encodes the position as a row version, ordered by epoch and then by sequence number.
     pub fn version(self) -> u64 {
         u64::from(self.epoch) << SEQUENCE_BITS | self.sequence
     }
 
-    /// The position that a version stands for.
+    /// Decodes a row version into the binlog position that wrote it.
     pub fn of_version(version: u64) -> Position {
         Position { epoch: (version >> SEQUENCE_BITS) as u32, sequence: version & ((1 << SEQUENCE_BITS) - 1) }
     }
 }
 
-/// What a transaction does.
+/// The kind of change that a binlog entry makes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Change {
     /// Writes a row.
     Write,
-    /// Puts a row in place that another shard had; its version is that shard's.
+    /// Inserts a row moved from another shard, keeping the version that it had there.
     Import,
-    /// Takes a row away that another shard has now.
+    /// Removes a row that has moved to another shard.
     Remove,
-    /// Rebuilds the table as a schema change wants it; nothing else can write meanwhile.
+    /// Rebuilds the table for a schema change, blocking all other writes.
     Rebuild,
-    /// Creates an empty ghost table, in place of any that is there.
+    /// Creates an empty ghost table for an online schema change, replacing any existing one.
     CreateGhost,
     /// Writes a row of the ghost table.
     Ghost,
     /// Drops the ghost table.
     DropGhost,
-    /// Puts the ghost table in place of the table.
+    /// Replaces the table with the ghost table.
     Rename,
-    /// Does what [`Entry::transaction`] says.
+    /// Applies the multi-statement transaction or two-phase commit step in [`Entry::transaction`].
     Transaction,
-    /// The empty entry that a Raft leader begins its term with.
+    /// The no-op entry that a Raft leader appends at the start of its term.
     Nothing,
-    /// Changes who votes in a Raft shard, to the servers whose bits the cell's count has.
+    /// Changes the voters of a Raft shard. The cell's `count` holds the new set as a bit mask.
     Voters,
 }
 
 impl Change {
-    /// Whether it changes a row of the table.
+    /// Returns whether the change writes, imports or removes a single row.
     pub fn is_of_a_row(self) -> bool {
         matches!(self, Change::Write | Change::Import | Change::Remove)
     }
 }
 
-/// The rows of a transaction that a caller began, or a step of its two-phase commit.
+/// The binlog payload of an explicit transaction: its rows, and its commit or two-phase commit step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Logged {
     pub id: TransactionId,
-    pub stage: Stage,
+    pub stage: CommitStep,
     pub rows: Vec<(KeyId, Cell)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Stage {
+pub enum CommitStep {
     Commit,
-    /// A commit that the shard remembers, because others depend on it.
+    /// A commit that also records the two-phase commit decision for the other participants.
     Decide,
     Prepare(Decider),
     CommitPrepared,
     AbortPrepared,
 }
 
-impl Stage {
-    /// Whether the rows become visible.
+#[doc(hidden)]
+pub use self::CommitStep as Stage;
+
+impl CommitStep {
+    /// Returns whether this step makes the transaction's rows visible.
     pub fn commits(self) -> bool {
-        matches!(self, Stage::Commit | Stage::Decide | Stage::CommitPrepared)
+        matches!(self, CommitStep::Commit | CommitStep::Decide | CommitStep::CommitPrepared)
     }
 }
 
-/// One transaction.
+/// One transaction in the binlog.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Entry {
     pub key: KeyId,
     pub change: Change,
-    /// What it wrote.
+    /// The row content that the transaction wrote.
     pub cell: Cell,
-    /// Its own position, as [`Position::version`] has it.
+    /// The entry's binlog position, encoded by [`Position::version`].
     version: u64,
-    /// When it was committed, on the primary's wall clock, in nanoseconds.
+    /// Commit time on the primary's wall clock, in nanoseconds.
     pub committed_at: u64,
     pub transaction: Option<Rc<Logged>>,
 }
@@ -115,7 +119,8 @@ impl Entry {
         Entry { key, change, cell, version: position.version(), committed_at, transaction: None }
     }
 
-    /// Its own cell has only its version, which is the answer to the commit.
+    /// Creates the binlog entry of an explicit transaction. Its row value holds only the version, which the
+    /// commit returns to the client.
     pub fn of_transaction(position: Position, logged: Logged, committed_at: u64) -> Entry {
         let cell = Cell { content: Versioned::of(0, position.version()), ..Cell::default() };
         let key = logged.rows.first().map_or(0, |(key, _)| *key);
@@ -125,14 +130,14 @@ impl Entry {
         }
     }
 
-    /// The rows that it leaves behind in the table.
+    /// Returns the rows that applying this entry stores in the table.
     pub fn rows(&self) -> impl Iterator<Item = (KeyId, Cell)> + '_ {
         let several =
             self.transaction.iter().filter(|logged| logged.stage.commits()).flat_map(|logged| &logged.rows);
         self.change.is_of_a_row().then(|| (self.key, self.row())).into_iter().chain(several.copied())
     }
 
-    /// The rows that callers have written with it.
+    /// Returns the entry's rows that clients wrote, excluding rows imported or removed by resharding.
     pub fn writes(&self) -> impl Iterator<Item = (KeyId, Cell)> + '_ {
         self.rows().filter(|_| matches!(self.change, Change::Write | Change::Transaction))
     }
@@ -145,7 +150,7 @@ impl Entry {
         self.position().sequence
     }
 
-    /// The row that it leaves behind, in the table or its ghost.
+    /// Returns the row that this entry stores in the table or the ghost table. A removal stores an empty row.
     pub fn row(&self) -> Cell {
         match self.change {
             Change::Remove => Cell::default(),
@@ -153,17 +158,17 @@ impl Entry {
         }
     }
 
-    /// The number of the schema change that it makes.
+    /// Returns the number of the schema change that this entry completes.
     pub fn schema_change(&self) -> u64 {
         self.cell.content.value
     }
 
-    /// Rows that a replica has to write anew to execute it.
+    /// Returns the number of rows that a replica must rewrite to apply this entry.
     pub fn rebuilt_rows(&self) -> u32 {
         if self.change == Change::Rebuild { self.cell.count } else { 0 }
     }
 
-    /// Bytes in the log and on the wire.
+    /// Returns the entry's size in bytes, both in the log and on the wire.
     pub fn bytes(&self) -> u32 {
         let rows = self.transaction.iter().flat_map(|logged| &logged.rows);
         rows.fold(40 + self.cell.bytes, |sum, (_, cell)| sum.saturating_add(28).saturating_add(cell.bytes))
@@ -184,31 +189,33 @@ impl faultline_raft::Entry for Entry {
     }
 }
 
-/// What a transaction carries that makes the schema change of a number; a rebuild writes so many rows anew.
+/// Packs a schema change's `number`, and the count of `rows` that it rewrites, into the row value of its
+/// binlog entry.
 pub fn schema_cell(number: u64, rows: u32) -> Cell {
     Cell { content: Versioned::of(number, 0), bytes: 0, count: rows }
 }
 
-/// Where an epoch starts: after the transaction with number `base`.
+/// The point in the binlog at which an epoch (one primary's term) begins: just after sequence number `base`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct EpochStart {
     pub epoch: u32,
     pub base: u64,
-    /// What came after the base was undone by a restore.
+    /// Whether a restore from backup undid the transactions after `base`.
     pub is_restore: bool,
 }
 
 impl EpochStart {
-    /// As its first transaction shows it.
+    /// Builds the record of where an epoch (one primary's term) begins in the binlog, given the binlog
+    /// position of its first transaction.
     pub fn of(first: Position) -> EpochStart {
         EpochStart { epoch: first.epoch, base: first.sequence - 1, is_restore: false }
     }
 }
 
-/// Epochs that a node remembers; older ones are forgotten and whoever needs them takes a snapshot.
+/// Maximum number of epochs that a node remembers. A replica in an older epoch needs a snapshot.
 pub const EPOCHS_MAX: usize = 256;
 
-/// Adds an epoch, forgetting the oldest one where there are too many.
+/// Appends an epoch, dropping the oldest if the list is full.
 pub fn start_epoch(epochs: &mut Vec<EpochStart>, start: EpochStart) {
     if epochs.len() == EPOCHS_MAX {
         epochs.remove(0);
@@ -216,7 +223,8 @@ pub fn start_epoch(epochs: &mut Vec<EpochStart>, start: EpochStart) {
     epochs.push(start);
 }
 
-/// Whether a history that ends at `position` is a prefix of one with these epochs that ends at `end`.
+/// Returns whether the history ending at `position` is a prefix of the history that has `epochs` and ends at
+/// `end`.
 pub fn is_prefix(position: Position, epochs: &[EpochStart], end: u64) -> bool {
     if position.sequence == 0 {
         return true;

@@ -1,8 +1,9 @@
-//! What callers know of a database that has no query proxy: where each key is.
+//! Client-side routing for a database that has no query proxy.
 //!
-//! A driver such as Connector/J holds a list of addresses. It asks the proxy of a key's shard or, where there is none,
-//! the shard's primary; reads go to replicas if the database is set up so. Drivers hear of a new primary from the
-//! configuration service, from the person who promoted it, or from the servers that elected it.
+//! A driver such as Connector/J holds a list of addresses. It sends a query to the proxy of the key's shard
+//! or, without one, to the shard's primary. Reads go to replicas if so configured. Drivers learn of a new
+//! primary from the configuration service, from the operator who promoted it, or from the servers that
+//! elected it.
 
 use super::settings::{ReadRouting, SqlSettings};
 use super::shard_map::{ShardEntry, ShardMap};
@@ -10,7 +11,7 @@ use faultline_engine::NodeId;
 use faultline_workload::operation::KeyId;
 use faultline_workload::route::{Owners, Topology};
 
-/// Everybody who may ever be asked, shard by shard.
+/// Returns every node that a database driver may contact, shard by shard.
 pub fn endpoints(settings: &SqlSettings) -> Vec<NodeId> {
     let of_shard = |shard: &ShardEntry| {
         let has_proxies = !shard.proxies.is_empty();
@@ -19,17 +20,17 @@ pub fn endpoints(settings: &SqlSettings) -> Vec<NodeId> {
     settings.first_map.shards.iter().flat_map(of_shard).collect()
 }
 
-/// Whom drivers ask by a map, whose servers do not all answer.
+/// Builds the routing table of database drivers from a shard map. Reads avoid the `silent` servers.
 pub fn topology(settings: &SqlSettings, map: &ShardMap, silent: &[NodeId]) -> Topology {
     let endpoints = endpoints(settings);
     let places = |nodes: Vec<NodeId>| -> Vec<u16> {
-        let place = |node: NodeId| endpoints.iter().position(|endpoint| *endpoint == node);
-        nodes.into_iter().filter_map(place).map(|place| place as u16).collect()
+        let index = |node: NodeId| endpoints.iter().position(|endpoint| *endpoint == node);
+        nodes.into_iter().filter_map(index).map(|index| index as u16).collect()
     };
     let writers = |shard: &ShardEntry| {
         places(if shard.proxies.is_empty() { vec![shard.primary] } else { shard.proxies.clone() })
     };
-    // Another is read in place of one that is silent: a replica, or else the primary.
+    // // A silent replica is replaced by another replica, or else by the primary.
     let replicas = |shard: &ShardEntry| {
         let others = || shard.nodes.iter().copied().filter(|node| *node != shard.primary);
         let mut instead = others().filter(|node| !silent.contains(node)).cycle();

@@ -1,4 +1,4 @@
-//! What the parts of a SQL cluster report to whoever watches, and their timers and tokens.
+//! The events, operator commands, timers and completion tokens of a SQL cluster.
 
 use super::message::SqlMessage;
 use super::record::SqlRecord;
@@ -11,16 +11,16 @@ use faultline_workload::steps::Stepped;
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
 
-/// Something worth telling.
+/// An event that a node of a SQL cluster reports to observers.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum SqlEvent {
-    /// The configuration service missed this many answers of a node in a row.
+    /// A server has missed `missed` consecutive health checks.
     MissedHealthCheck {
         node: NodeId,
         missed: u32,
         threshold: u32,
     },
-    /// A node that had been missed answered again.
+    /// A server answered a health check again after missing some.
     HealthCheckAnswered {
         node: NodeId,
     },
@@ -30,11 +30,11 @@ pub enum SqlEvent {
         node: NodeId,
         epoch: u32,
     },
-    /// The configuration service wants to promote, and no replica answers.
+    /// A failover is needed, but no replica responds.
     NobodyToPromote {
         shard: u8,
     },
-    /// A node became primary: transactions after `base` of older epochs are not part of its history.
+    /// A server became primary. Transactions of older epochs after `base` are not part of its history.
     Promoted {
         shard: u8,
         node: NodeId,
@@ -46,8 +46,7 @@ pub enum SqlEvent {
         shard: u8,
         node: NodeId,
     },
-    /// A node takes a copy of everything; it drops this many transactions that
-    /// are not part of its source's history.
+    /// A replica starts a full copy of its source, dropping `errant` transactions that the source lacks.
     SnapshotBegins {
         shard: u8,
         node: NodeId,
@@ -57,19 +56,19 @@ pub enum SqlEvent {
         shard: u8,
         node: NodeId,
     },
-    /// One of the transactions that it drops, as far as its log reaches: the version of what it wrote, and where.
+    /// A replica drops an errant write to `key`. Only writes that are still in its binlog are reported.
     Errant {
         shard: u8,
         node: NodeId,
         version: u64,
         key: KeyId,
     },
-    /// A node of the configuration service leads it from now on.
+    /// A node became the leader of the configuration service.
     Leads {
         node: NodeId,
         term: u32,
     },
-    /// It leads no more: no majority confirmed it.
+    /// The configuration leader stepped down because no majority confirmed it.
     LeadsNoMore {
         node: NodeId,
     },
@@ -78,12 +77,12 @@ pub enum SqlEvent {
         shard: u8,
         node: NodeId,
     },
-    /// The configuration service had an old primary switched off.
+    /// The configuration service powered off an old primary to fence it.
     SwitchedOff {
         shard: u8,
         node: NodeId,
     },
-    /// A failover is due and blocked: the last one was too short a time ago.
+    /// A failover is blocked because the previous one was too recent (anti-flapping).
     FailoverBlocked {
         shard: u8,
     },
@@ -92,18 +91,18 @@ pub enum SqlEvent {
         shard: u8,
         node: NodeId,
     },
-    /// And does so again: they have caught up.
+    /// A primary resumed semi-synchronous replication because its replicas caught up.
     Restored {
         shard: u8,
         node: NodeId,
     },
-    /// A server has recovered from a crash: so many transactions since its last checkpoint.
+    /// A server finished crash recovery, which replayed `transactions` since its last checkpoint.
     Recovered {
         shard: u8,
         node: NodeId,
         transactions: u64,
     },
-    /// A query proxy's circuit breaker for a shard opened, or closed again.
+    /// A query proxy's circuit breaker for a shard opened.
     BreakerOpened {
         shard: u8,
         node: NodeId,
@@ -112,7 +111,7 @@ pub enum SqlEvent {
         shard: u8,
         node: NodeId,
     },
-    /// A query proxy begins to keep writes of a shard back, and ends it with so many kept.
+    /// A query proxy started buffering writes for a shard.
     BufferingBegan {
         shard: u8,
         node: NodeId,
@@ -127,76 +126,79 @@ pub enum SqlEvent {
         source: u8,
         target: u8,
     },
-    /// Everything is copied; the source takes no more writes in the range for a moment.
+    /// A range move has copied all rows, and the source shard briefly pauses writes to the range.
     MoveFreezes {
         source: u8,
         target: u8,
     },
-    /// It took too long: the source takes writes again, and it is tried again later.
+    /// A range move's write pause timed out. The source shard resumes writes, and the pause is retried later.
     MoveThaws {
         source: u8,
         target: u8,
     },
-    /// The range belongs to the target now, after so long a write pause.
+    /// A key range now belongs to the target shard. Writes to it were paused for `pause`.
     RangeMoved {
         source: u8,
         target: u8,
         range: KeyRange,
         pause: SimDuration,
     },
-    /// It can't be: no shard stands by, the place is not inside the range, or they are no neighbours.
+    /// A split or merge is impossible: there is no spare shard, the split point is outside the range, or the
+    /// shards are not adjacent.
     MoveRefused {
         source: u8,
     },
-    /// It was given up; everything is as before.
+    /// A range move was aborted, and the shard map is unchanged.
     MoveAborted {
         source: u8,
         target: u8,
     },
-    /// A primary begins to change the schema of a table with so many rows.
+    /// A primary starts a schema change on a table of `rows` rows.
     SchemaChangeBegins {
         shard: u8,
         node: NodeId,
         online: bool,
         rows: u32,
     },
-    /// It is changed; writes had to wait for so long.
+    /// A schema change completed, after blocking writes for `locked`.
     SchemaChanged {
         shard: u8,
         node: NodeId,
         locked: SimDuration,
     },
-    /// The last of an online change took too long: writes go on, and it is tried again later.
+    /// The cut-over of an online schema change timed out. Writes resume, and the cut-over is retried later.
     CutOverPostponed {
         shard: u8,
         node: NodeId,
     },
-    /// It was given up; everything is as before.
+    /// A schema change was aborted, and the table is unchanged.
     SchemaChangeGivenUp {
         shard: u8,
         node: NodeId,
     },
-    /// A planned switchover begins: this primary is to stop.
+    /// A planned switchover away from the primary `node` begins.
     SwitchoverBegins {
         node: NodeId,
     },
-    /// It cannot begin: a server is missing, or something else is being done to the shard.
+    /// A planned switchover was refused because a server is missing or the shard is busy with another
+    /// operation.
     SwitchoverRefused {
         shard: u8,
     },
-    /// The primary did not stop, or no replica caught up, in time.
+    /// A planned switchover timed out before the primary stopped or a replica caught up.
     SwitchoverGivenUp {
         shard: u8,
     },
-    /// Too few servers have answered to promote one without losing a confirmed write.
+    /// A failover waits because too few servers have answered to rule out losing an acknowledged write.
     FailoverUnsafe {
         shard: u8,
     },
-    /// A primary has waited long for its replicas, and has no time-out.
+    /// A primary has waited unusually long for replica acknowledgements, and may not fall back to
+    /// asynchronous replication.
     Stalled {
         node: NodeId,
     },
-    /// A primary begins a schema change that copies no row.
+    /// A primary starts an instant schema change, which copies no rows.
     AltersInstantly {
         node: NodeId,
     },
@@ -204,16 +206,17 @@ pub enum SqlEvent {
     AwaitsLock {
         node: NodeId,
     },
-    /// It has waited too long: queries go on, and it begins again later.
+    /// A schema change timed out waiting for the metadata lock. Queries resume, and the change is retried
+    /// later.
     StopsWaiting {
         node: NodeId,
     },
-    /// A server has `errant` transactions that its source lacks, and waits for a person.
+    /// A server has `errant` transactions that its source lacks, and waits for an operator to rebuild it.
     Diverged {
         node: NodeId,
         errant: u64,
     },
-    /// There is no such shard.
+    /// An operator's request named a shard that does not exist.
     NoSuchShard {
         shard: u8,
     },
@@ -222,29 +225,29 @@ pub enum SqlEvent {
         shard: u8,
         node: NodeId,
     },
-    /// It has what was to be restored: up to what was committed at a time on wall clocks (in nanoseconds), so
-    /// many transactions after the snapshot.
+    /// A restoring server has replayed `transactions` after the snapshot, up to wall-clock time `reached` in
+    /// nanoseconds.
     PointReached {
         shard: u8,
         node: NodeId,
         reached: u64,
         transactions: u64,
     },
-    /// The shard serves what was restored; when that was asked for.
+    /// A shard serves its restored data. `asked` is the time when the restore was requested.
     ShardRestored {
         shard: u8,
         node: NodeId,
         asked: SimTime,
     },
-    /// There is no backup that is old enough.
+    /// A restore failed because no backup is old enough.
     NothingToRestore {
         shard: u8,
     },
-    /// A statement has waited for locks for so long.
+    /// A statement ended after waiting for locks for `waited`.
     LockWaited {
         waited: SimDuration,
     },
-    /// A primary with transactions has put a caller's write into its binlog.
+    /// A primary with transactions enabled has appended a client's write to its binlog.
     Logged {
         shard: u8,
         key: KeyId,
@@ -252,11 +255,11 @@ pub enum SqlEvent {
         version: u64,
         number: Option<Number>,
     },
-    /// A primary has prepared a transaction, has heard no decision in time, and keeps its locks.
+    /// A prepared transaction is in doubt: its primary has received no decision in time, and keeps its locks.
     InDoubt {
         node: NodeId,
     },
-    /// It has learnt the decision, so long after the prepare.
+    /// A primary learned the outcome of an in-doubt transaction. `after` is the time since the prepare.
     Resolved {
         node: NodeId,
         commits: bool,
@@ -276,16 +279,16 @@ pub enum SqlEvent {
         node: NodeId,
         term: u32,
     },
-    /// A server of a Raft shard has started without its disk, and does not vote.
+    /// A server of a Raft shard restarted without its disk, and abstains from voting.
     Abstains {
         node: NodeId,
     },
-    /// It has caught up, or has waited too long for a leader.
+    /// An abstaining Raft server votes again, because it has caught up or has waited too long for a leader.
     VotesAgain {
         node: NodeId,
         has_caught_up: bool,
     },
-    /// The leader of a Raft shard has committed that a server votes from now on, or no longer does.
+    /// The leader of a Raft shard has committed the addition or removal of a voter.
     VotersChanged {
         node: NodeId,
         is_voter: bool,
@@ -293,35 +296,36 @@ pub enum SqlEvent {
     },
 }
 
-/// What an operator can ask of a SQL cluster.
+/// An operator's command to a SQL cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Admin {
-    /// Moves the part of a shard from a place on (by name, or by hash) to a shard that stands by.
+    /// Splits a shard at a point (by name or by hash), and moves the upper part to a spare shard.
     Split { shard: u16, name_point: u32, hash_point: u32 },
-    /// Moves all that a shard has to a neighbour.
+    /// Moves a shard's whole key range to an adjacent shard.
     Merge { shard: u16, into: u16 },
-    /// Gives up the move that is under way.
+    /// Aborts the range move in progress.
     GiveUpMove,
     /// Changes the schema of a shard's table.
     ChangeSchema { shard: u16 },
-    /// Gives that up.
+    /// Aborts a shard's schema change.
     GiveUpSchemaChange { shard: u16 },
-    /// Restores a shard as it was so long ago; without a time, as its newest backup has it.
+    /// Restores a shard to its state `back` ago, or to its newest backup if `back` is `None`.
     Restore { shard: u16, back: Option<SimDuration> },
-    /// Gives that up, if it has not begun.
+    /// Cancels a shard's restore, unless it has begun.
     GiveUpRestore { shard: u16 },
     /// Moves the role of the primary to a replica, without losing a write.
     SwitchOver { shard: u16 },
-    /// Of servers: a diverged one drops its errant transactions and takes a copy.
+    /// Makes a diverged server drop its errant transactions and take a full copy. Sent to the shard's
+    /// servers.
     Rebuild { shard: u16 },
-    /// Of servers: a long transaction opens at the primary, or ends.
+    /// Opens or ends a long transaction at the primary. Sent to the shard's servers.
     LongTransaction { shard: u16, is_open: bool },
-    /// Of the servers of a Raft shard: the leader hands its role to this one.
+    /// Transfers Raft leadership to server `to`. Sent to the shard's servers.
     HandOver { shard: u16, to: NodeId },
 }
 
 impl Admin {
-    /// The shard that it is about.
+    /// Returns the shard that the command targets, or 0 for `GiveUpMove`.
     pub fn shard(self) -> u16 {
         match self {
             Admin::Split { shard, .. }
@@ -340,7 +344,7 @@ impl Admin {
 }
 
 impl SqlEvent {
-    /// A word for the trace hash.
+    /// Encodes the event as one word for the trace hash.
     pub fn word(&self) -> u64 {
         let word = |kind: u64, shard: u8, node: NodeId, more: u64| {
             kind << 56 ^ u64::from(shard) << 48 ^ u64::from(node.0) << 32 ^ more
@@ -416,19 +420,18 @@ impl SqlEvent {
     }
 }
 
-/// What the parts set timers for.
+/// A timer set by a node of a SQL cluster.
 #[derive(Clone, Copy, Debug)]
 pub enum SqlTimer {
-    /// The oldest pending query may have run out of time.
+    /// The oldest pending query may have timed out.
     TimeOut,
-    /// The oldest attempt of a query proxy, the oldest row lock's waiter or the
-    /// oldest waiter for a connection may have.
+    /// The oldest query attempt, row lock wait or connection wait may have timed out.
     AttemptTimeOut,
-    /// A part of a query is tried again.
+    /// A query proxy retries the subquery that it sent to one shard.
     Retry {
         part: Part,
     },
-    /// What a query proxy buffers may have waited for too long.
+    /// Queries in a query proxy's failover buffer may have expired.
     Buffer,
     /// A proxy asks for a newer map.
     MapRefresh,
@@ -436,119 +439,120 @@ pub enum SqlTimer {
     Dump {
         upto: u64,
     },
-    /// A shard proxy asks replicas how far they are.
+    /// A shard proxy probes its replicas for their replication lag.
     LagProbe,
     /// The configuration service begins a round of health checks.
     HealthRound,
-    /// And looks who answered.
+    /// The configuration service checks which servers answered a round of health checks.
     HealthCheck {
         round: u32,
     },
     /// A server of a Raft group sends heartbeats, or stands for election.
     Raft,
-    /// A failover may go on.
+    /// The wait for fencing has ended, so a failover may continue.
     Failover,
-    /// The next step of what an operator asked for.
+    /// The configuration service drives pending operator requests.
     Operation,
-    /// A target copies the next rows, or asks again.
+    /// The target of a range move requests the next rows or binlog entries.
     Import,
-    /// The backup store fetches what is new.
+    /// The backup store fetches new binlog entries or snapshots.
     Backup,
-    /// The next step of the schema change of a number.
+    /// A primary takes the next step of schema change `number`.
     SchemaChange {
         number: u64,
     },
-    /// The oldest login may be overdue.
+    /// The oldest pending login may have timed out.
     Logins,
-    /// A primary removes rows that are not its shard's any more.
+    /// A primary removes rows that its shard no longer owns.
     Cleanup,
-    /// A replica looks whether its source is still there.
+    /// A replica checks that its source is still alive.
     SourceCheck,
-    /// A primary tells its replicas that it is there.
+    /// A primary sends a heartbeat to its replicas.
     SourceAlive,
-    /// An fsync of the redo log, or of the binlog, at an interval.
+    /// The periodic fsync of the redo log is due.
     SyncRedo,
     SyncBinlog,
     Checkpoint,
-    /// A primary asks for its lease.
+    /// A primary renews its lease.
     Lease,
-    /// The oldest transaction may have waited for replicas for too long.
+    /// The oldest commit may have timed out waiting for replica acknowledgements.
     Acknowledgement,
-    /// The oldest read that waits for a transaction may have.
+    /// A read that waits for a replica to catch up may have timed out.
     WaitTimeOut,
     /// Idle transactions are rolled back, and deleted rows are purged.
     Sweep,
-    /// A statement looks for a deadlock, or may have waited for its lock for too long.
+    /// A statement that waits for a lock checks for a deadlock or a lock wait time-out.
     LockWait {
         transaction: TransactionId,
     },
-    /// A prepared transaction may still have no decision.
+    /// A participant asks for the decision on a prepared transaction, if it has none yet.
     InDoubt {
         transaction: TransactionId,
     },
-    /// A query proxy tells the shards of the decision that it has logged.
+    /// A query proxy sends its logged commit decision to the shards.
     Announce {
         transaction: TransactionId,
     },
 }
 
-/// A part of a query at a query proxy: for one shard, in one attempt.
+/// One attempt at a query's subquery to one shard, as tracked by a query proxy.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Part {
     pub query: Ticket,
     pub shard: u16,
     pub attempt: u8,
-    /// How often it was sent on because the map was old.
+    /// Number of times that this subquery was rerouted because of a stale shard map.
     pub redirects: u8,
-    /// In which round of its query it was sent.
+    /// The round in which this subquery was sent. A new round begins each time the whole query is dispatched
+    /// again.
     pub round: u8,
-    /// A replica has refused it, so it goes to the primary.
+    /// Whether this subquery falls back to the primary because a replica refused it.
     pub fell_back: bool,
 }
 
 impl Part {
-    /// The first attempt.
+    /// Creates the first attempt at a subquery to one shard.
     pub fn first(query: Ticket, shard: u16, redirects: u8, round: u8) -> Part {
         Part { query, shard, attempt: 0, redirects, round, fell_back: false }
     }
 }
 
-/// What completions of disk operations and work carry.
+/// A token that identifies a completed disk operation or piece of CPU work.
 #[derive(Clone, Copy, Debug)]
 pub enum SqlToken {
     /// The redo log up to this transaction is on disk.
     RedoSynced { sequence: u64 },
     /// The binlog (a replica's relay log) up to this transaction is on disk.
     BinlogSynced { sequence: u64 },
-    /// A worker has executed this transaction of the relay log.
+    /// An applier has executed this transaction of the relay log.
     Applied { sequence: u64 },
     /// A page that an operation waits for is in memory.
     PageRead { operation: Ticket },
-    /// Some of what the crash left is recovered.
+    /// One batch of crash recovery is done.
     Recovered,
-    /// Rows or transactions of a range that moves here can be written.
+    /// The target of a range move has processed a batch of rows or transactions, and can write them.
     Imported { id: u64 },
-    /// Rows of a range that moves have been read, for a comparison.
+    /// The rows of a moving range have been read to compute their digest.
     Compared { id: u64 },
-    /// Rows are written anew, or transactions replayed on them, for the schema change of a number.
+    /// A batch of row copying or binlog replay for schema change `number` is done.
     Altered { number: u64 },
-    /// What was restored for a number is on disk.
+    /// The data of restore `number` is on disk.
     RestoreStored { number: u64 },
-    /// Transactions of a backup are executed, for the restore of a number.
+    /// A batch of backup transactions has been replayed for restore `number`.
     Replayed { number: u64 },
     /// The new epoch is on disk.
     EpochStored { epoch: u32 },
     /// The snapshot is on disk.
     SnapshotStored,
-    /// What a server of a Raft group has written is on disk.
+    /// A Raft server's log writes are on disk.
     Raft(Synced),
     /// A query proxy's decision to commit is on disk.
     DecisionLogged { transaction: TransactionId },
-    /// The decisions that a query proxy found at its start are on disk.
+    /// The commit decisions that a query proxy read at startup are synced to disk.
     DecisionsRecovered,
 }
 
-/// A process that can contain the parts of a SQL cluster.
+/// A process type that can host the roles of a SQL cluster.
 pub trait SqlHost:
     Process<
         Message: From<SqlMessage>

@@ -1,9 +1,9 @@
 //! The sharded SQL cluster.
 //!
-//! In the order in which a query meets them: [`query_proxy`], or a caller's own [`driver`]; [`shard_proxy`];
-//! [`mysql`] with its [`tables`], [`binlog`] and [`two_phase`] records; beside them the
-//! [`config_service`], which holds the [`shard_map`], and a [`backup_store`] with its [`backup_archive`]. [`message`], [`event`],
-//! [`record`] and [`settings`] are what they share.
+//! A query passes through a [`query_proxy`] (or the caller's own [`driver`]), then a [`shard_proxy`], and
+//! reaches a [`mysql`] server with its [`tables`], [`binlog`] and [`two_phase`] records. The
+//! [`config_service`] owns the [`shard_map`], and a [`backup_store`] keeps a [`backup_archive`] for each
+//! shard. All roles share [`message`], [`event`], [`record`] and [`settings`].
 
 mod abandoned;
 pub mod backup_archive;

@@ -1,4 +1,4 @@
-//! What the parts of a sharded SQL cluster say to each other.
+//! The messages between the nodes of a sharded SQL cluster.
 
 use super::binlog::{Entry, EpochStart, Position};
 use super::config_service::member::Agreement;
@@ -9,20 +9,20 @@ use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, Number, Request, 
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
 
-/// How much time a query has left when it is sent; [`Remaining::UNLIMITED`] if nobody says.
+/// The time left until a query's deadline when it is sent, or [`Remaining::UNLIMITED`] if it has no deadline.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Remaining(pub SimDuration);
 
 impl Remaining {
     pub const UNLIMITED: Remaining = Remaining(SimDuration(u64::MAX));
 
-    /// Whether it has run out for a message that waited so long at its receiver.
+    /// Returns whether the deadline has passed after the message was queued at its receiver for `waited`.
     pub fn is_over(self, waited: SimDuration) -> bool {
         waited > self.0
     }
 }
 
-/// One row of the answer to a query over many.
+/// One row in the result of a multi-row query.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Row {
     pub key: KeyId,
@@ -48,63 +48,64 @@ impl Row {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Pong {
     pub round: u32,
-    /// Whether it takes itself for the primary.
+    /// Whether the server believes that it is the primary.
     pub primary: bool,
     pub epoch: u32,
-    /// The last transaction that it has, executed or not.
+    /// The position of the server's last transaction, executed or not.
     pub position: Position,
-    /// Whether it knows whom to follow.
+    /// Whether the server knows its replication source.
     pub has_source: bool,
-    /// False if its disk was empty when it started and it has no copy yet, if it takes one, or if it is diverged.
+    /// Whether the server has usable data. False if it started with an empty disk and has no copy yet, is
+    /// taking a copy, or has diverged.
     pub initialised: bool,
-    /// Whether it has errant transactions, and waits for a person.
+    /// Whether the server has errant transactions and waits for an operator.
     pub is_diverged: bool,
-    /// The move of a range that it takes part in; zero if none.
+    /// The ID of the range move that the server takes part in, or zero if none.
     pub moves: u64,
-    /// The schema change that it makes; zero if none.
+    /// The number of the schema change that the server is running, or zero if none.
     pub alters: u64,
 }
 
-/// How far the copy of a range is.
+/// The target shard's progress in copying a key range.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ImportProgress {
-    /// So many rows are copied.
+    /// The copy is in progress, and `rows` rows have been copied.
     Copying { rows: u32 },
-    /// All rows are copied, and so many transactions of the source are missing.
+    /// All rows are copied, and the target lags the source by `behind` transactions.
     CatchingUp { behind: u64 },
-    /// Everything up to where it was told to stop is here; what the rows amount to.
+    /// The target has caught up to the requested transaction, and its rows have this digest.
     Done { digest: u64 },
 }
 
-/// What a server that restores asks a backup store for.
+/// A restoring server's request to the backup store.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fetch {
-    /// Which snapshot there is.
+    /// Requests the metadata of the snapshot to restore from.
     Offer,
     Page(u32),
-    /// Transactions after one.
+    /// Requests the archived transactions after sequence number `after`.
     Log {
         after: u64,
     },
 }
 
-/// A message between two parts of the cluster.
+/// A message between two nodes of a SQL cluster.
 #[derive(Clone, Debug)]
 pub enum SqlMessage {
-    /// Query proxy to shard proxy; `stamp` is that of the map entry by which it was routed.
+    /// Query proxy to shard proxy: a query, with the version (`stamp`) of the shard map entry that routed it.
     Query {
         ticket: Ticket,
         request: Request,
         stamp: u32,
         remaining: Remaining,
     },
-    /// And back.
+    /// Shard proxy to query proxy: the reply to a query.
     QueryReply {
         ticket: Ticket,
         response: Response,
     },
-    /// Shard proxy to MySQL; `epoch` is that of the primary it is meant for, zero for any node.
-    /// A node that has not executed `request.after` waits for it up to `wait`.
+    /// Shard proxy to MySQL: executes a query. `epoch` is the expected primary's epoch, or zero if any server
+    /// will do. A server that has not executed `request.after` waits for it for up to `wait`.
     Execute {
         ticket: Ticket,
         request: Request,
@@ -112,161 +113,165 @@ pub enum SqlMessage {
         remaining: Remaining,
         wait: SimDuration,
     },
-    /// And back, with the last transaction that the node has executed.
+    /// MySQL to proxy: the reply to a query, with the version of the server's last executed transaction.
     ExecuteReply {
         ticket: Ticket,
         response: Response,
         executed: u64,
     },
-    /// The answer to a query over many rows, from MySQL and on from the shard proxy.
+    /// The result of a multi-row query, sent by MySQL and forwarded by the shard proxy.
     Rows {
         ticket: Ticket,
         response: Response,
         rows: Rc<[Row]>,
     },
-    /// MySQL to a caller without a proxy, which wants a new connection: log in.
+    /// MySQL to a direct caller: asks it to log in on a new connection.
     Greeting {
         ticket: Ticket,
     },
-    /// And back.
+    /// Direct caller to MySQL: the login that answers a greeting.
     Login {
         ticket: Ticket,
     },
-    /// A prepared primary to the servers of the deciding shard: what became of this transaction of that epoch?
+    /// Asks the shard or query proxy that decides a two-phase commit for the outcome of a prepared
+    /// transaction. If a shard decides, `epoch` is its epoch when the transaction ran there.
     Inquire {
         transaction: TransactionId,
         epoch: u32,
     },
-    /// And back.
+    /// Tells a two-phase commit participant the outcome of a prepared transaction.
     Verdict {
         transaction: TransactionId,
         commits: bool,
     },
-    /// Shard proxy to a replica: how far are you?
+    /// Asks a replica for its replication lag.
     LagProbe,
-    /// And back: the last transaction executed, and how old what it shows is.
+    /// A replica's reply to a lag probe: its last executed transaction and the age of its data.
     Lag {
         executed: u64,
         lag: SimDuration,
     },
 
-    /// Replica to its source: send what comes after this.
+    /// Replica to source: requests the transactions after `position`.
     Pull {
         position: Position,
     },
-    /// Source to replica: a transaction, and how far the source is.
+    /// Source to replica: one transaction, and the source's latest sequence number.
     Replicate {
         epoch: u32,
         entry: Entry,
         source_sequence: u64,
     },
-    /// Source to replica: a batch to catch up with.
+    /// Source to replica: a batch of transactions to catch up with.
     Batch {
         epoch: u32,
         entries: Rc<[Entry]>,
         source_sequence: u64,
     },
-    /// Replica to source: everything up to this is on its disk.
+    /// Replica to source: all transactions up to `sequence` are on the replica's disk.
     Acknowledge {
         epoch: u32,
         sequence: u64,
     },
-    /// Source to replica, at an interval: still here, this far, at this time on its wall clock.
+    /// Source to replica: a periodic heartbeat with the source's sequence number and wall-clock time.
     SourceAlive {
         epoch: u32,
         sequence: u64,
         local_time: u64,
     },
-    /// Source to replica: the position is not part of this history, or too old; take a copy, as of this time on
-    /// the source's wall clock. To and from a backup store: a snapshot.
+    /// Offers a snapshot taken at wall-clock time `taken`. A source sends it to a replica whose position has
+    /// diverged or is too old. Backups and restores use it too.
     SnapshotOffer {
         position: Position,
         taken: u64,
         epochs: Rc<[EpochStart]>,
         outline: Outline,
     },
-    /// Replica to source: the next page of the copy.
+    /// Replica to source: requests a page of the snapshot.
     SnapshotPull {
         page: u32,
     },
-    /// Source to replica: a page.
+    /// Source to replica: one page of the snapshot.
     SnapshotPage {
         page: u32,
         rows: Rc<Vec<Cell>>,
     },
 
-    /// Configuration service to MySQL.
+    /// Configuration service to MySQL: a health check.
     Ping {
         round: u32,
     },
-    /// And back.
+    /// MySQL to configuration service: the reply to a health check.
     Pong(Pong),
-    /// Configuration service to MySQL: until this epoch begins, take no queries as primary and, unless the change is
-    /// planned, confirm nothing as replica.
+    /// Configuration service to MySQL: pause until `epoch` begins. A primary refuses queries, and a replica
+    /// stops acknowledging unless the change is planned.
     Hold {
         epoch: u32,
         is_planned: bool,
     },
-    /// And back: what it has, and whether all of that is executed.
+    /// MySQL to configuration service: confirms a pause, with the server's position and whether it has
+    /// executed everything.
     Held {
         epoch: u32,
         pong: Pong,
         is_executed: bool,
     },
-    /// Configuration service to a replica: become the primary of this epoch, if you still have so much.
+    /// Configuration service to a replica: become primary of `epoch`, provided that the binlog still reaches
+    /// `at_least`.
     Promote {
         epoch: u32,
         at_least: Position,
     },
-    /// And back, when it is.
+    /// New primary to configuration service: the promotion is complete.
     Promoted {
         epoch: u32,
         base: u64,
     },
-    /// Configuration service to MySQL: this is your shard now, as of a version of the map.
+    /// Configuration service to MySQL: the server's shard entry as of map `version`.
     Shard {
         version: u32,
         entry: Rc<ShardEntry>,
     },
-    /// Primary to configuration service: may I go on? Asked at this time of its own clock.
+    /// Primary to configuration service: requests a lease. `asked` is the time on the primary's own clock.
     LeaseRequest {
         epoch: u32,
         asked: SimTime,
     },
-    /// And back: for so long from when it was asked.
+    /// Configuration service to primary: grants a lease that lasts for `length` from `asked`.
     LeaseGranted {
         epoch: u32,
         asked: SimTime,
         length: SimDuration,
     },
-    /// Configuration service to the primary of a target shard: take over this range of that source,
-    /// and say how far you are; with `upto`, only to that transaction of the source.
+    /// Configuration service to the target shard's primary: copy `range` from `source` and report progress.
+    /// With `upto`, catch up to that transaction of the source.
     Import {
         id: u64,
         source: NodeId,
         range: KeyRange,
         upto: Option<u64>,
     },
-    /// And back.
+    /// Target shard to configuration service: the progress of a range copy.
     Importing {
         id: u64,
         progress: ImportProgress,
     },
-    /// Configuration service to the primary of a source shard: take no more writes in this range, for the
-    /// so-manieth time.
+    /// Configuration service to the source shard's primary: pause writes to `range`. `attempt` counts the
+    /// pauses of this move.
     Freeze {
         id: u64,
         attempt: u32,
         range: KeyRange,
     },
-    /// And back, when all that was begun is done: the last transaction, and what the rows amount to.
+    /// Source shard to configuration service: all writes to the paused range have finished. Carries the last
+    /// sequence number and the range's digest.
     Frozen {
         id: u64,
         attempt: u32,
         sequence: u64,
         digest: u64,
     },
-    /// Configuration service to the source: take writes again, this attempt is over.
+    /// Configuration service to the source shard: this pause is over, so resume writes.
     Thaw {
         id: u64,
         attempt: u32,
@@ -275,61 +280,63 @@ pub enum SqlMessage {
     Forget {
         id: u64,
     },
-    /// Configuration service to a primary: make the schema change of this number, and say how far you are.
+    /// Configuration service to a primary: run schema change `number`, and reply if it is complete.
     Alter {
         number: u64,
     },
-    /// And back, when it is made.
+    /// Primary to configuration service: schema change `number` is complete.
     Altered {
         number: u64,
     },
-    /// Configuration service to a primary: nobody wants the schema change of this number any more.
+    /// Configuration service to a primary: abort schema change `number`.
     GiveUpAlter {
         number: u64,
     },
-    /// Backup store to MySQL: send what comes after this; none: a snapshot.
+    /// Backup store to MySQL: requests the transactions after a position, or a snapshot if `after` is `None`.
     BackupPull {
         after: Option<Position>,
     },
-    /// And back: transactions, and how far the server is.
+    /// MySQL to backup store: a batch of transactions, and the server's latest sequence number.
     BackupEntries {
         entries: Rc<[Entry]>,
         end: u64,
     },
-    /// Configuration service to MySQL: restore your shard up to a time on wall clocks, if your epoch is not later.
+    /// Configuration service to MySQL: restore the shard to wall-clock time `to`, unless the server's epoch
+    /// is later than `epoch`.
     Restore {
         number: u64,
         epoch: u32,
         to: u64,
     },
-    /// And back, when it is done; or there is no backup.
+    /// MySQL to configuration service: restore `number` is complete.
     Restored {
         number: u64,
     },
     NothingToRestore {
         number: u64,
     },
-    /// MySQL to the backup store: a part of the backup that was taken at a time, up to another.
+    /// MySQL to backup store: requests part of the backup taken at `taken`, for a restore to time `to`.
     Fetch {
         shard: u16,
         taken: u64,
         to: u64,
         fetch: Fetch,
     },
-    /// And back: transactions after one, and whether there are no more; or there is no such backup.
+    /// Backup store to MySQL: the archived transactions after `after`, and whether they are the last.
     BackupLog {
         after: u64,
         entries: Rc<[Entry]>,
         is_last: bool,
     },
     NoBackup,
-    /// Target to source: rows of the range, from a place in the order of keys on.
+    /// Target to source of a range move: requests rows, starting at index `from` in key order.
     CopyPull {
         id: u64,
         range: KeyRange,
         from: u32,
     },
-    /// And back: rows, where to go on (none at the end), and the last transaction executed before.
+    /// Source to target of a range move: a chunk of rows, the next index (`None` at the end), and the
+    /// source's last executed transaction.
     CopyRows {
         id: u64,
         from: u32,
@@ -337,13 +344,14 @@ pub enum SqlMessage {
         next: Option<u32>,
         sequence: u64,
     },
-    /// Target to source: transactions of the range after this one.
+    /// Target to source of a range move: requests the range's transactions after `after`.
     ReplayPull {
         id: u64,
         range: KeyRange,
         after: u64,
     },
-    /// And back: those up to a number, of which the source has so many; none if the log is too short.
+    /// Source to target of a range move: the range's transactions up to `upto`, or `None` if the binlog no
+    /// longer has them. `end` is the source's last sequence number.
     Replay {
         id: u64,
         after: u64,
@@ -351,26 +359,26 @@ pub enum SqlMessage {
         upto: u64,
         end: u64,
     },
-    /// Proxy to configuration service: send the map if it is newer than this.
+    /// Proxy to configuration service: requests the shard map if it is newer than `version`.
     MapRequest {
         version: u32,
     },
-    /// And back, or unasked when it has changed.
+    /// Configuration service to proxy: the shard map, sent on request or after a change.
     Map(Rc<ShardMap>),
-    /// Among the nodes of the configuration service.
+    /// A Raft message between nodes of the configuration service.
     Agreement(Agreement),
-    /// Among the servers of a Raft shard.
+    /// A Raft message between the servers of a shard.
     Raft(faultline_raft::Message<Tables>),
-    /// A server of a Raft shard to a proxy: this one leads it in this term.
+    /// Raft server to proxy: names the shard's leader in `term`.
     Leader {
         leader: NodeId,
         term: u32,
     },
 }
 
-/// Message classes of the SQL cluster, from [`FIRST_CLASS`].
+/// The lowest message class (a category for display and tracing) that the SQL cluster uses.
 pub const FIRST_CLASS: u8 = 10;
-/// Classes at [`FIRST_CLASS`] `+ 0..`: queries, replies, replication, control.
+/// The message class of queries. The classes of replies, replication and control messages follow it.
 pub const CLASS_QUERY: u8 = FIRST_CLASS;
 pub const CLASS_REPLY: u8 = FIRST_CLASS + 1;
 pub const CLASS_REPLICATION: u8 = FIRST_CLASS + 2;
@@ -380,7 +388,7 @@ impl SqlMessage {
     pub fn transport(&self) -> Transport {
         match self.class() {
             CLASS_REPLICATION => Transport::Stream,
-            // A query takes a connection of a pool; a health check opens one of its own and gives up on it.
+            // // A query uses a pooled connection. A health check opens its own, and drops it on a time-out.
             _ => Transport::Pooled,
         }
     }
@@ -437,7 +445,7 @@ impl SqlMessage {
     }
 }
 
-/// A sum that stays at the largest number: recorded payloads can be huge.
+/// Sums byte counts with saturation, because recorded payloads can be huge.
 fn total(bytes: impl Iterator<Item = u32>) -> u32 {
     bytes.fold(0, u32::saturating_add)
 }

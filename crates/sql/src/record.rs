@@ -1,9 +1,8 @@
-//! What the parts of a SQL cluster have on disk.
+//! The disk records and disk images of the nodes of a SQL cluster.
 //!
-//! A MySQL server has two files: the redo log (with it, the rows) and the
-//! binlog. A transaction is in the rows after a crash only if it is in both, as
-//! InnoDB's recovery decides: one that is in the redo log alone is rolled back.
-//! One that is in the binlog alone counts as executed and has left no row.
+//! A MySQL server has two files: the redo log (which includes the rows) and the binlog. As in InnoDB's
+//! recovery, a transaction survives a crash only if it is in both. One that is only in the redo log is rolled
+//! back. One that is only in the binlog counts as executed, but has left no row.
 
 use super::backup_archive::{Archive, Snapshot};
 use super::binlog::{BINLOG_ENTRIES_MAX, Entry, EpochStart, Position, start_epoch};
@@ -15,7 +14,7 @@ use faultline_workload::transaction::TransactionId;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// A record of any part.
+/// A disk record written by any node of a SQL cluster.
 #[derive(Clone)]
 pub enum SqlRecord {
     MySql(MySqlRecord),
@@ -25,45 +24,45 @@ pub enum SqlRecord {
     Decision(TransactionId),
 }
 
-/// A record of a MySQL server.
+/// A disk record of a MySQL server.
 #[derive(Clone)]
 pub enum MySqlRecord {
-    /// In the redo log: prepared.
+    /// A transaction prepared in the redo log.
     Redo(Entry),
-    /// In the binlog: committed.
+    /// A transaction committed in the binlog.
     Binlog(Entry),
-    /// In a replica's relay log, which recovery executes.
+    /// A transaction in a replica's relay log, which crash recovery executes.
     Relay(Entry),
-    /// Recovery has rolled back what was prepared.
+    /// Marks that crash recovery has rolled back the transactions found only in the redo log.
     RolledBack,
-    /// The rows as they are now are on disk: recovery begins here.
+    /// Marks that all current rows are on disk, so crash recovery can start here.
     Checkpoint,
     Epoch(EpochStart),
-    /// Everything anew.
+    /// A full copy that replaces the server's tables and binlog.
     Snapshot(Rc<MySqlDisk>),
-    /// Of a server that replicates by Raft. What is committed follows as a relay log.
+    /// A Raft log record. Committed entries are then written again as relay log records.
     Raft(Box<Record<Tables>>),
 }
 
-/// What a MySQL server finds on its disk when it starts.
+/// The durable state that a MySQL server reads at startup.
 #[derive(Clone, Default)]
 pub struct MySqlDisk {
-    /// As long as the highest key written needs.
+    /// The tables on disk, sized for the highest key written.
     pub tables: Tables,
     pub log: Option<PagedLog<Entry>>,
-    /// Where the rows were copied from a source, if they were: the log begins after it.
+    /// The position of the snapshot that the rows were copied from, if any. The binlog starts after it.
     copied_at: Position,
-    /// Prepared in the redo log and not yet in the binlog.
+    /// Transactions that are prepared in the redo log but not yet in the binlog.
     prepared: VecDeque<Entry>,
     pub epochs: Vec<EpochStart>,
     pub epoch: u32,
-    /// Transactions since the last checkpoint.
+    /// Number of transactions since the last checkpoint, which crash recovery must replay.
     pub to_recover: u64,
     pub raft: Option<Box<Durable<Tables>>>,
 }
 
 impl MySqlDisk {
-    /// A copy of a source's tables, as of a position.
+    /// Creates a disk image from a copy of a source's tables at `position`.
     pub fn copied(tables: Tables, position: Position, epochs: Vec<EpochStart>, epoch: u32) -> MySqlDisk {
         MySqlDisk {
             tables,
@@ -77,7 +76,7 @@ impl MySqlDisk {
         }
     }
 
-    /// The last transaction in the binlog.
+    /// Returns the position of the last transaction in the binlog.
     pub fn position(&self) -> Position {
         let last = self.log.as_ref().and_then(|log| log.get(log.next() - 1));
         last.map_or(self.copied_at, Entry::position)
@@ -105,7 +104,7 @@ impl MySqlDisk {
                 self.push(entry);
             }
             MySqlRecord::Relay(entry) => {
-                // A rebuild begins anew.
+                // // Recovery repeats a table rebuild in full.
                 self.to_recover += 1 + u64::from(entry.rebuilt_rows());
                 self.tables.execute(&entry);
                 self.push(entry);
@@ -114,7 +113,7 @@ impl MySqlDisk {
             MySqlRecord::Checkpoint => self.to_recover = 0,
             MySqlRecord::Epoch(start) => {
                 self.epoch = start.epoch;
-                // Rows that were there at the start have begun the first epoch already.
+                // // Loading the initial rows has already begun the first epoch.
                 if self.epochs.last() != Some(&start) {
                     start_epoch(&mut self.epochs, start);
                 }
@@ -140,11 +139,11 @@ impl MySqlDisk {
     }
 }
 
-/// A record of a backup store.
+/// A disk record of a backup store.
 #[derive(Clone)]
 pub struct BackupRecord {
     pub shard: u16,
-    /// Snapshots that are kept.
+    /// Number of snapshots to retain.
     pub keep: usize,
     pub change: BackupChange,
 }
@@ -164,7 +163,7 @@ impl BackupRecord {
     }
 }
 
-/// What a backup store finds on its disk, by shard.
+/// The durable state of a backup store: one archive per shard.
 #[derive(Clone, Default)]
 pub struct BackupDisk {
     pub archives: Vec<Archive>,
@@ -180,6 +179,6 @@ impl BackupDisk {
     }
 }
 
-/// What a node of the configuration service finds on its disk.
+/// The durable Raft state of a node of the configuration service.
 pub type ConfigDisk = Durable<Applied>;
 pub type ConfigRecord = Record<Applied>;

@@ -1,10 +1,10 @@
-//! What the parts of a SQL cluster are set up with.
+//! The configuration of a SQL cluster's nodes.
 
 use super::shard_map::{ShardEntry, ShardMap, Sharding};
 pub use faultline_call::breaker::Breaker;
 pub use faultline_call::pool::Pool;
 pub use faultline_call::retry::Retries;
-use faultline_call::row_cache::Room;
+use faultline_call::row_cache::CacheLimits;
 use faultline_engine::{Distribution, Encryption, NodeId, SimDuration};
 pub use faultline_transaction::{Engine, Isolation};
 use faultline_workload::keys::KeySpace;
@@ -15,45 +15,46 @@ use std::rc::Rc;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReadRouting {
     Primary,
-    /// Replicas in turn; the primary if there is none.
+    /// Reads go to the replicas in round-robin order, or to the primary if there are none.
     Replica,
-    /// Replicas that were at most this far behind when they were last asked.
+    /// Reads go to replicas whose lag was within this bound at the last probe.
     WithinLag(SimDuration),
-    /// Replicas; one that has not yet executed what the session wrote waits for
-    /// it this long, then the primary is asked.
+    /// Reads go to replicas. A replica that lacks the session's writes waits for up to `wait`, and then the
+    /// read falls back to the primary.
     ReadYourWrites {
         wait: SimDuration,
     },
 }
 
-/// When a commit has to be on disk.
+/// The fsync policy of a server's redo log or binlog.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LogSync {
-    /// Before it is acknowledged (MySQL: `sync_binlog = 1`, `innodb_flush_log_at_trx_commit = 1`).
+    /// Each commit is synced before it is acknowledged (MySQL: `sync_binlog = 1`,
+    /// `innodb_flush_log_at_trx_commit = 1`).
     EveryCommit,
-    /// An fsync begins with every so many commits; nobody waits for it.
+    /// A background fsync starts after this many commits. Commits do not wait for it.
     EveryCommits(u32),
-    /// An fsync runs at this interval; nobody waits for it.
+    /// A background fsync runs at this interval. Commits do not wait for it.
     Interval(SimDuration),
 }
 
-/// What a commit waits for besides its own disk.
+/// The replication mode, which decides the acknowledgements that a commit waits for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Replication {
     Asynchronous,
-    /// So many replicas that have it on disk, before it becomes visible
-    /// (`AFTER_SYNC`); after the time-out it is asynchronous until they have caught up.
+    /// A commit becomes visible once `replicas` replicas have it on disk (`AFTER_SYNC`). After `timeout`,
+    /// replication is asynchronous until they catch up.
     SemiSynchronous {
         replicas: u32,
         timeout: SimDuration,
     },
-    /// All replicas, however long it takes.
+    /// A commit waits for all replicas, without a time-out.
     Synchronous,
-    /// A majority of the shard's servers, which also elect their primary.
+    /// A commit waits for a majority of the shard's servers, which also elect their primary.
     Raft(Consensus),
 }
 
-/// How the servers of a shard run Raft.
+/// The Raft settings of a shard's servers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Consensus {
     /// The shortest and the longest time that a follower waits for its leader.
@@ -63,102 +64,104 @@ pub struct Consensus {
     pub check_quorum: bool,
     /// Whether a leader with a lease answers reads without asking a majority.
     pub lease_reads: bool,
-    /// Applied entries that a server keeps at least. A follower that lacks older ones gets a snapshot.
+    /// Minimum number of applied entries that a Raft server retains. A follower that lacks older ones gets a
+    /// snapshot.
     pub entries_kept: u64,
 }
 
 /// How an old primary is kept from taking writes when another is promoted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fencing {
-    /// It is not: whoever still reaches it can write to it.
+    /// No fencing: any client that still reaches the old primary can write to it.
     None,
-    /// A primary takes writes only while it has a lease, and nobody is promoted before that ran out.
+    /// A primary takes writes only while it holds a lease, and promotion waits for that lease to expire.
     Lease(SimDuration),
-    /// It is switched off over the management network, and comes back after this long.
+    /// The old primary is powered off over the management network, and restarts after `off_for`.
     Shutdown { off_for: SimDuration },
-    /// Commits wait for replicas without a time-out, and replicas stop confirming before anybody is promoted.
+    /// Commits wait for replicas without a time-out, and replicas stop acknowledging before a promotion.
     SemiSync,
 }
 
-/// The configuration service.
+/// The health check and failover settings of the configuration service.
 #[derive(Clone, Debug)]
 pub struct Failover {
     pub health_interval: SimDuration,
     pub health_timeout: SimDuration,
-    /// Consecutive misses until a node counts as dead.
+    /// Number of consecutive missed health checks after which a server counts as dead.
     pub health_threshold: u32,
     pub fencing: Fencing,
-    /// After a promotion, none of the same shard for so long.
+    /// Minimum time between two failovers of the same shard (anti-flapping).
     pub block: SimDuration,
     /// Whether a replica in another region than the primary may be promoted.
     pub cross_region: bool,
-    /// How long a leader of the service leads without being confirmed by a majority of it.
+    /// How long the configuration leader may act without confirmation from a majority.
     pub leader_lease: SimDuration,
     /// How long a planned switchover waits for a replica to catch up.
     pub switchover_max: SimDuration,
-    /// Whether a server with errant transactions waits for a person.
+    /// Whether a server with errant transactions waits for an operator to rebuild it.
     pub rebuild_by_hand: bool,
 }
 
 /// A query proxy's buffer for writes during a failover, one per shard.
 #[derive(Clone, Copy, Debug)]
 pub struct Buffering {
-    /// Only in a planned switchover, and for reads of the primary too (Vitess 20: `--enable_buffer`).
+    /// Whether to buffer only during planned switchovers, including reads from the primary (Vitess 20:
+    /// `--enable_buffer`).
     pub planned_only: bool,
-    /// Over all shards.
+    /// Maximum number of buffered queries over all shards.
     pub size: u32,
-    /// How long one query waits at most.
+    /// Maximum time that one query stays in the failover buffer.
     pub window: SimDuration,
-    /// How long a failover is waited for at most.
+    /// Maximum time for which queries are buffered during one failover.
     pub failover_max: SimDuration,
-    /// A failover that begins sooner after the last one is not waited for.
+    /// Minimum time after one failover before queries are buffered for another.
     pub failovers_apart: SimDuration,
-    /// How many queries go on at once when it ends.
+    /// Maximum number of buffered queries released concurrently after a failover.
     pub drain: u32,
 }
 
 /// A shard proxy's result cache.
 #[derive(Clone, Copy, Debug)]
 pub struct Cache {
-    pub room: Room,
-    /// Whether a read of a row that is being read waits for that one's answer.
+    pub room: CacheLimits,
+    /// Whether concurrent reads of the same row share one query to the database.
     pub coalescing: bool,
-    /// Whether writes leave entries, and reads that are under way, as they are.
+    /// Whether writes skip invalidation, leaving cached entries and reads in flight untouched.
     pub ignores_writes: bool,
 }
 
-/// Connections of callers that have no proxy before a server.
+/// Settings for the connections of callers that reach a server without a proxy.
 #[derive(Clone, Copy, Debug)]
 pub struct Connections {
-    /// Connections that one server has open at most.
+    /// Maximum number of open connections per server.
     pub max: u32,
-    /// A connection that was idle for longer is closed when another is wanted.
+    /// Idle time after which a connection may be closed to make room for a new one.
     pub idle: SimDuration,
-    /// Core time to let a caller in.
+    /// CPU time for one login.
     pub login: SimDuration,
-    /// Pages of the buffer pool that the memory of one connection takes.
+    /// Memory that one connection takes from the buffer pool, in pages.
     pub pages: u32,
 }
 
-/// MySQL's memory for pages.
+/// The size of a MySQL server's buffer pool.
 #[derive(Clone, Copy, Debug)]
 pub struct BufferPool {
     pub pages: u32,
     pub rows_per_page: u32,
 }
 
-/// MySQL's storage.
+/// The storage engine settings of a MySQL server.
 #[derive(Clone, Debug)]
 pub struct Storage {
     pub redo_log_sync: LogSync,
     pub binlog_sync: LogSync,
-    /// None: all rows are in memory, at once after a start.
+    /// The buffer pool's size, or `None` if all rows are always in memory, even right after a start.
     pub buffer_pool: Option<BufferPool>,
     pub checkpoint_every: SimDuration,
-    /// Core time to recover one transaction after a crash.
+    /// CPU time to recover one transaction after a crash.
     pub recovery_service: Distribution,
     pub lock_wait_timeout: SimDuration,
-    /// Transactions that wait for one row at most; the next is turned away.
+    /// Maximum number of transactions that may wait for one row lock. Further ones are refused.
     pub row_queue_max: u32,
 }
 
@@ -167,102 +170,103 @@ pub struct Storage {
 pub enum AcrossShards {
     Refused,
     BestEffort,
-    /// One shard records the decision together with its own commit.
+    /// Two-phase commit in which one shard records the decision together with its own commit.
     TwoPhase,
     /// All shards prepare, and the query proxy records the decision in its own log. Vitess has no such mode.
     TextbookTwoPhase,
 }
 
-/// Transactions of several statements.
+/// Settings for multi-statement transactions.
 #[derive(Clone, Copy, Debug)]
 pub struct Transactions {
     pub engine: Engine,
     pub isolation: Isolation,
     pub across_shards: AcrossShards,
-    /// How long a statement of PostgreSQL waits before it looks for a deadlock.
+    /// How long a PostgreSQL statement waits for a lock before it checks for a deadlock.
     pub deadlock_timeout: SimDuration,
     /// Whether PostgreSQL reads a small table by a sequential scan, and so locks all of it.
     pub scans_small_table: bool,
-    /// A transaction without a statement for so long is rolled back.
+    /// Time without a statement after which a transaction is rolled back.
     pub idle_timeout: SimDuration,
-    /// How long a prepared shard waits before it asks for the decision, and between two such questions.
+    /// Interval at which a prepared shard asks for a missing commit decision.
     pub resolve_after: SimDuration,
 }
 
-/// Moving a range of keys from one shard to another.
+/// Settings for moving a key range from one shard to another.
 #[derive(Clone, Copy, Debug)]
 pub struct Resharding {
-    /// Rows that are copied at a time, and the pause after them.
+    /// Number of rows that a range move copies per chunk. `chunk_every` is the pause between chunks.
     pub chunk_rows: u32,
     pub chunk_every: SimDuration,
-    /// How long the source takes no writes at most.
+    /// Maximum time for which the source shard pauses writes during a range move.
     pub write_pause_max: SimDuration,
 }
 
-/// Changing the schema of a table.
+/// Settings for schema changes.
 #[derive(Clone, Debug)]
 pub struct SchemaChange {
-    /// By a copy beside the table, in place of a lock on it.
+    /// Whether a schema change copies rows to a ghost table instead of locking the table.
     pub online: bool,
-    /// Without writing any row anew; never together with `online`.
+    /// Whether a schema change rewrites no rows. Never set together with `online`.
     pub instant: bool,
-    /// How long a change that is not online waits for its metadata lock; none: without an end.
+    /// How long an instant or blocking schema change waits for the metadata lock. `None` means no limit.
     pub lock_wait: Option<SimDuration>,
-    /// Core time to write one row anew.
+    /// CPU time to rewrite one row.
     pub row_service: Distribution,
-    /// Rows that an online change copies at a time, and the pause after them.
+    /// Number of rows that an online schema change copies per chunk. `chunk_every` is the pause between
+    /// chunks.
     pub chunk_rows: u32,
     pub chunk_every: SimDuration,
-    /// It pauses while a replica is further behind.
+    /// The replica lag above which an online schema change pauses copying.
     pub lag_max: SimDuration,
-    /// How long it locks the table at most.
+    /// Maximum time for which an online schema change locks the table at cut-over.
     pub cut_over_max: SimDuration,
 }
 
-/// What a backup store does.
+/// The schedule and retention of a backup store.
 #[derive(Clone, Copy, Debug)]
 pub struct Backups {
     pub snapshot_every: SimDuration,
-    /// Snapshots of a shard that are kept.
+    /// Number of snapshots retained per shard.
     pub snapshots: usize,
     pub binlog_every: SimDuration,
 }
 
-/// Core times.
+/// CPU time distributions for the work of proxies and servers.
 #[derive(Clone, Debug)]
 pub struct Services {
     pub query_proxy: Distribution,
     pub shard_proxy: Distribution,
     pub read: Distribution,
-    /// For each row of a query over many.
+    /// CPU time per row of a multi-row query.
     pub row: Distribution,
     pub write: Distribution,
     pub apply: Distribution,
 }
 
-/// Shared by every part of one cluster.
+/// The settings that all nodes of one SQL cluster share.
 #[derive(Clone)]
 pub struct SqlSettings {
     pub keys: KeySpace,
     pub sharding: Sharding,
-    /// The map as an operator set it up.
+    /// The shard map at the start of the run.
     pub first_map: Rc<ShardMap>,
     /// The nodes of the configuration service: one or three.
     pub config: Vec<NodeId>,
     pub backup_store: Option<NodeId>,
     pub backups: Option<Backups>,
-    /// Proxies that are told of a new map.
+    /// The proxies that are notified of a new shard map.
     pub proxies: Vec<NodeId>,
-    /// Callers that have no proxy before the servers, and are told whom to ask.
+    /// The callers that route queries without a query proxy, and are notified of topology changes.
     pub callers: Vec<NodeId>,
-    /// Whether each shard proxy belongs to one server: the one at the same place in the shard's list.
+    /// Whether each shard proxy serves only the server with the same index in the shard's list.
     pub tablets: bool,
-    /// Region of every node, by its number: operators wrote it down.
+    /// The configured region of every node, indexed by node ID.
     pub regions: Vec<u8>,
     pub failover: Failover,
     /// How long a proxy waits for an answer.
     pub proxy_timeout: SimDuration,
-    /// Queries that a query proxy has under way at most.
+    /// Maximum number of queries in flight at one query proxy.
     pub proxy_in_flight_max: usize,
     /// Whether deadlines travel with queries, and work past them is dropped.
     pub deadlines: bool,
@@ -274,21 +278,22 @@ pub struct SqlSettings {
     pub pool: Pool,
     pub connections: Connections,
     pub replication: Replication,
-    /// From a commit that waits for no replica until the dump thread sends it.
+    /// Delay between an asynchronous commit and the dump thread sending it to replicas.
     pub binlog_send: SimDuration,
-    /// Workers that apply the relay log at a replica.
+    /// Number of workers that apply the relay log on a replica.
     pub appliers: u32,
     pub storage: Storage,
     pub encryption: Encryption,
     pub resharding: Resharding,
     pub schema_change: SchemaChange,
     pub services: Services,
-    /// None where every request is one read or one write, at the default level. Those take a shorter way.
+    /// Transaction settings, or `None` if every request is a single read or write at the default isolation
+    /// level, which takes a faster path.
     pub transactions: Option<Transactions>,
 }
 
 impl SqlSettings {
-    /// How many replicas have to confirm a commit.
+    /// Returns how many replicas must acknowledge a commit.
     pub fn confirmations(&self) -> usize {
         match self.replication {
             Replication::Asynchronous => 0,
@@ -302,17 +307,18 @@ impl SqlSettings {
         if let Replication::Raft(consensus) = self.replication { Some(consensus) } else { None }
     }
 
-    /// Whether every read is answered by a Raft leader, and so by no follower and no cache.
+    /// Returns whether every read must be answered by the Raft leader, and never by a follower or a cache.
     pub fn reads_through_leader(&self) -> bool {
         self.consensus().is_some() && self.reads == ReadRouting::Primary
     }
 
-    /// What queries for a primary say of its epoch: zero where no configuration service gives epochs out.
+    /// Returns the epoch to put in queries for a shard's primary, or zero if there is no configuration
+    /// service.
     pub fn epoch_of(&self, entry: &ShardEntry) -> u32 {
         if self.config.is_empty() { 0 } else { entry.epoch }
     }
 
-    /// A key's place in the shard map.
+    /// Returns a key's keyspace ID, which determines its shard.
     #[inline]
     pub fn point(&self, key: KeyId) -> u32 {
         self.sharding.point(&self.keys, key)

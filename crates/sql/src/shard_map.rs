@@ -1,19 +1,19 @@
-//! The shard map: which keys are where, under which epoch.
+//! The shard map: each shard's key range, primary and epoch.
 //!
-//! A key has a place among all 32-bit numbers, by its name or by a hash of it
-//! (Vitess calls it the keyspace ID), and every shard has a range of them.
+//! Each key maps to a 32-bit point, derived from its name or from a hash of it (Vitess calls this the
+//! keyspace ID). Every shard owns a range of points.
 
 use faultline_engine::NodeId;
 use faultline_engine::order::places_by;
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 
-/// What a key's place in the map comes from.
+/// How a key is mapped to its keyspace ID.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Sharding {
-    /// Its name: neighbours by name stay together, and so do hot spots.
+    /// Sharding by key name: adjacent keys stay together, and so do hot spots.
     ByName,
-    /// A hash of its name: the load spreads, and every scan asks every shard.
+    /// Sharding by a hash of the key name: load spreads evenly, but every scan asks every shard.
     ByHash,
 }
 
@@ -27,7 +27,7 @@ impl Sharding {
     }
 }
 
-/// A range of places, both ends included.
+/// An inclusive range of keyspace IDs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct KeyRange {
     pub from: u32,
@@ -42,7 +42,7 @@ impl KeyRange {
         (self.from..=self.to).contains(&point)
     }
 
-    /// What two shards have when this range has moved from the first to the second.
+    /// Returns the key ranges that the source and target shards own after this range has moved between them.
     pub fn moved(
         self,
         source: Option<KeyRange>,
@@ -60,7 +60,7 @@ impl KeyRange {
         (kept, Some(joined))
     }
 
-    /// As the interface shows it: `A–M`, `K5–K9`, or `00–7f` for a range of hashes.
+    /// Formats the key range for display: `A–M`, `K5–K9`, or `00–7f` for a range of hashes.
     pub fn label(self, sharding: Sharding) -> String {
         let (from, to) = match sharding {
             Sharding::ByName => (name_end(self.from, 0, "A"), name_end(self.to, u8::MAX, "Z")),
@@ -70,14 +70,15 @@ impl KeyRange {
     }
 }
 
-/// The characters of a range's end without its filling; the alphabet's end if nothing else is there.
+/// Returns the characters of a range bound without its padding, or `outermost` if only padding remains.
 fn name_end(point: u32, filling: u8, outermost: &str) -> String {
     let bytes = point.to_be_bytes();
     let end = bytes.iter().rposition(|byte| *byte != filling).map_or(0, |last| last + 1);
     if end == 0 { outermost.to_string() } else { String::from_utf8_lossy(&bytes[..end]).into_owned() }
 }
 
-/// Place of the first, or of the last, key whose name begins so (up to four characters).
+/// Returns the first or last keyspace ID of the keys with a name prefix of up to four characters, depending
+/// on the padding byte `filling`.
 pub fn name_point(beginning: &str, filling: u8) -> u32 {
     let mut bytes = [filling; 4];
     for (place, byte) in bytes.iter_mut().zip(beginning.bytes()) {
@@ -86,7 +87,8 @@ pub fn name_point(beginning: &str, filling: u8) -> u32 {
     u32::from_be_bytes(bytes)
 }
 
-/// Place where the hashes begin that are written so in hexadecimal: `80`, `a0c`; none if it is not a number.
+/// Returns the first keyspace ID with a hexadecimal prefix such as `80` or `a0c`, or `None` if the prefix is
+/// invalid.
 pub fn hash_point(beginning: &str) -> Option<u32> {
     let digits = format!("{beginning:0<8}");
     (digits.len() == 8 && digits.bytes().all(|digit| digit.is_ascii_hexdigit()))
@@ -94,10 +96,10 @@ pub fn hash_point(beginning: &str) -> Option<u32> {
         .flatten()
 }
 
-/// One shard.
+/// One shard's entry in the shard map.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShardEntry {
-    /// None: it stands by, without keys.
+    /// The shard's key range, or `None` for a spare shard without keys.
     pub range: Option<KeyRange>,
     pub proxies: Vec<NodeId>,
     pub primary: NodeId,
@@ -106,41 +108,41 @@ pub struct ShardEntry {
     /// The version of the map in which this entry last changed: queries carry
     /// it, and a shard refuses those that were routed by an older entry.
     pub stamp: u32,
-    /// False while it is known to have no primary that takes writes.
+    /// Whether the shard is serving. False while it is known to have no writable primary.
     pub serving: bool,
-    /// Whether a planned switchover is the reason why it does not serve.
+    /// Whether the shard has stopped serving because of a planned switchover.
     pub switches_over: bool,
-    /// All MySQL nodes of the shard, the first primary first.
+    /// All MySQL servers of the shard, starting with the initial primary.
     pub nodes: Vec<NodeId>,
 }
 
 impl ShardEntry {
-    /// Has no primary from now on: by plan, or not.
+    /// Marks the shard as having no primary, because of a planned switchover or a failure.
     pub fn stop_serving(&mut self, is_planned: bool) {
         self.serving = false;
         self.switches_over = is_planned;
     }
 }
 
-/// A version of the map; the configuration service alone makes new ones.
+/// One version of the shard map. Where a configuration service exists, only it publishes new versions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShardMap {
     pub version: u32,
     pub sharding: Sharding,
     pub shards: Vec<ShardEntry>,
-    /// Last place and number of every shard that has keys, in order.
+    /// The last keyspace ID and the index of every shard that has keys, in range order.
     ends: Vec<(u32, u16)>,
 }
 
 impl ShardMap {
-    /// The ranges must cover all places once.
+    /// Creates a shard map. Panics unless the ranges cover every keyspace ID exactly once.
     pub fn new(version: u32, sharding: Sharding, shards: Vec<ShardEntry>) -> ShardMap {
         let mut map = ShardMap { version, sharding, shards, ends: Vec::new() };
         map.index();
         map
     }
 
-    /// The next version, changed by `change`; entries that it changes get its number as their stamp.
+    /// Returns the next map version with `change` applied. Changed entries are stamped with the new version.
     pub fn next(&self, change: impl FnOnce(&mut [ShardEntry])) -> ShardMap {
         let mut next = self.clone();
         next.version += 1;
@@ -154,13 +156,15 @@ impl ShardMap {
         next
     }
 
-    /// The next version, in which a server is primary of its shard; none if it is no server of this map.
+    /// Returns the next map version with `primary` as its shard's primary, or `None` if the server is not in
+    /// the map.
     pub fn with_primary(&self, primary: NodeId) -> Option<ShardMap> {
         let shard = self.shards.iter().position(|shard| shard.nodes.contains(&primary))?;
         Some(self.next(|shards| shards[shard].primary = primary))
     }
 
-    /// The next version, in which a server leads its Raft shard; none unless the term is news.
+    /// Returns the next map version with `leader` as its shard's Raft leader, or `None` unless `term` is
+    /// newer.
     pub fn with_leader(&self, leader: NodeId, term: u32) -> Option<ShardMap> {
         let shard =
             self.shards.iter().position(|shard| shard.nodes.contains(&leader) && shard.epoch < term)?;
@@ -185,19 +189,19 @@ impl ShardMap {
         assert_eq!(next, None, "ranges cover all places once");
     }
 
-    /// The shard of a place.
+    /// Returns the shard that owns a keyspace ID.
     #[inline]
     pub fn shard_of(&self, point: u32) -> usize {
         let at = self.ends.partition_point(|(end, _)| *end < point);
         usize::from(self.ends[at].1)
     }
 
-    /// What the interface calls a shard: its range. None while it stands by.
+    /// Returns a shard's key range as a display label, or `None` for a spare shard.
     pub fn label(&self, shard: usize) -> Option<String> {
         Some(self.shards[shard].range?.label(self.sharding))
     }
 
-    /// The shards that have keys, in the order of their ranges.
+    /// Returns the shards that own keys, in the order of their key ranges.
     pub fn serving_shards(&self) -> impl Iterator<Item = usize> + '_ {
         self.ends.iter().map(|(_, shard)| usize::from(*shard))
     }

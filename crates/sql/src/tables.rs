@@ -1,7 +1,7 @@
 //! A shard's rows as one MySQL server has them: the table, and the ghost table
 //! that an online schema change fills.
 
-use super::binlog::{Change, Entry, Logged, Stage};
+use super::binlog::{Change, CommitStep, Entry, Logged};
 use super::two_phase::Records;
 use faultline_engine::Sparse;
 use faultline_engine::paged::PAGE_ENTRIES;
@@ -11,23 +11,24 @@ use faultline_workload::transaction::TransactionId;
 use std::fmt;
 use std::rc::Rc;
 
-/// The table, and its ghost while there is one.
+/// A server's table, plus the ghost table during an online schema change.
 #[derive(Clone, Default)]
 pub struct Tables {
     rows: Sparse<Cell>,
-    /// Keys that there is room for: a copy sends pages for all of them.
+    /// The size of the key space. A snapshot sends pages for all these keys.
     keys: usize,
-    /// As gh-ost or Vitess fill it, with rows as the new schema has them.
+    /// The shadow table that an online schema change fills with rows in the new schema, as gh-ost or Vitess
+    /// do.
     ghost: Option<Sparse<Cell>>,
     /// The number of the last schema change that was made; zero if there was none.
     schema: u64,
     two_phase: Option<Rc<Records>>,
 }
 
-/// Of a row beside its payload: key, version, lengths.
+/// Overhead in bytes per stored row: key, version and lengths.
 const ROW_BYTES: u64 = 24;
 
-/// What a copy of tables needs to know before the first page comes.
+/// The metadata of a table snapshot, sent before its first page.
 #[derive(Clone, Debug)]
 pub struct Outline {
     two_phase: Option<Rc<Records>>,
@@ -56,12 +57,12 @@ impl StateMachine for Tables {
 }
 
 impl Tables {
-    /// So many rows, none of which was written.
+    /// Creates empty tables with room for `rows` keys.
     pub fn empty(rows: usize) -> Tables {
         Tables { rows: Sparse::default(), keys: rows, ghost: None, schema: 0, two_phase: None }
     }
 
-    /// A row; never written, if it is not there.
+    /// Returns a row, or an empty cell if the key was never written.
     #[inline]
     pub fn row(&self, key: KeyId) -> Cell {
         self.rows.value(key)
@@ -71,30 +72,30 @@ impl Tables {
         self.schema
     }
 
-    /// Rows that were written.
+    /// Returns the number of rows that have been written.
     pub fn row_count(&self) -> u32 {
         self.rows.values().filter(|row| row.content.version > 0).count() as u32
     }
 
-    /// Bytes of the rows that were written, with what a dump writes beside each.
+    /// Returns the size in bytes of a dump of the written rows, including per-row overhead.
     pub fn bytes(&self) -> u64 {
         let written = self.rows.values().filter(|row| row.content.version > 0);
         written.map(|row| ROW_BYTES + u64::from(row.bytes)).sum()
     }
 
-    /// Whether the ghost table has what the table has.
+    /// Returns whether the ghost table has the same rows as the table.
     pub fn ghost_is_complete(&self) -> bool {
         self.ghost
             .as_ref()
             .is_some_and(|ghost| (0..self.keys as KeyId).all(|key| ghost.value(key) == self.row(key)))
     }
 
-    /// Makes room for so many rows.
+    /// Grows the key space to at least `rows` keys.
     pub fn extend_to(&mut self, rows: usize) {
         self.keys = self.keys.max(rows);
     }
 
-    /// Does what a transaction does.
+    /// Applies a binlog entry to the tables.
     #[inline]
     pub fn execute(&mut self, entry: &Entry) {
         match entry.change {
@@ -126,12 +127,12 @@ impl Tables {
             self.extend_to(key as usize + 1);
             *self.rows.entry(key) = cell;
         }
-        if let Some(logged) = entry.transaction.as_ref().filter(|logged| logged.stage != Stage::Commit) {
+        if let Some(logged) = entry.transaction.as_ref().filter(|logged| logged.stage != CommitStep::Commit) {
             Rc::make_mut(self.two_phase.get_or_insert_default()).apply(logged);
         }
     }
 
-    /// The parts of transactions whose outcome the shard does not know.
+    /// Returns the prepared transactions whose outcome the shard does not know.
     pub fn prepared(&self) -> &[Rc<Logged>] {
         self.two_phase.as_ref().map_or(&[], |records| records.prepared())
     }
@@ -149,7 +150,7 @@ impl Tables {
         }
     }
 
-    /// Tables of that outline, whose pages are still to come.
+    /// Creates empty tables from a snapshot's metadata, ready to receive its pages.
     pub fn outlined(outline: Outline) -> Tables {
         Tables {
             ghost: outline.has_ghost.then(Sparse::default),
@@ -159,12 +160,12 @@ impl Tables {
         }
     }
 
-    /// Pages of the table, then of the ghost.
+    /// Returns the number of snapshot pages: the table's, followed by the ghost table's.
     pub fn page_count(&self) -> usize {
         self.keys.div_ceil(PAGE_ENTRIES) * (1 + usize::from(self.ghost.is_some()))
     }
 
-    /// The keys of a page, and whether it is one of the ghost.
+    /// Returns the keys of a snapshot page, and whether the page belongs to the ghost table.
     fn keys_of(&self, index: usize) -> Option<(std::ops::Range<KeyId>, bool)> {
         let pages = self.keys.div_ceil(PAGE_ENTRIES);
         let first = index.checked_rem(pages)? * PAGE_ENTRIES;
@@ -178,7 +179,7 @@ impl Tables {
         Some(Rc::new(keys.map(|key| table.value(key)).collect()))
     }
 
-    /// Puts a page in its place, if it has one.
+    /// Stores a snapshot page. An index out of range is ignored.
     pub fn replace_page(&mut self, index: usize, page: Rc<Vec<Cell>>) {
         let Some((keys, of_ghost)) = self.keys_of(index) else { return };
         let table = self.ghost.as_mut().filter(|_| of_ghost).unwrap_or(&mut self.rows);

@@ -1,18 +1,21 @@
-//! What a shard keeps of two-phase commit: the parts that it has prepared, and the transactions that it has decided.
+//! A shard's two-phase commit records: its prepared transactions and its commit decisions.
 //!
-//! Both are made by entries of the binlog, so they are as durable and as replicated as rows, and travel with every copy of the
-//! tables. A transaction without a decision counts as aborted (presumed abort; Mohan, Lindsay and Obermarck, TODS 1986).
+//! Binlog entries create both, so they are as durable and as replicated as rows, and travel with every copy
+//! of the tables. A transaction without a decision counts as aborted (presumed abort; Mohan, Lindsay and
+//! Obermarck, TODS 1986).
 
-use crate::binlog::{Logged, Stage};
+use crate::binlog::{CommitStep, Logged};
 use faultline_engine::{NodeId, PagedLog};
 use faultline_workload::transaction::TransactionId;
 use std::fmt;
 use std::rc::Rc;
 
-/// Decisions that a shard or a coordinator remembers. A participant that asks about an older one is told that it was aborted.
+/// Number of commit decisions that a shard or coordinator remembers. A participant that asks about an older
+/// transaction is told that it was aborted.
 const DECISIONS_MAX: usize = 1 << 20;
 
-/// The shard that decides a transaction, and its epoch when the transaction ran there. An older primary must not answer for it.
+/// The shard that decides a two-phase commit, and its epoch when the transaction ran there. A primary of an
+/// older epoch must not answer for the transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Decider {
     pub shard: u16,
@@ -20,19 +23,21 @@ pub struct Decider {
 }
 
 impl Decider {
-    /// The value of `shard` if a query proxy decides. `epoch` then holds the proxy's node id.
+    /// The sentinel value of `shard` which means that a query proxy decides the two-phase commit. `epoch`
+    /// then holds the proxy's node id.
     const PROXY: u16 = u16::MAX;
 
     pub fn of_proxy(proxy: NodeId) -> Decider {
         Decider { shard: Decider::PROXY, epoch: proxy.0.into() }
     }
 
-    /// The query proxy that decides, in textbook two-phase commit.
+    /// Returns the query proxy that decides the outcome, in textbook two-phase commit.
     pub fn proxy(self) -> Option<NodeId> {
         (self.shard == Decider::PROXY).then_some(NodeId(self.epoch as u16))
     }
 
-    /// As the field `after` of a prepare has it.
+    /// Encodes the shard or query proxy that decides a two-phase commit as one word, for the `after` field of
+    /// a prepare request.
     pub fn to_word(self) -> u64 {
         u64::from(self.shard) << 32 | u64::from(self.epoch)
     }
@@ -77,14 +82,16 @@ impl fmt::Debug for Records {
 impl Records {
     pub fn apply(&mut self, logged: &Rc<Logged>) {
         match logged.stage {
-            Stage::Commit => {}
-            Stage::Decide => self.decided.push(logged.id),
-            Stage::Prepare(_) => self.prepared.push(Rc::clone(logged)),
-            Stage::CommitPrepared | Stage::AbortPrepared => self.prepared.retain(|part| part.id != logged.id),
+            CommitStep::Commit => {}
+            CommitStep::Decide => self.decided.push(logged.id),
+            CommitStep::Prepare(_) => self.prepared.push(Rc::clone(logged)),
+            CommitStep::CommitPrepared | CommitStep::AbortPrepared => {
+                self.prepared.retain(|part| part.id != logged.id)
+            }
         }
     }
 
-    /// The parts whose outcome the shard does not know.
+    /// Returns the prepared transactions whose outcome the shard does not know.
     pub fn prepared(&self) -> &[Rc<Logged>] {
         &self.prepared
     }

@@ -1,27 +1,28 @@
-//! Right-sizing on more cores than a round has runs.
+//! Speculative execution for right-sizing, to use more cores than a round has runs.
 //!
-//! A [`Search`] plans a few runs at a time, so that its answer is the same on every machine. Further workers do the runs that it
-//! will probably ask for next. When it does, their results are there already: a guess changes how long the search takes, never
-//! what it tries or finds. As many workers as a round has runs are kept free of guesses, so that a wrong guess delays nothing.
+//! A [`Search`] plans a few runs at a time, so that its answer is the same on every machine. Additional
+//! workers run the configurations that it will probably request next. Speculation changes how long the search
+//! takes, never what it tries or finds. As many workers as a round has runs stay free of speculation, so a
+//! wrong guess delays nothing.
 
 use super::right_size::{Job, ROUND_RUNS, Search};
 use super::space::Configuration;
 use faultline_scenario::Scenario;
 use faultline_session::measured::Measured;
 
-/// What a worker does.
+/// A run assigned to a right-sizing worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Task {
-    /// A run that was asked for.
+    /// A run that the search has requested.
     Job(Job),
-    /// A run that was guessed, by its number.
+    /// A speculative run, identified by its index.
     Guess(usize),
 }
 
-/// A search, and the runs that are done ahead of it.
+/// A right-sizing search together with its speculative runs.
 pub struct Ahead {
     pub search: Search,
-    /// The most guesses that are under way at once.
+    /// Maximum number of concurrent speculative runs.
     at_once: usize,
     guesses: Vec<Guess>,
 }
@@ -30,7 +31,7 @@ struct Guess {
     configuration: Configuration,
     seed: u64,
     measured: Option<Measured>,
-    /// The job that the search has asked for while this run was under way.
+    /// The search's job for this run, if the search requested it while it was in progress.
     job: Option<Job>,
 }
 
@@ -39,7 +40,8 @@ impl Ahead {
         Ahead { search, at_once: workers.saturating_sub(ROUND_RUNS), guesses: Vec::new() }
     }
 
-    /// What a free worker should do, with the scenario and the seed to run. The search may be over after this.
+    /// Returns the next task for an idle worker, with the scenario and seed to run. Cached results may
+    /// complete the search during this call.
     pub fn take(&mut self) -> Option<(Task, Scenario, u64)> {
         while let Some(job) = self.search.take() {
             let point = &self.search.points[job.point];
@@ -65,7 +67,7 @@ impl Ahead {
         Some((Task::Guess(self.guesses.len() - 1), scenario, seed))
     }
 
-    /// What came of a run.
+    /// Accepts the measurements of a finished task.
     pub fn hear(&mut self, task: Task, measured: Measured) {
         let job = match task {
             Task::Job(job) => Some(job),

@@ -1,14 +1,14 @@
-//! The frontier: what no other beats in cost, latency and staleness at once (Pareto). What is read of a counting
-//! service is as old as its counts are late: that stands for staleness there.
+//! The Pareto frontier of cost, latency and staleness. For a counting service, staleness is the delay until a
+//! view is shown.
 
 use faultline_engine::order::{key_of, places_by};
 use faultline_session::measured::Measured;
 
-/// Dollars a month, the slower 99th percentile of reads and writes in ms, and stale reads for each read, or the
-/// 99th percentile in ms from a view to when a reader shows it.
+/// The three Pareto objectives: USD per month, the slower of read and write p99 in ms, and stale reads per
+/// read (for a service that counts video views, the p99 delay in ms until a view is shown).
 pub type Figures = [f64; 3];
 
-/// What of a run the frontier is drawn by. Where nothing succeeded, it took for ever.
+/// Returns a run's Pareto objectives. Latency is infinite if no operation succeeded.
 pub fn figures_of(measured: &Measured) -> Figures {
     let kinds = [measured.read_ms_p99, measured.write_ms_p99];
     // A workload may have only one of the two.
@@ -21,23 +21,23 @@ pub fn figures_of(measured: &Measured) -> Figures {
     [measured.usd_per_month, ms_p99, stale]
 }
 
-/// The places of those than which none is better in one figure and no worse in the others, by cost; of equal
-/// ones the first. What has no figures is left out.
+/// Returns the indexes of the Pareto-optimal entries, ordered by cost. Of equal entries only the first is
+/// kept, and `None` entries are skipped.
 pub fn frontier(all: &[Option<Figures>]) -> Vec<usize> {
-    let is_beaten = |place: usize, own: &Figures| {
+    let is_beaten = |index: usize, own: &Figures| {
         all.iter().enumerate().any(|(other_place, other)| {
             let Some(other) = other else { return false };
             let is_no_worse = other.iter().zip(own).all(|(other, own)| other <= own);
-            is_no_worse && (other != own || other_place < place)
+            is_no_worse && (other != own || other_place < index)
         })
     };
     let mut frontier = Vec::new();
-    for (place, figures) in all.iter().enumerate() {
-        if figures.is_some_and(|figures| !is_beaten(place, &figures)) {
-            frontier.push(place);
+    for (index, figures) in all.iter().enumerate() {
+        if figures.is_some_and(|figures| !is_beaten(index, &figures)) {
+            frontier.push(index);
         }
     }
-    let cost = |place: usize| all[place].map_or(0.0, |figures| figures[0]);
+    let cost = |index: usize| all[index].map_or(0.0, |figures| figures[0]);
     let by_cost = places_by(frontier.len(), |at| key_of(cost(frontier[at])));
     by_cost.into_iter().map(|at| frontier[at as usize]).collect()
 }

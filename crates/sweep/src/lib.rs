@@ -1,10 +1,10 @@
-//! Many runs of one scenario: every combination of some of its values, or a search for the cheapest that will do.
+//! Many runs of one scenario: parameter sweeps, and the search for the cheapest adequate configuration.
 //!
-//! [`plan`] says which runs a sweep has, by [`path`]s into the scenario; [`row`] is what one run says, as a
-//! line of a table; [`pool`] runs many at once and hands over their results in order.
+//! [`plan`] enumerates a sweep's runs, varying values at [`path`]s in the scenario. [`row`] turns each run
+//! into a table row, and [`pool`] runs them in parallel and delivers the results in order.
 //!
-//! [`right_size`] searches a [`space`] of configurations for the cheapest that keeps a [`target`],
-//! and finds the [`frontier`] on its way; [`ahead`] gives work to more cores than one of its rounds has runs.
+//! [`right_size`] searches a [`space`] of configurations for the cheapest one that meets a [`target`], and
+//! finds the Pareto [`frontier`] on the way. [`ahead`] adds speculative runs for spare cores.
 
 pub mod ahead;
 pub mod frontier;

@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 use std::fmt::Write;
 use thiserror::Error;
 
-/// Why a path leads nowhere.
+/// The reason why a path does not resolve in a scenario.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum PathError {
     #[error("the path is empty; it must name a field, such as workload.rate_per_s")]
@@ -32,14 +32,15 @@ pub enum PathError {
     NoSuchField(Box<UnknownName>),
 }
 
-/// A scenario as a tree, with every field. By its text, so that its numbers are those of its file.
+/// Converts a scenario to a JSON tree with every field present. It goes through text, so that numbers match
+/// the file's.
 pub fn tree_of(scenario: &Scenario) -> Value {
     let text = serde_json::to_string(scenario).expect("a scenario is JSON");
     parse_tree(&text).expect("what was just written is JSON")
 }
 
-/// Where a path leads in a scenario that has every field. Its last fields may be missing: whoever
-/// reads the scenario then says whether they are fields at all.
+/// Resolves a path against a scenario tree that has every field. Trailing fields may be absent; the scenario
+/// parser validates them later.
 pub fn resolve(scenario: &Value, path: &str) -> Result<Vec<Step>, PathError> {
     let path = in_full(scenario, parse(path)?)?;
     let mut value = Some(scenario);
@@ -72,7 +73,7 @@ pub fn resolve(scenario: &Value, path: &str) -> Result<Vec<Step>, PathError> {
     Ok(path)
 }
 
-/// Puts a value where a path leads, and makes the objects on the way to it. False if it leads nowhere.
+/// Sets the value at a path, creating intermediate objects. Returns `false` if the path does not resolve.
 pub fn set(scenario: &mut Value, path: &[Step], value: Value) -> bool {
     let mut place = scenario;
     for step in path {
@@ -82,7 +83,7 @@ pub fn set(scenario: &mut Value, path: &[Step], value: Value) -> bool {
                 None => return false,
             },
             Step::Field(name) => {
-                // A kind without content, or nothing at all, gets some: `reads.within_lag_ms`.
+                // Replace a bare variant name or a null with an object, as for `reads.within_lag_ms`.
                 if matches!(place, Value::Null | Value::String(_)) {
                     *place = Value::Object(Map::new());
                 }
@@ -99,7 +100,7 @@ pub fn set(scenario: &mut Value, path: &[Step], value: Value) -> bool {
     true
 }
 
-/// A path as messages show it.
+/// Formats a path as error messages show it.
 pub fn written(path: &[Step]) -> String {
     let mut text = String::new();
     for step in path {
@@ -137,7 +138,7 @@ fn parse(path: &str) -> Result<Vec<Step>, PathError> {
     Ok(steps)
 }
 
-/// With the number of the cluster, and with its kind.
+/// Expands a path to its canonical form, with the cluster's index and kind.
 fn in_full(scenario: &Value, path: Vec<Step>) -> Result<Vec<Step>, PathError> {
     let is_of_cluster = matches!(path.first(), Some(Step::Field(name)) if name == "clusters");
     let (Some(second), true) = (path.get(1), is_of_cluster) else { return Ok(path) };
@@ -156,7 +157,7 @@ fn in_full(scenario: &Value, path: Vec<Step>) -> Result<Vec<Step>, PathError> {
     Ok(full)
 }
 
-/// The number of a cluster by its name, or by its kind where it is the only one of it.
+/// Returns the index of a cluster given its name, or its kind if no other cluster has that kind.
 pub fn cluster_number(scenario: &Value, name: &str) -> Result<usize, Box<UnknownName>> {
     let clusters = clusters(scenario);
     let named = |cluster: &Value| cluster_name(cluster).eq_ignore_ascii_case(name);
@@ -170,12 +171,12 @@ pub fn cluster_number(scenario: &Value, name: &str) -> Result<usize, Box<Unknown
     })
 }
 
-/// The clusters of a scenario.
+/// Returns the clusters of a scenario tree.
 pub fn clusters(scenario: &Value) -> &[Value] {
     scenario["clusters"].as_array().map_or(&[], Vec::as_slice)
 }
 
-/// Kind and section of a cluster.
+/// Returns a cluster's kind and its settings object.
 pub fn parts(cluster: &Value) -> Option<(&str, &Value)> {
     let (kind, section) = cluster.as_object()?.iter().next()?;
     Some((kind, section))

@@ -1,4 +1,4 @@
-//! Which runs a sweep has: every combination of the values that vary, with every seed.
+//! Enumerates the runs of a sweep: every combination of the varied values, with every seed.
 //!
 //! ```text
 //! --vary clusters.ring.r=1,2 --vary workload.rate_per_s=500,1000 --seeds 1..3
@@ -11,9 +11,9 @@
 //!   …
 //! ```
 //!
-//! What is wrong with every combination (a path that leads nowhere, a field that there is not) is said
-//! before anything runs. A combination that cannot be run beside others that can (`r` above `n`, in a
-//! product of both) is kept: its runs have rows that say why they were not run.
+//! An error that affects every combination, such as a bad path or an unknown field, is reported before
+//! anything runs. If only some combinations are invalid, such as `r` above `n`, they stay in the table, and
+//! their rows say why they were not run.
 
 use super::limits::{COMBINATIONS_MAX, RUNS_MAX, SLICES_MAX, VALUES_MAX, VARIED_MAX};
 use super::path::{PathError, cluster_name, clusters, resolve, set, tree_of, written};
@@ -26,7 +26,7 @@ use std::ops::Range;
 use std::str::FromStr;
 use thiserror::Error;
 
-/// Why there is no such sweep. Nothing was run.
+/// The reason why a sweep cannot be planned. Nothing was run.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum PlanError {
     #[error(
@@ -55,21 +55,21 @@ pub enum PlanError {
     TooManyCombinations(u64),
     #[error("these are {0} runs; at most {RUNS_MAX} are allowed")]
     TooManyRuns(u64),
-    /// Whatever else varies, this can't be run.
+    /// The scenario is invalid for every combination of values.
     #[error("{0}")]
     Scenario(#[from] ScenarioError),
     #[error("none of the {combinations} combinations can be run; the first one: {first}")]
     NothingToRun { combinations: u64, first: ScenarioError },
 }
 
-/// Seeds from the first to the last, both included.
+/// An inclusive range of seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seeds {
     pub first: u64,
     pub last: u64,
 }
 
-/// Why a text names no seeds, or no slice.
+/// An error in parsing a seed range or a slice.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum RangeError {
     #[error("seeds are given as A..B, both included: 1..5 are five of them; or as one number")]
@@ -102,7 +102,7 @@ impl Seeds {
     }
 }
 
-/// One of several parts of a sweep, each to be run by another machine: from 1.
+/// Part `number` (from 1) of a sweep that is split into `of` parts, to be run on separate machines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Slice {
     pub number: u64,
@@ -130,30 +130,32 @@ impl FromStr for Slice {
     }
 }
 
-/// A path with the values that it takes.
+/// A setting that a sweep varies, with its values.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Varied {
-    /// As it was written: the name of its column.
+    /// The setting's path as the user wrote it, used as the column name.
     pub name: String,
     pub path: Vec<Step>,
     pub values: Vec<Value>,
 }
 
-/// All runs of a sweep.
+/// The plan of all runs in a parameter sweep.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plan {
-    /// The scenario that is varied, with every field.
+    /// The base scenario as a JSON tree with every field present.
     scenario: Value,
     varied: Vec<Varied>,
     seeds: Seeds,
-    /// Combinations that can't be run.
+    /// Number of invalid value combinations.
     unusable: u64,
-    /// Delays of the combinations' probes, in ms: their figures have columns of their own.
+    /// The write-to-read delays in ms at which any run of the sweep measures staleness. Each gets its own
+    /// column.
     probe_delays: Vec<String>,
 }
 
 impl Plan {
-    /// `vary` are texts such as `workload.rate_per_s=500,1000`. Without seeds the scenario's own is taken.
+    /// Plans a sweep from specifications such as `workload.rate_per_s=500,1000`. Without `seeds`, the
+    /// scenario's own seed is used.
     pub fn new(scenario: &Scenario, vary: &[String], seeds: Option<Seeds>) -> Result<Plan, PlanError> {
         let tree = tree_of(scenario);
         if vary.len() > VARIED_MAX {
@@ -182,7 +184,8 @@ impl Plan {
         Ok(plan)
     }
 
-    /// Reads every combination, as it will be read when it is run.
+    /// Parses every combination of values up front, to find invalid ones and collect the delays at which
+    /// staleness is measured.
     fn look_at_all(&mut self) -> Result<(), PlanError> {
         let mut first_error = None;
         for combination in 0..self.combinations() {
@@ -241,12 +244,13 @@ impl Plan {
         self.combinations() * self.seeds.count()
     }
 
-    /// Runs whose rows only say why they can't be run.
+    /// Returns the number of runs that are skipped because their combination is invalid.
     pub fn unusable_runs(&self) -> u64 {
         self.unusable * self.seeds.count()
     }
 
-    /// The runs of a slice, counted from 0. The slices of one sweep are its runs, one after the other.
+    /// Returns the zero-based run indexes of a slice. A sweep's slices are consecutive and cover all its
+    /// runs.
     pub fn slice(&self, slice: Slice) -> Range<u64> {
         let end = |number: u64| (u128::from(self.runs()) * u128::from(number) / u128::from(slice.of)) as u64;
         end(slice.number - 1)..end(slice.number)
@@ -256,7 +260,7 @@ impl Plan {
         self.seeds.first + run % self.seeds.count()
     }
 
-    /// The values of a run, in the order of what varies.
+    /// Returns a run's value for each varied setting, in order.
     pub fn values(&self, run: u64) -> Vec<&Value> {
         self.values_of(run / self.seeds.count())
     }
@@ -272,7 +276,7 @@ impl Plan {
         values
     }
 
-    /// The scenario of a run; its seed is [`seed`](Self::seed).
+    /// Returns the scenario for a run, which is to be run with [`seed`](Self::seed).
     pub fn scenario_of(&self, run: u64) -> Result<Scenario, ScenarioError> {
         self.combination(run / self.seeds.count())
     }
@@ -311,7 +315,7 @@ fn read_varied(scenario: &Value, text: &str) -> Result<Varied, PlanError> {
     Ok(Varied { name, path, values })
 }
 
-/// Whether a value at this path leaves all clusters what they are called.
+/// Returns whether setting a value at this path leaves the clusters and their names intact.
 fn keeps_clusters(path: &str) -> bool {
     let mut steps = path.split('.');
     match (steps.next(), steps.next(), steps.next()) {
@@ -322,7 +326,7 @@ fn keeps_clusters(path: &str) -> bool {
     }
 }
 
-/// JSON, or a text without quotes.
+/// Parses a sweep value as JSON, or else as an unquoted string.
 fn read_value(path: &str, number: usize, text: &str) -> Result<Value, PlanError> {
     let path = || path.to_string();
     if text.is_empty() {
@@ -343,7 +347,7 @@ fn read_value(path: &str, number: usize, text: &str) -> Result<Value, PlanError>
     }
 }
 
-/// The parts between commas, those within quotes, brackets and braces aside.
+/// Splits a list at commas, except those inside quotes, brackets or braces.
 fn at_commas(list: &str) -> Vec<&str> {
     let mut parts = Vec::new();
     let (mut begin, mut depth, mut in_quotes, mut is_escaped) = (0, 0i32, false, false);

@@ -18,8 +18,8 @@ pub struct Pool<J, R> {
 }
 
 impl<J: Send, R: Send> Pool<J, R> {
-    /// Lends `drive` a pool of so many threads, at least one, and then waits for the jobs that still run.
-    /// Each thread calls `new_worker` once, so a worker can keep state from job to job.
+    /// Calls `drive` with a pool of `threads` threads (at least one), then waits for running jobs. Each
+    /// thread calls `new_worker` once, so a worker can keep state between jobs.
     pub fn scoped<W: FnMut(J) -> R>(
         threads: usize,
         new_worker: impl Fn() -> W + Sync,
@@ -62,8 +62,8 @@ impl<J: Send, R: Send> Pool<J, R> {
     }
 }
 
-/// Does the pieces of `work` in threads, as many as `jobs`, and hands every result to `take`, here and in
-/// order; at most `waiting_max` wait for their turn. Ends early where `take` says false.
+/// Runs `work` for each number on `jobs` threads, and passes the results to `take` in order on the calling
+/// thread. At most `waiting_max` results are buffered. Stops early if `take` returns `false`.
 pub fn in_order<T: Send>(
     jobs: usize,
     waiting_max: usize,

@@ -1,29 +1,31 @@
-//! The search for the cheapest configuration of a cluster that keeps a target, under the scenario's own
-//! load and faults.
+//! Searches for the cheapest configuration of a cluster that meets a target, under the scenario's own load
+//! and faults.
 //!
-//! What machines cost is known before anything runs; whether they will do is not. The search starts with
-//! the cluster as it is, and goes on in rounds of a few runs each:
+//! A configuration's machine cost is known in advance, but whether it suffices takes a run. The search starts
+//! from the current configuration, and proceeds in rounds of a few runs:
 //!
-//! - Candidates are what differs from something tried in one knob, and from the cheapest so far that keeps the
-//!   target in one, or in two of the same part: smaller machines, but more of them. One whose machines alone cost as much as the
-//!   cheapest that is known to do is left out.
-//! - Those go first that are next to what came closest to the target, the cheapest first. Next to what keeps
-//!   it they are spread over what they cost: what keeps it too leaves out all that is dearer, what does not
-//!   all that has less of everything and no other difference. Next to what ran exactly as something else,
-//!   nothing is looked for.
-//! - An overloaded design is first tried with two and four times of everything: where several parts are full, no one knob helps.
-//! - Where the best so far has the most nodes or shards that are on offer, more are offered.
-//! - A candidate runs with one seed first; one that keeps the target, and is the cheapest or on the frontier,
-//!   then runs with the others. It is judged by the worst of its runs.
+//! - Candidates differ from a tried configuration in one knob. Around the cheapest passing configuration they
+//!   may also differ in two knobs of the same part, such as smaller machines but more of them. A candidate is
+//!   dropped if its machines alone cost as much as the cheapest passing configuration.
+//! - Neighbours of the configurations closest to the target go first, cheapest first. Neighbours of passing
+//!   configurations are sampled across their cost range: a pass rules out everything dearer, and a failure
+//!   rules out everything that is merely smaller. A configuration that ran exactly like an earlier one is not
+//!   expanded.
+//! - An overloaded design is first tried with two and four times everything, because no single knob helps if
+//!   several parts are saturated.
+//! - If the best configuration so far has the largest available node or shard count, larger counts are added.
+//! - A candidate runs with one seed first. If it passes, and is the cheapest or on the frontier, it runs with
+//!   the other seeds, and its worst run counts.
 //!
-//! What fails is in no latency, so a target should say how much may fail ([`Target::with_success`]); and a space keeps as
-//! many copies of the data as there are, unless it is asked for more ([`Space::with_fewer_copies`]).
+//! Latency excludes failed operations, so a target should also bound failures ([`Target::with_success`]). A
+//! space keeps the current number of data copies unless told otherwise ([`Space::with_fewer_copies`]).
 //!
-//! It ends when no candidate is left, or no run. A round is planned when all runs of the last one are over,
-//! so that what is tried does not depend on how many run at once, nor on which is over first.
+//! The search ends when candidates or runs are exhausted. A round is planned only after the previous one has
+//! finished, so the result depends on neither parallelism nor completion order.
 //!
-//! Simplified: "has less of everything" is taken to be no faster and no more available, which `more` in
-//! `static/right_size.json` claims of a knob. A seed has its luck; more seeds are surer.
+//! Simplified: a configuration with less of everything is assumed to be no faster and no more available, as
+//! `more` in `static/right_size.json` declares for each knob. Results vary by seed, and more seeds are more
+//! reliable.
 
 use super::frontier::{figures_of, frontier};
 use super::space::{Candidate, Configuration, Space};
@@ -33,45 +35,46 @@ use faultline_measure::load::Spare;
 use faultline_scenario::Scenario;
 use faultline_session::measured::{Measured, MeasuredViews};
 
-/// By so much the share of stale reads may differ from that of the design as it is, and is the same.
+/// The factor and the offset by which a candidate's stale-read fraction may exceed the current design's and
+/// still count as equal.
 const STALE_FACTOR: f64 = 1.25;
 const STALE_MORE: f64 = 0.002;
 
-/// Runs of a round, at most: as many can be under way at once.
+/// Maximum number of runs in a right-sizing round, all of which can run concurrently.
 pub const ROUND_RUNS: usize = 8;
-/// Seeds that a configuration is tried with.
+/// Number of seeds with which a configuration must meet the target.
 pub const SEEDS: u64 = 2;
-/// Runs of a search, unless another number is asked for, and the largest.
+/// The default and the maximum number of runs in a right-sizing search.
 pub const RUNS: usize = 80;
 pub const RUNS_MAX: usize = 10_000;
 
-/// A run that is to be done.
+/// A pending right-sizing run: one configuration with one seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Job {
-    /// Of the point that it belongs to.
+    /// The configuration to run, as an index into [`Search::points`].
     pub point: usize,
     pub seed: u64,
 }
 
-/// A configuration that was tried.
+/// A configuration that right-sizing has tried, with its results.
 #[derive(Clone, Debug)]
 pub struct Point {
     pub configuration: Configuration,
     pub scenario: Scenario,
     pub fixed_usd_per_month: f64,
-    /// Of each seed, in their order, what came of it.
+    /// The measurements for each seed, in seed order; `None` while a run is in progress.
     pub runs: Vec<Option<Measured>>,
-    /// The worst of them.
+    /// The worst value of each metric over all seeds.
     pub worst: Option<Measured>,
     pub misses: Vec<Miss>,
     is_expanded: bool,
 }
 
-/// A configuration that may be tried.
+/// A candidate configuration that has not been run yet.
 struct Waiting {
     configuration: Configuration,
     fixed_usd_per_month: f64,
-    /// By how much the best that is next to it misses the target.
+    /// The smallest margin by which an already tried neighbouring configuration misses the target.
     parent_misses_by: f64,
 }
 
@@ -82,9 +85,9 @@ pub struct Search {
     runs_left: usize,
     pub points: Vec<Point>,
     waiting: Vec<Waiting>,
-    /// Configurations that were looked at, whether or not they can be run.
+    /// All configurations considered so far, including invalid ones.
     seen: Vec<Configuration>,
-    /// Of this round: those that nobody has taken, and how many are not over.
+    /// The current round's unassigned jobs, and the number of its jobs that have not finished.
     to_hand_out: Vec<Job>,
     under_way: usize,
     is_exhausted: bool,
@@ -92,17 +95,17 @@ pub struct Search {
 }
 
 impl Point {
-    /// Whether it ran with every seed and kept the target.
+    /// Returns whether the configuration met the target with every seed.
     pub fn meets(&self) -> bool {
         self.runs.len() as u64 == SEEDS && self.misses.is_empty() && self.runs.iter().all(Option::is_some)
     }
 
-    /// Whether it kept the target in all runs that it had, but has not run with every seed.
+    /// Returns whether the configuration has met the target so far, but has not run with every seed.
     pub fn is_open(&self) -> bool {
         self.misses.is_empty() && !self.meets()
     }
 
-    /// By how much it misses the target, all limits together.
+    /// Returns the total margin by which the configuration misses the target, over all limits.
     fn misses_by(&self) -> f64 {
         self.misses.iter().map(|miss| miss.by).sum()
     }
@@ -111,7 +114,7 @@ impl Point {
         self.worst.map_or(self.fixed_usd_per_month, |worst| worst.usd_per_month)
     }
 
-    /// The slower of reads and writes.
+    /// Returns the slower of the read and write p99 latencies, in ms.
     pub fn ms_p99(&self) -> f64 {
         self.worst.map_or(f64::INFINITY, |worst| figures_of(&worst)[1])
     }
@@ -145,25 +148,26 @@ impl Search {
         &self.target
     }
 
-    /// A run that may begin now. None while those of this round are under way, or when all is over.
+    /// Returns a job that can start now, or `None` if the round's jobs are all assigned or the search is
+    /// over.
     pub fn take(&mut self) -> Option<Job> {
         self.to_hand_out.pop()
     }
 
-    /// All runs that may begin now.
+    /// Returns all jobs that can start now.
     pub fn take_all(&mut self) -> Vec<Job> {
         let mut jobs = std::mem::take(&mut self.to_hand_out);
         jobs.reverse();
         jobs
     }
 
-    /// Configurations and seeds that the next rounds will probably run, the likeliest first: what is being tried, with
-    /// its other seeds, then `most` of those that wait.
+    /// Returns the configurations and seeds that later rounds will probably run, likeliest first: the
+    /// remaining seeds of current candidates, then up to `most` queued candidates.
     pub(super) fn likely_next(&self, most: usize) -> Vec<(Configuration, u64)> {
         let waiting = self
             .choose(most.min(self.runs_left))
             .into_iter()
-            .map(|place| (&self.waiting[place].configuration, 0));
+            .map(|index| (&self.waiting[index].configuration, 0));
         let undecided = self.points.iter().filter(|point| point.misses.is_empty());
         let again = undecided
             .flat_map(|point| (point.runs.len() as u64..SEEDS).map(|run| (&point.configuration, run)));
@@ -171,7 +175,7 @@ impl Search {
         likely.map(|(configuration, run)| (configuration.clone(), self.first_seed + run)).collect()
     }
 
-    /// Runs that are begun or may begin, over the whole search so far.
+    /// Returns the number of runs scheduled so far, finished or not.
     pub fn runs(&self) -> usize {
         self.points.iter().map(|point| point.runs.len()).sum()
     }
@@ -184,25 +188,27 @@ impl Search {
         self.under_way == 0
     }
 
-    /// Whether it ended because nothing was left to be tried, not because the runs were used up.
+    /// Returns whether the search ended because it ran out of candidates, and not because it ran out of runs.
     pub fn is_exhausted(&self) -> bool {
         self.is_exhausted
     }
 
-    /// Whether a configuration was left out because it lacks what one of the scenario's faults names, such as `ring-6`.
+    /// Returns whether a configuration was skipped because it lacks a node that one of the scenario's faults
+    /// names, such as `ring-6`.
     pub fn is_narrowed_by_faults(&self) -> bool {
         self.is_narrowed_by_faults
     }
 
-    /// Percent of reads that get old data with the cheapest design and with the present one, if the first is clearly more.
+    /// Returns the stale-read percentages of the cheapest design and of the current one, if the cheapest is
+    /// worse by more than one point.
     pub fn staler_percent(&self) -> Option<(f64, f64)> {
         let stale = |point: &Point| point.worst.and_then(|worst| worst.stale_share).unwrap_or(0.0) * 100.0;
         let (then, now) = (stale(&self.points[self.best()?]), stale(&self.points[0]));
         (then > now + 1.0).then_some((then, now))
     }
 
-    /// The share of stale reads that no design may exceed, unless a limit is given or fewer copies are allowed: that of the design
-    /// as it is, and what another seed could add.
+    /// Returns the implicit limit on the stale-read fraction: the current design's, plus a margin for noise.
+    /// `None` if the target sets a limit, or if configurations may keep fewer copies of the data.
     pub fn stale_share_held(&self) -> Option<f64> {
         let runs = self.points.iter().take(1).flat_map(|point| point.runs.iter().flatten());
         let now = runs.filter_map(|run| run.stale_share).reduce(f64::max)?;
@@ -210,7 +216,7 @@ impl Search {
             .then_some(now * STALE_FACTOR + STALE_MORE)
     }
 
-    /// What came of a run.
+    /// Accepts the measurements of a finished job, and plans the next round if this one is complete.
     pub fn hear(&mut self, job: Job, measured: Measured) {
         self.points[job.point].runs[(job.seed - self.first_seed) as usize] = Some(measured);
         self.under_way -= 1;
@@ -220,44 +226,46 @@ impl Search {
         }
     }
 
-    /// The cheapest that keeps the target; of equally cheap ones the faster one.
+    /// Returns the index of the cheapest configuration that meets the target. Ties go to the faster one.
     pub fn best(&self) -> Option<usize> {
         let mut best: Option<usize> = None;
-        for (place, point) in self.points.iter().enumerate().filter(|(_, point)| point.meets()) {
+        for (index, point) in self.points.iter().enumerate().filter(|(_, point)| point.meets()) {
             let is_better = |other: &Point| {
                 let cost = (point.usd_per_month(), other.usd_per_month());
                 cost.0 < cost.1 || cost.0 <= cost.1 && point.ms_p99() < other.ms_p99()
             };
             if best.is_none_or(|best| is_better(&self.points[best])) {
-                best = Some(place);
+                best = Some(index);
             }
         }
         best
     }
 
-    /// The loss that every design must have room for: that of the design as it is.
+    /// Returns the failure (machine or zone) that every candidate must have spare capacity for, matching the
+    /// current design.
     pub fn spare(&self) -> Spare {
         let runs = self.points.iter().take(1).flat_map(|point| point.runs.iter().flatten());
         runs.map(|run| run.spare).min().filter(|_| self.space.keeps_room).unwrap_or_default()
     }
 
-    /// What came closest to the target. Very wide misses count alike: of those, the fastest.
+    /// Returns the index of the configuration closest to the target. Very wide misses count as equal, and
+    /// ties go to the fastest.
     pub fn closest(&self) -> Option<usize> {
         let run = self.points.iter().enumerate().filter(|(_, point)| point.worst.is_some());
         let distance = |point: &Point| (key_of(point.misses_by()), key_of(point.ms_p99()));
-        run.min_by_key(|(_, point)| distance(point)).map(|(place, _)| place)
+        run.min_by_key(|(_, point)| distance(point)).map(|(index, _)| index)
     }
 
-    /// Points than which none is better in one of cost, latency and staleness and no worse in the others,
-    /// by cost. What fails too often, loses writes or counts wrongly is none.
+    /// Returns the indexes of the configurations that are Pareto-optimal in cost, latency and staleness,
+    /// ordered by cost. Those that fail too often, lose writes or miscount are excluded.
     pub fn frontier(&self) -> Vec<usize> {
         let is_sound = |point: &Point| !point.misses.iter().any(Miss::is_unsound);
         let figures = |point: &Point| point.worst.filter(|_| is_sound(point)).map(|worst| figures_of(&worst));
         frontier(&self.points.iter().map(figures).collect::<Vec<_>>())
     }
 
-    /// What is worth a row of a table, by cost: the frontier, and the best, which something cheaper may beat that did not
-    /// keep the target, or did so only once.
+    /// Returns the indexes of the configurations to display, ordered by cost: the Pareto frontier plus the
+    /// best one, which a cheaper but failing or unconfirmed configuration may dominate.
     pub fn rows(&self) -> Vec<usize> {
         let mut rows = self.frontier();
         rows.extend(self.best().filter(|best| !rows.contains(best)));
@@ -265,7 +273,8 @@ impl Search {
         by_cost.into_iter().map(|at| rows[at as usize]).collect()
     }
 
-    /// Looks at every point that is decided, and at what is next to it.
+    /// Evaluates all tried configurations against the target, and queues the neighbours of newly decided
+    /// ones.
     fn judge(&mut self) {
         let mut decided = Vec::new();
         let spare = self.spare();
@@ -273,7 +282,7 @@ impl Search {
             stale_share_max: self.target.stale_share_max.or(self.stale_share_held()),
             ..self.target
         };
-        for (place, point) in self.points.iter_mut().enumerate() {
+        for (index, point) in self.points.iter_mut().enumerate() {
             point.worst = point.runs.iter().flatten().copied().reduce(worse);
             let Some(worst) = &point.worst else { continue };
             point.misses = target.misses(worst);
@@ -296,7 +305,7 @@ impl Search {
             }
             if !point.is_expanded && (!point.misses.is_empty() || point.meets()) {
                 point.is_expanded = true;
-                decided.push(place);
+                decided.push(index);
             }
         }
         if decided.contains(&0) && self.points[0].misses.iter().any(|miss| miss.is_of_load) {
@@ -305,21 +314,23 @@ impl Search {
             }
         }
         let best = self.best();
-        for place in decided {
-            let point = &self.points[place];
-            // The very same run: what it has otherwise does nothing here, and would do nothing next to it.
-            if self.points[..place].iter().any(|other| other.worst == point.worst) {
+        for index in decided {
+            let point = &self.points[index];
+            // Identical results mean that the changed knob has no effect here, nor would it on the
+            // neighbours.
+            if self.points[..index].iter().any(|other| other.worst == point.worst) {
                 continue;
             }
             let (configuration, misses_by) = (point.configuration.clone(), point.misses_by());
-            if best.or_else(|| self.closest()) == Some(place) {
+            if best.or_else(|| self.closest()) == Some(index) {
                 self.space.widen(&configuration);
             }
-            self.look_around(&configuration, misses_by, best == Some(place));
+            self.look_around(&configuration, misses_by, best == Some(index));
         }
     }
 
-    /// At what differs in one knob, or in two of the same part.
+    /// Queues the configurations that differ from `from` in one setting, and with `two_knobs` those that
+    /// differ in two settings of the same component.
     fn look_around(&mut self, from: &[u8], parent_misses_by: f64, two_knobs: bool) {
         for first in 0..from.len() {
             for one in self.others(first, from[first]) {
@@ -362,16 +373,16 @@ impl Search {
         }
     }
 
-    /// The runs that come next.
+    /// Plans the runs of the next round.
     fn plan_round(&mut self) {
         let limit = self.best().map(|best| self.points[best].usd_per_month());
         let frontier = self.frontier();
         let mut round = Vec::new();
-        for (place, point) in self.points.iter().enumerate() {
+        for (index, point) in self.points.iter().enumerate() {
             let is_open = point.misses.is_empty() && (point.runs.len() as u64) < SEEDS;
             let is_cheaper = limit.is_none_or(|limit| point.usd_per_month() < limit);
-            if is_open && (is_cheaper || frontier.contains(&place)) {
-                round.extend((point.runs.len() as u64..SEEDS).map(|run| (place, run)));
+            if is_open && (is_cheaper || frontier.contains(&index)) {
+                round.extend((point.runs.len() as u64..SEEDS).map(|run| (index, run)));
             }
         }
         let too_small: Vec<&Point> =
@@ -383,15 +394,15 @@ impl Search {
                 too_small.iter().any(|point| self.space.is_no_more(configuration, &point.configuration));
             !is_too_dear && !is_too_small
         });
-        // Something that keeps the target once has to be able to do so again.
+        // Reserve runs to confirm a passing configuration with the other seeds.
         let spare = if limit.is_none() && self.runs_left >= SEEDS as usize { SEEDS as usize - 1 } else { 0 };
         let room =
             ROUND_RUNS.saturating_sub(round.len()).min(self.runs_left.saturating_sub(round.len() + spare));
         let chosen = self.choose(room);
         self.is_exhausted = chosen.is_empty() && round.is_empty() && self.waiting.is_empty();
         let mut configurations: Vec<Configuration> = Vec::new();
-        for place in &chosen {
-            configurations.push(self.waiting[*place].configuration.clone());
+        for index in &chosen {
+            configurations.push(self.waiting[*index].configuration.clone());
         }
         self.waiting.retain(|waiting| !configurations.contains(&waiting.configuration));
         for configuration in configurations {
@@ -417,15 +428,16 @@ impl Search {
         self.under_way = self.to_hand_out.len();
     }
 
-    /// Which of those that wait are tried next: places among them. Those next to what came closest first, the
-    /// cheapest of them; next to what keeps the target, where they are too many, spread over what they cost.
+    /// Returns the indexes of up to `room` queued candidates to run next. Neighbours of the closest misses
+    /// come first, cheapest first; neighbours of passing configurations are sampled evenly across their cost
+    /// range.
     fn choose(&self, room: usize) -> Vec<usize> {
-        let cost = |place: usize| self.waiting[place].fixed_usd_per_month;
-        let misses_by = |place: u32| self.waiting[place as usize].parent_misses_by;
-        let mut by_cost = places_by(self.waiting.len(), |place| key_of(cost(place)));
-        // Dearer machines seldom save as much of what is paid by use: they wait until nothing cheaper is left.
+        let cost = |index: usize| self.waiting[index].fixed_usd_per_month;
+        let misses_by = |index: u32| self.waiting[index as usize].parent_misses_by;
+        let mut by_cost = places_by(self.waiting.len(), |index| key_of(cost(index)));
+        // Dearer machines rarely save enough usage-based cost, so they wait until nothing cheaper is left.
         let best_usd = self.best().map_or(f64::MAX, |best| self.points[best].fixed_usd_per_month);
-        match by_cost.partition_point(|place| cost(*place as usize) < best_usd) {
+        match by_cost.partition_point(|index| cost(*index as usize) < best_usd) {
             0 => {}
             cheaper => by_cost.truncate(cheaper),
         }
@@ -442,7 +454,7 @@ impl Search {
     }
 }
 
-/// The worse of two runs, figure by figure; the hash is that of the first.
+/// Combines two runs, taking the worse value of each metric. The trace hash is the first run's.
 fn worse(one: Measured, other: Measured) -> Measured {
     let more = |one: Option<f64>, other: Option<f64>| match (one, other) {
         (Some(one), Some(other)) => Some(one.max(other)),

@@ -1,21 +1,20 @@
-//! The table of a sweep: a row for each run, in CSV (RFC 4180), as pandas and spreadsheets read it.
+//! Formats a sweep's results as CSV (RFC 4180), with one row per run.
 //!
 //! ```text
-//! run, what varies …, seed, trace_hash, events, simulated_ms, error, <cluster>.<figure> …
+//! run, <varied settings> …, seed, trace_hash, events, simulated_ms, error, <cluster>.<figure> …
 //! ```
 //!
-//! - `run` counts the whole sweep's runs from 1, in whatever slice it stands.
-//! - What varies stands under its path, as it was given.
-//! - `error` says why a combination was not run; all that follows is empty then, as the hash is.
-//! - Every cluster has every figure of its report (`faultline run --json`), by its path there, in
-//!   alphabetical order: `Gossip ring.latency_ms.read.p99`. What there was none of is empty. A list (causes
-//!   of failure, who owns what) is one cell of JSON. Which columns there are follows from the plan alone,
-//!   never from what came of the runs.
+//! - `run` numbers the runs of the whole sweep from 1, regardless of the slice.
+//! - Each varied setting has a column named by its path, as given.
+//! - `error` says why a combination was not run. The hash and all later cells are then empty.
+//! - Each cluster has a column for every metric of its report (`faultline run --json`), named by path and
+//!   sorted alphabetically: `Gossip ring.latency_ms.read.p99`. A null metric is empty. A list, such as the
+//!   failure causes, is one cell of JSON. The columns depend only on the plan, never on the results.
 //!
-//! A row is one line: line breaks within cells are spaces.
+//! A row is always one line: line breaks within cells become spaces.
 //!
-//! **To add a figure to sweeps.** Nothing: a figure of `crates/report/src/run_report.rs` has a column in each row. Only an
-//! optional group of figures has to be named in `ClusterReport::with_every_figure`. Test:
+//! **To add a figure to sweeps.** Every field in `crates/report/src/run_report.rs` gets a column
+//! automatically. Only an optional section has to be listed in `ClusterReport::with_every_figure`. Test:
 //! `every_figure_of_every_report_has_a_column` in `crates/sweep/tests/suite/sweep.rs`.
 
 use super::plan::Plan;
@@ -24,10 +23,10 @@ use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_session::Session;
 use serde_json::Value;
 
-/// Makes the rows of one sweep.
+/// Produces the header and the rows of one sweep's result table.
 pub struct Table<'a> {
     plan: &'a Plan,
-    /// Of each cluster.
+    /// The sorted names of the metric columns that each cluster gets.
     figures: Vec<String>,
 }
 
@@ -35,12 +34,12 @@ impl<'a> Table<'a> {
     pub fn of(plan: &'a Plan) -> Table<'a> {
         let report = ClusterReport::with_every_figure(plan.probe_delays());
         let figures = figures(&report).into_iter().map(|(name, _)| name);
-        // Which cluster it is stands before them.
+        // The cluster's name is the column prefix, not a column.
         let figures = figures.filter(|figure| figure != "name").collect();
         Table { plan, figures }
     }
 
-    /// The names of the columns, as a line.
+    /// Returns the CSV header line.
     pub fn header(&self) -> String {
         line(&self.columns())
     }
@@ -55,12 +54,12 @@ impl<'a> Table<'a> {
         cells
     }
 
-    /// Runs a run, counted from 0, to its end; its row, as a line.
+    /// Simulates the run with the given zero-based index, and returns its CSV line.
     pub fn row(&self, run: u64) -> String {
         line(&self.values(run).iter().map(cell).collect::<Vec<_>>())
     }
 
-    /// The same row as a JSON object, by the names of the columns. An empty cell is null.
+    /// Simulates a run, and returns its row as a JSON object keyed by column name. Empty cells are null.
     pub fn object(&self, run: u64) -> Value {
         self.columns().into_iter().zip(self.values(run)).collect()
     }
@@ -111,10 +110,10 @@ impl<'a> Table<'a> {
     }
 }
 
-/// Every figure of a report by its path, in order.
+/// Flattens a cluster's report into (path, value) pairs, sorted by path.
 fn figures(report: &ClusterReport) -> Vec<(String, Value)> {
     let mut tree = serde_json::to_value(report).expect("a report is JSON");
-    // What a cluster is made of is no figure, and is called as somebody chose.
+    // Parts have user-chosen names, so they cannot be fixed columns.
     if let Some(fields) = tree.as_object_mut() {
         fields.remove("parts");
         // One cell names the figures that are only lower bounds.

@@ -1,29 +1,31 @@
-//! What can be changed of a cluster to make it cheaper or better, and what that costs before anything is run.
+//! The configuration space of right-sizing: the settings ("knobs") that can vary, and the fixed cost of each
+//! configuration.
 //!
-//! The knobs are data, `static/right_size.json`. An entry of the file has
+//! The knobs are defined in `static/right_size.json`. An entry has these fields:
 //!
-//! - `cluster`: the kind of cluster that it belongs to, or `service` for a counting service in front of one; `path`:
-//!   from that section to the value;
-//! - `label`, and in their order `values`, with their `unit` if they have one, or `choices` of a `value` with a
-//!   `label`. An object of several fields stands for those fields only: others beside them stay as they are;
-//! - `more`: whether a later value does no worse for speed and availability, all else being equal, so that
-//!   what is smaller than something too small is not tried;
-//! - `copies`: whether it says how many copies of the data there are, or of an acknowledged write. Fewer than now are no
-//!   choice, unless they are asked for;
-//! - `spare`: whether it counts nodes that stand in for each other. Where there are several now there stay two, which stand in
-//!   different zones, so that the loss of a machine or a zone is survived as before; the exception is the same;
-//! - `writes`: whether it says how writes are confirmed, which traffic without writes does not test;
-//! - `unless`: the knob does nothing where there is something at this path;
-//! - `needs`: it is turned only in configurations that have something other than 0 at one of these paths.
+//! - `cluster`: the kind of cluster that the knob belongs to, or `service` for a counting service. `path`
+//!   leads from that section to the value.
+//! - `label`, and the ordered options: either `values` with an optional `unit`, or `choices` with a `value`
+//!   and a `label`. An object with several fields sets only those fields.
+//! - `more`: whether later values are no worse for speed and availability, all else being equal. If so,
+//!   values below one that proved too small are skipped.
+//! - `copies`: whether the knob sets the number of copies of the data, or of an acknowledged write. Values
+//!   below the current one are excluded unless fewer copies are allowed.
+//! - `spare`: whether the knob counts redundant nodes. If there are several now, at least two remain, in
+//!   different zones, so that the design still survives the loss of a machine or a zone. Allowing fewer
+//!   copies lifts this too.
+//! - `writes`: whether the knob controls how writes are confirmed, which read-only traffic cannot test.
+//! - `unless`: a path; the knob is ignored if the section has a value there.
+//! - `needs`: paths; the knob varies only in configurations with a non-zero value at one of them.
 //!
-//! Where reads of a ring meet every acknowledged write now (R + W above N), they do in each configuration, with the same
-//! exception.
+//! If a ring's quorums overlap now (R + W above N), they do in every configuration, unless fewer copies are
+//! allowed.
 //!
-//! What the cluster has now is a choice too, whether or not the file lists it. A service that has a SQL cluster of
-//! its own for names has that one's knobs as well.
+//! The current value is always an option, even if the file does not list it. A service with its own SQL
+//! cluster for names also gets that cluster's knobs.
 //!
-//! **To add a knob to right-sizing.** An entry in `static/right_size.json`; what an entry can say stands in this file, and
-//! no code is needed. Test: `every_knob_turns_something_and_its_machines_are_those_of_the_price_sheet` in
+//! **To add a knob to right-sizing.** Add an entry to `static/right_size.json`, with the fields above; no
+//! code is needed. Test: `every_knob_turns_something_and_its_machines_are_those_of_the_price_sheet` in
 //! `crates/sweep/tests/suite/right_size.rs`.
 
 use super::path::{clusters, parts, tree_of};
@@ -42,17 +44,18 @@ use faultline_scenario::schema::TriggerMode;
 use faultline_scenario::{Scenario, ScenarioError};
 use serde_json::{Map, Value};
 
-/// The knobs that come with the program.
+/// The built-in definitions of the settings that right-sizing varies, as JSON.
 pub const KNOBS: &str = include_str!("../../../static/right_size.json");
 
-/// Of each knob, which choice: a place in its list.
+/// A right-sizing configuration: for each varied setting, the index of the selected value.
 pub type Configuration = Vec<u8>;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Choice {
     pub value: Value,
     pub label: String,
-    /// What the cluster has now, and the file does not list: neither more nor less than the others.
+    /// Whether this is the cluster's current value and is absent from the setting's list of values, so that
+    /// it is neither larger nor smaller than they are.
     pub is_apart: bool,
 }
 
@@ -60,49 +63,51 @@ pub struct Choice {
 pub struct Knob {
     pub label: String,
     path: String,
-    /// A part of a service by its place in the section; everything else is one.
+    /// The component that the varied setting belongs to. All settings outside a service or a custom design
+    /// count as one component.
     part: String,
     pub choices: Vec<Choice>,
-    /// What the cluster has now.
+    /// The index of the setting's current value among its possible values.
     pub now: u8,
     is_more: bool,
     is_of_writes: bool,
-    /// Paths from the cluster's section, as `path` is.
+    /// Paths of other settings, relative to the cluster's section. This setting is varied only if one of them
+    /// is non-zero.
     needs: Vec<String>,
 }
 
-/// Every configuration of one cluster of a scenario.
+/// The space of all right-sizing configurations for one cluster of a scenario.
 pub struct Space {
-    /// With every field.
+    /// The base scenario as a JSON tree with every field present.
     scenario: Value,
     pub cluster: usize,
     kind: String,
     pub knobs: Vec<Knob>,
-    /// Copies of the data that every configuration holds at least, in words: `Replicas: 1`.
+    /// Descriptions of the minimum redundancy that every configuration keeps, such as `Replicas: 1`.
     pub copies: Vec<String>,
-    /// Whether reads have to meet every acknowledged write.
+    /// Whether every configuration must have overlapping quorums (R + W above N).
     overlaps: bool,
-    /// Whether every configuration needs as much room for the loss of a machine or a zone as there is now.
+    /// Whether every configuration must keep the current spare capacity for losing a machine or a zone.
     pub keeps_room: bool,
     prices: PriceSheet,
 }
 
-/// A configuration that can be run.
+/// A valid configuration, with its scenario and fixed cost.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Candidate {
     pub configuration: Configuration,
     pub scenario: Scenario,
-    /// Machines and storage; what is counted by use comes on top.
+    /// Monthly cost of machines and storage, excluding usage-based charges.
     pub fixed_usd_per_month: f64,
 }
 
 impl Space {
-    /// Of one cluster of a valid scenario, with the knobs of a file that is known to be right.
+    /// Builds the configuration space for one cluster. Both the scenario and the `knobs` JSON must be valid.
     pub fn new(scenario: &Scenario, cluster: usize, knobs: &str) -> Space {
         Space::open(scenario, cluster, knobs, false)
     }
 
-    /// The same, with configurations that hold fewer copies of the data than there are now.
+    /// Like [`Self::new`], but also allows configurations with fewer copies of the data than now.
     pub fn with_fewer_copies(scenario: &Scenario, cluster: usize, knobs: &str) -> Space {
         Space::open(scenario, cluster, knobs, true)
     }
@@ -121,7 +126,7 @@ impl Space {
             let own = entries.iter().filter(|entry| section.is_object() && place.has(entry));
             for entry in own.filter(is_turned) {
                 let mut knob = knob(entry, &place, section);
-                // With the least that there is, nothing is kept.
+                // A knob that is already at its minimum has nothing to preserve.
                 if entry["copies"] == true && !fewer_copies && knob.now > 0 {
                     knob.choices.drain(..usize::from(knob.now));
                     knob.now = 0;
@@ -153,12 +158,13 @@ impl Space {
         }
     }
 
-    /// What the cluster is now.
+    /// Returns the cluster's current configuration.
     pub fn present(&self) -> Configuration {
         self.knobs.iter().map(|knob| knob.now).collect()
     }
 
-    /// The present configuration with every count at least `factor` times as high, as far as its choices go.
+    /// Returns the current configuration with every count, such as nodes, multiplied by at least `factor`, up
+    /// to its largest allowed value.
     pub fn grown(&self, factor: u64) -> Configuration {
         let grown = |knob: &Knob| {
             let now = knob.choices[usize::from(knob.now)].value.as_u64().filter(|_| knob.is_more)?;
@@ -168,7 +174,8 @@ impl Space {
         self.knobs.iter().map(|knob| grown(knob).unwrap_or(knob.now)).collect()
     }
 
-    /// Gives every count at whose upper end a configuration stands two more choices, as far as scenarios allow them.
+    /// Adds two larger allowed values to every count setting that is at its maximum in `configuration`, if
+    /// they give valid scenarios.
     pub fn widen(&mut self, configuration: &[u8]) {
         for (place, choice) in configuration.iter().enumerate() {
             let knob = &self.knobs[place];
@@ -188,7 +195,7 @@ impl Space {
         }
     }
 
-    /// The choices of every knob, in words: `Nodes 3 to 18; R 1, 2, 3`.
+    /// Describes the allowed values of every varied setting, such as `Nodes 3 to 18; R 1, 2, 3`.
     pub fn range(&self) -> String {
         let of_knob = |knob: &Knob| {
             let labels: Vec<&str> = knob
@@ -205,13 +212,13 @@ impl Space {
         self.knobs.iter().map(of_knob).collect::<Vec<_>>().join("; ")
     }
 
-    /// The words for a configuration, knob by knob.
+    /// Returns the label of each varied setting's value in a configuration.
     pub fn words(&self, configuration: &[u8]) -> Vec<&str> {
         let chosen = self.knobs.iter().zip(configuration);
         chosen.map(|(knob, choice)| knob.choices[usize::from(*choice)].label.as_str()).collect()
     }
 
-    /// The knobs that stand otherwise than now, in words.
+    /// Describes the settings in which a configuration differs from the current one.
     pub fn differences(&self, configuration: &[u8]) -> String {
         let mut text = String::new();
         for (place, (knob, words)) in self.knobs.iter().zip(self.words(configuration)).enumerate() {
@@ -223,8 +230,8 @@ impl Space {
         if text.is_empty() { "as it is".to_string() } else { text }
     }
 
-    /// A configuration as a scenario; an error if it can't be run: a quorum of more nodes than there are,
-    /// a machine for proxies that it does not have, or a fault of the scenario that names a node which is not there any more.
+    /// Builds the scenario for a configuration. Fails if it is invalid: for example, a quorum exceeds the
+    /// node count, a setting concerns absent proxies, or a fault names a removed node.
     pub fn candidate(&self, configuration: Configuration) -> Result<Candidate, ScenarioError> {
         let mut tree = self.scenario.clone();
         let section = &mut tree["clusters"][self.cluster][self.kind.as_str()];
@@ -269,12 +276,13 @@ impl Space {
             .usd_per_month
     }
 
-    /// Whether two knobs turn the same part of a cluster: workers, say, or all of its database.
+    /// Returns whether two varied settings belong to the same component of a cluster, such as its workers or
+    /// its database.
     pub fn is_one_part(&self, one: usize, other: usize) -> bool {
         self.knobs[one].part == self.knobs[other].part
     }
 
-    /// Whether the one has nothing that the other has less of.
+    /// Returns whether the configuration `one` is equal to or smaller than `than` in every varied setting.
     pub fn is_no_more(&self, one: &[u8], than: &[u8]) -> bool {
         self.knobs.iter().zip(one.iter().zip(than)).all(|(knob, (one, than))| {
             let is_apart = |choice: &u8| knob.choices[usize::from(*choice)].is_apart;
@@ -282,7 +290,7 @@ impl Space {
         })
     }
 
-    /// Whether writes are confirmed otherwise than now.
+    /// Returns whether a configuration changes how writes are confirmed.
     pub fn changes_writes(&self, configuration: &[u8]) -> bool {
         self.knobs.iter().zip(configuration).any(|(knob, choice)| knob.is_of_writes && *choice != knob.now)
     }
@@ -293,21 +301,23 @@ fn quorums_overlap(scenario: &Scenario, cluster: usize) -> bool {
     design.record_ring().is_some_and(|ring| ring.quorums_overlap(scenario.regions.len()))
 }
 
-/// A section of a cluster that has knobs.
-struct Place {
-    /// As entries call it.
+/// A section of a cluster's settings in which right-sizing varies some values.
+struct KnobSection {
+    /// The section's kind, as the `cluster` field names it in the definitions of the varied settings.
     kind: &'static str,
-    /// From the cluster's section to it; empty for that itself.
+    /// The path from the cluster's root to this section; empty for the root.
     path: String,
-    /// Of a part of a drawn counting service: where its settings begin in a finished one.
+    /// For a component of a custom service that counts video views: the path prefix that its settings have in
+    /// the predefined form of that service.
     within: &'static str,
-    /// What tells its knobs from those of another part; empty where there is no other.
+    /// The name that distinguishes this section's settings from those of a similar component; empty if there
+    /// is none.
     name: String,
 }
 
-impl Place {
-    fn new(kind: &'static str, path: impl Into<String>, name: impl Into<String>) -> Place {
-        Place { kind, path: path.into(), within: "", name: name.into() }
+impl KnobSection {
+    fn new(kind: &'static str, path: impl Into<String>, name: impl Into<String>) -> KnobSection {
+        KnobSection { kind, path: path.into(), within: "", name: name.into() }
     }
 
     fn has(&self, entry: &Value) -> bool {
@@ -316,12 +326,12 @@ impl Place {
     }
 }
 
-/// Every section of a cluster that can have knobs.
-fn places(kind: &str, section: &Value) -> Vec<Place> {
+/// Returns every section of a cluster's settings in which right-sizing can vary values.
+fn places(kind: &str, section: &Value) -> Vec<KnobSection> {
     if kind != "design" {
         let own = if kind == "gossip_ring" { "gossip_ring" } else { "sharded_sql" };
-        let names = Place::new("sharded_sql", "service.metadata", "names");
-        return vec![Place::new(own, "", ""), Place::new("service", "service", ""), names];
+        let names = KnobSection::new("sharded_sql", "service.metadata", "names");
+        return vec![KnobSection::new(own, "", ""), KnobSection::new("service", "service", ""), names];
     }
     let mut places = Vec::new();
     for (key, part) in section["parts"].as_object().into_iter().flatten() {
@@ -334,13 +344,16 @@ fn places(kind: &str, section: &Value) -> Vec<Place> {
             Kind::Readers => ("service", "readers."),
             other => (other.settings(), ""),
         };
-        places.push(Place { within, ..Place::new(own, format!("parts.{key}.{}", kind.name()), key) });
+        places.push(KnobSection {
+            within,
+            ..KnobSection::new(own, format!("parts.{key}.{}", kind.name()), key)
+        });
     }
     places
 }
 
-/// Of an entry for the section at a place of the cluster's.
-fn knob(entry: &Value, place: &Place, section: &Value) -> Knob {
+/// Builds a varied setting from its JSON definition, for one section of a cluster.
+fn knob(entry: &Value, place: &KnobSection, section: &Value) -> Knob {
     let text = |field: &str| entry[field].as_str().unwrap_or_default().to_string();
     let whole = text("path");
     let path = &whole[place.within.len()..];
@@ -365,7 +378,7 @@ fn knob(entry: &Value, place: &Place, section: &Value) -> Knob {
     let mut choices: Vec<Choice> = plain.chain(named).collect();
     let found = choices.iter().position(|choice| fits(&choice.value, now));
     let now_at = found.unwrap_or_else(|| {
-        // A number has its place among the numbers; what is something else stands before the rest.
+        // Insert an unlisted number in sorted position, and any other value first.
         let below =
             |choice: &&Choice| choice.value.as_f64().zip(now.as_f64()).is_some_and(|(one, now)| one < now);
         let place = choices.iter().take_while(below).count();
@@ -389,7 +402,7 @@ fn value_at<'a>(section: &'a Value, path: &str) -> &'a Value {
     path.split('.').fold(section, |value, field| &value[field])
 }
 
-/// Puts a value into a section, and makes the objects on the way to it.
+/// Sets a value at a path within a section, creating intermediate objects.
 fn put(section: &mut Value, path: &str, value: &Value) {
     let mut place = section;
     for field in path.split('.') {

@@ -1,8 +1,8 @@
-//! What a cluster has to keep, and whether it did.
+//! The limits that right-sizing must meet, and the comparison of a run with them.
 //!
-//! **To add a limit to right-sizing.** `crates/session/src/measured.rs` (what is measured), this file (what is asked), its
-//! option in `src/bin/faultline/command_line.rs`, its field in `crates/page/src/sizing/state.rs`. Test:
-//! `crates/sweep/tests/suite/right_size.rs`.
+//! **To add a limit to right-sizing.** Add the measurement in `crates/session/src/measured.rs`, the limit in
+//! this file, its option in `src/bin/faultline/command_line.rs`, and its field in
+//! `crates/page/src/sizing/state.rs`. Test it in `crates/sweep/tests/suite/right_size.rs`.
 
 use faultline_report::coverage::{unjudged_reads, unjudged_writes};
 use faultline_scenario::Scenario;
@@ -10,70 +10,72 @@ use faultline_scenario::design::Design;
 use faultline_session::measured::Measured;
 use serde::Serialize;
 
-/// Least share of operations that succeed, where neither a target nor the scenario's checks say another.
+/// Default minimum success rate, used if neither the target nor the scenario's checks set one.
 pub const SUCCESS_SHARE_MIN: f64 = 0.999;
 
-/// Limits; what is none does not matter.
+/// The limits that a right-sized cluster must meet. `None` means no limit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct Target {
     pub read_ms_p99_max: Option<f64>,
     pub write_ms_p99_max: Option<f64>,
-    /// Of the operations that end: those that succeed, 0 to 1.
+    /// Minimum fraction of finished operations that succeed, from 0 to 1.
     pub success_share_min: Option<f64>,
-    /// Stale reads for each read that succeeds, 0 to 1.
+    /// Maximum fraction of successful reads that are stale, from 0 to 1.
     pub stale_share_max: Option<f64>,
     pub lost_writes_max: Option<u64>,
-    /// Of a counting service; they say nothing of other clusters. From a view to when a reader shows it.
+    /// Maximum p99 delay in ms from a video view until a read includes it. Applies only to services that
+    /// count views, like the limits below.
     pub shown_ms_p99_max: Option<f64>,
-    /// Views that are not counted long after they should have been.
+    /// Maximum number of video views that are still uncounted long after they were due.
     pub views_missing_max: Option<u64>,
     pub views_twice_max: Option<u64>,
 }
 
-/// Worse than this is not told apart.
+/// Cap on the score for missing a limit. Wider misses count as equal.
 const WORST: f64 = 10.0;
 
-/// A limit that was not kept.
+/// A right-sizing limit that a run did not meet.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Miss {
     pub limit: &'static str,
-    /// None if there was nothing to judge by: not one operation succeeded.
+    /// The measured value, or `None` if there is none, for example because no operation succeeded.
     pub found: Option<f64>,
-    /// By how much, in a measure of its own that starts at 0.
+    /// The size of the miss as a unitless score, where 0 means that the limit is met.
     #[serde(skip)]
     pub by: f64,
-    /// Whether more machines could mend it.
+    /// Whether more machines could fix the miss.
     #[serde(skip)]
     pub is_of_load: bool,
 }
 
 impl Miss {
-    /// Whether no speed and no price make up for it: operations fail, writes are lost, views are counted wrongly.
+    /// Returns whether missing this limit disqualifies a configuration at any speed or price: failed
+    /// operations, lost writes or miscounted video views.
     pub fn is_unsound(&self) -> bool {
         matches!(self.limit, "success" | "lost writes" | "missing views" | "views counted twice")
     }
 }
 
 impl Target {
-    /// With a least share of operations that succeed. What fails is in no latency: without it, a design that refuses
-    /// half of its load would look fast, and cheap.
+    /// Adds a minimum success rate if the target has none. Latency excludes failed operations, so a design
+    /// that sheds half its load would otherwise look fast and cheap.
     pub fn with_success(self, scenario: &Scenario) -> Target {
         let least = scenario.checks.success_share_min.unwrap_or(SUCCESS_SHARE_MIN);
         Target { success_share_min: self.success_share_min.or(Some(least)), ..self }
     }
 
-    /// Whether there is no limit at all.
+    /// Returns whether the target has no limits.
     pub fn is_empty(&self) -> bool {
         *self == Target::default()
     }
 
-    /// Whether it asks for something that only a counting service has.
+    /// Returns whether the target has a limit that only applies to services that count video views.
     pub fn is_of_views(&self) -> bool {
         self.shown_ms_p99_max.is_some() || self.views_missing_max.is_some() || self.views_twice_max.is_some()
     }
 
-    /// The limits on lost writes and stale reads that are undecided for a design, because some of its operations are not judged.
-    /// They count as missed.
+    /// Returns the limits on lost writes and stale reads that cannot be decided for a design, because some
+    /// operations go unchecked. These count as misses.
     pub fn undecided(&self, scenario: &Scenario, cluster: usize) -> Vec<Miss> {
         let Some(design) = scenario.clusters.get(cluster).map(Design::of) else { return Vec::new() };
         let kinds: Vec<&str> = design.kinds(&scenario.workload).collect();
@@ -86,14 +88,14 @@ impl Target {
             .collect()
     }
 
-    /// Every limit that was not kept. See also [`Target::undecided`].
+    /// Returns every limit that a run's measurements miss. See also [`Target::undecided`].
     pub fn misses(&self, measured: &Measured) -> Vec<Miss> {
         let at_most = |limit, most: Option<f64>, found: Option<f64>, least_step: f64, is_of_load| {
             let most = most?;
             let by = found.map_or(WORST, |found| ((found - most) / most.max(least_step)).min(WORST));
             (by > 0.0).then_some(Miss { limit, found, by, is_of_load })
         };
-        // Failures are held against the failures that are allowed.
+        // Compare the failure rate with the allowed failure rate.
         let failing = |success: Option<f64>| success.map(|share| 1.0 - share);
         let lost = self.lost_writes_max.map(|most| most as f64);
         let success =

@@ -1,6 +1,7 @@
-//! Runs of scenarios, for tests that look at what came of them. Only tests depend on this crate.
+//! Test helpers that run whole scenarios. Only tests depend on this crate.
 
 pub mod sketches;
+pub mod story;
 pub mod variation;
 
 use faultline_scenario::Scenario;
@@ -24,12 +25,13 @@ pub fn run(scenario: Scenario) -> Session {
     session
 }
 
-/// A scenario of a test's own.
+/// Parses a scenario from a test's JSON, and panics if it is invalid.
 pub fn scenario(scenario: &Value) -> Scenario {
     parse(&scenario.to_string()).unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// A run of two clusters of a kind that differ in what is given for the second.
+/// Runs two clusters of one kind side by side: "off" with the `common` settings, and "on" with the `on`
+/// settings added.
 pub fn pair(
     kind: &str,
     workload: Value,
@@ -48,13 +50,14 @@ pub fn pair(
     })))
 }
 
-/// Puts fields in, in place of those of the same name.
+/// Copies the top-level fields of `more` into `into`, replacing fields of the same name.
 pub fn merge(into: &mut Value, more: &Value) {
     let (Value::Object(into), Value::Object(more)) = (into, more) else { panic!("objects") };
     into.extend(more.clone());
 }
 
-/// The seeds with which a claim about a bundled scenario is tested: one, or three under `cargo xtask test --long`.
+/// Returns the seeds for testing claims about bundled scenarios: one, or three under `cargo xtask test
+/// --long`.
 pub fn seeds() -> std::ops::RangeInclusive<u64> {
     1..=if std::env::var_os("FAULTLINE_LONG").is_some() { 3 } else { 1 }
 }

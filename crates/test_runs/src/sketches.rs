@@ -1,10 +1,10 @@
-//! Designs as a candidate might draw them, with default parts and plain wires. The generator knows architectures, and never asks the
-//! validation what is allowed.
+//! Generates random designs such as an interview candidate might draw, with default parts and plain wires.
+//! The generator follows common architectures and never consults validation.
 
 use faultline_engine::{Purpose, Stream};
 use serde_json::{Value, json};
 
-/// The kind of part that a key such as `db2` stands for.
+/// Maps the stem of a component's name, such as `db` in `db2`, to its kind of component.
 pub const KINDS: [(&str, &str); 13] = [
     ("people", "users"),
     ("cdn", "cdn"),
@@ -21,7 +21,8 @@ pub const KINDS: [(&str, &str); 13] = [
     ("ring", "ring"),
 ];
 
-/// A scenario from wires such as `people>app app>db`. A wire may say its meaning: `app>cache:count`.
+/// Builds a scenario from a list of connections such as `people>app app>db`. A connection can state its
+/// purpose: `app>cache:count`.
 pub fn drawn(wires: &str) -> Value {
     let (mut parts, mut list) = (json!({}), Vec::new());
     for wire in wires.split_whitespace() {
@@ -44,7 +45,8 @@ pub fn drawn(wires: &str) -> Value {
     })
 }
 
-/// Nothing optional is added to a design that has this many parts. The limit is 32.
+/// The number of components at which the design generator stops adding optional ones. A design's hard limit
+/// is 32.
 const CROWDED: usize = 20;
 
 struct Sketch {
@@ -66,7 +68,7 @@ impl Sketch {
         }
     }
 
-    /// A new part, with a wire to it.
+    /// Adds a new component that `from` connects to, and returns its name.
     fn behind(&mut self, from: &str, kind: &str) -> String {
         let part = self.part(kind);
         self.wire(from, &part);
@@ -88,7 +90,7 @@ impl Sketch {
         (!found.is_empty()).then(|| found[self.dice.below(found.len() as u32) as usize].clone())
     }
 
-    /// A store that others use too, or a new one.
+    /// Returns the name of a store: either an existing one to share, or a new one.
     fn store(&mut self) -> String {
         let shared = self.existing(&["db", "ring", "files"]).filter(|_| self.dice.chance(0.4));
         let kind = self.one_of(&["db", "db", "db", "ring", "files"]);
@@ -154,7 +156,7 @@ impl Sketch {
         }
     }
 
-    /// A log or a queue with its workers. They may write to the store that the publisher reads.
+    /// Adds a log or a queue with its workers, which may write to the store that the publisher reads.
     fn pipeline(&mut self, publisher: &str, store: Option<&str>, stage: u32) {
         let kind = self.one_of(&["queue", "log"]);
         let channel = self.behind(publisher, kind);
@@ -198,7 +200,7 @@ impl Sketch {
     }
 }
 
-/// The wires of a design, for [`drawn`].
+/// Generates a random design from a seed, as the list of connections that [`drawn`] takes.
 pub fn sketch(seed: u64) -> String {
     let mut sketch =
         Sketch { dice: Stream::new(seed, Purpose::Swarm, 0), parts: Vec::new(), wires: Vec::new() };

@@ -1,10 +1,11 @@
-//! Draws the settings of a design's parts from the list of all controls, so that a new setting is drawn without a change here.
+//! Randomises the settings of a design's parts. It uses the list of all controls, so new settings are covered
+//! automatically.
 
 use faultline_engine::Stream;
 use faultline_scenario::parse::parse;
 use serde_json::{Map, Value};
 
-/// The controls of a kind of part, each with its path in the part's section.
+/// Returns the UI controls for a kind of component, each with its path within the component's settings.
 fn controls_of<'s>(switches: &'s [Value], kind: &'s str) -> impl Iterator<Item = (&'s str, &'s Value)> {
     switches.iter().filter_map(move |switch| {
         let path = switch["path"].as_str()?;
@@ -19,7 +20,7 @@ fn controls_of<'s>(switches: &'s [Value], kind: &'s str) -> impl Iterator<Item =
     })
 }
 
-/// Another value for a control: the other side of a toggle, any choice, or half or twice a number.
+/// Picks a new value for a control: the opposite of a toggle, a random choice, or half or twice a number.
 fn other_value(switch: &Value, present: &Value, dice: &mut Stream) -> Option<Value> {
     match switch["control"].as_str()? {
         "toggle" => Some(switch[if *present == switch["off"] { "on" } else { "off" }].clone()),
@@ -37,7 +38,8 @@ fn other_value(switch: &Value, present: &Value, dice: &mut Stream) -> Option<Val
     }
 }
 
-/// Changes each setting of each part of the first design with this chance. Changes that make the file invalid are left out.
+/// Changes each setting of each component in the first design with probability `chance`, skipping changes
+/// that make the file invalid.
 pub fn vary(file: &mut Value, chance: f64, dice: &mut Stream) {
     let switches: Vec<Value> =
         serde_json::from_str(include_str!("../../../static/switches.json")).expect("JSON");

@@ -1,4 +1,4 @@
-//! What the tests of several crates are built from, at the level of the engine. Only tests depend on this crate.
+//! Engine-level test helpers shared by several crates. Only tests depend on this crate.
 
 pub mod raft_safety;
 pub mod seeds;

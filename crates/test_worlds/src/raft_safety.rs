@@ -3,22 +3,24 @@
 use faultline_raft::{Entry, Raft, StateMachine};
 use std::collections::BTreeMap;
 
-/// Looks at a server after each of its steps, and remembers what all servers of the group have shown so far.
+/// Checks Raft's safety properties by inspecting each server after every step, against the history of the
+/// whole group.
 pub struct Safety<S: StateMachine> {
-    /// Tells different entries apart.
+    /// Returns a fingerprint that distinguishes log entries.
     identity: fn(&S::Entry) -> u64,
-    leaders: BTreeMap<u32, Led>,
-    /// By index and term: the entry, and the term of the one before it.
+    leaders: BTreeMap<u32, Leadership>,
+    /// For each (index, term) seen: the entry's fingerprint, and the term of the preceding entry.
     entries: BTreeMap<(u64, u32), (u64, Option<u32>)>,
-    /// By index: the term of the committed entry, and the lowest term in which a server knew that.
+    /// For each committed index: the entry's term, and the lowest term in which a server knew it to be
+    /// committed.
     committed: BTreeMap<u64, (u32, u32)>,
-    /// By server: the last entry that was looked at, and the commit index then.
+    /// For each server: its last log entry and its commit index at the previous check.
     seen: BTreeMap<usize, ((u64, u32), u64)>,
 }
 
-/// The leader of a term, and the last entry that it has had.
+/// The leader of a term, and the index and term of its last observed log entry.
 #[derive(Clone, Copy)]
-struct Led {
+struct Leadership {
     server: usize,
     last: (u64, u32),
 }
@@ -29,17 +31,17 @@ impl<S: StateMachine> Safety<S> {
         Safety { identity, leaders, entries, committed, seen }
     }
 
-    /// Terms that have had a leader.
+    /// Returns the number of terms that have had a leader.
     pub fn elections(&self) -> usize {
         self.leaders.len()
     }
 
-    /// The highest index that any server has known to be committed.
+    /// Returns the highest index that any server has known to be committed.
     pub fn commit_index(&self) -> u64 {
         self.committed.last_key_value().map_or(0, |(index, _)| *index)
     }
 
-    /// The error names the property that is broken.
+    /// Checks one server's current state. Returns an error that names the violated safety property.
     pub fn look_at(&mut self, raft: &Raft<S>) -> Result<(), String> {
         let (log, id, term) = (raft.entries(), raft.id(), raft.term());
         let has = |(index, term): (u64, u32)| index < log.snapshot_index() || log.term(index) == Some(term);
@@ -71,15 +73,15 @@ impl<S: StateMachine> Safety<S> {
         if !raft.is_leader() {
             return Ok(());
         }
-        let before = self.leaders.insert(term, Led { server: id, last });
+        let before = self.leaders.insert(term, Leadership { server: id, last });
         match before {
-            Some(Led { server, .. }) if server != id => {
+            Some(Leadership { server, .. }) if server != id => {
                 Err(format!("election safety: servers {server} and {id} lead term {term}"))
             }
-            Some(Led { last, .. }) if !has(last) => {
+            Some(Leadership { last, .. }) if !has(last) => {
                 Err(format!("leader append-only: server {id} has lost its entry {}", last.0))
             }
-            // With log matching, a log that has the last of them has all.
+            // By log matching, a log that has the last committed entry has all earlier ones.
             _ => match self.committed.iter().rfind(|(_, (_, since))| *since < term) {
                 Some((index, (own, _))) if !has((*index, *own)) => Err(format!(
                     "leader completeness: server {id} leads term {term} without entry {index} of term {own}"

@@ -1,8 +1,8 @@
-//! Seeds, and what randomised tests draw from them.
+//! Seeds and random draws for randomised tests.
 
 use faultline_engine::Stream;
 
-/// Draws from a seed.
+/// A seeded source of random values for tests.
 pub struct Dice(pub Stream);
 
 impl Dice {
@@ -11,7 +11,7 @@ impl Dice {
     }
 
     pub fn between(&mut self, low: f64, high: f64) -> f64 {
-        // Rounded, so that a printed scenario is the scenario.
+        // Rounded, so that a printed scenario reproduces the run exactly.
         ((low + (high - low) * self.0.unit()) * 100.0).round() / 100.0
     }
 
@@ -20,7 +20,7 @@ impl Dice {
     }
 }
 
-/// The seeds that `FAULTLINE_SWARM_SEED` and `FAULTLINE_SWARM_RUNS` name: 1 to 200 if they do not.
+/// Returns the seeds selected by `FAULTLINE_SWARM_SEED` and `FAULTLINE_SWARM_RUNS`; 1 to 200 by default.
 pub fn seeds_asked_for() -> std::ops::Range<u64> {
     let number = |name: &str, default: u64| {
         std::env::var(name).map_or(default, |text| text.parse().unwrap_or(default))

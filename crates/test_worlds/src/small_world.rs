@@ -1,8 +1,8 @@
-//! What small worlds are built from: plain machines and a plain network.
+//! Building blocks for small test worlds: plain machines and a plain network.
 
 use faultline_engine::{DiskSpeed, Distribution, NetworkSpec, NodeSpec, SimDuration};
 
-/// A machine in zone 0 with a default disk and a right clock.
+/// Returns the specification of a machine in zone 0, with a default disk and an accurate clock.
 pub fn machine(name: &str, cores: u16, queue_limit: u32) -> NodeSpec {
     NodeSpec {
         name: name.to_string(),
@@ -15,8 +15,8 @@ pub fn machine(name: &str, cores: u16, queue_limit: u32) -> NodeSpec {
     }
 }
 
-/// One zone, one delay for all messages, nothing lost, no limit on bandwidth,
-/// connections that are given up after ten seconds.
+/// Returns a single-zone network with one delay distribution, no loss, unlimited bandwidth and a ten-second
+/// connection timeout.
 pub fn network(delay: Distribution) -> NetworkSpec {
     NetworkSpec {
         zones: 1,

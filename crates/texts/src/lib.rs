@@ -1,27 +1,31 @@
-//! What Faultline says to people, by key, so that it can be translated.
+//! Faultline's user-facing texts, looked up by key so that they can be translated.
 //!
-//! The English texts are `static/texts/en.json`: one object, key → text. [`text!`] takes one from there while the program
-//! is compiled, so that a key without a text is an error, and each text is downloaded with the code that says it. In a text,
-//! `{name}` stands for what is filled in, and `{name:write|writes}` for one of two forms: the first if `name` is 1, or holds.
-//! So a sentence with an end that it does not always have is one text too, and every language orders its words as it likes:
-//! `read an old version{from_cache:, from the cache|}`. Numbers come written as they are to be read.
+//! The English texts are in `static/texts/en.json`, one object that maps keys to texts. [`text!`] inlines a
+//! text at compile time, so a missing key is a compile error, and each text is downloaded with the code that
+//! uses it.
 //!
-//! A [`Translation`] has other words for some of these texts, and for texts of data files ([`content`]). `docs/translating.md` says how
-//! one is made. What it lacks, or has only for an older English text, is said in English.
+//! In a text, `{name}` is a placeholder, and `{name:write|writes}` selects a form: the first if `name` is 1
+//! or true. So a sentence with an optional ending is still one text, and each language can choose its own
+//! word order: `read an old version{from_cache:, from the cache|}`. Callers pass numbers already formatted.
 //!
-//! Said in English everywhere: what is wrong with a file or a link that somebody wrote (the command line says the same), what
-//! only the command line says, and names of nodes, roles and checks.
+//! A [`Translation`] replaces some of these texts, and texts of data files ([`content`]).
+//! `docs/authoring/translating.md` explains how to make one. A text that is missing, or was translated from an older
+//! English wording, falls back to English.
+//!
+//! Never translated: errors in user-written files and links (the command line shows the same messages),
+//! output of the command line alone, and the identifiers of nodes, roles and checks. Names of designs and parts are
+//! translated only for display ([`name`]).
 
 mod numbers;
 mod translation;
 
 pub use numbers::localised;
 use std::fmt::Display;
-pub use translation::{MARKS, TAG, Translation, content, language, plain, stamp, translate};
+pub use translation::{MARKS, TAG, Translation, content, language, name, plain, stamp, translate};
 
 include!(concat!(env!("OUT_DIR"), "/english.rs"));
 
-/// Of a key: FNV-1a, 32 bits. `tests/program/texts.rs` holds that no two keys have the same.
+/// Hashes a text key with 32-bit FNV-1a. `tests/program/texts.rs` checks that no two keys collide.
 pub const fn number(key: &str) -> u32 {
     let (key, mut number, mut at) = (key.as_bytes(), 0x811c_9dc5, 0);
     while at < key.len() {
@@ -31,8 +35,8 @@ pub const fn number(key: &str) -> u32 {
     number
 }
 
-/// The text of a key: `text!("files.title")` as a `&'static str`; with something to fill in,
-/// `text!("figure.run", title, seed, seconds = end_ns / 1_000_000_000)`, as a `String`.
+/// Looks up a translated text by key. `text!("files.title")` is a `&'static str`. With placeholder values, as
+/// in `text!("figure.run", title, seed, seconds = end_ns / 1_000_000_000)`, the result is a `String`.
 #[macro_export]
 macro_rules! text {
     ($key:tt) => {
@@ -48,7 +52,7 @@ macro_rules! text {
     };
 }
 
-/// For [`text!`].
+/// Expands an argument of [`text!`] to its value: `name`, or the expression in `name = value`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! value {
@@ -60,13 +64,13 @@ macro_rules! value {
     };
 }
 
-/// For [`text!`].
+/// Translates a text and fills in its placeholders. Called by [`text!`].
 pub fn said(number: u32, english: &'static str, names: &str, values: &[&dyn Display]) -> String {
     filled(plain(number, english), names, values)
 }
 
-/// A text with something filled in, for one of several texts that say the same things. Names have commas between them, and
-/// each has its value at the same place.
+/// Fills in the placeholders of a text that is chosen at run time. `names` is a comma-separated list, and
+/// `values` has their values in the same order.
 pub fn filled(text: &str, names: &str, values: &[&dyn Display]) -> String {
     let mut said = String::new();
     let mut rest = text;
@@ -78,7 +82,7 @@ pub fn filled(text: &str, names: &str, values: &[&dyn Display]) -> String {
         match value.map(ToString::to_string) {
             Some(value) if forms.contains('|') => said.push_str(numbers::form(forms, &value)),
             Some(value) => said.push_str(&numbers::with_decimal_mark(value)),
-            // A place that nothing is known for fails a test; a reader sees its name.
+            // An unknown placeholder fails a test; users see its name.
             None => said.push_str(name),
         }
         rest = after;

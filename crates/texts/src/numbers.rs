@@ -1,10 +1,10 @@
-//! Numbers and plurals follow the language.
+//! Number formats and plural forms for the current language.
 
-use crate::translation::{SPOKEN, language};
+use crate::translation::{ACTIVE, language};
 
-/// A number that was written as in English, `1,234.5`, with the marks of the language that is spoken.
+/// Converts a number in English format, such as `1,234.5`, to the separators of the current language.
 pub fn localised(english: String) -> String {
-    let Some((decimal, thousands)) = SPOKEN.get().marks else { return english };
+    let Some((decimal, thousands)) = ACTIVE.get().marks else { return english };
     let mark = |letter: char| match letter {
         '.' => decimal,
         ',' => thousands,
@@ -13,8 +13,9 @@ pub fn localised(english: String) -> String {
     english.chars().map(mark).collect()
 }
 
-/// The same for a value of a text that is a fraction with at most a short unit: `2.5`, `0.31 ms`. What may be [`localised`]
-/// already, as `1.234` is in German, stays.
+/// Localises the decimal mark in a value for a text placeholder, if the value is a decimal with at most a
+/// short unit, such as `2.5` or `0.31 ms`. A value that may be [`localised`] already, such as `1.234` in
+/// German, is left unchanged.
 pub(crate) fn with_decimal_mark(value: String) -> String {
     let Some((whole, rest)) = value.split_once('.') else { return value };
     let unit = rest.trim_start_matches(|letter: char| letter.is_ascii_digit());
@@ -28,8 +29,9 @@ pub(crate) fn with_decimal_mark(value: String) -> String {
     }
 }
 
-/// One of the forms between `|`. A flag takes the first if it holds and else the last. A count follows the plural rules of
-/// CLDR for whole numbers: one, then few where a language has three forms, then the rest.
+/// Selects one of the `|`-separated wordings, such as singular and plural, for a value. A boolean takes the
+/// first if true, and otherwise the last. A count follows CLDR's plural rules for integers: one, then few if
+/// the language has three forms, then other.
 pub(crate) fn form<'f>(forms: &'f str, value: &str) -> &'f str {
     let count: u64 = value.parse().unwrap_or(u64::MAX);
     let (tens, ones) = (count / 10 % 10, count % 10);

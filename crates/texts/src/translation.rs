@@ -1,22 +1,24 @@
-//! The language that this thread speaks.
+//! The translation that is active on the current thread.
 
 use crate::number;
 use std::cell::Cell;
 
 /// The key of a translation's language tag, such as `de`.
 pub const TAG: &str = "@tag";
-/// The key of its decimal mark, followed by its mark between thousands.
+/// The key of a translation's number separators: the decimal mark, followed by the thousands separator.
 pub const MARKS: &str = "@marks";
 
 struct Entry {
-    /// By [`number`]: the keys themselves are not downloaded with the program.
+    /// The text's key, hashed by [`number`]. The keys themselves are not compiled into the program.
     key: u32,
-    /// The [`stamp`] of the English text that was translated. Without one, it stands for whatever the key says.
+    /// The [`stamp`] of the English text that was translated. With `None`, the translation applies whatever
+    /// the English wording is.
     stamp: Option<u32>,
     text: String,
 }
 
-/// Texts in another language. They are never freed, since what was said is not copied. The default is English.
+/// The texts of one language; the default is English. The texts are leaked, so that lookups can return
+/// `&'static str` without copying.
 #[derive(Clone, Copy, Default)]
 pub struct Translation {
     entries: &'static [Entry],
@@ -25,11 +27,12 @@ pub struct Translation {
 }
 
 thread_local! {
-    pub(crate) static SPOKEN: Cell<Translation> = const { Cell::new(Translation { entries: &[], tag: None, marks: None }) };
+    pub(crate) static ACTIVE: Cell<Translation> = const { Cell::new(Translation { entries: &[], tag: None, marks: None }) };
 }
 
 impl Translation {
-    /// From pairs of `key#stamp`, with the stamp in hexadecimal digits, and text.
+    /// Builds a translation from pairs of key and text. Each key has the form `key#stamp`, with the stamp in
+    /// hexadecimal.
     pub fn new<'a>(texts: impl IntoIterator<Item = (&'a str, &'a str)>) -> Translation {
         let entry = |(key, text): (&str, &str)| {
             let (key, stamp) = key.split_once('#').map_or((key, None), |(key, stamp)| (key, Some(stamp)));
@@ -45,35 +48,43 @@ impl Translation {
         Translation { entries, tag: said(TAG), marks }
     }
 
-    /// Says everything in this language from now on.
+    /// Makes this translation the active one on the current thread.
     pub fn speak(self) {
-        SPOKEN.set(self);
+        ACTIVE.set(self);
     }
 }
 
-/// The same in one step, once for each worker.
+/// Builds a translation and activates it on the current thread. Each worker calls this once.
 pub fn translate<'a>(texts: impl IntoIterator<Item = (&'a str, &'a str)>) {
     Translation::new(texts).speak();
 }
 
-/// The tag of the language that is spoken.
+/// Returns the tag of the current language, such as `en`.
 pub fn language() -> &'static str {
-    SPOKEN.get().tag.unwrap_or("en")
+    ACTIVE.get().tag.unwrap_or("en")
 }
 
-/// Tells one wording of an English text from another. Line ends of Windows do not count.
+/// Hashes an English text, so that outdated translations can be detected. Carriage returns are ignored.
 pub fn stamp(english: &str) -> u32 {
     number(&english.replace('\r', ""))
 }
 
-/// For [`text!`](crate::text).
+/// Returns the current translation of a text, or `english` if there is no up-to-date one. Called by
+/// [`text!`](crate::text).
 pub fn plain(key: u32, english: &str) -> &str {
-    let mut of_key = SPOKEN.get().entries.iter().filter(|entry| entry.key == key).peekable();
+    let mut of_key = ACTIVE.get().entries.iter().filter(|entry| entry.key == key).peekable();
     let wanted = of_key.peek().map(|_| stamp(english));
     of_key.find(|entry| entry.stamp.is_none() || entry.stamp == wanted).map_or(english, |entry| &entry.text)
 }
 
-/// A text of a data file, in the language that is spoken. All texts of one `area`, such as `glossary`, have that key.
+/// Translates a text from a data file into the current language. All texts of one `area`, such as `glossary`,
+/// use the area's name as their key.
 pub fn content<'t>(area: &str, english: &'t str) -> &'t str {
     plain(number(area), english)
+}
+
+/// Translates the name of a bundled design, part, node or region for display. Names are also identifiers, so the
+/// result must never be compared, stored or edited.
+pub fn name(english: &str) -> &str {
+    content("names", english)
 }

@@ -1,16 +1,17 @@
-//! The primary key's index: which keys have a record, in the order of the keys.
+//! The primary key index: which keys have a record, in key order.
 //!
-//! A record exists from the moment of its insert, committed or not. A deleted row keeps its record until it is purged.
+//! A record exists from the moment of its insert, committed or not. A deleted row keeps its record until it
+//! is purged.
 
 /// A key's position in the order of all keys.
 pub(crate) type Rank = u32;
 
-/// The pseudo-record after the last one. A lock on it covers the gap at the end of the index.
+/// The pseudo-record after the index's last record. A lock on it covers the gap at the end of the index.
 pub(crate) const SUPREMUM: Rank = Rank::MAX;
 
 const BITS: u32 = u64::BITS;
 
-/// One bit for each rank.
+/// The primary key index, as a bitmap with one bit per key rank.
 #[derive(Clone)]
 pub(crate) struct Index(Vec<u64>);
 
@@ -35,7 +36,7 @@ impl Index {
         self.0[(rank / BITS) as usize] &= !(1 << (rank % BITS));
     }
 
-    /// The first record at or after a rank.
+    /// Returns the rank of the first record at or after `from`, or `SUPREMUM` if there is none.
     pub fn seek(&self, from: Rank) -> Rank {
         let mut mask = u64::MAX << (from % BITS);
         for (word, bits) in self.0.iter().enumerate().skip((from / BITS) as usize) {

@@ -40,7 +40,7 @@ impl Manager {
         }
     }
 
-    /// The keys of a range that have a record.
+    /// Returns the keys in the request's range that have an index record.
     pub(crate) fn records_between(&self, request: &Request) -> Vec<KeyId> {
         let first = self.index.seek(self.keys.rank(request.key));
         let ranks = std::iter::successors(Some(first), |rank| Some(self.index.seek(rank.checked_add(1)?)));
@@ -69,7 +69,8 @@ impl Manager {
         self.isolation >= Isolation::RepeatableRead
     }
 
-    /// Whether a lock becomes a gap lock when its record leaves the index. The check for a duplicate key needs that at every level.
+    /// Returns whether a lock is inherited as a gap lock when its record leaves the index. Duplicate-key
+    /// checks need that at every isolation level.
     pub(crate) fn keeps_gap(&self, lock: &Lock) -> bool {
         let statement = self.transactions[&lock.owner].statement;
         let is_inserting = statement.is_some_and(|request| request.precondition == Precondition::RowIsAbsent);
@@ -97,7 +98,7 @@ impl Manager {
         Ok(self.versions.current(key).cell)
     }
 
-    /// Takes next-key locks, without the gaps that lie wholly outside the range.
+    /// Takes shared next-key locks on a range, skipping the gaps that lie wholly outside it.
     fn lock_range(&mut self, id: TransactionId, request: &Request) -> Result<(), Stop> {
         self.lock_table(id, Mode::Shared);
         let (first, last) = (self.keys.rank(request.key), self.keys.rank(request.end));
@@ -115,7 +116,8 @@ impl Manager {
         Ok(())
     }
 
-    /// An insert looks for a duplicate under a lock of this mode: shared for `INSERT`, exclusive for an upsert.
+    /// Takes the locks for an insert. The duplicate check locks in `mode`: shared for `INSERT`, exclusive for
+    /// an upsert.
     fn lock_for_insert(&mut self, id: TransactionId, key: KeyId, mode: Mode) -> Result<(), Stop> {
         self.lock_table(id, Mode::Exclusive);
         let rank = self.keys.rank(key);
@@ -130,7 +132,7 @@ impl Manager {
         if mode == Mode::Shared && self.versions.current(key).exists() {
             return Err(Cause::DuplicateKey.into());
         }
-        // The record of a deleted row is used again.
+        // Reuse the delete-marked record.
         let exclusive = Lock::new(id, Mode::Exclusive, Span::Record);
         if self.locks.holds(rank, exclusive) {
             return Ok(());
@@ -143,7 +145,8 @@ impl Manager {
         self.locks.acquire(rank, lock).map_err(|blocker| Stop::Waits { on: rank, blocker })
     }
 
-    /// An inserted record is locked by its writer's name alone, until somebody wants a lock on it.
+    /// Converts the implicit lock on an uncommitted record into an explicit lock of its writer, before
+    /// another lock is requested.
     fn make_explicit(&mut self, rank: Rank) {
         let written = self.keys.order().get(rank as usize).and_then(|key| self.versions.uncommitted(*key));
         let lock = written.map(|version| Lock::new(version.writer, Mode::Exclusive, Span::Record));
@@ -152,7 +155,8 @@ impl Manager {
         }
     }
 
-    /// Intention locks never conflict here. They count in the choice of a deadlock's victim.
+    /// Records an intention lock on the table. Such locks never conflict here, but add to the weight that
+    /// selects a deadlock victim.
     fn lock_table(&mut self, id: TransactionId, mode: Mode) {
         let held = &mut self.transaction(id).table_locks;
         if held.iter().all(|other| *other < mode) {

@@ -1,31 +1,31 @@
-//! What an observer can see of a server's transactions: versions, locks and waits.
+//! Read-only access for observers to a server's row versions, locks and lock waits.
 
 pub use crate::locks::Mode;
 use crate::manager::Manager;
 use faultline_workload::operation::{Cell, KeyId};
 use faultline_workload::transaction::TransactionId;
 
-/// A granted lock that concerns a key.
+/// A granted lock that covers a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HeldLock {
     pub owner: TransactionId,
     pub mode: Mode,
-    /// The key has no record, and the lock is on the gap where it would be.
+    /// Whether the key has no record, so that the lock covers the gap where it would be.
     pub is_gap: bool,
 }
 
 impl Manager {
-    /// The transaction that another one waits for.
+    /// Returns the transaction that `id` is waiting for, if any.
     pub fn blocker(&self, id: TransactionId) -> Option<TransactionId> {
         Some(self.transactions.get(&id)?.wait?.blocker)
     }
 
-    /// Whether a transaction is part of a deadlock that has not been broken yet.
+    /// Returns whether a transaction is part of a deadlock that has not been broken yet.
     pub fn is_deadlocked(&self, id: TransactionId) -> bool {
         self.cycle_through(id).is_some()
     }
 
-    /// The statements that wait for the same key.
+    /// Returns the number of statements waiting for a lock on a key.
     pub fn waiting_at(&self, key: KeyId) -> usize {
         let rank = self.keys.rank(key);
         self.transactions
@@ -34,17 +34,18 @@ impl Manager {
             .count()
     }
 
-    /// The rows that an open transaction has written.
+    /// Returns the keys that an open transaction has written.
     pub fn written(&self, id: TransactionId) -> &[KeyId] {
         self.transactions.get(&id).map_or(&[], |transaction| &transaction.written)
     }
 
-    /// A row's version that is not committed, and its writer.
+    /// Returns a row's uncommitted version and its writer, if any.
     pub fn uncommitted(&self, key: KeyId) -> Option<(TransactionId, Cell)> {
         self.versions.uncommitted(key).map(|version| (version.writer, version.cell))
     }
 
-    /// The replaced versions of a row that a snapshot sees, each with the transaction of one such snapshot.
+    /// Returns the old versions of a row that are still visible to a snapshot, each with one transaction that
+    /// sees it.
     pub fn snapshot_versions(&self, key: KeyId) -> Vec<(TransactionId, Cell)> {
         let (latest, mut seen) = (self.versions.latest(key).committed, Vec::new());
         // A transaction sees its own write in place of its snapshot.
@@ -58,12 +59,12 @@ impl Manager {
         seen
     }
 
-    /// The replaced versions of all rows that are not purged yet.
+    /// Returns the number of old row versions that have not been purged yet.
     pub fn old_versions(&self) -> usize {
         self.versions.old()
     }
 
-    /// The strongest lock of each transaction that has one on a key.
+    /// Returns the strongest lock that each transaction holds on a key.
     pub fn locks_on(&self, key: KeyId) -> Vec<HeldLock> {
         let rank = self.index.seek(self.keys.rank(key));
         let is_gap = rank != self.keys.rank(key);

@@ -1,9 +1,10 @@
-//! Concurrency control in one database server, as MySQL and PostgreSQL have it.
+//! Concurrency control in one database server, modelled on MySQL and PostgreSQL.
 //!
-//! The [`Manager`] takes the statements of transactions and answers them, at once or when a lock is free. It has no clock, no
-//! network and no disk: the server of `faultline_sql` adds those. `versions` keeps the rows that snapshots still need, and `index`
-//! their order. `innodb` runs statements as MySQL does, on the record and gap `locks`. `postgresql` runs them with first updater
-//! wins, and with `ssi` at its serializable level. [`inspect`] shows all of it to an observer.
+//! The [`Manager`] executes the statements of transactions, at once or when their locks become available. It
+//! has no clock, network or disk: the server of `faultline_sql` adds those. `versions` keeps the row versions
+//! that snapshots still need, and `index` the key order. `innodb` runs statements as MySQL does, using the
+//! record and gap `locks`. `postgresql` runs them with first-updater-wins, plus `ssi` at the serializable
+//! level. [`inspect`] exposes this state to observers.
 
 mod index;
 mod innodb;
@@ -16,5 +17,5 @@ mod versions;
 
 pub use manager::{Engine, Event, Isolation, Manager, Reply};
 
-/// Neighbouring keys that share a page. PostgreSQL fits so many rows of two integers into its 8 KB.
+/// Number of adjacent keys per page. PostgreSQL fits this many rows of two integers into an 8 KB page.
 const ROWS_PER_PAGE: u32 = 226;

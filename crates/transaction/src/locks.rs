@@ -14,7 +14,7 @@ pub enum Mode {
     Exclusive,
 }
 
-/// What a lock on a record covers.
+/// The extent of a row lock: the record, the gap before it, or both.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Span {
     Record,
@@ -31,17 +31,19 @@ pub(crate) struct Lock {
     pub mode: Mode,
     pub span: Span,
     pub is_waiting: bool,
-    /// The age of its [`Group`]; a larger number is younger.
+    /// The creation number of the InnoDB lock structure ([`Group`]) that has this lock; a larger number is
+    /// younger.
     age: u64,
 }
 
-/// InnoDB keeps a transaction's locks of one kind on one page in one structure. Their number is part of the transaction's weight.
+/// An InnoDB lock structure, which holds one transaction's locks of one type on one page. Their count adds to
+/// the transaction's deadlock weight.
 #[derive(Clone, Copy)]
 struct Group {
     page: u32,
     mode: Mode,
     span: Span,
-    /// A structure that waits takes in no other lock.
+    /// Whether the lock structure is waiting, in which case no other lock can join it.
     is_waiting: bool,
     age: u64,
 }
@@ -54,7 +56,7 @@ struct Owned {
 
 #[derive(Clone, Default)]
 pub(crate) struct LockTable {
-    /// In the order of their arrival.
+    /// The lock queue of each record, in arrival order.
     queues: BTreeMap<Rank, Vec<Lock>>,
     owners: BTreeMap<TransactionId, Owned>,
     last_age: u64,
@@ -66,7 +68,8 @@ impl Lock {
         Lock { owner, mode, span, is_waiting: false, age: 0 }
     }
 
-    /// The supremum has no record, so all ordinary locks on it are of one kind.
+    /// Normalises a lock for its record: on the supremum, every lock except an insert intention is a next-key
+    /// lock.
     fn on(self, rank: Rank) -> Lock {
         let is_plain = rank == SUPREMUM && self.span != Span::InsertIntention;
         Lock { span: if is_plain { Span::NextKey } else { self.span }, ..self }
@@ -98,12 +101,12 @@ impl LockTable {
         self.queues.get(&rank).map_or(&[], Vec::as_slice)
     }
 
-    /// The number of lock structures that a transaction has made.
+    /// Returns the number of lock structures that a transaction has created.
     pub fn groups(&self, owner: TransactionId) -> usize {
         self.owners.get(&owner).map_or(0, |owned| owned.groups.len())
     }
 
-    /// Whether the owner of `wanted` holds a lock that is at least as strong.
+    /// Returns whether the owner of `wanted` already holds a lock that is at least as strong.
     pub fn holds(&self, rank: Rank, wanted: Lock) -> bool {
         let wanted = wanted.on(rank);
         self.queue(rank).iter().any(|held| {
@@ -128,7 +131,8 @@ impl LockTable {
         Ok(())
     }
 
-    /// Queues a lock only if it has to wait. Otherwise the caller goes on without one: its new record is locked implicitly.
+    /// Queues a lock only if it conflicts, and returns the blocker. Otherwise the caller proceeds with just
+    /// the implicit lock on its new record.
     pub fn await_turn(&mut self, rank: Rank, wanted: Lock) -> Result<(), TransactionId> {
         let Some(blocker) = self.first_conflict(rank, &wanted) else { return Ok(()) };
         let wanted = Lock { is_waiting: true, ..wanted };
@@ -137,10 +141,10 @@ impl LockTable {
         Err(blocker)
     }
 
-    /// The youngest granted lock in the way, or else the first waiting one.
+    /// Returns the owner of the youngest conflicting granted lock, or else of the first conflicting waiter.
     fn first_conflict(&self, rank: Rank, wanted: &Lock) -> Option<TransactionId> {
         let queue = self.queue(rank);
-        // A holder that upgrades its lock passes a writer that waits for that very holder.
+        // A holder that upgrades its lock overtakes a writer that is waiting for that same holder.
         let passes = |waiting: &Lock| {
             let is_own_blocker = |held: &Lock| {
                 held.owner == wanted.owner && !held.is_waiting && waiting.has_to_wait_for(held, rank)
@@ -154,7 +158,7 @@ impl LockTable {
         granted.or_else(|| conflicts().find(|waiting| !passes(waiting))).map(|other| other.owner)
     }
 
-    /// Gives a lock without asking whether it conflicts.
+    /// Grants a lock without checking for conflicts.
     pub fn grant(&mut self, rank: Rank, lock: Lock) {
         let (lock, page) = (Lock { is_waiting: false, ..lock.on(rank) }, self.page_of(rank));
         let is_alike =
@@ -186,7 +190,8 @@ impl LockTable {
         self.owners.entry(lock.owner).or_default().ranks.push(rank);
     }
 
-    /// Grants the waiting lock of a transaction, or returns the owner of the oldest granted lock in its way.
+    /// Grants a transaction's waiting lock, or returns the owner of the oldest granted lock that still
+    /// conflicts.
     pub fn grant_waiting(&mut self, rank: Rank, owner: TransactionId) -> Result<(), TransactionId> {
         let Some(queue) = self.queues.get_mut(&rank) else { return Ok(()) };
         let Some(place) = queue.iter().position(|lock| lock.owner == owner && lock.is_waiting) else {
@@ -207,7 +212,7 @@ impl LockTable {
         Ok(())
     }
 
-    /// Takes a transaction's locks off one record.
+    /// Releases a transaction's locks on one record.
     pub fn release(&mut self, rank: Rank, owner: TransactionId) {
         let Some(queue) = self.queues.get_mut(&rank) else { return };
         queue.retain(|lock| lock.owner != owner);
@@ -222,14 +227,15 @@ impl LockTable {
         }
     }
 
-    /// A new record splits a gap, and both halves stay locked.
+    /// Copies the gap locks of `next` to a newly inserted record, so that both halves of the split gap stay
+    /// locked.
     pub fn split_gap(&mut self, inserted: Rank, next: Rank) {
         for lock in self.queue(next).to_vec().into_iter().filter(Lock::covers_gap) {
             self.grant(inserted, Lock { span: Span::Gap, ..lock });
         }
     }
 
-    /// Takes all locks off a record that leaves the index.
+    /// Removes and returns all locks on a record that is leaving the index.
     pub fn take(&mut self, rank: Rank) -> Vec<Lock> {
         self.queues.remove(&rank).unwrap_or_default()
     }

@@ -1,7 +1,8 @@
-//! The life of a transaction: its statements run or wait, and it commits or is rolled back.
+//! The transaction lifecycle: statements run or wait, and the transaction commits or rolls back.
 //!
-//! A statement that waits is run again from its start when its lock is free. Each waiting transaction has one edge in the wait-for
-//! graph, as in InnoDB, so a deadlock through a second holder of a shared lock is found only when the first one has ended.
+//! A waiting statement restarts from the beginning when its lock becomes available. As in InnoDB, each
+//! waiting transaction has one edge in the wait-for graph, so a deadlock through a second holder of a shared
+//! lock is found only after the first holder ends.
 
 use crate::index::{Index, Rank};
 use crate::locks::{Lock, LockTable, Mode, Span};
@@ -12,7 +13,7 @@ use faultline_workload::operation::{Cause, Cell, KeyId, OperationKind, Request, 
 use faultline_workload::transaction::TransactionId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// Whose concurrency control a server has.
+/// The database whose concurrency control a server models.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Engine {
     MySql,
@@ -28,30 +29,30 @@ pub enum Isolation {
     Serializable,
 }
 
-/// What a statement returns. Versions that are not committed have the version zero.
+/// The result of a statement. Uncommitted rows have version zero.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Reply {
-    /// A read. A row that does not exist has no number.
+    /// The row returned by a read. Its number is `None` if the row does not exist.
     Row(Cell),
     Rows(Vec<(KeyId, Cell)>),
     Written {
         before: Versioned,
         after: Versioned,
     },
-    /// A write whose condition did not hold for this version. The transaction goes on.
+    /// A write whose condition failed against this row version. The transaction stays open.
     Unmatched(Cause, Versioned),
 }
 
-/// What the server has to act on.
+/// A notification from the transaction manager to its server.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Event {
-    /// A statement has ended. After an error, its transaction has been rolled back.
+    /// A statement has finished. On an error, its transaction has been rolled back.
     Answered(TransactionId, Result<Reply, Cause>),
-    /// A statement begins to wait, or waits anew for another transaction.
+    /// A statement has started waiting for a lock, or is waiting again after a restart.
     Waits(TransactionId),
 }
 
-/// Why a statement stops before its end.
+/// The reason why a statement did not finish: it must wait for a lock, or it failed.
 pub(crate) enum Stop {
     Waits { on: Rank, blocker: TransactionId },
     Fails(Cause),
@@ -67,28 +68,29 @@ impl From<Cause> for Stop {
 pub(crate) struct Wait {
     pub on: Rank,
     pub blocker: TransactionId,
-    /// Waits are numbered as they begin.
+    /// The wait's sequence number, in order of starting.
     number: u64,
 }
 
 #[derive(Clone, Default)]
 pub(crate) struct Transaction {
-    /// It is one statement, without `begin`.
+    /// Whether the transaction is a single statement without `begin`.
     pub is_autocommit: bool,
     pub snapshot: Option<Timestamp>,
-    /// The statement that is under way, and whether it has waited.
+    /// The statement in progress, and whether it has waited for a lock.
     pub statement: Option<Request>,
     pub has_waited: bool,
     pub wait: Option<Wait>,
     pub written: Vec<KeyId>,
-    /// InnoDB's undo records and intention locks on the table.
+    /// The number of InnoDB undo records, and the transaction's intention locks on the table.
     pub changes: usize,
     pub table_locks: Vec<Mode>,
-    /// Keys that it has inserted although its snapshot shows a row, which another transaction has deleted since.
+    /// Keys that the transaction inserted while its snapshot still shows a row that another transaction has
+    /// since deleted. A scan returns both rows.
     pub doubled: Vec<KeyId>,
 }
 
-/// The transactions of one server.
+/// The transaction manager of one database server: its transactions, row versions and locks.
 #[derive(Clone)]
 pub struct Manager {
     pub(crate) engine: Engine,
@@ -103,19 +105,20 @@ pub struct Manager {
     pub(crate) transactions: BTreeMap<TransactionId, Transaction>,
     clock: Timestamp,
     snapshots: BTreeSet<(Timestamp, TransactionId)>,
-    /// The wait-for graph, by its heads: pairs of blocker and waiter.
+    /// The edges of the wait-for graph, as (blocker, waiter) pairs.
     waiters: BTreeSet<(TransactionId, TransactionId)>,
     waits: u64,
-    /// Records of deleted rows, in the order of their commits.
+    /// Delete-marked records awaiting purge, in commit order.
     delete_marked: VecDeque<(Timestamp, KeyId)>,
-    /// Statements that can run, and waiters whose edge is new.
+    /// Transactions whose statement is ready to run, and waiters whose new edge still needs a deadlock check.
     runnable: VecDeque<TransactionId>,
     unchecked: VecDeque<TransactionId>,
     events: VecDeque<Event>,
 }
 
 impl Manager {
-    /// For a server that has these rows. PostgreSQL takes read uncommitted for read committed.
+    /// Creates a transaction manager whose initial rows come from `row`. PostgreSQL treats read uncommitted
+    /// as read committed.
     pub fn new(engine: Engine, isolation: Isolation, keys: KeySpace, row: &dyn Fn(KeyId) -> Cell) -> Manager {
         let (mut versions, mut index) = (Versions::default(), Index::new(keys.len()));
         for key in 0..keys.len() as KeyId {
@@ -155,7 +158,7 @@ impl Manager {
         self.transactions.insert(id, Transaction { is_autocommit, ..Transaction::default() });
     }
 
-    /// Runs a read, a range or a write of an open transaction that has no other statement under way.
+    /// Runs a read, range query or write in an open transaction that has no other statement in progress.
     pub fn execute(&mut self, id: TransactionId, request: Request) {
         let transaction = self.transaction(id);
         (transaction.statement, transaction.has_waited) = (Some(request), false);
@@ -163,15 +166,16 @@ impl Manager {
         self.run();
     }
 
-    /// The next thing that has happened.
+    /// Removes and returns the oldest event that the server has not handled yet.
     pub fn next_event(&mut self) -> Option<Event> {
         self.events.pop_front()
     }
 
-    /// Decides whether a transaction may commit, and returns its rows. From then on only [`roll_back`](Self::roll_back) stops it.
+    /// Checks that a transaction may commit, and returns its written rows. After that, only
+    /// [`roll_back`](Self::roll_back) can abort it.
     ///
     /// # Errors
-    /// A serialization failure; the transaction is then rolled back.
+    /// Returns a serialization failure, after rolling the transaction back.
     pub fn prepare(&mut self, id: TransactionId) -> Result<Vec<(KeyId, Cell)>, Cause> {
         self.clock += 1;
         if let Err(cause) = self.ssi.prepare(id, self.clock) {
@@ -185,7 +189,8 @@ impl Manager {
             .collect())
     }
 
-    /// Opens a transaction that an earlier primary has prepared. It gets the locks of its rows again, and no others.
+    /// Recovers a transaction that an earlier primary prepared. It reacquires only the locks on its written
+    /// rows.
     pub fn recover_prepared(&mut self, id: TransactionId, rows: &[(KeyId, Cell)]) {
         self.begin(id, false);
         for (key, cell) in rows {
@@ -210,7 +215,7 @@ impl Manager {
         self.run();
     }
 
-    /// Takes a row that the server has written by itself, outside of every transaction.
+    /// Installs a committed row that the server wrote directly, outside any transaction.
     pub fn install(&mut self, key: KeyId, cell: Cell) {
         self.clock += 1;
         self.index.insert(self.keys.rank(key));
@@ -225,13 +230,14 @@ impl Manager {
         self.versions.commit(key, Version { committed: self.clock, ..version });
     }
 
-    /// Undoes a transaction, if it is open. A statement of it that waits gets no answer.
+    /// Rolls back a transaction if it is open. A waiting statement of the transaction gets no reply.
     pub fn roll_back(&mut self, id: TransactionId) {
         self.undo(id);
         self.run();
     }
 
-    /// PostgreSQL's check when a statement has waited for `deadlock_timeout`: the one that finds a cycle is the victim.
+    /// Runs PostgreSQL's deadlock check for a statement that has waited for `deadlock_timeout`. If there is a
+    /// cycle, this transaction is the victim.
     pub fn check_for_deadlock(&mut self, id: TransactionId) {
         if self.cycle_through(id).is_some() {
             self.fail(id, Cause::Deadlock);
@@ -239,7 +245,7 @@ impl Manager {
         }
     }
 
-    /// Takes the records of deleted rows out of the index, once no snapshot can see those rows.
+    /// Removes delete-marked records from the index once no snapshot can see their rows.
     pub fn purge(&mut self) {
         let oldest = self.oldest_snapshot();
         while let Some((at, key)) = self.delete_marked.pop_front_if(|(at, _)| *at <= oldest) {
@@ -254,7 +260,7 @@ impl Manager {
         self.transactions.get_mut(&id).expect("the transaction is open")
     }
 
-    /// The snapshot of a transaction. Its first use takes it.
+    /// Returns a transaction's snapshot, taking it on first use.
     pub(crate) fn snapshot(&mut self, id: TransactionId) -> Timestamp {
         let now = self.clock;
         let snapshot = *self.transaction(id).snapshot.get_or_insert(now);
@@ -358,7 +364,8 @@ impl Manager {
         self.end(id);
     }
 
-    /// A record leaves the index. Its locks pass to the gap that is left, and whoever waited for it starts again.
+    /// Removes a record from the index. The merged gap inherits its locks, and statements waiting for it
+    /// restart.
     fn remove_record(&mut self, rank: Rank) {
         self.index.remove(rank);
         let next = self.index.seek(rank);
@@ -379,7 +386,7 @@ impl Manager {
         let mut waiting: Vec<(usize, Wait, TransactionId)> = Vec::new();
         for waiter in self.waiters_of(id) {
             let wait = self.transactions[&waiter].wait.expect("an edge of the graph is a wait");
-            // InnoDB serves first whoever holds up the most others (CATS, manual 17.7.6).
+            // InnoDB grants locks first to the waiter that blocks the most others (CATS, manual 17.7.6).
             let weight = if self.engine == Engine::MySql { self.held_up_by(waiter, id) } else { 0 };
             let place = waiting
                 .partition_point(|(other, earlier, _)| (weight, earlier.number) < (*other, wait.number));
@@ -419,7 +426,8 @@ impl Manager {
         edges.take_while(move |(head, _)| *head == blocker).map(|(_, waiter)| *waiter)
     }
 
-    /// The transactions that wait for one, directly or through others. `ended` waits no more, which opens any cycle.
+    /// Counts `id` and the transactions that wait for it, directly or transitively. Skipping `ended` breaks
+    /// any cycle.
     fn held_up_by(&self, id: TransactionId, ended: TransactionId) -> usize {
         let (mut open, mut count) = (vec![id], 0);
         while let Some(blocker) = open.pop() {
@@ -429,7 +437,7 @@ impl Manager {
         count
     }
 
-    /// The cycle that a transaction is part of, in the direction of the waits.
+    /// Returns the wait-for cycle through a transaction, in waiting order, if there is one.
     pub(crate) fn cycle_through(&self, id: TransactionId) -> Option<Vec<TransactionId>> {
         let mut cycle = vec![id];
         while cycle.len() <= self.waiters.len() {
@@ -442,7 +450,8 @@ impl Manager {
         None
     }
 
-    /// InnoDB rolls back the lightest transaction of a cycle. Of equals it takes the one that began to wait last.
+    /// Chooses the deadlock victim as InnoDB does: the lightest transaction in the cycle, and on a tie the
+    /// one that started waiting last.
     fn victim(&self, cycle: &[TransactionId]) -> TransactionId {
         let wait = |place: &usize| self.transactions[&cycle[*place]].wait.map(|wait| wait.number);
         let latest = (0..cycle.len()).max_by_key(wait).unwrap_or(0);

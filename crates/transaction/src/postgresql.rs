@@ -12,7 +12,8 @@ use crate::versions::{Timestamp, Version};
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Precondition, Request};
 use faultline_workload::transaction::TransactionId;
 
-/// The planner scans a table of at most so many pages, even for one key (measured with PostgreSQL 17).
+/// The largest table, in pages, that the planner scans sequentially even for a single key (measured with
+/// PostgreSQL 17).
 const SCANNED_PAGES_MAX: u32 = 2;
 
 impl Manager {
@@ -48,7 +49,8 @@ impl Manager {
         self.keys.rank(key) / ROWS_PER_PAGE
     }
 
-    /// The first version of a key that a transaction sees.
+    /// Returns the version of a key that a transaction's point lookup finds: its own write, or else its
+    /// snapshot's version.
     fn visible(&self, id: TransactionId, key: KeyId, snapshot: Timestamp) -> Version {
         let own = self.versions.own(key, id).filter(|_| !self.transactions[&id].doubled.contains(&key));
         own.unwrap_or_else(|| self.versions.at(key, snapshot))
@@ -65,14 +67,16 @@ impl Manager {
         self.fetch(id, key, snapshot)
     }
 
-    /// Reads a row, and tells serializable snapshot isolation which newer versions the snapshot hides.
+    /// Reads a row, and reports the newer versions that the snapshot hides to serializable snapshot
+    /// isolation.
     fn fetch(&mut self, id: TransactionId, key: KeyId, snapshot: Timestamp) -> Result<Version, Cause> {
         let row = self.visible(id, key, snapshot);
         if self.isolation != Isolation::Serializable || !self.index.contains(self.keys.rank(key)) {
             return Ok(row);
         }
         self.ssi.check_doomed(id)?;
-        // The search along a row's updates stops at the visible one, so only its own replacement is met.
+        // The walk along a row's update chain stops at the visible version, so it meets only that version's
+        // direct successor.
         let mut is_met = true;
         let mut is_along_visible = self.versions.at(key, snapshot).exists();
         for hidden in self.versions.after(key, snapshot).chain(self.versions.uncommitted(key).copied()) {
@@ -125,7 +129,8 @@ impl Manager {
         Ok(self.versions.latest(key))
     }
 
-    /// A waiter waits for the holder's whole transaction, and has no place in a queue.
+    /// Locks a row exclusively. On a conflict, the statement waits for the holder's whole transaction,
+    /// without joining a lock queue.
     fn lock_tuple(&mut self, id: TransactionId, key: KeyId) -> Result<(), Stop> {
         let rank = self.keys.rank(key);
         if let Some(holder) = self.locks.queue(rank).iter().find(|lock| lock.owner != id) {
@@ -146,7 +151,8 @@ impl Manager {
         self.write(id, request)
     }
 
-    /// The unique index ignores snapshots: it waits for any writer of the key, and then goes by the latest version.
+    /// Inserts a row. The unique index ignores snapshots: the insert waits for any writer of the key, and
+    /// then checks the latest version.
     fn insert(&mut self, id: TransactionId, request: &Request, snapshot: Timestamp) -> Result<Reply, Stop> {
         let key = request.key;
         self.ssi.check_doomed(id)?;
@@ -167,7 +173,7 @@ impl Manager {
         self.write(id, request)
     }
 
-    /// `INSERT … ON CONFLICT DO UPDATE`.
+    /// Runs an upsert, as `INSERT … ON CONFLICT DO UPDATE` does.
     fn upsert(&mut self, id: TransactionId, request: &Request, snapshot: Timestamp) -> Result<Reply, Stop> {
         let key = request.key;
         self.lock_tuple(id, key)?;

@@ -13,10 +13,11 @@ use faultline_workload::operation::{Cause, KeyId};
 use faultline_workload::transaction::TransactionId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// More tuple locks on one page become a lock on the page (`max_pred_locks_per_page`).
+/// Maximum number of SIREAD tuple locks per page before they are promoted to a page lock
+/// (`max_pred_locks_per_page`).
 const TUPLE_LOCKS_PER_PAGE_MAX: usize = 2;
 
-/// What a SIREAD lock covers.
+/// The object that a SIREAD lock covers: a tuple, a page or the table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Target {
     /// One version of a row.
@@ -26,7 +27,7 @@ pub(crate) enum Target {
         committed: Timestamp,
     },
     HeapPage(u32),
-    /// It stands for the gaps too, and so meets inserts.
+    /// An index page. Its lock also covers the gaps, and so conflicts with inserts.
     IndexPage(u32),
     Table,
 }
@@ -37,35 +38,38 @@ struct Tracked {
     prepared: Option<Timestamp>,
     committed: Option<Timestamp>,
     has_written: bool,
-    /// It fails at its next statement that touches a row, or at its commit.
+    /// Whether the transaction must fail at its next row access or at commit.
     is_doomed: bool,
-    /// It has read what a transaction overwrote that committed before it.
+    /// Whether the transaction has an outgoing read-write conflict to a transaction that committed before it.
     has_conflict_out: bool,
-    /// Who has read what it overwrote, and who has overwritten what it read.
+    /// The transaction's read-write conflicts: `readers` read what it overwrote, and `writers` overwrote what
+    /// it read.
     readers: Vec<TransactionId>,
     writers: Vec<TransactionId>,
     locks: Vec<Target>,
 }
 
 impl Tracked {
-    /// That is known only when it has committed.
+    /// Returns whether the transaction committed without writing; before commit, this is unknown and false.
     fn is_read_only(&self) -> bool {
         self.committed.is_some() && !self.has_written
     }
 
-    /// Whether a dangerous structure can begin with it, if the structure's last transaction was prepared at this time.
+    /// Returns whether this transaction can start a chain of two read-write conflicts (SSI's dangerous
+    /// structure) whose last transaction was prepared at `prepared`.
     fn can_precede(&self, prepared: Timestamp) -> bool {
         self.committed.is_none_or(|committed| prepared <= committed)
             && (!self.is_read_only() || prepared <= self.snapshot)
     }
 }
 
-/// Transactions of lower levels are not in it, and all calls about them do nothing.
+/// The conflict tracker for serializable snapshot isolation. Calls about transactions at lower isolation
+/// levels do nothing.
 #[derive(Clone, Default)]
 pub(crate) struct Ssi {
     tracked: BTreeMap<TransactionId, Tracked>,
     locks: BTreeSet<(Target, TransactionId)>,
-    /// In the order of their commits. They stay while a concurrent transaction runs.
+    /// Committed transactions in commit order, retained while any concurrent transaction is running.
     committed: VecDeque<(Timestamp, TransactionId)>,
 }
 
@@ -104,13 +108,13 @@ impl Ssi {
         self.locks.insert((target, id));
     }
 
-    /// A reader has met a version that its snapshot hides.
+    /// Records a read-write conflict: `reader` met a version by `writer` that its snapshot hides.
     pub fn read_before(&mut self, reader: TransactionId, writer: TransactionId) -> Result<(), Cause> {
         let is_live = self.tracked.get(&writer).is_some_and(|writer| !writer.is_doomed);
         if is_live && reader != writer { self.add_edge(reader, writer, reader) } else { Ok(()) }
     }
 
-    /// A sequential scan locks the table, and meets the versions of every concurrent writer.
+    /// Records a sequential scan, which locks the table and conflicts with every concurrent writer.
     pub fn read_table(&mut self, reader: TransactionId) -> Result<(), Cause> {
         let Some(snapshot) = self.tracked.get(&reader).map(|own| own.snapshot) else { return Ok(()) };
         self.lock(reader, Target::Table);
@@ -120,13 +124,13 @@ impl Ssi {
         writers.into_iter().try_for_each(|writer| self.read_before(reader, writer))
     }
 
-    /// A writer changes what a target covers.
+    /// Records a write to a target, adding a conflict from each concurrent holder of a SIREAD lock on it.
     pub fn write(&mut self, id: TransactionId, target: Target) -> Result<(), Cause> {
         self.check_doomed(id)?;
         let Some(own) = self.tracked.get_mut(&id) else { return Ok(()) };
         own.has_written = true;
         let snapshot = own.snapshot;
-        // Its write lock protects the row from now on.
+        // The transaction's write lock protects the row from now on.
         if matches!(target, Target::Tuple { .. }) && self.locks.remove(&(target, id)) {
             own.locks.retain(|other| *other != target);
         }
@@ -141,7 +145,8 @@ impl Ssi {
         Ok(())
     }
 
-    /// Adds the antidependency from a reader to a writer, which the statement of `acting` has found.
+    /// Adds an antidependency from a reader to a writer. `acting` is the transaction whose statement found
+    /// it.
     fn add_edge(
         &mut self,
         reader: TransactionId,
@@ -163,7 +168,8 @@ impl Ssi {
         Ok(())
     }
 
-    /// Whether the new edge is the first or the second of a dangerous structure.
+    /// Returns whether a new read-write conflict from `reader` to `writer` would complete a chain of two that
+    /// threatens serializability (SSI's dangerous structure).
     fn is_dangerous(&self, reader: &Tracked, writer: &Tracked) -> bool {
         let commits_first =
             |last: Timestamp| reader.can_precede(last) && writer.committed.is_none_or(|at| last <= at);
@@ -176,7 +182,8 @@ impl Ssi {
         is_first || is_second
     }
 
-    /// A transaction that commits first dooms the pivot of each dangerous structure that ends at it.
+    /// Runs SSI's pre-commit check: a transaction that commits first dooms the middle transaction of each
+    /// dangerous chain of two read-write conflicts that ends at it.
     pub fn prepare(&mut self, id: TransactionId, now: Timestamp) -> Result<(), Cause> {
         self.check_doomed(id)?;
         let Some(own) = self.tracked.get(&id) else { return Ok(()) };

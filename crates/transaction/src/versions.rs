@@ -6,17 +6,17 @@ use faultline_workload::operation::{Cell, KeyId};
 use faultline_workload::transaction::TransactionId;
 use std::collections::{BTreeMap, VecDeque};
 
-/// Counts prepares and commits. A snapshot is one of its values, and sees the commits up to it.
+/// A logical time that counts prepares and commits. A snapshot is a timestamp, and sees all commits up to it.
 pub(crate) type Timestamp = u64;
 
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Version {
-    /// A deleted row has no number.
+    /// The row's content; its number is `None` for a deleted row.
     pub cell: Cell,
     pub writer: TransactionId,
-    /// Zero until it is committed, and for a row that was there at the start.
+    /// The commit timestamp; zero for an uncommitted version or an initial row.
     pub committed: Timestamp,
-    /// Whether it was inserted, and so is no update of the version before it.
+    /// Whether the version was created by an insert rather than by updating the previous version.
     pub is_inserted: bool,
 }
 
@@ -29,9 +29,9 @@ impl Version {
 #[derive(Clone, Default)]
 pub(crate) struct Versions {
     latest: Sparse<Version>,
-    /// The oldest first.
+    /// Each row's replaced versions, oldest first.
     older: BTreeMap<KeyId, VecDeque<Version>>,
-    /// When a version of each key was replaced, in that order.
+    /// The time and key of each version replacement, oldest first, which is the purge order.
     replaced: VecDeque<(Timestamp, KeyId)>,
     uncommitted: BTreeMap<KeyId, Version>,
 }
@@ -49,32 +49,32 @@ impl Versions {
         self.uncommitted.get(&key)
     }
 
-    /// The newest version, committed or not.
+    /// Returns a row's newest version, committed or not.
     pub fn current(&self, key: KeyId) -> Version {
         self.uncommitted(key).copied().unwrap_or_else(|| self.latest(key))
     }
 
-    /// The committed versions, the oldest first.
+    /// Returns a row's retained committed versions, oldest first.
     pub fn committed(&self, key: KeyId) -> impl DoubleEndedIterator<Item = Version> + '_ {
         self.older.get(&key).into_iter().flatten().copied().chain([self.latest(key)])
     }
 
-    /// The committed version that a snapshot sees.
+    /// Returns the committed version of a row that a snapshot sees.
     pub fn at(&self, key: KeyId, snapshot: Timestamp) -> Version {
         self.committed(key).rfind(|version| version.committed <= snapshot).unwrap_or_default()
     }
 
-    /// The versions that were committed after a snapshot, the oldest first.
+    /// Returns the versions of a row that were committed after a snapshot, oldest first.
     pub fn after(&self, key: KeyId, snapshot: Timestamp) -> impl Iterator<Item = Version> + '_ {
         self.committed(key).filter(move |version| version.committed > snapshot)
     }
 
-    /// What a transaction has written to a row.
+    /// Returns a transaction's own uncommitted version of a row, if any.
     pub fn own(&self, key: KeyId, id: TransactionId) -> Option<Version> {
         self.uncommitted(key).filter(|version| version.writer == id).copied()
     }
 
-    /// The writer must have the row's exclusive lock.
+    /// Stores a row's uncommitted version. The writer must hold the row's exclusive lock.
     pub fn write(&mut self, key: KeyId, version: Version) {
         let replaced = self.uncommitted.insert(key, version);
         assert!(
@@ -104,7 +104,7 @@ impl Versions {
         }
     }
 
-    /// Versions that are kept only for snapshots.
+    /// Returns the number of old versions that are kept only for snapshots.
     pub fn old(&self) -> usize {
         self.replaced.len()
     }

@@ -1,23 +1,23 @@
-//! What a client can be told from outside, and what it reports.
+//! The control commands that a client accepts, and the events that it emits.
 
 use super::operation::{KeyId, Number, OperationId, OperationKind, Outcome, ServedBy, Versioned};
 use super::probe::Probe;
 use super::transaction::TransactionEvent;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 
-/// What a client can be told from outside.
+/// A control command that changes the traffic a client generates.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum ClientControl {
     LoadFactorBegins(f64),
     LoadFactorEnds(f64),
     HotShareBegins(f64),
     HotShareEnds(f64),
-    /// This share of what it reports to a service makes no sense.
+    /// Makes this fraction of the client's writes malformed (poison messages).
     PoisonBegins(f64),
     PoisonEnds(f64),
 }
 
-/// What a client reports; the history is made of these.
+/// An event that a client emits; these events form the operation history.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum ClientEvent {
     Invoked {
@@ -25,41 +25,44 @@ pub enum ClientEvent {
         kind: OperationKind,
         key: KeyId,
     },
-    /// An operation is about to write, having read this value (zero: nothing), the first or a further one.
+    /// An operation is about to write based on having read `value` (zero: no value). Emitted once per
+    /// sibling; `is_first` marks the first.
     Basis {
         id: OperationId,
         key: KeyId,
         value: u64,
         is_first: bool,
     },
-    /// A read is about to complete, and saw this value as well.
+    /// A read that is about to complete also saw this sibling value.
     Saw {
         id: OperationId,
         value: u64,
     },
-    /// An operation of a script is about to complete with several values: this is one of its rows, or of its siblings.
+    /// One row or sibling in the multi-value result of a scripted operation that is about to complete.
     Returned {
         id: OperationId,
         key: KeyId,
         number: Option<Number>,
     },
     Completed(Completed),
-    /// A step of a request is over, and is not all of it.
+    /// A step of a multi-step request has ended; the request's own end is reported separately.
     Step(Completed),
-    /// A program or a transaction is over. Its rows were reported as steps, and it is about no row itself.
+    /// A program or transaction has ended. Its row operations were already reported as steps.
     Concluded {
         done: Completed,
         has_writes: bool,
     },
-    /// A statement of a script's transaction is over. Checkers and counts hear of it when the transaction ends.
+    /// A statement of a scripted transaction has ended. Checkers and counters see it only when the
+    /// transaction ends.
     Statement(Completed),
     Transaction(TransactionEvent),
-    /// A write that is about to begin is an event, which workers are to add up.
+    /// The write about to be invoked is an event for workers to aggregate.
     Offered {
         id: OperationId,
         key: KeyId,
     },
-    /// What was written can be read, so long after it was asked for.
+    /// A write that the client was polling for became visible to reads; `after` is the delay since it was
+    /// sent.
     Shown {
         after: SimDuration,
     },
@@ -74,15 +77,15 @@ pub struct Completed {
     pub invoked: SimTime,
     pub outcome: Outcome,
     pub result: Versioned,
-    /// Who was asked.
+    /// The node that the client sent the request to.
     pub endpoint: NodeId,
-    /// Who answered.
+    /// The kind of node that served the request.
     pub served_by: ServedBy,
-    /// The shard that executed it; zero in a cluster without shards.
+    /// The shard that executed the operation; zero in an unsharded cluster.
     pub shard: u16,
-    /// The write that it followed, if it is a read that follows one.
+    /// The staleness probe that this read performs; `None` for an ordinary operation.
     pub probe: Option<Probe>,
-    /// Whether it makes sense to whoever is to count it.
+    /// Whether the request was malformed, so that consumers cannot process it.
     pub is_malformed: bool,
 }
 
@@ -94,7 +97,7 @@ impl Completed {
 }
 
 impl ClientEvent {
-    /// A word for the trace hash.
+    /// Returns a 64-bit digest of the event for the trace hash.
     pub fn word(&self) -> u64 {
         match self {
             ClientEvent::Invoked { id, kind, key } => id.0 ^ u64::from(*key) << 32 ^ *kind as u64,

@@ -1,4 +1,4 @@
-//! What all clients of a cluster share: whom they ask, and how they change rows.
+//! Settings shared by all clients of a cluster: routing, timeouts and how rows are updated.
 
 use super::data::{Carried, Kinds};
 use super::probe::ProbeSettings;
@@ -6,59 +6,61 @@ use super::route::Way;
 use faultline_engine::SimDuration;
 use std::rc::Rc;
 
-/// What all clients of a cluster share.
+/// The settings shared by all clients of a cluster.
 #[derive(Clone)]
 pub struct ClientSettings {
-    /// Whom they ask.
+    /// The endpoints that clients send requests to, and how they choose among them.
     pub way: Rc<Way>,
     pub timeout: SimDuration,
     pub in_flight_max: usize,
-    /// Whether reads say what this client last wrote to their key, so that they can wait for it.
+    /// Whether each read carries the version of the client's last write to that key, for read-your-writes.
     pub sends_session: bool,
-    /// Reads that follow each acknowledged write; those that are due are at most `in_flight_max`, and a
-    /// write whose reads would be more is not followed.
+    /// The staleness probes to send after each acknowledged write. A write is not probed if more than
+    /// `in_flight_max` probes would be scheduled.
     pub probes: Option<ProbeSettings>,
     pub updates: Updates,
-    /// If a service takes reads and writes apart, and how what was written is followed.
+    /// The endpoint layout and polling settings of a counting service; `None` for other designs.
     pub service: Option<ServiceEndpoints>,
-    /// The kinds of data that their wires lead to, if those are not all. A request for another row is for the next one of these.
+    /// The kinds of data that the clients can reach in this design; `None` for all. A request for an
+    /// unreachable row is redirected to the next reachable key.
     pub reach: Option<(Kinds, Carried)>,
-    /// The kinds of data that they write, if those differ from the ones that they read.
+    /// The kinds of data that clients write; `None` if they write the same kinds that they read.
     pub written: Option<Carried>,
     pub events: Option<CountedWrites>,
 }
 
-/// The writes that are events for workers to add up.
+/// Selects the writes that clients send as events for workers to aggregate.
 #[derive(Clone, Debug)]
 pub struct CountedWrites {
     pub data: Kinds,
     pub kinds: Carried,
-    /// Every so many events of these kinds are followed until a read includes them.
+    /// The kinds of data for which the client polls after every `follow_every`-th event, until a read
+    /// includes that event.
     pub followed: Carried,
     pub follow_every: u64,
 }
 
-/// A service that takes writes in one place and reads in another.
+/// The endpoints of a counting service, which has separate nodes for writes and reads.
 #[derive(Clone, Copy, Debug)]
 pub struct ServiceEndpoints {
-    /// The first so many endpoints take writes, the others reads.
+    /// Number of write endpoints. They come first in the endpoint list, and the rest serve reads.
     pub writers: u16,
-    /// Every so many writes are followed to where they can be read; none if zero.
+    /// The client polls one in this many writes until it is visible; zero disables polling.
     pub follow_every: u64,
-    /// Length of the windows that writes are counted in, and how many there are.
+    /// The length of each counting window, and the number of windows.
     pub window: SimDuration,
     pub windows: u32,
 }
 
-/// How clients change rows.
+/// The protocol that clients use to update a row.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Updates {
-    /// By one request: the cluster can overwrite, and count.
+    /// A single request, because the store can overwrite and increment by itself.
     Direct,
-    /// Whoever counts reads first, and writes back what it makes of that.
+    /// A counter update reads the row and writes the new value back unconditionally.
     ReadFirst,
-    /// Whatever writes reads first, and brings the context of that back (siblings).
+    /// Every write reads the row first and sends back the causal context, for stores that keep siblings.
     WithContext,
-    /// Whoever counts reads first, and writes on the condition that nothing has changed; if it has, again.
+    /// A counter update reads the row and writes back with compare-and-set, retrying on conflict.
     CompareAndSet,
 }

@@ -1,29 +1,32 @@
-//! Kinds of data: photos, accounts, payments.
+//! Kinds of data, such as photos, accounts and payments.
 //!
-//! Every row is of one kind, by a hash of its number. So the most popular rows are of all kinds, and clients ask for the
-//! same rows at the same moments whether or not rows have kinds.
+//! A hash of the key assigns each row to one kind. The most popular rows therefore include all kinds, and
+//! clients request the same keys at the same times whether or not kinds are defined.
 
 use super::operation::KeyId;
 use super::sums::{SumTable, subject_of};
 use faultline_engine::random::mix;
 
-/// Which kind of data each row is of.
+/// Maps each key to its kind of data.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Kinds {
-    /// Where each kind ends among all hashes; the last one has the rest.
+    /// The exclusive upper bound of each kind's hash range; the last kind takes the rest.
     ends: Vec<u32>,
-    /// The first key of a script, and the kind of each of its keys.
+    /// The first scripted key, and the kind of data of each scripted key.
     scripted: (KeyId, Vec<usize>),
-    /// A row of sums is of the kind of its subject.
+    /// The tables of aggregated counts. Each of their rows has the same kind of data as the key that it
+    /// counts.
     sums: Vec<SumTable>,
 }
 
-/// Keeps kinds apart from the letters that keys begin with, which come from their numbers too.
+/// Hash salt that makes a key's kind independent of its name's first letter, which also comes from a hash of
+/// the key.
 const SALT: u64 = 0xDA7A << 32;
 const HASHES: f64 = 4_294_967_296.0;
 
 impl Kinds {
-    /// By the parts of the rows that they have. Without any, all rows are of one kind.
+    /// Creates the mapping from each kind's relative share of the rows. With no shares, all rows are of one
+    /// kind.
     pub fn new(shares: &[f64]) -> Kinds {
         let all: f64 = shares.iter().sum();
         let mut sum = 0.0;
@@ -37,23 +40,24 @@ impl Kinds {
         }
     }
 
-    /// The same, where the keys from `first` on are of the kinds that a script says.
+    /// Assigns explicit kinds of data to the scripted keys, which start at `first`.
     pub fn with_scripted(self, first: KeyId, kinds: Vec<usize>) -> Kinds {
         Kinds { scripted: (first, kinds), ..self }
     }
 
-    /// The same, for a design that has these rows of sums.
+    /// Adds a design's tables of aggregated counts, so that each of their rows gets the kind of data of the
+    /// key that it counts.
     pub fn with_sums(self, sums: &[SumTable]) -> Kinds {
         Kinds { sums: sums.to_vec(), ..self }
     }
 
-    /// The key whose events a row counts, if it is a row of sums.
+    /// Returns the key whose events this row of aggregated counts is about, or `None` for an ordinary row.
     #[inline]
     pub fn subject_of(&self, key: KeyId) -> Option<KeyId> {
         subject_of(&self.sums, key)
     }
 
-    /// The number of a row's kind.
+    /// Returns the index of the kind of data that a key belongs to.
     pub fn of(&self, key: KeyId) -> usize {
         if self.ends.is_empty() {
             return 0;
@@ -66,18 +70,19 @@ impl Kinds {
         self.ends.partition_point(|end| *end <= hash)
     }
 
-    /// The first row from `key` on, in a circle of so many, that is of one of these kinds; `key` if there is none.
+    /// Returns the first key from `key` on, wrapping at `keys`, whose kind is in `kinds`; `key` itself if
+    /// there is none.
     pub fn next_of(&self, kinds: Carried, key: KeyId, keys: u32) -> KeyId {
         (0..keys).map(|further| (key + further) % keys).find(|row| kinds.has(self.of(*row))).unwrap_or(key)
     }
 }
 
-/// Some kinds of data: those that go along a wire.
+/// A bit set of kinds of data, such as those sent from one component to another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Carried(u32);
 
 impl Carried {
-    /// By their numbers.
+    /// Creates a set of kinds of data from their indices.
     pub fn of(kinds: impl Iterator<Item = usize>) -> Carried {
         Carried(kinds.fold(0, |all, kind| all | 1 << kind))
     }
@@ -86,12 +91,12 @@ impl Carried {
         self.0 & 1 << kind != 0
     }
 
-    /// Those that are not among others.
+    /// Returns the set difference: the kinds in `self` but not in `others`.
     pub fn without(self, others: Carried) -> Carried {
         Carried(self.0 & !others.0)
     }
 
-    /// These and others.
+    /// Returns the union of two sets of kinds.
     pub fn with(self, others: Carried) -> Carried {
         Carried(self.0 | others.0)
     }

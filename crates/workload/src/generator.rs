@@ -1,9 +1,8 @@
-//! What one client does next, and when: generated or recorded.
+//! Produces a client's next operation and its arrival time, from generated or recorded traffic.
 //!
-//! Open loop: operations arrive whether or not earlier ones were answered. Each
-//! client is a Poisson process of its share of the rate; together they are a
-//! Poisson process of the whole. Everything is drawn from streams of the client
-//! alone, so that every cluster of a run is asked for the same things at the
+//! The load is open loop: operations arrive whether or not earlier ones were answered. Each client is a
+//! Poisson process at its share of the rate, so together they form a Poisson process at the full rate. All
+//! draws come from the client's own random streams, so every cluster of a run gets the same requests at the
 //! same times.
 
 use super::data::Kinds;
@@ -19,35 +18,35 @@ use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
 use std::ops::Range;
 use std::rc::Rc;
 
-/// What all clients of a run share.
+/// The workload description shared by all clients of a run.
 #[derive(Clone)]
 pub struct Traffic {
     pub keys: KeySpace,
-    /// Which kind of data each row is of.
+    /// The mapping from keys to kinds of data.
     pub data: Kinds,
     pub source: Source,
-    /// Client processes that share it.
+    /// Number of client processes that share the traffic.
     pub clients: u32,
-    /// Whether writes add to their rows, in place of overwriting them.
+    /// Whether writes increment their rows instead of overwriting them.
     pub counts: bool,
-    /// By kind of data: the payload of a row, where it has one of its own.
+    /// Row payload size in bytes, indexed by kind of data; `None` uses the workload's size.
     pub sizes: Vec<Option<u32>>,
-    /// The rows that workers make of others, if a design has any. No client asks for them.
+    /// The keys of rows that workers derive from other rows. Clients never request them.
     pub derived: Range<KeyId>,
 }
 
 impl Traffic {
-    /// Whether requests are of kinds that the scenario names.
+    /// Returns whether the scenario defines named kinds of requests rather than plain reads and writes.
     pub fn has_requests(&self) -> bool {
         matches!(&self.source, Source::Generated(Generated { requests: Some(_), .. }))
     }
 
-    /// The payload of a row, if its kind of data has one of its own.
+    /// Returns a row's payload size in bytes, or `None` if its kind of data specifies no size.
     pub fn size_of(&self, key: KeyId) -> Option<u32> {
         *self.sizes.get(self.data.of(key))?
     }
 
-    /// A write with the payload of its kind of data.
+    /// Applies the payload size of the row's kind of data to a write.
     fn sized(&self, request: Request) -> Request {
         match self.size_of(request.key) {
             Some(bytes) if request.is_write() && !request.is_delete() => Request { bytes, ..request },
@@ -55,13 +54,13 @@ impl Traffic {
         }
     }
 
-    /// What an ordinary write is.
+    /// Returns the operation kind of an ordinary write: an increment or an overwrite.
     fn write(&self) -> OperationKind {
         if self.counts { OperationKind::Increment } else { OperationKind::Write }
     }
 }
 
-/// Where operations come from.
+/// The source of a workload's operations: a generator or a recording.
 #[derive(Clone)]
 #[allow(clippy::large_enum_variant, reason = "there is one for a group of users, and every request reads it")]
 pub enum Source {
@@ -72,33 +71,33 @@ pub enum Source {
 /// Parameters of generated traffic.
 #[derive(Clone)]
 pub struct Generated {
-    /// Of all clients together.
+    /// Total request rate of all clients, per second.
     pub rate_per_s: f64,
     /// Share of reads, 0 to 1.
     pub reads: f64,
-    /// Of the writes: the share that are deletes.
+    /// Fraction of writes that are deletes, 0 to 1.
     pub deletes: f64,
-    /// Of the writes of a traffic that counts: the share that take one away.
+    /// Fraction of the writes in a counting workload that are decrements, 0 to 1.
     pub decrements: f64,
-    /// Of the reads: the shares that are scans, tops and joins; the others read one row.
+    /// Fractions of reads that are scans, top-N queries and joins; the rest are point reads.
     pub queries: QueryShares,
     pub popularity: Zipf,
     /// Payload of a write in bytes, both ends included.
     pub payload_bytes: [u32; 2],
-    /// What requests are made of, if they are more than one read or write.
+    /// The mix of multi-step requests; `None` if every request is a single read or write.
     pub requests: Option<RequestKinds>,
-    /// Share of the requests of several steps that want the same rows, 0 to 1.
+    /// Fraction of multi-step requests that contend for the same rows, 0 to 1.
     pub contention: f64,
     pub shape: Shape,
 }
 
-/// Shares of the reads that are about more than one row, each from 0, together at most 1.
+/// Fractions of reads that are multi-row queries. Each is at least 0, and their sum is at most 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct QueryShares {
     pub scans: f64,
     pub tops: f64,
     pub joins: f64,
-    /// Rows that a scan spans and a top asks for.
+    /// Number of rows that a scan covers or a top-N query requests.
     pub rows: u16,
 }
 
@@ -114,10 +113,10 @@ impl QueryShares {
     }
 }
 
-/// As many rows as one row of the other kind: a video and its channel.
+/// Number of rows that refer to the same row in a join, such as videos per channel.
 const ROWS_PER_REFERRED: u64 = 20;
 
-/// One client's own traffic.
+/// Generates the requests and arrival times of one client.
 #[derive(Clone)]
 pub struct Generator {
     traffic: Rc<Traffic>,
@@ -128,9 +127,9 @@ pub struct Generator {
     sizes: Stream,
     heat: Stream,
     thinning: Stream,
-    /// Place of the next recorded operation.
+    /// Index of this client's next operation in the recording.
     cursor: usize,
-    /// Requests of several steps so far.
+    /// Number of multi-step requests generated so far.
     requests: u64,
 }
 
@@ -153,8 +152,8 @@ impl Generator {
         }
     }
 
-    /// How much work, in units of the mean gap at load factor 1, lies before the
-    /// next arrival of generated traffic; none if the traffic is recorded.
+    /// Samples the gap until the next arrival, in units of the mean gap at load factor 1. Returns `None` for
+    /// recorded traffic.
     pub fn next_gap(&mut self) -> Option<f64> {
         match self.traffic.source {
             Source::Generated(_) => Some(self.gaps.exponential()),
@@ -162,7 +161,7 @@ impl Generator {
         }
     }
 
-    /// Whether the shape of the load has room for an arrival now.
+    /// Decides whether an arrival at `now` is kept, thinning arrivals to follow the load shape.
     pub fn is_due(&mut self, now: SimTime) -> bool {
         match &self.traffic.source {
             Source::Generated(generated) if !generated.shape.is_flat() => {
@@ -172,7 +171,7 @@ impl Generator {
         }
     }
 
-    /// The mean gap of this client at load factor 1.
+    /// Returns this client's mean inter-arrival time at load factor 1; zero for recorded traffic.
     pub fn mean_gap(&self) -> SimDuration {
         match &self.traffic.source {
             Source::Generated(generated) => SimDuration(
@@ -182,7 +181,8 @@ impl Generator {
         }
     }
 
-    /// When the next recorded operation of this client is due; none at the end, or if traffic is generated.
+    /// Returns the time of this client's next recorded operation; `None` at the end of the recording or for
+    /// generated traffic.
     pub fn next_recorded(&self) -> Option<SimTime> {
         match &self.traffic.source {
             Source::Generated(_) => None,
@@ -192,7 +192,8 @@ impl Generator {
         }
     }
 
-    /// The request that is due now, where requests are of several kinds; its first step has this number, each further one the next.
+    /// Generates the next multi-step request, with consecutive ids from `id`. Returns `None` if the workload
+    /// defines no kinds of requests.
     pub fn next_steps(&mut self, id: OperationId, hot_share: f64) -> Option<Steps> {
         let traffic = Rc::clone(&self.traffic);
         let Source::Generated(generated) = &traffic.source else { return None };
@@ -213,17 +214,19 @@ impl Generator {
         Some(steps)
     }
 
-    /// A key, and the size of what is written to it.
+    /// Samples a key and a write payload size in bytes.
     fn next_row(&mut self, generated: &Generated, hot_share: f64) -> (KeyId, u32) {
         let rank = generated.popularity.sample(&mut self.keys);
         let [low, high] = generated.payload_bytes;
         let size = low + self.sizes.below(high - low + 1);
-        // The heat stream moves only while a key is heated, and no other stream moves with it.
+        // Only the hot-key stream is consumed here, and only during a hot-key fault, so other draws do not
+        // shift.
         let hot = hot_share > 0.0 && self.heat.chance(hot_share);
         (if hot { 0 } else { rank - 1 }, size)
     }
 
-    /// The operation that is due now. `hot_share` of generated ones go to the most popular key.
+    /// Returns the operation that is due now. A fraction `hot_share` of generated operations goes to the most
+    /// popular key.
     pub fn next_arrival(&mut self, id: OperationId, hot_share: f64) -> Option<Request> {
         let traffic = Rc::clone(&self.traffic);
         match &traffic.source {
@@ -263,7 +266,7 @@ impl Generator {
     }
 }
 
-/// A read of some kind that begins at a key.
+/// Builds a point read, scan, top-N query or join that starts at `key`.
 fn query(id: OperationId, kind: OperationKind, key: KeyId, rows: u16, keys: &KeySpace) -> Request {
     let mut request = Request::point(id, kind, key, 0);
     match kind {

@@ -10,7 +10,7 @@ use faultline_engine::{Context, NodeId, Process, SimDuration, SimTime};
 /// The time from a time-out to the first heartbeat, and between two heartbeats.
 const INTERVAL: SimDuration = SimDuration::from_ms(1_000);
 
-/// Asks a node that is marked down whether it is back, and its answer.
+/// A heartbeat to a node that is marked down, or the node's reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Heartbeat {
     Request,
@@ -26,7 +26,7 @@ impl DownNodes {
         self.0.iter().any(|(down, _)| *down == node)
     }
 
-    /// A request to the node has timed out.
+    /// Marks a node as down after a timeout, and schedules its next heartbeat.
     pub fn mark_down(&mut self, node: NodeId, now: SimTime) {
         match self.0.iter_mut().find(|(down, _)| *down == node) {
             Some((_, next)) => *next = now + INTERVAL,
@@ -34,17 +34,19 @@ impl DownNodes {
         }
     }
 
-    /// The node has answered a heartbeat.
+    /// Marks a node as up after its heartbeat reply.
     pub fn mark_up(&mut self, node: NodeId) {
         self.0.retain(|(down, _)| *down != node);
     }
 
-    /// The index of the first of `nodes` from `first` on, in a circle, that is not down; `first` if all are.
+    /// Returns the index of the first node from `first` on, wrapping around, that is not down; `first` if all
+    /// are down.
     pub fn next_up(&self, nodes: &[NodeId], first: usize) -> usize {
         (first..nodes.len()).chain(0..first).find(|index| !self.contains(nodes[*index])).unwrap_or(first)
     }
 
-    /// Sends the heartbeats that are due. Callers do this with each request: an idle one has no use for the answer.
+    /// Sends the heartbeats that are due. Called with each request, because an idle caller does not need to
+    /// know a node's state.
     pub fn send_heartbeats<P: Process<Message: From<Heartbeat>>>(&mut self, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         for (node, next) in self.0.iter_mut().filter(|(_, next)| *next <= now) {

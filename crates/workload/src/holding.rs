@@ -1,22 +1,24 @@
-//! The interface by which a node says which writes it holds, and a message which writes it carries.
+//! The interface through which observers query the writes that a node holds or a message carries.
 //!
-//! Observers ask it, and protocols never do. Roles also [report](faultline_engine::custody) when their answer changes, so that
-//! an observer knows when to ask.
+//! Protocols never use it. Roles also [report](faultline_engine::custody) when their holdings change, so that
+//! an observer knows when to query.
 
 mod inspection;
 
-pub use inspection::{Holding, Inspection, Keeping, Value, Version};
+#[doc(hidden)]
+pub use inspection::Keeping;
+pub use inspection::{Holding, Inspection, StorageState, Value, Version};
 
 use crate::operation::{KeyId, Operand, OperationKind, Request, Versioned};
 use crate::tally::Tally;
 use faultline_engine::custody::{Effect, Report, Write};
 use faultline_engine::{Context, NodeId, Process};
 
-/// Where a node's state is read from.
+/// Selects whether a query reads a node's memory or its durable disk state.
 pub enum Medium<'d, D> {
-    /// The process runs.
+    /// The in-memory state of the running process.
     Memory,
-    /// The process is down, or the question is what a crash would leave.
+    /// The durable disk state, used when the process is down or to find what would survive a crash.
     Disk(&'d D),
 }
 
@@ -34,27 +36,29 @@ impl<D> Medium<'_, D> {
     }
 }
 
-/// How a node holds a write.
+/// The form in which a node or message holds a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Custody {
-    /// It is the row in a store's table.
+    /// The write is the current row in a store's table.
     Table,
-    /// It is a copy of the row in a cache.
+    /// The write is a cached copy of the row.
     Cached,
-    /// It is a later state of the row that the node has yet to apply or hand over: a relay log's entry, a hint, a Paxos proposal.
+    /// The write is a newer row state that the node has yet to apply or hand off: a relay log entry, a hint
+    /// or a Paxos proposal.
     Unapplied,
-    /// It is a state of the row in a backup.
+    /// The write is stored in a backup.
     Backup,
-    /// It waits in a log, a queue, a prepared transaction or a consumer's buffer.
+    /// The write is waiting in a log, a queue, a prepared transaction or a consumer's buffer.
     Buffered,
-    /// It waits in a buffer, where it has taken the place of earlier writes to the row.
+    /// The write is waiting in a buffer, where it has replaced earlier writes to the same row.
     Merged,
-    /// It is in a call that is under way.
+    /// The write is part of an in-flight call.
     InTransit,
-    /// It is on its way from one replica to another.
+    /// The write is in transit from one replica to another.
     Replicating,
-    /// A client waits for the answer to an operation on the row. The version is the time at which it asked.
+    /// A client is waiting for the response to an operation on the row. The version field holds the
+    /// invocation time.
     Requested,
 }
 
@@ -62,11 +66,11 @@ pub enum Custody {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Held {
     pub key: KeyId,
-    /// The value is the identity of the write, and the version is zero until a store has given one. A replicated counter is held
-    /// as one of these for each actor, with the actor as the value and the number of its changes as the version.
+    /// The write's id (`value`) and its version, which is zero until a store assigns one. A replicated
+    /// counter has one entry per actor, with the actor as value and its update count as version.
     pub content: Versioned,
     pub custody: Custody,
-    /// The partition, in a node that has several. Otherwise [`Holder::shard`] applies.
+    /// The write's partition, for a node with several. `None` means that [`Holder::shard`] applies.
     pub partition: Option<u16>,
 }
 
@@ -80,10 +84,10 @@ impl Held {
     }
 }
 
-/// Receives what a node holds, one at a time.
+/// A callback that receives each write that a node holds.
 pub type Visit<'v> = &'v mut dyn FnMut(Held);
 
-/// Visits the writes among some requests.
+/// Calls `visit` for each write among `requests`.
 pub fn visit_writes<'r>(requests: impl IntoIterator<Item = &'r Request>, custody: Custody, visit: Visit) {
     let writes = requests.into_iter().filter(|request| request.is_write());
     writes.for_each(|write| visit(Held::of_request(write, custody)));
@@ -91,92 +95,94 @@ pub fn visit_writes<'r>(requests: impl IntoIterator<Item = &'r Request>, custody
 
 /// A consumer of a log or a binlog.
 pub struct Reader<'r> {
-    /// One of its nodes, by which a log knows the consumer group.
+    /// A node of the consumer, which identifies the consumer group to the log.
     pub member: NodeId,
-    /// The partitions or shards whose position it knows itself, each with that position.
+    /// The read positions that the consumer tracks itself, as (partition or shard, position) pairs.
     pub positions: &'r [(u16, u64)],
-    /// Whether a partition is asked for.
+    /// Selects the partitions that the query covers.
     pub wants: &'r dyn Fn(u16) -> bool,
 }
 
 impl Reader<'_> {
-    /// The earliest position that one of its nodes has in a partition.
+    /// Returns the lowest read position that any of the consumer's nodes has in a partition.
     pub fn position(&self, partition: u16) -> Option<u64> {
         self.positions.iter().filter(|(own, _)| *own == partition).map(|(_, position)| *position).min()
     }
 }
 
-/// The versions of a shard's history that a node can still pass through.
+/// The interval of a shard's versions that a node can still replay or resume from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Span {
     pub shard: u16,
-    /// The oldest version that it can replay to another node.
+    /// The oldest version that the node can replay to another node.
     pub oldest: u64,
-    /// The version from which it would go on.
+    /// The version from which the node would resume.
     pub position: u64,
 }
 
-/// What a node holds. A role implements the questions that concern it.
+/// Queries about the writes that a node holds. Each role implements the methods that apply to it.
 pub trait Holder {
     type Disk;
 
-    /// Visits the current state of a row in its table or cache: one value, all siblings, or a counter's shares.
+    /// Visits the current state of a row in the node's table or cache: one value, all siblings, or a
+    /// counter's shares.
     fn row(&self, _medium: Medium<Self::Disk>, _key: KeyId, _visit: Visit) {}
 
-    /// Visits every write that it holds outside its table and its log.
+    /// Visits every write that the node holds outside its table and its log.
     fn pending(&self, _medium: Medium<Self::Disk>, _visit: Visit) {}
 
-    /// Visits the writes in its log that a consumer has yet to read.
+    /// Visits the writes in the node's log that `reader` has not consumed yet.
     fn unread(&self, _medium: Medium<Self::Disk>, _reader: &Reader, _visit: Visit) {}
 
-    /// As a consumer: the partitions or shards that it reads, each with its position there.
+    /// Returns a consumer's read position in each partition or shard that it reads.
     fn positions(&self, _medium: Medium<Self::Disk>) -> Vec<(u16, u64)> {
         Vec::new()
     }
 
-    /// The histories that it can replay or be rewound in.
+    /// Returns the ranges of shard history that the node can replay or be rewound to.
     fn spans(&self, _medium: Medium<Self::Disk>) -> Vec<Span> {
         Vec::new()
     }
 
-    /// What a read of this replica alone would return, in a store without primaries.
+    /// Returns the value that a read of this replica alone would return, in a leaderless store.
     fn visible(&self, _key: KeyId) -> Option<Versioned> {
         None
     }
 
-    /// Lists every value that it has of one row, for people to see. Returns whether the row belongs at this node, so that its
-    /// absence is worth showing.
+    /// Lists the node's values of one row for display. Returns whether the row belongs on this node, so that
+    /// its absence is worth showing.
     fn show(&self, _at: &mut Inspection) -> bool {
         false
     }
 
-    /// The shard that it is a server of, in a store with primaries.
+    /// Returns the shard that the node serves, in a store with primaries.
     fn shard(&self) -> Option<u16> {
         None
     }
 
-    /// The version of the assignment of rows to nodes that it knows, in a store without primaries.
+    /// Returns the version of the row-to-node placement that the node knows, in a leaderless store.
     fn placement(&self) -> Option<u32> {
         None
     }
 
-    /// Visits the replicas of a row by that assignment.
+    /// Visits the replicas of a row according to this node's view of the placement.
     fn replicas(&self, _key: KeyId, _visit: &mut dyn FnMut(NodeId)) {}
 
-    /// Whether a node belongs to the store by that assignment.
+    /// Returns whether the given node is a member of the store according to this node's view of the
+    /// placement.
     fn has_member(&self, _node: NodeId) -> bool {
         true
     }
 }
 
-/// What a message carries.
+/// A message that can carry writes.
 pub trait Carrier {
-    /// Visits the writes that can take effect through it. An answer to a read carries none.
+    /// Visits the writes that can take effect through this message. A read response carries none.
     fn carried(&self, visit: Visit);
 }
 
 impl Request {
-    /// The write that it is, as reports name it.
+    /// Describes the request as a write, for reports that a node began or ceased to hold it.
     #[inline]
     pub fn as_write(&self) -> Write {
         let effect = match (self.kind, self.operand) {
@@ -187,7 +193,8 @@ impl Request {
         Write { key: self.key, id: self.value, effect }
     }
 
-    /// Reports that a store takes it, if it is a worker's addition to a sum.
+    /// Reports to observers that a store has accepted this request, if it is a worker's addition to an
+    /// aggregated count.
     #[inline]
     pub fn report_addition<P: Process>(&self, is_applied: bool, ctx: &mut Context<P>) {
         if self.kind == OperationKind::Add {

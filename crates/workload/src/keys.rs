@@ -1,4 +1,4 @@
-//! The keys of a run: their names, and what the clusters derive from the names.
+//! The keys of a run: their names, and the sort order, hashes and ring tokens derived from the names.
 
 use super::operation::KeyId;
 use super::sums::{SumTable, subject_of};
@@ -15,16 +15,16 @@ use std::rc::Rc;
 #[derive(Clone)]
 pub struct KeySpace {
     names: Names,
-    /// The names of the last keys, which only a script uses.
+    /// The names of the script-only keys, which follow the traffic's keys.
     scripted: Rc<[String]>,
-    /// The rows of sums, which come after those.
+    /// The tables of aggregated sums, whose keys follow the scripted keys.
     sums: Rc<[SumTable]>,
-    /// By key: the value of its shard key, which places it as its name would. Empty if no key has one.
+    /// Each key's shard key value, which replaces its name for placement. Empty if no key has a shard key.
     shard_values: Rc<[Option<u32>]>,
-    /// By key: the beginning of its name, by which it is ordered.
+    /// Each key's name prefix, which determines the sort order.
     prefixes: Rc<[u64]>,
     tokens: Rc<[i64]>,
-    /// All keys in the order of their names, and the place of each in it.
+    /// All keys sorted by name, and each key's rank in that order.
     order: Rc<[KeyId]>,
     ranks: Rc<[u32]>,
 }
@@ -36,7 +36,7 @@ enum Names {
     Grouped(Rc<[Group]>),
 }
 
-/// Rows that stand together: in one shard, in one partition of a ring, one after the other.
+/// A group of consecutive rows that are stored together, in one shard or one ring partition.
 #[derive(Clone, Debug)]
 pub struct Group {
     pub name: String,
@@ -45,18 +45,18 @@ pub struct Group {
 }
 
 impl KeySpace {
-    /// `count` keys with generated names.
+    /// Creates a key space of `count` keys with generated names.
     pub fn generated(count: u32) -> KeySpace {
         KeySpace::new(Names::Generated, count as usize)
     }
 
-    /// Keys as a recording names them.
+    /// Creates a key space from the key names of a recording.
     pub fn recorded(names: Vec<String>) -> KeySpace {
         let count = names.len();
         KeySpace::new(Names::Recorded(names.into()), count)
     }
 
-    /// The rows of several tables, group by group: name and rows of each.
+    /// Creates a key space from groups of rows, each given as a name and a row count.
     pub fn grouped(groups: impl Iterator<Item = (String, u32)>) -> KeySpace {
         let mut next = 0;
         let place = |(name, rows): (String, u32)| {
@@ -68,18 +68,19 @@ impl KeySpace {
         KeySpace::new(Names::Grouped(groups), next as usize)
     }
 
-    /// The same keys, and after them more with these names.
+    /// Returns this key space extended by script-only keys with the given names.
     pub fn with_scripted(&self, scripted: Vec<String>) -> KeySpace {
         KeySpace::of(self.names.clone(), self.drawn(), scripted, Rc::clone(&self.shard_values))
     }
 
-    /// The same keys, where those with the same value of a shard key stand together. Grouped keys stay in their groups.
+    /// Returns this key space with keys of equal shard key value placed together. Grouped keys stay in their
+    /// groups.
     pub fn with_shard_key(&self, value_of: impl FnMut(KeyId) -> Option<u32>) -> KeySpace {
         let values = (0..self.drawn() as KeyId).map(value_of).collect();
         KeySpace::of(self.names.clone(), self.drawn(), self.scripted.to_vec(), values)
     }
 
-    /// The same keys, and after them the rows of these tables.
+    /// Returns this key space extended by the rows of the given tables of aggregated counts.
     pub fn with_sums(&self, sums: &[SumTable]) -> KeySpace {
         let (mut prefixes, mut tokens) = (self.prefixes.to_vec(), self.tokens.to_vec());
         for table in sums {
@@ -92,12 +93,12 @@ impl KeySpace {
         KeySpace { sums: sums.into(), prefixes, tokens, order, ranks, ..self.clone() }
     }
 
-    /// The tables of sums among its keys.
+    /// Returns the tables of aggregated counts in this key space.
     pub fn sums(&self) -> &[SumTable] {
         &self.sums
     }
 
-    /// The number of keys that are no sums.
+    /// Returns the number of keys, excluding the rows of aggregated counts.
     pub fn subjects(&self) -> usize {
         self.sums.first().map_or(self.len(), |table| table.first as usize)
     }
@@ -138,8 +139,8 @@ impl KeySpace {
         }
     }
 
-    /// The same keys, where so many neighbours in the order of their names form one partition and have
-    /// the token of its first key.
+    /// Returns this key space with each run of `rows` keys, in name order, forming one partition that has its
+    /// first key's token.
     pub fn in_partitions(&self, rows: u32) -> KeySpace {
         if rows == 1 {
             return self.clone();
@@ -158,7 +159,8 @@ impl KeySpace {
         self.prefixes.is_empty()
     }
 
-    /// How many keys traffic draws from: all but those of a script.
+    /// Returns the number of keys that generated traffic samples from, which excludes script-only keys and
+    /// aggregated counts.
     pub fn drawn(&self) -> usize {
         self.subjects() - self.scripted.len()
     }
@@ -173,12 +175,13 @@ impl KeySpace {
         }
     }
 
-    /// The name by which a drawn key is placed: that of its shard key's value, or else its own.
+    /// Returns the name that determines a key's placement: that of its shard key value if it has one,
+    /// otherwise its own.
     pub fn placing_name(&self, key: KeyId) -> String {
         placing_name(&self.names, &self.shard_values, key)
     }
 
-    /// The key with this name.
+    /// Looks up a key by name.
     pub fn find(&self, name: &str) -> Option<KeyId> {
         let drawn = match &self.names {
             Names::Generated => name.get(1..).and_then(|digits| digits.parse().ok()),
@@ -190,19 +193,20 @@ impl KeySpace {
         drawn.or_else(scripted).map(|key| key as KeyId)
     }
 
-    /// The beginning of its name as a number: four characters from its first letter on, in capitals.
+    /// Returns a key's position for range sharding: four upper-case characters of its name, from the first
+    /// letter on, as a number.
     #[inline]
     pub fn name_point(&self, key: KeyId) -> u32 {
         (self.prefixes[key as usize] >> 32) as u32
     }
 
-    /// A hash of its name, spread over all numbers.
+    /// Returns a key's position for hash sharding, uniform over `u32`.
     #[inline]
     pub fn hash_point(&self, key: KeyId) -> u32 {
         (self.tokens[key as usize] as u64 >> 32) as u32
     }
 
-    /// A hash of the row's own key, for caches, which know no shard key.
+    /// Returns a hash of the row's own key, ignoring any shard key, for placement in caches.
     #[inline]
     pub fn row_point(&self, key: KeyId) -> u32 {
         if self.shard_values.is_empty() {
@@ -211,18 +215,18 @@ impl KeySpace {
         (mix(subject_of(&self.sums, key).unwrap_or(key).into()) >> 32) as u32
     }
 
-    /// The key's place on a token ring.
+    /// Returns the key's token on a consistent-hashing ring.
     #[inline]
     pub fn token(&self, key: KeyId) -> i64 {
         self.tokens[key as usize]
     }
 
-    /// All keys in the order of their names.
+    /// Returns all keys sorted by name.
     pub fn order(&self) -> &[KeyId] {
         &self.order
     }
 
-    /// The key's place in that order.
+    /// Returns the key's index among all keys sorted by name.
     #[inline]
     pub fn rank(&self, key: KeyId) -> u32 {
         self.ranks[key as usize]
@@ -247,7 +251,8 @@ fn name_of(names: &Names, key: KeyId) -> String {
     }
 }
 
-/// A letter and at least five digits. Every run names all its keys, for which `format!` is slow.
+/// Formats a key's name as a letter and at least five digits. Avoids `format!`, which is too slow for naming
+/// every key of a run.
 fn generated_name(key: KeyId, room: &mut [u8; 11]) -> &[u8] {
     let (name, mut left) = (&mut room[..key.max(10_000).ilog10() as usize + 2], key);
     for digit in name.iter_mut().rev() {
@@ -257,7 +262,7 @@ fn generated_name(key: KeyId, room: &mut [u8; 11]) -> &[u8] {
     name
 }
 
-/// All keys in the order of their prefixes, and the place of each key in that order.
+/// Returns all keys sorted by prefix, and each key's rank in that order.
 fn ranked(prefixes: &[u64]) -> (Vec<KeyId>, Vec<u32>) {
     let order = ordered(prefixes);
     let mut ranks = vec![0; prefixes.len()];
@@ -267,7 +272,8 @@ fn ranked(prefixes: &[u64]) -> (Vec<KeyId>, Vec<u32>) {
     (order, ranks)
 }
 
-/// All keys in the order of their prefixes. Under one letter, generated keys are mostly in order already.
+/// Sorts all keys by prefix. It buckets by first letter, because generated keys are mostly sorted within a
+/// letter.
 fn ordered(prefixes: &[u64]) -> Vec<KeyId> {
     let mut by_letter: [Vec<KeyId>; 26] = Default::default();
     for (key, prefix) in (0..).zip(prefixes) {
@@ -281,8 +287,8 @@ fn ordered(prefixes: &[u64]) -> Vec<KeyId> {
     order
 }
 
-/// Eight characters of a name from its first ASCII letter on, in capitals, padded with zeros;
-/// a name without a letter stands under A.
+/// Returns a name's sort prefix: eight upper-case bytes from its first ASCII letter on, zero-padded. A name
+/// without a letter sorts under A.
 fn prefix_of(bytes: &[u8]) -> u64 {
     let start = bytes.iter().position(u8::is_ascii_alphabetic);
     let from_letter = start.map_or(&b"A"[..], |start| &bytes[start..]);

@@ -1,7 +1,8 @@
-//! What clients ask for: operations, keys and their popularity, arrivals, recorded traffic.
+//! The client workload: operations, keys and their popularity, arrivals, and recorded traffic.
 //!
-//! Begin with [`operation`]: the requests and responses that all protocols share. [`generator`] says what is asked next, from [`keys`],
-//! [`zipf`] and [`data`] or from [`recorded`] traffic. The [`client`] sends it by a [`route`], and reports a [`client_event`].
+//! Start with [`operation`], which has the requests and responses that all protocols share. [`generator`]
+//! produces the next request, from [`keys`], [`zipf`] and [`data`] or from [`recorded`] traffic. The
+//! [`client`] sends the request along a [`route`], and emits a [`client_event`].
 
 pub mod client;
 pub mod client_event;

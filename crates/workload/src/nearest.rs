@@ -1,29 +1,29 @@
-//! Whom users ask where they have several parts to choose from: the nearest node that is for their request.
+//! Geographic routing: users send each request to the nearest node that can serve it.
 //!
-//! That is an edge in their own zone, then a node in their own region. They turn to another region only after their own has been
-//! silent or has answered with errors for a while, as they do when a name server's health check fails and its answer expires. They
-//! come back as soon as a heartbeat or a health check is answered.
+//! They prefer an edge in their own zone, then a node in their own region. They fail over to another region
+//! only after their own has been silent or returning errors for a while, as when a DNS health check fails and
+//! the cached record expires. They fail back as soon as a heartbeat or health check succeeds.
 
 use super::data::Kinds;
 use super::operation::KeyId;
 use super::sampling::Split;
 use faultline_engine::{SimDuration, SimTime, Stream};
 
-/// What a way knows of its endpoints.
+/// The configuration for routing requests to the nearest endpoint.
 #[derive(Clone, Debug)]
 pub struct Nearest {
     pub data: Kinds,
-    /// By kind of data: the endpoints for reads, and those for writes.
+    /// The read endpoints and the write endpoints, indexed by kind of data.
     pub endpoints: Vec<[Vec<u16>; 2]>,
-    /// By endpoint: its zone, and whether it is an edge.
+    /// Each endpoint's zone, and whether it is a CDN edge.
     pub places: Vec<(u8, bool)>,
-    /// By zone: its region.
+    /// The region of each zone.
     pub regions: Vec<u8>,
-    /// From the silence of the own region until another one is asked.
+    /// How long a caller's own region must be unresponsive before the caller fails over to another.
     pub failover: SimDuration,
-    /// Whether errors count as silence does.
+    /// Whether error responses trigger regional failover, as timeouts do.
     pub leaves_on_errors: bool,
-    /// The shares of the wires to the endpoints.
+    /// The traffic weights of the groups of endpoints.
     pub split: Split,
 }
 
@@ -34,11 +34,11 @@ enum Distance {
     Elsewhere,
 }
 
-/// What one caller remembers.
+/// One caller's state for nearest routing: its zone and its failover timers.
 #[derive(Clone, Default)]
 pub struct Position {
     pub zone: u8,
-    /// By kind of data, for reads and then for writes: since when nobody in its region has answered.
+    /// The time since which the caller's region has had no live endpoint, indexed by `2 * kind + is_write`.
     silent_since: Vec<Option<SimTime>>,
 }
 
@@ -58,7 +58,8 @@ impl Nearest {
         }
     }
 
-    /// Whether an error at an endpoint starts health checks: it is no edge, can be read for the row, and has a stand-in abroad.
+    /// Returns whether an error at an endpoint starts health checks: it must be a non-edge read endpoint for
+    /// the key, with an alternative in another region.
     pub(crate) fn checks(&self, zone: u8, endpoint: u16, key: KeyId) -> bool {
         let readers = &self.endpoints[self.data.of(key)][0];
         self.leaves_on_errors
@@ -67,7 +68,8 @@ impl Nearest {
             && readers.iter().any(|other| self.distance(zone, *other) == Distance::Elsewhere)
     }
 
-    /// The endpoint for a request. It is one that is down only if no other may be asked.
+    /// Picks the endpoint for a request. Returns an endpoint that is down only if none is up or failover is
+    /// not yet due.
     pub fn pick(
         &self,
         own: &mut Position,

@@ -1,4 +1,4 @@
-//! Operations: what a client asks for and what it is told.
+//! Operations: the requests that clients send and the responses that they receive.
 
 pub use super::outcome::{Cause, Outcome};
 use super::tally::Tally;
@@ -8,29 +8,34 @@ use faultline_engine::random::mix;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
-/// Names an operation in every cluster of a run: the client's number in the
-/// upper 24 bits, the operation's number at that client below, from 1. Also the
-/// value that the operation writes, so that a read says whose write it saw.
+/// Identifies an operation across all clusters of a run: the client's index in the upper 24 bits, and a
+/// per-client sequence number from 1 below. The id is also the value that the operation writes, so a read
+/// shows whose write it saw.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct OperationId(pub u64);
 
 const CLIENT_SHIFT: u32 = 40;
-/// The upper bits of the number count a service's attempts at a step of a transaction.
+/// Bit offset, within an operation id's sequence number, of the counter for a service's attempts at a
+/// transaction step.
 const ATTEMPT_SHIFT: u32 = 34;
 const ATTEMPT_MASK: u64 = (1 << CLIENT_SHIFT) - (1 << ATTEMPT_SHIFT);
-/// The upper bits of the client's number tell the calls apart that are made for one operation. The highest says that they do.
+/// Bit offset, within an operation id, of the bits that distinguish sub-calls of one operation. The top bit,
+/// `IS_BRANCH`, marks a sub-call.
 const BRANCH_SHIFT: u32 = 52;
 const IS_BRANCH: u64 = 1 << 63;
-/// Marks the identity of a write that was made of another one: a thumbnail, or a row that a second primary has sent.
+/// Flag bit in the id of a write derived from another write, such as a thumbnail or a row sent by a second
+/// primary.
 pub const DERIVED: u64 = 1 << 63;
 
 impl OperationId {
-    /// The name of a further call that is made for this operation. A node tells it from other such calls by `salt`.
+    /// Derives the id of a sub-call made for this operation. `salt` distinguishes one node's sub-calls from
+    /// each other.
     pub fn branch(self, salt: u64) -> OperationId {
         OperationId(self.trunk().0 | mix(self.0 ^ mix(salt)) >> BRANCH_SHIFT << BRANCH_SHIFT | IS_BRANCH)
     }
 
-    /// The operation that a call is made for.
+    /// Returns the id of the original operation that this sub-call belongs to, or the id itself if it is no
+    /// sub-call.
     pub fn trunk(self) -> OperationId {
         if self.0 & IS_BRANCH == 0 { self } else { OperationId(self.0 & ((1 << BRANCH_SHIFT) - 1)) }
     }
@@ -47,57 +52,60 @@ impl OperationId {
         self.0 & ((1 << CLIENT_SHIFT) - 1)
     }
 
-    /// The same operation in another attempt. The first attempt is zero, and they repeat after 64.
+    /// Returns this operation's id for the given retry attempt. Attempts count from zero and wrap at 64.
     pub fn in_attempt(self, attempt: u8) -> OperationId {
         OperationId(self.0 & !ATTEMPT_MASK | u64::from(attempt) << ATTEMPT_SHIFT & ATTEMPT_MASK)
     }
 }
 
-/// What an operation does.
+/// The type of an operation: a read, a write, a query or a transaction command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum OperationKind {
-    /// One row.
+    /// Reads one row.
     Read,
-    /// One row.
+    /// Overwrites one row.
     Write,
-    /// The rows of a range of keys, in their order.
+    /// Reads the rows of a key range, in key order.
     Scan,
-    /// The rows that were written most often.
+    /// A top-N query for the most frequently written rows.
     Top,
-    /// A row, and the row that it refers to.
+    /// Reads a row and the row that it refers to.
     Join,
-    /// One row, which is gone then.
+    /// Deletes one row.
     Delete,
-    /// One is added to a row.
+    /// Adds one to a row's value.
     Increment,
-    /// One is taken away from a row.
+    /// Subtracts one from a row's value.
     Decrement,
-    /// A number is added to a row; asked by services.
+    /// Adds a number to a row; issued by services.
     Add,
-    /// A row becomes what is written, unless it is more already; asked by services.
+    /// Sets a row to the maximum of its current and the written value; issued by services.
     Raise,
-    /// A row becomes what is written, if it is still what was read before; asked by services.
+    /// A compare-and-set: overwrites a row only if it is unchanged since it was read; issued by services.
     Replace,
-    /// The rows of a range of keys that stand together, with what is in them; asked by services.
+    /// Reads a range of co-located rows with their contents; issued by services.
     Select,
-    /// The groups of rows with the highest counts; asked by services of a SQL cluster.
+    /// Returns the row groups with the highest counts; issued by services to a SQL cluster.
     SelectTop,
-    /// The rows of a range of keys with their values, from all shards; asked by scripts.
+    /// Reads the rows of a key range with their values, across all shards; issued by scripts.
     Range,
-    /// One row, which stays locked until the transaction ends.
+    /// Reads one row and locks it until the transaction ends.
     ReadForUpdate,
     Begin,
     Commit,
-    /// It leaves a prepared transaction alone.
+    /// Rolls back a transaction, unless it is already prepared.
     Abort,
-    /// Two-phase commit: a shard makes its part durable, and promises to commit it if it is told to.
+    /// The first phase of two-phase commit: a shard makes its writes durable and promises to commit on
+    /// request.
     Prepare,
-    /// A commit that the shard remembers, so that others can ask for its [`Status`](OperationKind::Status).
+    /// A commit that the shard records as the two-phase commit decision, so that others can query its
+    /// [`Status`](OperationKind::Status).
     Decide,
     CommitPrepared,
     AbortPrepared,
-    /// Succeeds if a transaction was decided. Otherwise it makes sure that it never will be.
+    /// Queries a two-phase commit decision. Succeeds if the transaction was committed, and otherwise ensures
+    /// that it never will be.
     Status,
 }
 
@@ -128,35 +136,36 @@ impl OperationKind {
         OperationKind::Status,
     ];
 
-    /// Whether it changes a row.
+    /// Returns whether this kind of operation modifies a row.
     pub fn is_write(self) -> bool {
         use OperationKind::{Add, Decrement, Delete, Increment, Raise, Replace, Write};
         matches!(self, Write | Delete | Increment | Decrement | Add | Raise | Replace)
     }
 
-    /// Whether it reads or writes rows, and is not about a transaction as a whole.
+    /// Returns whether this kind of operation accesses rows, as opposed to controlling a transaction.
     pub fn is_of_rows(self) -> bool {
         use OperationKind::{Abort, AbortPrepared, Begin, Commit, CommitPrepared, Decide, Prepare, Status};
         !matches!(self, Begin | Commit | Abort | Prepare | Decide | CommitPrepared | AbortPrepared | Status)
     }
 
-    /// Whether it is answered by rows, and in a SQL cluster by several shards.
+    /// Returns whether this kind of operation is a multi-row query, which a SQL cluster may answer from
+    /// several shards.
     pub fn has_rows(self) -> bool {
         use OperationKind::{Range, Scan, Select, SelectTop, Top};
         matches!(self, Scan | Top | Select | SelectTop | Range)
     }
 
-    /// Whether whoever asks wants the rows themselves.
+    /// Returns whether the response to this kind of operation must include the rows' contents.
     pub fn is_select(self) -> bool {
         matches!(self, OperationKind::Select | OperationKind::SelectTop | OperationKind::Range)
     }
 
-    /// Whether what it makes of a row depends on what is there.
+    /// Returns whether the operation is an increment or decrement, whose result depends on the current value.
     pub fn counts(self) -> bool {
         matches!(self, OperationKind::Increment | OperationKind::Decrement)
     }
 
-    /// Its name in reports and histories.
+    /// Returns the operation kind's name as used in reports and histories.
     pub fn name(self) -> &'static str {
         match self {
             OperationKind::Read => "read",
@@ -186,23 +195,24 @@ impl OperationKind {
     }
 }
 
-/// A key, by its place in the [`KeySpace`](super::keys::KeySpace).
+/// Identifies a key by its index in the [`KeySpace`](super::keys::KeySpace).
 pub type KeyId = u32;
 
 /// The value of a row: a whole number, as SQL's `INT`.
 pub type Number = i32;
 
-/// What a write does with the value of its row.
+/// The change that a write makes to its row's value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Operand {
     Set(Number),
     Add(Number),
-    /// The row has no value afterwards. Reads have this too.
+    /// No value: the operand of a delete or a read.
     None,
 }
 
 impl Operand {
-    /// That of generated traffic: a write sets three digits that follow from its identity, and a count goes by one.
+    /// Returns the operand for generated traffic: a three-digit value derived from the id for a write, and ±1
+    /// for a counter update.
     #[inline]
     pub fn generated(id: OperationId, kind: OperationKind) -> Operand {
         match kind {
@@ -213,7 +223,7 @@ impl Operand {
         }
     }
 
-    /// The value that it makes of a row. A sum stops at the ends of the range.
+    /// Returns a row's value after applying the operand. Addition saturates.
     #[inline]
     pub fn applied_to(self, before: Option<Number>) -> Option<Number> {
         match self {
@@ -224,43 +234,49 @@ impl Operand {
     }
 }
 
-/// What a write requires of its row.
+/// A condition that a row must satisfy for a write to succeed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Precondition {
-    /// Nothing: it creates the row if there is none (an upsert).
+    /// No precondition: the write creates the row if necessary (an upsert).
     None,
-    /// `UPDATE` and `DELETE`.
+    /// The row must exist, as for SQL's `UPDATE` and `DELETE`.
     RowExists,
-    /// `INSERT`.
+    /// The row must not exist, as for SQL's `INSERT`.
     RowIsAbsent,
-    /// The insert of an idempotency key, which is the value that it sets. Another value in the row is a key that has expired.
+    /// Inserts an idempotency key: fails if the row already has the written value. Any other value counts as
+    /// an expired key.
     KeyIsNew,
-    /// The row has seen no later fencing token than the write's.
+    /// The row must not have seen a higher fencing token than the write's.
     Fenced,
 }
 
-/// What a client sends.
+/// A request for one operation, sent by a client or a service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Request {
     pub id: OperationId,
     pub kind: OperationKind,
-    /// The row; the first one of a scan; the referring one of a join. Not used by a top.
+    /// The key to access: the first key of a scan, or the referring row of a join. Unused by a top-N query.
     pub key: KeyId,
-    /// The last row of a scan, the row that a join refers to; otherwise the key again.
+    /// The last key of a scan, or the referenced row of a join; otherwise equal to `key`.
     pub end: KeyId,
-    /// Rows that a top asks for, or that a scan spans. Of an event: one more than the rounds that it has gone through a loop.
+    /// Number of rows that a top-N query requests or a scan covers. For an event, its position, from 1, in a
+    /// chain of follow-up events.
     pub rows: u16,
     /// Payload of a write, in bytes.
     pub bytes: u32,
-    /// Of a read: the version that the session last wrote to the key; zero if it never did, or does not care.
-    /// Of a write to a ring with compare-and-set, or of a replacement: the value that it replaces; zero if nothing was there.
-    /// Of a write to a ring whose callers stamp writes: the time stamp, in microseconds.
-    /// Of a select of the highest counts: rows of a group, and how many of them are added up ([`Request::top`]).
-    /// Of a fenced write: its token.
-    /// Of an event that workers add up: its time, in nanoseconds.
-    /// Of a prepare: the shard that decides, and its epoch.
+    /// An extra argument whose meaning depends on the operation:
+    ///
+    /// - Read: the version that the session last wrote to the key; zero if there is none or it does not
+    ///   matter.
+    /// - Compare-and-set on a ring, or `Replace`: the expected value; zero for no value.
+    /// - Write to a ring with client timestamps: the timestamp, in microseconds.
+    /// - `SelectTop`: the rows per group, and how many of them are summed ([`Request::top`]).
+    /// - Fenced write: the fencing token.
+    /// - Event for workers to aggregate: the event time, in nanoseconds.
+    /// - `Prepare`: the deciding shard and its epoch.
     pub after: u64,
-    /// The identity of a write, which is a client's own number; or the tally that a counting service writes or adds.
+    /// The write's unique id (the client's operation id), or the packed count that a counting service writes
+    /// or adds.
     pub value: u64,
     pub operand: Operand,
     pub precondition: Precondition,
@@ -268,33 +284,34 @@ pub struct Request {
 }
 
 impl Request {
-    /// Of one row.
+    /// Creates a request for a single row.
     pub fn point(id: OperationId, kind: OperationKind, key: KeyId, bytes: u32) -> Request {
         let (operand, precondition) = (Operand::generated(id, kind), Precondition::None);
         let (after, value, transaction) = (0, id.0, None);
         Request { id, kind, key, end: key, rows: 1, bytes, after, value, operand, precondition, transaction }
     }
 
-    /// The write that leaves this in a row, for whoever keeps a copy of it.
+    /// Creates the write or delete that reproduces a stored cell, for updating a copy of the row.
     pub fn of_row(id: OperationId, key: KeyId, Cell { content, bytes, .. }: Cell) -> Request {
         let kind = if content.number.is_some() { OperationKind::Write } else { OperationKind::Delete };
         let operand = content.number.map_or(Operand::None, Operand::Set);
         Request { value: content.value, operand, ..Request::point(id, kind, key, bytes) }
     }
 
-    /// Whether it makes no sense to whoever is to process it later.
+    /// Returns whether the request is a poison message that consumers cannot process.
     pub fn is_malformed(&self) -> bool {
         self.rows == MALFORMED_ROWS
     }
 
-    /// All rows of a range, which are one group's.
+    /// Creates a select of `rows` consecutive rows from `first`, all within one group.
     pub fn select(id: OperationId, first: KeyId, rows: u16) -> Request {
         let end = first + u32::from(rows.max(1)) - 1;
         Request { end, rows, ..Request::point(id, OperationKind::Select, first, 0) }
     }
 
-    /// The `wanted` groups with the highest counts: of each group of `stride` rows, from `first` to `end`, the
-    /// `summed` rows from the place of `first` on are added up.
+    /// Creates a query for the `wanted` groups with the highest counts between `first` and `end`. Each group
+    /// has `stride` rows, of which `summed` rows are added up, starting at the offset of `first` in its
+    /// group.
     pub fn top(
         id: OperationId,
         (first, end): (KeyId, KeyId),
@@ -306,12 +323,12 @@ impl Request {
         Request { end, rows: wanted, after, ..Request::point(id, OperationKind::SelectTop, first, 0) }
     }
 
-    /// Rows of a group, and how many of them a select of the highest counts adds up.
+    /// Returns a `SelectTop` query's rows per group, and how many of them are summed.
     pub fn stride_and_summed(&self) -> (u32, u32) {
         ((self.after >> 32) as u32, self.after as u32)
     }
 
-    /// Whether it changes a row.
+    /// Returns whether the request modifies a row.
     pub fn is_write(&self) -> bool {
         self.kind.is_write()
     }
@@ -324,7 +341,8 @@ impl Request {
         self.kind == OperationKind::Delete
     }
 
-    /// Why it cannot be done to a row with this value, or to none.
+    /// Returns why the request must be rejected given the row's current value, or `None` if it can be
+    /// applied.
     #[inline]
     pub fn rejection(&self, before: Option<Number>) -> Option<Cause> {
         match (self.precondition, before, self.operand) {
@@ -340,20 +358,22 @@ impl Request {
         }
     }
 
-    /// Why it cannot be done to a row of a database. A fenced row keeps the highest token in place of its count of writes.
+    /// Returns why a database must reject the request for this row, including a stale fencing token. A fenced
+    /// row stores its highest token in place of its write count.
     #[inline]
     pub fn rejection_at(&self, row: &Cell) -> Option<Cause> {
         let is_fenced_off = self.precondition == Precondition::Fenced && self.after < row.count.into();
         is_fenced_off.then_some(Cause::StaleToken).or_else(|| self.rejection(row.content.number))
     }
 
-    /// What it makes of a row with this value, as a version.
+    /// Returns the row content that this write produces from the value `before`, with the given version.
     #[inline]
     pub fn written(&self, before: Option<Number>, version: u64) -> Versioned {
         Versioned { value: self.value, version, number: self.operand.applied_to(before) }
     }
 
-    /// The [`Versioned::value`] that it leaves in a row with this value. That is its identity, unless it writes a tally.
+    /// Returns the [`Versioned::value`] that the row has after this write: the write's id or, for a write of
+    /// aggregated counts, the combined count.
     #[inline]
     pub fn value_after(&self, before: u64) -> u64 {
         match self.kind {
@@ -363,7 +383,7 @@ impl Request {
         }
     }
 
-    /// The answer to a select, from a store that reads one row at a time.
+    /// Builds the response to a select by looking up each row of the range with `row`.
     pub fn selected(&self, served_by: ServedBy, row: impl Fn(KeyId) -> Cell) -> Selected {
         let written =
             (self.key..=self.end).map(|key| (key, row(key))).filter(|(_, cell)| cell.content.version > 0);
@@ -382,7 +402,7 @@ impl Request {
         }
     }
 
-    /// The [`Cell::count`] of a database's row after it. A row that is deleted counts from the start if it is written again.
+    /// Returns a database row's [`Cell::count`] after this write. A delete resets the count.
     #[inline]
     pub fn count_after(&self, count: u32) -> u32 {
         match (self.kind, self.precondition) {
@@ -393,39 +413,40 @@ impl Request {
         }
     }
 
-    /// The same where the row is not looked at: what an addition comes to is not known.
+    /// Returns the row content that this write produces without reading the row, so the number is `None` for
+    /// an increment.
     pub fn written_blindly(&self, version: u64) -> Versioned {
         let number = if let Operand::Set(number) = self.operand { Some(number) } else { None };
         Versioned { value: self.value, version, number }
     }
 }
 
-/// A write to a ring that keeps siblings, with the context of what its client had read.
+/// A write to a ring that keeps siblings, with the causal context of the client's preceding read.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Put {
     pub request: Request,
     pub context: Rc<VersionVector>,
 }
 
-/// What a ring that keeps siblings answers a read: all of them.
+/// A read response from a ring that keeps siblings: all concurrent values of the row.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Got {
-    /// As any answer, with the sibling that was written last.
+    /// The ordinary response, whose result is the most recently written sibling.
     pub response: Response,
     pub siblings: Rc<Vec<Versioned>>,
-    /// For the write that replaces them.
+    /// The causal context to send with the write that replaces these siblings.
     pub context: Rc<VersionVector>,
 }
 
-/// The answer to a select or a range.
+/// The response to a select or a range query.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Selected {
     pub response: Response,
-    /// The rows that were ever written, in order.
+    /// The rows of the range that have ever been written, in key order.
     pub rows: Rc<[SelectedRow]>,
 }
 
-/// A row with what is in it.
+/// One row in the result of a select or range query.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SelectedRow {
     pub key: KeyId,
@@ -434,33 +455,35 @@ pub struct SelectedRow {
     pub bytes: u32,
 }
 
-/// What a read returns or a write has become.
+/// A row's value and version, as returned by a read or produced by a write.
 ///
-/// `version` orders the writes of one key as the cluster itself orders them:
-/// by epoch and position in a SQL cluster, by timestamp in a ring, by the number of changes in a ring of
-/// counters. Zero: never written.
+/// `version` orders the writes to one key as the cluster does: by epoch and log position in a SQL cluster, by
+/// timestamp in a ring, and by number of updates in a ring of counters. Zero means never written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Versioned {
-    /// The [`OperationId`] of the write, as a number; zero if there was none. In a ring of counters the count.
+    /// The [`OperationId`] of the write, as a number; zero if there was none. In a ring of counters, the
+    /// count.
     pub value: u64,
     pub version: u64,
-    /// The value that people see; none without a row. Checkers go by the two above.
+    /// The user-visible value; `None` if the row does not exist. Checkers use `value` and `version` instead.
     #[serde(skip)]
     pub number: Option<Number>,
 }
 
 impl Versioned {
-    /// Without a value that people see.
+    /// Creates versioned content without a user-visible value.
     pub fn of(value: u64, version: u64) -> Versioned {
         Versioned { value, version, number: None }
     }
 
-    /// A row that is there when a run begins. No operation wrote it, and every write is newer.
+    /// Creates the content of a row that exists at the start of a run. No operation wrote it, and every write
+    /// is newer.
     pub fn initial(number: Number) -> Versioned {
         Versioned { value: 0, version: 1, number: Some(number) }
     }
 
-    /// Later in the cluster's order; equal versions are ordered by value.
+    /// Returns whether this content is later than `other` in the cluster's write order. The value breaks ties
+    /// between equal versions.
     pub fn is_newer_than(&self, other: &Versioned) -> bool {
         (self.version, self.value) > (other.version, other.value)
     }
@@ -472,15 +495,15 @@ pub struct Cell {
     pub content: Versioned,
     /// Payload in bytes.
     pub bytes: u32,
-    /// How often it was written, where the cluster counts that. In a ring, whether it is a tombstone.
+    /// The row's write count, in stores that track it. A ring uses this field to mark a tombstone.
     pub count: u32,
 }
 
-/// The count of a tombstone.
+/// The sentinel in `Cell::count` that marks a tombstone.
 const TOMBSTONE: u32 = u32::MAX;
 
 impl Cell {
-    /// What a delete leaves behind in a ring.
+    /// Creates the tombstone that a delete leaves in a ring.
     pub fn tombstone(content: Versioned) -> Cell {
         Cell { content, bytes: 0, count: TOMBSTONE }
     }
@@ -490,40 +513,40 @@ impl Cell {
     }
 }
 
-/// Who answered, as far as the answer says.
+/// The kind of node that served a request, as stated in the response.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ServedBy {
-    /// A ring node, or several at once.
+    /// Served by one or more nodes of a leaderless ring.
     #[default]
     Nodes,
     Primary,
     Replica,
     Cache,
-    /// A search index: the answer is a list of hits, and not the row.
+    /// Served by a search index: the response is a list of hits, not the row.
     Index,
-    /// A service that has no store for the row.
+    /// Served by a service that has no store for the row.
     Service,
 }
 
 impl ServedBy {
-    /// Whether the answer says what is in a row, so that checkers can judge it.
+    /// Returns whether the response has the row's content, so that consistency checkers can judge it.
     pub fn has_row(self) -> bool {
         !matches!(self, ServedBy::Index | ServedBy::Service)
     }
 }
 
-/// What comes back to a client.
+/// The response to a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Response {
     pub id: OperationId,
     pub outcome: Outcome,
-    /// What was read, or the version that the write got.
+    /// The content that a read returned, or the version assigned to a write.
     pub result: Versioned,
-    /// Payload of what was read, in bytes.
+    /// Payload size of the data read, in bytes.
     pub bytes: u32,
     pub served_by: ServedBy,
-    /// The shard that executed it; zero in a cluster without shards.
+    /// The shard that executed the request; zero in an unsharded cluster.
     pub shard: u16,
 }
 
@@ -555,5 +578,5 @@ impl Response {
 /// Bytes of headers around every message, on top of its payload.
 pub const HEADER_BYTES: u32 = 60;
 
-/// Rows of a request that makes no sense to whoever is to process it.
+/// The sentinel in `Request::rows` that marks a malformed request (a poison message).
 pub const MALFORMED_ROWS: u16 = 0;

@@ -1,4 +1,4 @@
-//! How an operation has ended, and why.
+//! The outcome of an operation, and the causes of failure.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,19 +6,19 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Cause {
-    /// Nobody answered in time.
+    /// No response arrived before the timeout.
     TimedOut,
     /// A queue or a pool was full.
     Overloaded,
-    /// The client itself has too much under way.
+    /// The client had too many operations in flight.
     ClientBusy,
-    /// A coordinator believed too few replicas alive.
+    /// The coordinator considered too few replicas alive.
     TooFewReplicas,
     /// The node is not the primary (any more).
     NotPrimary,
     /// The node is still restoring its data.
     Restoring,
-    /// The shard map was old, and newer ones did not come in time.
+    /// The shard map was stale, and no newer one arrived in time.
     StaleMap,
     /// The shard has no primary at the moment.
     NoPrimary,
@@ -26,65 +26,65 @@ pub enum Cause {
     LeaseLost,
     /// Another transaction held the row, or a schema change the table, for too long, or too many waited for it.
     RowLocked,
-    /// The deadline had passed before anybody began with it.
+    /// The request's deadline passed before processing began.
     DeadlinePassed,
     /// Failed fast: the circuit breaker of the shard is open.
     CircuitOpen,
     /// No connection of the pool became free in time.
     PoolTimedOut,
-    /// It waited for a failover for longer than the buffer allows, or the buffer was full.
+    /// The request waited too long in the failover buffer, or that buffer was full.
     BufferGivenUp,
-    /// The replica had not yet executed what the session wrote.
+    /// The replica had not yet applied the session's own writes.
     ReplicaBehind,
     /// The run ended before the answer came.
     RunEnded,
     /// Compare-and-set: the row was not as expected.
     ConditionFailed,
-    /// Compare-and-set: a later ballot won, and nobody knows whether this one had been accepted before.
+    /// Compare-and-set: a later Paxos ballot won, and it is unknown whether this proposal had been accepted.
     BallotLost,
-    /// As many siblings as a row takes are there already.
+    /// The row already has the maximum number of siblings.
     TooManySiblings,
-    /// A row has a field that its table, or whoever reads it, does not know.
+    /// A row has a field that its table or its reader does not know.
     UnknownField,
-    /// A server has as many connections open as it takes.
+    /// A server has reached its connection limit.
     TooManyConnections,
-    /// A machine answered that no process listens there.
+    /// The connection was refused, because no process is listening on the machine.
     ConnectionRefused,
     /// The connection was lost before the answer came.
     ConnectionReset,
     /// A load balancer believes all of its backends dead.
     NoBackend,
-    /// Fewer replicas of a partition of a log are in sync than a write needs.
+    /// A log partition has fewer in-sync replicas than the write requires.
     NotEnoughReplicas,
     /// An update or a delete matched no row.
     NoSuchRow,
-    /// An insert found its row there already.
+    /// An insert found that its row already exists.
     DuplicateKey,
-    /// A sum does not fit into a row.
+    /// An addition would overflow the row's value.
     OutOfRange,
     /// Transactions waited for each other, and this one was rolled back.
     Deadlock,
     /// A concurrent transaction made it impossible to go on at this isolation level.
     SerializationFailure,
-    /// The server no longer has the transaction: it has restarted, another one took over, or the transaction was idle for too long.
+    /// The server no longer knows the transaction, because of a restart, a failover or an idle timeout.
     TransactionLost,
-    /// A transaction needs a second shard, and the database does not allow that.
+    /// A transaction touched a second shard, and the database forbids cross-shard transactions.
     CrossShard,
-    /// Some shards have committed their part, and another has not.
+    /// A multi-shard transaction committed on some shards but not on all.
     PartialCommit,
-    /// A saga could not take back a step that it had done.
+    /// A saga could not compensate for a completed step.
     CompensationFailed,
-    /// Its caller has rolled it back.
+    /// The caller rolled the transaction back.
     Aborted,
-    /// A step `require` of its request did not hold.
+    /// A `require` step of the request evaluated to false.
     RequirementFailed,
-    /// The client has sent more than its stated rate.
+    /// The client has exceeded its rate limit.
     RateLimited,
-    /// A provider takes no more calls for now.
+    /// A third-party provider is throttling calls.
     Throttled,
     /// A service or a provider answered with an error.
     ServerError,
-    /// The row has seen a later fencing token: the lock of this write has passed to another request.
+    /// The write's fencing token is stale: its lock has passed to another request.
     StaleToken,
 }
 
@@ -132,7 +132,8 @@ impl Cause {
         Cause::StaleToken,
     ];
 
-    /// Whether the system says no on purpose. That is an answer; shedding load is a failure.
+    /// Returns whether the cause is a deliberate rejection, which counts as an answer. Load shedding counts
+    /// as a failure instead.
     pub fn is_rejection(self) -> bool {
         matches!(
             self,
@@ -147,13 +148,14 @@ impl Cause {
         )
     }
 
-    /// Whether a database has surely rolled the transaction back. After any other error, its caller has to.
+    /// Returns whether this error means that the database has rolled the transaction back. After any other
+    /// error, the caller must do so.
     pub fn rolls_back(self) -> bool {
         use Cause::{CrossShard, Deadlock, DuplicateKey, OutOfRange, SerializationFailure};
         matches!(self, Deadlock | SerializationFailure | DuplicateKey | OutOfRange | CrossShard)
     }
 
-    /// Whether a transaction failed only because another one ran at the same time, so that another attempt may succeed.
+    /// Returns whether the cause is a conflict with a concurrent transaction, so that a retry may succeed.
     pub fn is_conflict(self) -> bool {
         matches!(self, Cause::Deadlock | Cause::SerializationFailure | Cause::RowLocked)
     }
@@ -163,24 +165,24 @@ impl Cause {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Outcome {
     Ok,
-    /// Surely not done.
+    /// The operation definitely had no effect.
     Failed(Cause),
-    /// It may have happened.
+    /// The operation may or may not have taken effect.
     Unknown(Cause),
 }
 
 impl Outcome {
-    /// Whether the request failed or got no answer. A rejection is an answer.
+    /// Returns whether the request failed or got no response. A deliberate rejection is not a failure.
     pub fn is_failure(self) -> bool {
         matches!(self, Outcome::Failed(cause) | Outcome::Unknown(cause) if !cause.is_rejection())
     }
 
-    /// What giving up on an answer means.
+    /// The outcome of a request that timed out: it may have taken effect.
     pub const TIMED_OUT: Outcome = Outcome::Unknown(Cause::TimedOut);
 
-    /// The request reached no process.
+    /// The outcome of a request whose connection was refused: it had no effect.
     pub const REFUSED: Outcome = Outcome::Failed(Cause::ConnectionRefused);
-    /// The process that had the request is gone.
+    /// The outcome of a request whose connection was reset: it may have taken effect.
     pub const RESET: Outcome = Outcome::Unknown(Cause::ConnectionReset);
 
     pub fn is_ok(self) -> bool {
@@ -194,7 +196,7 @@ impl Outcome {
         }
     }
 
-    /// A small number for the trace hash.
+    /// Encodes the outcome as a small number for the trace hash.
     pub fn word(self) -> u64 {
         match self {
             Outcome::Ok => 0,

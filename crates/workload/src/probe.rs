@@ -1,73 +1,74 @@
-//! Reads that follow a write, to see when it becomes visible.
+//! Staleness probes: reads sent after a write, to measure when the write becomes visible.
 //!
-//! After an acknowledged write of its own a client reads the key again, at some
-//! delay after the acknowledgement, through any endpoint as it reads anything
-//! else. Two kinds of delay:
+//! After one of its writes is acknowledged, a client reads the key again after a delay, through any endpoint
+//! like an ordinary read. There are two kinds of delay:
 //!
-//! - *listed*: given by the scenario. Each write is read at one of them, in turn.
-//! - *searching*: around the delay after which one read in a thousand is stale,
-//!   which each client looks for by itself. It starts at 1 ms; an answer that is
-//!   stale moves it up by a step, one that is not moves it down by a thousandth of
-//!   a step, so that it rests where one in a thousand is stale (Kaernbach 1991,
-//!   weighted up-down method), and steps shrink with the stale answers seen
-//!   (Robbins and Monro 1951). No scenario has to say where to look.
+//! - *listed*: given by the scenario. Each write is probed at one of them, round-robin.
+//! - *searching*: each client searches for the delay at which one read in a thousand is stale, so that no
+//!   scenario has to supply it. The estimate (the *reach*) starts at 1 ms. A stale response raises it by a
+//!   step, and a fresh one lowers it by a thousandth of a step (Kaernbach 1991, weighted up-down method).
+//!   Steps shrink with the number of stale responses (Robbins and Monro 1951).
 //!
-//! A client that crashes forgets the reads that were due, one that is paused misses them.
+//! A client that crashes forgets its scheduled probes, and a paused client skips them.
 
 use super::operation::Versioned;
 use faultline_engine::{Purpose, SimDuration, Stream};
 
-/// What the delay that is looked for leaves stale: one read in a thousand.
+/// The fraction of stale reads, one in a thousand, at which the search for the write visibility delay aims.
 pub const STALE_SHARE_SOUGHT: f64 = 0.001;
-/// Shortest and longest delay that is tried in a search.
+/// The shortest and longest delay between a write and its probe read that the search for the visibility delay
+/// tries.
 const REACH_MS_MIN: f64 = 0.001;
 const REACH_MS_MAX: f64 = 60_000.0;
 const REACH_MS_FIRST: f64 = 1.0;
-/// Delays are drawn up to this far around the reach, as a logarithm: a seventh up and down.
+/// Half-width of the range of probe delays around the current estimate, in log space: about a seventh either
+/// way.
 const SPREAD: f64 = 0.15;
-/// The smallest step, as a logarithm.
+/// The smallest step, in log space, of the search for the write visibility delay.
 const STEP_MIN: f64 = 0.03;
-/// How steps shrink with the number of stale answers: faster than its root, slower than itself.
+/// Exponent by which the search step shrinks with the number n of stale responses: faster than 1/√n, slower
+/// than 1/n.
 const STEP_EXPONENT: f64 = -0.75;
 
-/// Which reads follow a write.
+/// Configures the staleness probes that follow each write.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ProbeSettings {
-    /// Each write is read once after one of these, in turn.
+    /// Fixed probe delays. Each write is probed once, at the next delay in round-robin order.
     pub listed: Vec<SimDuration>,
-    /// Further reads after each write.
+    /// Number of additional probes per write that search for the 99.9th-percentile visibility delay.
     pub searching: u32,
 }
 
-/// What a read that follows a write knows of it.
+/// A staleness probe: a read sent at a known delay after a write.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Probe {
-    /// What the write had become.
+    /// The value and version of the probed write.
     pub written: Versioned,
-    /// From the write's acknowledgement to the sending of the read.
+    /// The delay from the write's acknowledgement to the sending of the probe.
     pub after: SimDuration,
-    /// Place of the delay in the list; none if it was searching.
+    /// Index of the probe's delay in the scenario's list; `None` if the delay was chosen by the adaptive
+    /// search.
     pub listed: Option<u8>,
 }
 
 impl Probe {
-    /// Whether what was read is older than the write.
+    /// Returns whether the probe read something older than the probed write.
     pub fn is_stale(&self, read: &Versioned) -> bool {
         self.written.is_newer_than(read)
     }
 }
 
-/// One client's choice of delays.
+/// Chooses the delays of one client's staleness probes.
 #[derive(Clone)]
 pub struct Prober {
     settings: ProbeSettings,
     stream: Stream,
-    /// Place in the list for the next write.
+    /// Index of the listed delay to use for the next write.
     next_listed: usize,
     reach_ms: f64,
     stale_answers: u32,
     step: f64,
-    /// What an answer that is not stale multiplies the reach by.
+    /// The factor by which an up-to-date probe read shrinks the estimate of the write visibility delay.
     shrink: f64,
 }
 
@@ -86,12 +87,12 @@ impl Prober {
         prober
     }
 
-    /// Reads that follow each write.
+    /// Returns the number of probes sent after each write.
     pub fn per_write(&self) -> usize {
         usize::from(!self.settings.listed.is_empty()) + self.settings.searching as usize
     }
 
-    /// The reads that follow a write that became `written`.
+    /// Calls `each` with every probe to send for the write `written`.
     pub fn draw(&mut self, written: Versioned, mut each: impl FnMut(Probe)) {
         if !self.settings.listed.is_empty() {
             let place = self.next_listed;
@@ -105,7 +106,8 @@ impl Prober {
         }
     }
 
-    /// Takes in an answer to a searching read. One to a delay far from where the search is by now says nothing.
+    /// Updates the estimate of the write visibility delay from a probe read. Ignores probes whose delay comes
+    /// from the scenario's list, or is far from the current estimate.
     pub fn learn(&mut self, probe: &Probe, is_stale: bool) {
         let reach = SimDuration::from_ms_f64(self.reach_ms);
         let (least, most) = (reach.scaled(libm::exp(-2.0 * SPREAD)), reach.scaled(libm::exp(2.0 * SPREAD)));

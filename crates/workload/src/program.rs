@@ -1,6 +1,8 @@
-//! Requests that are small programs: they name several rows, compute with what they have read, and stand in a transaction or a saga.
+//! Requests that are small programs: they access several rows, compute with the values read, and may run as a
+//! transaction or a saga.
 //!
-//! A program is the same for all requests of its kind. Each request gets its own rows, and one operation for each instruction.
+//! All requests of one kind share a program. Each request gets its own rows, and one operation per
+//! instruction.
 
 use crate::data::Kinds;
 use crate::operation::{KeyId, Number, Operand, OperationId, OperationKind, Precondition, Request};
@@ -8,7 +10,7 @@ use faultline_engine::Stream;
 use faultline_engine::random::mix;
 use std::cmp::Ordering;
 
-/// Which row of a kind of data an instruction means.
+/// The row that an instruction refers to: a kind of data, and how to choose a row of that kind.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Row {
     pub data: usize,
@@ -17,21 +19,21 @@ pub struct Row {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Choice {
-    /// A row that is drawn for the request. Different numbers give different rows; zero is the request's own row.
+    /// A row sampled for the request. Different numbers give different rows; zero is the request's own row.
     Drawn(u8),
-    /// The rows of a kind come in pairs. This is the other one of the request's own row.
+    /// The row that is paired with the request's main row, where the rows of a kind of data form pairs.
     Partner,
-    /// One that no recent request has had, such as a payment or an idempotency key.
+    /// A row that no recent request has used, such as a new payment or idempotency key.
     New,
-    /// The lock of a drawn row of another kind. Where there are fewer locks than rows, rows share them.
+    /// The lock row for a sampled row of another kind. If there are fewer locks than rows, rows share locks.
     LockOf { data: usize, drawn: u8 },
 }
 
-/// A number plus or minus the values of rows. A row without a value counts as zero.
+/// An expression: a constant plus or minus the values of rows. A row without a value counts as zero.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Sum {
     pub constant: i64,
-    /// The sign, and an earlier instruction about the row.
+    /// The expression's terms, each a sign and the index of an earlier instruction that accessed the row.
     pub terms: Vec<(i8, usize)>,
 }
 
@@ -51,13 +53,15 @@ pub enum Verb {
     ReadForUpdate,
     Write,
     WriteIfUnchanged,
-    /// The request is rejected if the row exists. Into a [new](Choice::New) row it inserts an idempotency key.
+    /// Inserts a row, and rejects the request if the row exists. For a [new](Choice::New) row, it inserts an
+    /// idempotency key.
     Insert,
     Add,
     Delete,
-    /// The request is rejected unless its sum compares with zero in this way, or, if the flag is false, in another way.
+    /// Rejects the request unless a comparison holds: the instruction's expression must compare to zero with
+    /// this ordering or, if the flag is false, must not.
     Require(Ordering, bool),
-    /// Its row is a lock, which the request has until it gives it back or the lease is over.
+    /// Acquires the row as a lock, which the request holds until it unlocks or the lease expires.
     Lock {
         lease_ms: u32,
     },
@@ -77,11 +81,12 @@ impl Verb {
 pub struct Instruction {
     pub verb: Verb,
     pub row: Option<Row>,
-    /// What is written, added or tested. A write without it writes some number.
+    /// The expression to write, add or test. For `None`, a write uses an arbitrary number.
     pub value: Option<Sum>,
-    /// It runs only to take back the instruction before it, when a later one of the saga has failed.
+    /// Whether this instruction compensates for the preceding one, and runs only if a later step of the saga
+    /// fails.
     pub is_compensation: bool,
-    /// The instruction whose lock gives it a fencing token.
+    /// Index of the lock instruction that supplies this instruction's fencing token.
     pub token_of: Option<usize>,
 }
 
@@ -89,7 +94,7 @@ pub struct Instruction {
 pub struct Program {
     pub instructions: Vec<Instruction>,
     pub is_saga: bool,
-    /// The first of each two instructions that lock their rows in the order of the keys.
+    /// Index of the first instruction of each adjacent pair that locks its two rows in key order.
     pub sorted_pairs: Vec<usize>,
 }
 
@@ -97,7 +102,7 @@ pub struct Program {
 #[derive(Clone, Debug, Default)]
 pub struct RowsByKind {
     keys: Vec<Vec<KeyId>>,
-    /// By kind: how many of its first rows the contended requests want.
+    /// For each kind of data, the number of most popular rows that contended requests compete for.
     contended: Vec<usize>,
 }
 
@@ -112,7 +117,7 @@ impl RowsByKind {
         RowsByKind { contended: vec![1; rows.len()], keys: rows }
     }
 
-    /// Lets contended requests want as many rows of each kind as this program needs, or more.
+    /// Enlarges each kind's set of contended rows to at least the number of rows that `program` needs.
     pub(crate) fn make_room_for(&mut self, program: &Program) {
         for (kind, contended) in self.contended.iter_mut().enumerate() {
             *contended = program.rows_needed(kind).max(*contended).min(self.keys[kind].len());
@@ -124,21 +129,22 @@ impl RowsByKind {
     }
 }
 
-/// What a client has drawn for one request.
+/// The random inputs from which one request's rows are chosen.
 pub struct Draw<'d> {
-    /// Draws a key by its popularity.
+    /// Samples a key according to key popularity.
     pub key: &'d mut dyn FnMut(&mut Stream) -> KeyId,
     pub stream: &'d mut Stream,
-    /// The key of the request's own row, and the size of what it writes.
+    /// The key of the request's own row, and its write payload size in bytes.
     pub own: (KeyId, u32),
-    /// Whether it takes the first rows of each kind, which all such requests want.
+    /// Whether the request uses the most popular rows of each kind, competing with all other contended
+    /// requests.
     pub is_contended: bool,
-    /// No other request of any client has this number.
+    /// A serial number that is unique among the requests of all clients.
     pub serial: u64,
 }
 
 impl Program {
-    /// The rows of a kind that one request needs at least.
+    /// Returns the number of distinct rows of one kind of data that a request needs.
     pub fn rows_needed(&self, data: usize) -> usize {
         let mut choices: Vec<Choice> = Vec::new();
         for row in
@@ -149,7 +155,8 @@ impl Program {
         choices.len()
     }
 
-    /// The operation that runs at a place. That is the other one of a sorted pair whose keys were drawn in falling order.
+    /// Returns the operation to run at an instruction index, swapping a sorted pair whose keys were sampled
+    /// in descending order.
     pub fn operation_at(&self, place: usize, operations: &[Request]) -> Request {
         let is_swapped = |first: &&usize| {
             (**first..*first + 2).contains(&place) && operations[**first].key > operations[*first + 1].key
@@ -157,7 +164,7 @@ impl Program {
         operations[self.sorted_pairs.iter().find(is_swapped).map_or(place, |first| 2 * first + 1 - place)]
     }
 
-    /// The operations of one request. The first has this identity, and each further one the next.
+    /// Builds the operations of one request, with consecutive ids starting at `first`.
     pub fn operations(&self, first: OperationId, mut draw: Draw, rows: &RowsByKind) -> Vec<Request> {
         let mut chosen: Vec<(Row, usize)> = Vec::new();
         let mut key_of = |row: Row| rows.of(row.data)[self.place(row, &mut chosen, &mut draw, rows)];
@@ -170,7 +177,8 @@ impl Program {
         self.instructions.iter().zip(keys).enumerate().map(operation).collect()
     }
 
-    /// The place of a row among those of its kind. A valid workload has enough of them.
+    /// Chooses a row, and returns its index among the rows of its kind. Validation ensures that there are
+    /// enough rows.
     fn place(&self, row: Row, chosen: &mut Vec<(Row, usize)>, draw: &mut Draw, rows: &RowsByKind) -> usize {
         let keys = rows.of(row.data);
         if let Some((_, place)) = chosen.iter().find(|(known, _)| *known == row) {
@@ -186,7 +194,7 @@ impl Program {
             Choice::Partner => {
                 (self.place(Row { choice: Choice::Drawn(0), ..row }, chosen, draw, rows) ^ 1, keys.len())
             }
-            // Every request must find the same lock, whichever others it has.
+            // A row must map to the same lock in every request, whichever other locks the request holds.
             Choice::LockOf { data, drawn } => {
                 return self.place(Row { data, choice: Choice::Drawn(drawn) }, chosen, draw, rows)
                     % keys.len();
@@ -203,7 +211,8 @@ impl Program {
 }
 
 impl Instruction {
-    /// The service fills in what depends on the rows that it has read.
+    /// Builds the operation for an instruction. The service later fills in values that depend on earlier
+    /// reads.
     fn operation(&self, id: OperationId, key: KeyId, bytes: u32) -> Request {
         let of = |kind, bytes| Request::point(id, kind, key, bytes);
         let is_new = self.row.is_some_and(|row| row.choice == Choice::New);

@@ -18,7 +18,7 @@ struct Suspect {
     is_failing: bool,
 }
 
-/// The endpoints that one client checks.
+/// The endpoints that one client is health-checking after errors.
 #[derive(Clone, Default)]
 pub(crate) struct RegionHealth(Vec<Suspect>);
 
@@ -27,7 +27,7 @@ impl RegionHealth {
         self.0.iter().any(|suspect| suspect.node == node && suspect.is_failing)
     }
 
-    /// An endpoint has answered an operation on a row with an error.
+    /// Starts health checks of an endpoint that returned an error for a row.
     pub fn suspect(&mut self, node: NodeId, (id, key): (OperationId, KeyId), now: SimTime) {
         if self.0.iter().all(|suspect| suspect.node != node) {
             let check = Request::point(id.branch(0), OperationKind::Read, key, 0);
@@ -35,7 +35,7 @@ impl RegionHealth {
         }
     }
 
-    /// Sends the checks that are due.
+    /// Sends the health checks that are due.
     pub fn send_checks<P: Process<Message: From<Request>>>(&mut self, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         for suspect in self.0.iter_mut().filter(|suspect| suspect.due <= now) {
@@ -44,7 +44,7 @@ impl RegionHealth {
         }
     }
 
-    /// Takes in a response, if it answers a check.
+    /// Records the result of a health check; ignores any other response.
     pub fn on_response(&mut self, response: &Response) {
         let Some(place) = self.0.iter().position(|suspect| suspect.check.id == response.id) else { return };
         match response.outcome.cause() {

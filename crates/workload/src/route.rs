@@ -1,11 +1,12 @@
-//! Whom a caller asks.
+//! Client-side routing: chooses the endpoint for each request.
 //!
-//! It draws one of those that can answer, and avoids for a while one that did not answer in time. If one refuses the
-//! connection, nothing was sent, so the request goes to another one at once. A caller that knows
-//! where each key is asks there: drivers of Cassandra and of sharded databases do. Who has a key can change while a
-//! caller runs; then it is told.
+//! A caller picks a suitable endpoint at random, and temporarily avoids one that timed out. After a refused
+//! connection the request was never received, so it goes to another endpoint at once. A caller that knows
+//! each key's owners sends requests straight to them, as the drivers of Cassandra and of sharded databases
+//! do. The cluster notifies callers when ownership changes.
 //!
-//! The driver of a ring, or of a database with query proxies, leaves a node out until it has answered a [heartbeat](super::heartbeat).
+//! The driver of a ring, or of a database with query proxies, skips a failed node until it answers a
+//! [heartbeat](super::heartbeat).
 
 use super::heartbeat::{DownNodes, Heartbeat};
 use super::nearest::{Nearest, Position};
@@ -20,45 +21,46 @@ use std::rc::Rc;
 /// How long an endpoint that did not answer is avoided.
 pub const AVOID_FOR: SimDuration = SimDuration::from_ms(1_000);
 
-/// From one part of a cluster to another.
+/// The static routing configuration from one component of a cluster to another, shared by all its callers.
 #[derive(Clone, Debug, Default)]
 pub struct Way {
-    /// Where operations can be sent.
+    /// The nodes that requests can be sent to.
     pub endpoints: Vec<NodeId>,
-    /// Which of them are asked, and for what, until the cluster says something else.
+    /// The initial topology, which says which endpoints serve which keys until the cluster sends an update.
     pub topology: Rc<Topology>,
-    /// The region of each endpoint, if callers ask in their own region only.
+    /// The region of each endpoint, if callers stay within their own region.
     pub regions: Option<Vec<u8>>,
-    /// Whether an endpoint that was avoided gets one request at a time until it answers again, as a browser that tries the next
-    /// address of a name does. Else it gets as many as all others, once it is not avoided any more.
+    /// Whether a previously avoided endpoint gets a single trial request at a time until it answers, like a
+    /// browser trying another address. Otherwise it gets its full share once the avoidance expires.
     pub tries_one_first: bool,
     /// Whether an endpoint that did not answer is marked down until it answers a [`Heartbeat`].
     pub sends_heartbeats: bool,
-    /// Whether callers give each write a time stamp from their own clock, as Cassandra's drivers do.
+    /// Whether callers timestamp each write with their own clock, as Cassandra's drivers do.
     pub stamps_writes: bool,
-    /// Where endpoints differ in what they are for, or in how far away they are.
+    /// Geographic routing, for endpoints that differ in purpose or distance; `None` if it is not used.
     pub nearest: Option<Nearest>,
-    /// The reads that are sent as queries of sums.
+    /// Rules that rewrite point reads into queries of aggregated sums.
     pub sums: Vec<SumReads>,
 }
 
-/// Which endpoints callers ask. A cluster that has changed tells them, as Cassandra's nodes push changes of the
-/// topology to drivers.
+/// A caller's view of which endpoints serve which keys. The cluster pushes updates, as Cassandra's nodes do
+/// to drivers.
 #[derive(Clone, Debug, Default)]
 pub struct Topology {
-    /// Changes before this one: of two, the one with more counts.
+    /// The topology's version; a higher number replaces a lower one.
     pub number: u64,
-    /// Places of the endpoints that are asked, ascending. None where only owners can answer.
+    /// Indices of the endpoints that accept any request, ascending. Empty if only a key's owners can answer.
     pub asked: Vec<u16>,
-    /// Where each key is, if callers know it and ask there.
+    /// The owners of each key, if callers send requests directly to them.
     pub owners: Option<Owners>,
-    /// Where each key is read, if that is elsewhere.
+    /// The endpoints that serve reads of each key, if they differ from the key's owners.
     pub readers: Option<Owners>,
-    /// If it is set, it says only this, and all else stays as it is.
+    /// A leader election result. If set, the update changes only that shard's leader, and the other fields
+    /// are ignored.
     pub elected: Option<Elected>,
 }
 
-/// The servers of one shard have elected a leader.
+/// Announces that the servers of one shard have elected a leader.
 #[derive(Clone, Copy, Debug)]
 pub struct Elected {
     pub term: u32,
@@ -68,13 +70,13 @@ pub struct Elected {
 }
 
 impl Topology {
-    /// All of so many endpoints are asked for everything.
+    /// Creates a topology in which each of `endpoints` endpoints accepts any request.
     pub fn any_of(endpoints: usize) -> Topology {
         Topology { asked: (0..endpoints as u16).collect(), ..Topology::default() }
     }
 }
 
-/// The endpoints that have each key, equally many of them.
+/// Maps each key to the endpoints that own it; every key has the same number of owners.
 #[derive(Clone, Debug)]
 pub struct Owners {
     endpoints: Rc<Vec<u16>>,
@@ -82,17 +84,17 @@ pub struct Owners {
 }
 
 impl Owners {
-    /// `endpoints` are key by key, `per_key` of each.
+    /// Creates the ownership map from a flat list with `per_key` endpoint indices for each key in turn.
     pub fn new(endpoints: Vec<u16>, per_key: usize) -> Owners {
         Owners { endpoints: Rc::new(endpoints), per_key }
     }
 
-    /// The same endpoints have every key.
+    /// Creates an ownership map in which the given endpoints own every key.
     pub fn of_all(endpoints: Vec<u16>) -> Owners {
         Owners { per_key: endpoints.len(), endpoints: Rc::new(endpoints) }
     }
 
-    /// Places of the endpoints that have a key; none if it is no key of theirs.
+    /// Returns the indices of the endpoints that own a key; empty for an unknown key.
     pub fn of(&self, key: KeyId) -> &[u16] {
         if self.endpoints.len() == self.per_key {
             return &self.endpoints;
@@ -102,7 +104,7 @@ impl Owners {
     }
 }
 
-/// A way as one caller knows it.
+/// One caller's routing state: its current topology and the health of each endpoint.
 #[derive(Clone)]
 pub struct Route {
     way: Rc<Way>,
@@ -114,14 +116,15 @@ pub struct Route {
     down: DownNodes,
     health: RegionHealth,
     stream: Stream,
-    /// The time stamp of the caller's last write.
+    /// The timestamp of the caller's last write, in microseconds.
     stamp_us: u64,
-    /// The latest term that it has heard of, by the first server of a shard.
+    /// The highest election term seen for each shard, keyed by the shard's first server.
     terms: BTreeMap<NodeId, u32>,
 }
 
 impl Route {
-    /// The route of a caller, which draws by its name. On a way to the nearest, `region` is the caller's zone.
+    /// Creates a caller's routing state, with a random stream seeded by its name. For nearest routing,
+    /// `region` is the caller's zone.
     pub fn new(way: Rc<Way>, seed: u64, (name, region): (&str, u8)) -> Route {
         Route {
             topology: Rc::clone(&way.topology),
@@ -137,7 +140,7 @@ impl Route {
         }
     }
 
-    /// The node at an endpoint.
+    /// Returns the node at an endpoint index.
     pub fn node(&self, endpoint: u16) -> NodeId {
         self.way.endpoints[usize::from(endpoint)]
     }
@@ -146,7 +149,8 @@ impl Route {
         &self.way.endpoints
     }
 
-    /// Sends a request. If callers stamp writes, each stamp is later than the last, even if the clock went back.
+    /// Sends a request to an endpoint. Client-side write timestamps strictly increase, even if the clock goes
+    /// back.
     pub fn send<P: Process<Message: From<Request> + From<Heartbeat>>>(
         &mut self,
         endpoint: u16,
@@ -169,7 +173,8 @@ impl Route {
         self.health.send_checks(ctx);
     }
 
-    /// An endpoint has answered a request with an error. It is checked if the caller could turn to another region.
+    /// Records an error response from an endpoint, and starts health checks if the caller could fail over to
+    /// another region.
     pub(crate) fn suspect(&mut self, endpoint: u16, request: &Request, now: SimTime) {
         if self
             .way
@@ -181,12 +186,13 @@ impl Route {
         }
     }
 
-    /// Takes in a response, if it answers a health check.
+    /// Records the result of a health check; ignores any other response.
     pub(crate) fn on_health_check(&mut self, response: &Response) {
         self.health.on_response(response);
     }
 
-    /// The answer to a read that was sent to an endpoint as a query of sums. `None` for any other request.
+    /// Adds up the rows of a query of aggregated counts into the response to the original read. Returns
+    /// `None` for any other request.
     pub fn total(&self, endpoint: u16, read: &Request, selected: &Selected) -> Option<Response> {
         let sums = self.way.sums.iter().find(|sums| sums.applies_to(read, self.node(endpoint)))?;
         Some(sums.total(selected))
@@ -203,12 +209,12 @@ impl Route {
         self.down.send_heartbeats(ctx);
     }
 
-    /// Whether reads and writes can have different endpoints before they reach a service.
+    /// Returns whether this route uses nearest routing, where reads and writes can have different endpoints.
     pub fn is_to_nearest(&self) -> bool {
         self.way.nearest.is_some()
     }
 
-    /// Sends a logged batch, with one time stamp for all of its writes.
+    /// Sends a logged batch, with one timestamp for all of its writes.
     pub fn send_batch<P: Process<Message: From<Steps>>>(
         &mut self,
         endpoint: u16,
@@ -224,12 +230,12 @@ impl Route {
         self.stamp_us
     }
 
-    /// A node has answered a heartbeat.
+    /// Marks a node as up after its heartbeat reply.
     pub fn mark_up(&mut self, node: NodeId) {
         self.down.mark_up(node);
     }
 
-    /// The cluster has changed.
+    /// Applies a topology update or an election result, unless it is outdated.
     pub fn learn(&mut self, topology: Rc<Topology>) {
         if let Some(Elected { term, leader, servers }) = topology.elected {
             if self.terms.get(&servers.0).is_none_or(|known| *known < term) {
@@ -241,7 +247,7 @@ impl Route {
         }
     }
 
-    /// A person has pointed callers to another server of a shard, whose servers have numbers from the first to the last.
+    /// Redirects a shard's requests to the server `to`. The shard's servers have the node ids `first..=last`.
     pub fn arrange(&mut self, to: NodeId, (first, last): (NodeId, NodeId)) {
         let endpoints = &self.way.endpoints;
         let (Some(new), Some(owners)) =
@@ -258,14 +264,15 @@ impl Route {
         self.topology = Rc::new(Topology { owners: Some(owners), ..Topology::clone(&self.topology) });
     }
 
-    /// An endpoint answered. One that is tried with one request at a time is as good as the others then.
+    /// Records a response from an endpoint, which ends its trial period and restores its full share of
+    /// requests.
     pub fn answered(&mut self, endpoint: u16) {
         if self.way.tries_one_first {
             self.avoid_until[usize::from(endpoint)] = SimTime::ZERO;
         }
     }
 
-    /// An endpoint did not answer in time, or lost or refused a connection.
+    /// Avoids an endpoint after a timeout, a reset or a refused connection.
     pub fn avoid(&mut self, endpoint: u16, now: SimTime) {
         if self.way.sends_heartbeats {
             self.down.mark_down(self.node(endpoint), now);
@@ -274,12 +281,14 @@ impl Route {
         }
     }
 
-    /// An endpoint has refused a connection: another one that can answer, and that is not avoided.
+    /// Avoids an endpoint that refused a connection, and picks another for the request. Returns `None` if
+    /// only avoided endpoints remain.
     pub fn instead_of(&mut self, refused: u16, request: &Request, now: SimTime) -> Option<u16> {
         self.other_than(refused, (request.key, request.needs_primary()), now)
     }
 
-    /// The same by a key, and by whether it is written.
+    /// Avoids an endpoint that refused a connection, and picks another for a read or write of `key`. Returns
+    /// `None` if only avoided endpoints remain.
     pub fn other_than(&mut self, refused: u16, (key, is_write): (KeyId, bool), now: SimTime) -> Option<u16> {
         self.avoid(refused, now);
         Some(self.draw(key, is_write, now)).filter(|other| !self.is_avoided(*other, now))
@@ -289,12 +298,12 @@ impl Route {
         self.avoid_until[usize::from(endpoint)] > now || self.down.contains(self.node(endpoint))
     }
 
-    /// Whether it sends anything there.
+    /// Returns whether the caller's region restriction allows it to use an endpoint.
     fn may_ask(&self, endpoint: usize) -> bool {
         self.way.regions.as_ref().is_none_or(|regions| regions[endpoint] == self.region)
     }
 
-    /// The endpoint for the next request.
+    /// Picks the endpoint for the next request.
     pub fn pick(&mut self, key: KeyId, is_write: bool, now: SimTime) -> u16 {
         let endpoint = self.draw(key, is_write, now);
         let avoided_until = self.avoid_until[usize::from(endpoint)];
@@ -304,7 +313,7 @@ impl Route {
         endpoint
     }
 
-    /// One at random, of the key's own if it knows them; if it is avoided, the next that is not.
+    /// Picks a random endpoint, preferring the key's owners and skipping avoided endpoints.
     fn draw(&mut self, key: KeyId, is_write: bool, now: SimTime) -> u16 {
         if let Some(nearest) = &self.way.nearest {
             let is_down = |endpoint: u16| {
@@ -336,8 +345,8 @@ impl Route {
         usable.or(turned.clone().next()).unwrap_or(asked[first])
     }
 
-    /// Whether a node other than the one that was asked has carried out a request. A ring passes the update of a counter on to one of
-    /// its replicas, and that node answers.
+    /// Returns whether a response can be that of a forwarded counter update. A ring forwards the update to
+    /// one of the counter's replicas, which answers the caller directly.
     pub fn is_passed_on(&self, request: &Request, from: NodeId, response: &Response) -> bool {
         request.is_counter_update()
             && response.outcome.is_ok()
@@ -345,7 +354,7 @@ impl Route {
             && self.endpoints().contains(&from)
     }
 
-    /// One of `count` endpoints from `first` on; if it is avoided, the next that is not.
+    /// Picks a random endpoint in `first..first + count`, skipping avoided endpoints.
     pub fn pick_of(&mut self, first: u16, count: u16, now: SimTime) -> u16 {
         let drawn = self.stream.below(u32::from(count)) as u16;
         let mut turned = (0..count).map(|step| first + (drawn + step) % count);

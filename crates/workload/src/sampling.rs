@@ -1,17 +1,17 @@
 //! Deterministic choices for wires that carry only a share of the requests.
 //!
-//! A choice is a hash of the request's identity. So a retry or a redelivery takes the same way as the first attempt, and the
-//! write ledger can tell which way a write has to take.
+//! Each choice is a hash of the request's id. A retry or redelivery therefore takes the same path as the
+//! first attempt, and the write ledger can predict the path of a write.
 
 use super::operation::DERIVED;
 use faultline_engine::random::mix;
 
-/// A uniform number in `0..1` for a request. Different salts give independent numbers.
+/// Hashes a request id to a uniform number in `0..1`. Different salts give independent numbers.
 fn draw(identity: u64, salt: u64) -> f64 {
     (mix((identity & !DERIVED) ^ mix(salt)) >> 11) as f64 / (1_u64 << 53) as f64
 }
 
-/// A share of all requests or events.
+/// A deterministic sample: a fixed fraction of all requests or events.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Sample {
     share: f64,
@@ -21,7 +21,7 @@ pub struct Sample {
 impl Sample {
     pub const ALL: Sample = Sample { share: 1.0, salt: 0 };
 
-    /// Samples with different salts are independent.
+    /// Creates a sample of the fraction `share`. Samples with different salts are independent.
     pub fn new(share: f64, salt: u64) -> Sample {
         Sample { share, salt }
     }
@@ -30,28 +30,32 @@ impl Sample {
         self.share >= 1.0
     }
 
-    /// `identity` is the [`value`](super::operation::Request::value) of a request.
+    /// Returns whether a request is in the sample. `identity` is the request's
+    /// [`value`](super::operation::Request::value).
     #[inline]
     pub fn contains(self, identity: u64) -> bool {
         self.is_all() || draw(identity, self.salt) < self.share
     }
 
-    /// An identity for the event that follows from a sampled one. It is marked as [`DERIVED`].
+    /// Derives the id of the follow-up event that a sampled event causes, marked as [`DERIVED`].
     pub fn successor(self, identity: u64) -> u64 {
         mix(identity ^ mix(!self.salt)) | DERIVED
     }
 }
 
-/// Weighted routing: some wires of a part take a stated share of its requests, and the others take the rest.
+/// Weighted routing: some of a component's outgoing connections take a stated share of its requests, and the
+/// others take the rest.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Split {
-    /// By target: the number of its wire and that wire's share, if it states one. Empty if no wire does.
+    /// For each target node, the index and traffic share of the design's connection to it; `None` if that has
+    /// no share. Empty if no connection has one.
     targets: Vec<Option<(u16, f64)>>,
     salt: u64,
 }
 
 impl Split {
-    /// The targets of one wire have to be adjacent.
+    /// Creates a weighted traffic split. Targets behind the same connection of the design must be adjacent in
+    /// `targets`.
     pub fn new(targets: Vec<Option<(u16, f64)>>, salt: u64) -> Split {
         if targets.iter().all(Option::is_none) { Split::default() } else { Split { targets, salt } }
     }
@@ -60,19 +64,22 @@ impl Split {
         self.targets.is_empty()
     }
 
-    /// The wire of a target, if that states a share.
+    /// Returns the index of the design's connection to a target, or `None` if it has no explicit traffic
+    /// share.
     #[inline]
     pub fn wire_of(&self, target: usize) -> Option<u16> {
         self.targets.get(target).copied().flatten().map(|(wire, _)| wire)
     }
 
-    /// The wire that a request takes to one of `candidates`, or `None` for the wires without a share.
+    /// Chooses by traffic share which connection to `candidates` a request takes. `None` selects the
+    /// connections without an explicit share.
     #[inline]
     pub fn choose(&self, identity: u64, candidates: impl Iterator<Item = usize>) -> Option<u16> {
         if self.is_empty() { None } else { self.choose_at(draw(identity, self.salt), candidates) }
     }
 
-    /// The same for a uniform number in `0..1`. If every candidate has a share, the shares are scaled to add up to one.
+    /// Chooses a connection by traffic share, from a uniform number in `0..1`; `None` selects those without a
+    /// share. If every candidate has a share, the shares are normalised to sum to one.
     pub fn choose_at(&self, drawn: f64, candidates: impl Iterator<Item = usize>) -> Option<u16> {
         let mut wires: Vec<Option<(u16, f64)>> = candidates.map(|target| self.targets[target]).collect();
         wires.dedup();

@@ -1,16 +1,16 @@
-//! Load that changes with time: a ramp, and the course of a day.
+//! Time-varying load: a ramp-up and a daily cycle.
 //!
-//! Clients draw arrivals at the full rate, and leave out those that the shape has no room for (thinning: Lewis and Shedler,
-//! 1979). What is left is a Poisson process whose rate follows the shape.
+//! Clients sample arrivals at the full rate and drop each with a time-dependent probability (thinning: Lewis
+//! and Shedler, 1979). The remaining arrivals are a Poisson process whose rate follows the shape.
 
 use faultline_engine::{SimDuration, SimTime};
 use std::f64::consts::TAU;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Shape {
-    /// The share of the full rate at the start, and the time until it is full.
+    /// A linear ramp-up: the initial fraction of the full rate, and the time to reach the full rate.
     pub ramp: Option<(f64, SimDuration)>,
-    /// The share of the full rate at night, and the length of a day. A run begins at night.
+    /// A daily cycle: the fraction of the full rate at night, and the length of a day. A run starts at night.
     pub day: Option<(f64, SimDuration)>,
 }
 
@@ -19,7 +19,7 @@ impl Shape {
         self.ramp.is_none() && self.day.is_none()
     }
 
-    /// The share of the full rate at a time.
+    /// Returns the fraction of the full request rate that applies at `now`.
     pub fn level(&self, now: SimTime) -> f64 {
         let between = |least: f64, part: f64| least + (1.0 - least) * part;
         let part = |length: SimDuration| now.0 as f64 / length.0 as f64;

@@ -1,11 +1,12 @@
-//! Requests of several steps: to book a seat, to pay for a cart.
+//! Multi-step requests, such as booking a seat or paying for a cart.
 //!
-//! A client asks for one thing, and a service does what it takes: it reads and writes rows, of one or of several kinds of data,
-//! one after the other. Every row that is touched is an operation of its own, with the next number of its client, so that
-//! checkers judge each like any other.
+//! The client sends one request, and a service executes its steps in order, reading and writing rows of one
+//! or more kinds of data. Each row access is a separate operation with the client's next id, so that checkers
+//! can judge it like any other.
 //!
-//! A request is about one key; of other kinds of data it touches the row that belongs to that key. What is appended or
-//! published, such as a payment, is a row of its own. Simplified: when more was appended than there are rows, the next takes the place of an old one.
+//! A request concerns one key, and in other kinds of data it accesses the row that corresponds to that key.
+//! An appended or published item, such as a payment, gets a row of its own. Simplified: the key space is
+//! fixed, so appends eventually overwrite old rows.
 
 use super::data::Kinds;
 use super::operation::{KeyId, OperationId, OperationKind, Request, Response};
@@ -13,23 +14,23 @@ use super::program::{Draw, Program, RowsByKind};
 use faultline_engine::random::mix;
 use std::rc::Rc;
 
-/// What is done with a row.
+/// The action that one step of a request performs on a row.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Act {
     Read,
     Write,
-    /// It is written if it is still what the request has read.
+    /// Writes the row only if it is unchanged since the request read it.
     WriteIfUnchanged,
-    /// A new row is written.
+    /// Writes a new row.
     Append,
-    /// The same, by way of an event log: whoever reads that writes it, later.
+    /// Publishes a new row to an event log, whose consumer writes it later.
     Publish,
 }
 
 impl Act {
     pub const ALL: [Act; 5] = [Act::Read, Act::Write, Act::WriteIfUnchanged, Act::Append, Act::Publish];
 
-    /// As a scenario writes it.
+    /// Returns the action's name in scenario files.
     pub fn name(self) -> &'static str {
         match self {
             Act::Read => "read",
@@ -41,7 +42,7 @@ impl Act {
     }
 }
 
-/// What is done, and with which kind of data.
+/// One step of a request: an action and the kind of data that it applies to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Step {
     pub act: Act,
@@ -49,7 +50,8 @@ pub struct Step {
 }
 
 impl Step {
-    /// As an operation of a request about `key`, after those that it had before; a write has so many bytes.
+    /// Builds this step's operation for a request about `key`. `before` has the request's earlier operations,
+    /// and `bytes` is the size of a write.
     fn operation(
         &self,
         id: OperationId,
@@ -71,18 +73,18 @@ impl Step {
     }
 }
 
-/// Kinds of requests, and how often each is made.
+/// The request mix: the kinds of multi-step requests and their relative frequencies.
 #[derive(Clone, Debug)]
 pub struct RequestKinds {
-    /// Where each ends among all draws from 0 to 1; the last one has the rest.
+    /// Each request kind's cumulative probability and steps; the last kind takes the remainder.
     kinds: Vec<(f64, Vec<Step>)>,
-    /// By kind, where its steps are more than those above can say.
+    /// The program of each request kind; `None` for a kind that is a plain list of steps.
     programs: Vec<Option<Rc<Program>>>,
     rows: Rc<RowsByKind>,
 }
 
 impl RequestKinds {
-    /// By their parts of all requests; there is at least one.
+    /// Creates a request mix from the relative share and the steps of each kind. `kinds` must not be empty.
     pub fn new(kinds: Vec<(f64, Vec<Step>)>) -> RequestKinds {
         let all: f64 = kinds.iter().map(|(share, _)| share).sum();
         let mut sum = 0.0;
@@ -97,7 +99,7 @@ impl RequestKinds {
         }
     }
 
-    /// The same, where some kinds are programs over these rows.
+    /// Attaches programs to the request kinds that have them, with the rows that they operate on.
     pub fn with_programs(self, programs: Vec<Option<Program>>, mut rows: RowsByKind) -> RequestKinds {
         programs.iter().flatten().for_each(|program| rows.make_room_for(program));
         RequestKinds {
@@ -111,13 +113,14 @@ impl RequestKinds {
         self.kinds.partition_point(|(end, _)| *end <= drawn).min(self.kinds.len() - 1)
     }
 
-    /// The request that was drawn, if its kind is a program.
+    /// Builds the request of the kind selected by the uniform number `drawn`. Returns `None` if that kind is
+    /// not a program.
     pub fn program(&self, drawn: f64, id: OperationId, draw: Draw) -> Option<Steps> {
         let program = self.programs.get(self.place(drawn))?.as_ref()?;
         Some(Steps(program.operations(id, draw, &self.rows).into(), Some(Rc::clone(program))))
     }
 
-    /// The request that was drawn, about a key: an operation for each step.
+    /// Builds the request of the kind selected by the uniform number `drawn`, with one operation per step.
     pub fn request(&self, drawn: f64, id: OperationId, row: (KeyId, u32), rows: (usize, &Kinds)) -> Steps {
         let mut all = Vec::new();
         for step in &self.kinds[self.place(drawn)].1 {
@@ -127,12 +130,12 @@ impl RequestKinds {
     }
 }
 
-/// What a client sends for a request of several steps: an operation for each, and the program if they are its instructions.
+/// A multi-step request: one operation per step, and the program if the steps are its instructions.
 #[derive(Clone, Debug)]
 pub struct Steps(pub Rc<[Request]>, pub Option<Rc<Program>>);
 
 impl Steps {
-    /// A logged batch for a ring. It is known by its commit, which comes first.
+    /// Creates a logged batch for a ring. The commit comes first, and its id identifies the batch.
     pub fn batch(commit: Request, writes: impl Iterator<Item = Request>) -> Steps {
         Steps([commit].into_iter().chain(writes).collect(), None)
     }
@@ -141,30 +144,32 @@ impl Steps {
         self.0[0].kind == OperationKind::Commit
     }
 
-    /// The first one's, by which the request is known.
+    /// Returns the id of the first operation, which identifies the whole request.
     pub fn id(&self) -> OperationId {
         self.0[0].id
     }
 
-    /// Those that change something.
+    /// Returns the request's write operations.
     pub fn writes(&self) -> impl Iterator<Item = &Request> {
         self.0.iter().filter(|step| step.is_write())
     }
 }
 
-/// What comes back: an answer to each step that was begun. The last one failed, or all are done.
+/// The response to a multi-step request: one response per started step. Either all steps succeeded or the
+/// last one failed.
 ///
-/// A program has answers for its rows, and a commit for its shards. Their last answer is the one for the whole.
+/// A program has responses for its rows, and a commit has one per shard. In both cases the final response is
+/// the overall result.
 #[derive(Clone, Debug)]
 pub struct Stepped(pub Rc<[Response]>);
 
 impl Stepped {
-    /// The operation by which its request is known.
+    /// Returns the operation id that identifies the request being answered.
     pub fn id(&self) -> OperationId {
         self.0[0].id.min(self.last().id)
     }
 
-    /// How the whole request ended.
+    /// Returns the final response, which has the outcome of the whole request.
     pub fn last(&self) -> &Response {
         self.0.last().expect("at least one step was begun")
     }

@@ -1,17 +1,19 @@
-//! Rows that hold sums: where they are among the keys of a design, and how a caller reads them.
+//! Rows of aggregated sums: their layout in the key space, and how a caller reads them.
 //!
-//! Workers that add events up keep a row for each key, time window and sub-count. These rows come after all other keys. Each is
-//! placed like the key whose events it counts (its subject), so one query to one shard reads all windows of a subject.
+//! Aggregating workers keep one row per key, time window and sub-count. These rows follow all other keys.
+//! Each is placed like the key whose events it counts (its *subject*), so one query to one shard reads all
+//! windows of a subject.
 
 use crate::data::{Carried, Kinds};
 use crate::operation::{KeyId, OperationKind, Request, Response, Selected, ServedBy, Versioned};
 use crate::tally::Tally;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 
-/// Payload of an answer with a total.
+/// Payload size in bytes of a response that carries a total.
 const TOTAL_BYTES: u32 = 64;
 
-/// The rows of one part of workers, ordered by subject, window and sub-count.
+/// The key range of the aggregated counts that one group of workers writes, ordered by counted key, time
+/// window and partial count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SumTable {
     pub first: KeyId,
@@ -26,31 +28,33 @@ impl SumTable {
         self.windows * self.sub_counts
     }
 
-    /// The key after its last row.
+    /// Returns the first key after the table's last row.
     pub fn end(&self) -> KeyId {
         self.first + self.subjects * self.rows_per_subject()
     }
 }
 
-/// The key whose events a row counts. `None` if the row is in none of the tables.
+/// Returns the key whose events this row of aggregated counts is about, or `None` if the row is in none of
+/// the tables.
 #[inline]
 pub fn subject_of(tables: &[SumTable], key: KeyId) -> Option<KeyId> {
     let table = tables.iter().find(|table| (table.first..table.end()).contains(&key))?;
     Some((key - table.first) / table.rows_per_subject())
 }
 
-/// Turns a read of a subject into a query of its latest sums, and their rows into one total.
+/// Rewrites a point read into a query of the key's latest sums, and adds the returned rows into one total.
 #[derive(Clone, Debug)]
 pub struct SumReads {
     pub table: SumTable,
-    /// The number of windows that a read adds up.
+    /// The number of time windows whose counts a read adds up.
     pub range_windows: u32,
-    /// The nodes of the store that has the sums.
+    /// The nodes of the store that has the aggregated counts.
     pub nodes: Vec<NodeId>,
-    /// The kinds of data whose reads return sums there.
+    /// The kinds of data for which reads from this store return aggregated counts.
     pub kinds: Carried,
     pub data: Kinds,
-    /// Whether the subject has a row of its own in another store. A total must then not be taken for that row.
+    /// Whether the counted key also has an ordinary row in another store, so that checkers must not mistake a
+    /// total for that row.
     pub is_beside_rows: bool,
 }
 
@@ -70,7 +74,8 @@ impl SumReads {
         Request::select(read.id, first, ((last - from + 1) * sub_counts) as u16)
     }
 
-    /// The answer's version is the offset up to which the first sub-count includes the events of its partition.
+    /// Adds the returned rows into one response. Its version is the highest log offset included in the key's
+    /// first partial count.
     pub(crate) fn total(&self, selected: &Selected) -> Response {
         let value: u64 = selected.rows.iter().map(|row| Tally(row.value).count()).sum();
         let is_first = |key: KeyId| (key - self.table.first).is_multiple_of(self.table.sub_counts);

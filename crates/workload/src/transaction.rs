@@ -1,12 +1,14 @@
-//! What callers and databases say to each other about transactions, and what a caller reports of one.
+//! The transaction protocol between callers and databases, and the events that callers report about
+//! transactions.
 //!
-//! `begin` sends nothing: as with most drivers, the first statement opens the transaction at the server. Every statement names its
-//! transaction, and goes the way of the first one. Any error but an unmatched row rolls the transaction back.
+//! `begin` sends nothing: as with most drivers, the first statement opens the transaction on the server.
+//! Every statement carries its transaction's id and follows the route of the first. Any error except an
+//! unmatched row rolls the transaction back.
 
 use crate::operation::{Cause, KeyId, OperationId, OperationKind, Outcome, Request, Response, Versioned};
 use std::num::NonZeroU64;
 
-/// The operation that began a transaction.
+/// Identifies a transaction by the id of the operation that began it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct TransactionId(pub u64);
 
@@ -27,14 +29,15 @@ impl Enlistment {
         TransactionId(self.0.get() & !(IS_SET | OPENS))
     }
 
-    /// Whether it is the first statement at its receiver. Any other fails where the transaction is not known.
+    /// Returns whether this is the transaction's first statement at its receiver. Any later statement fails
+    /// if the receiver does not know the transaction.
     pub fn opens(self) -> bool {
         self.0.get() & OPENS != 0
     }
 }
 
 impl Request {
-    /// A request about a whole transaction, such as its commit. The key is one of its rows.
+    /// Creates a transaction control request, such as a commit. `key` is one of the transaction's rows.
     pub fn of_transaction(
         id: OperationId,
         kind: OperationKind,
@@ -48,31 +51,33 @@ impl Request {
         self.transaction.map(Enlistment::id)
     }
 
-    /// Whether it rolls back a transaction. Nobody sheds such a request.
+    /// Returns whether the request rolls back a transaction. Such requests are never shed.
     pub fn is_abort(&self) -> bool {
         matches!(self.kind, OperationKind::Abort | OperationKind::AbortPrepared)
     }
 
-    /// Whether only a primary can answer it.
+    /// Returns whether the request must go to a primary: a write, a locking read or part of a transaction.
     #[inline]
     pub fn needs_primary(&self) -> bool {
         self.is_write() || self.transaction.is_some() || self.kind == OperationKind::ReadForUpdate
     }
 
-    /// Whether its transaction is over, or has left its connection, once it has ended in this way.
+    /// Returns whether this request, on ending with `outcome`, ends its transaction or detaches it from its
+    /// connection.
     pub fn closes(&self, outcome: Outcome) -> bool {
         !self.kind.is_of_rows() || !matches!(outcome, Outcome::Ok | Outcome::Failed(Cause::NoSuchRow))
     }
 }
 
-/// What a caller has seen or done in a row.
+/// A read or write of one row within a transaction, as the caller observed it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Access {
     Read {
         key: KeyId,
         seen: Versioned,
     },
-    /// The version of `written` is zero if it is not known. A statement of a transaction also returns what it overwrote.
+    /// A write of a row. The version in `written` is zero if unknown. `overwrote` has the replaced write's id
+    /// and version, if the database returned them.
     Write {
         key: KeyId,
         written: Versioned,
@@ -80,12 +85,13 @@ pub enum Access {
     },
 }
 
-/// What a caller reports of its transactions. The history of transactions is made of these.
+/// An event that a caller reports about a transaction; these events form the transaction history.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum TransactionEvent {
-    /// It belongs to the transaction whose end is reported next.
+    /// A row access of the transaction whose end is reported next.
     Access(Access),
-    /// `is_atomic` is false for steps that stood in no transaction, which the checkers take together nevertheless.
+    /// A transaction has ended. `is_atomic` is false for steps that ran without a transaction, which the
+    /// checkers still treat as one unit.
     Ended {
         id: TransactionId,
         outcome: Outcome,
@@ -96,14 +102,14 @@ pub enum TransactionEvent {
         outcome: Outcome,
     },
     Retried,
-    /// A saga has taken one of its steps back, or has given that up.
+    /// A saga has compensated for one of its steps, or has given up on doing so if `is_done` is false.
     Compensated {
         is_done: bool,
     },
 }
 
 impl TransactionEvent {
-    /// A word for the trace hash.
+    /// Returns a 64-bit digest of the event for the trace hash.
     pub fn word(&self) -> u64 {
         let of_row = |key: KeyId, row: Versioned| {
             u64::from(key) ^ row.value.rotate_left(19) ^ row.version.rotate_left(37)
@@ -119,7 +125,7 @@ impl TransactionEvent {
     }
 }
 
-/// An open transaction as its caller keeps it.
+/// The caller-side state of an open transaction.
 #[derive(Clone, Debug)]
 pub struct Open {
     pub id: TransactionId,
@@ -130,7 +136,7 @@ pub struct Open {
     writes: Vec<(Request, Option<u16>, usize)>,
 }
 
-/// What has become of one write of a transaction that has ended.
+/// The final outcome of one write of a finished transaction.
 #[derive(Clone, Copy, Debug)]
 pub struct Settled {
     pub request: Request,
@@ -142,21 +148,22 @@ impl Open {
         Open { id, first_key: None, accesses: Vec::new(), writes: Vec::new() }
     }
 
-    /// Makes a statement of a request.
+    /// Tags a request as a statement of this transaction.
     pub fn enlist(&mut self, request: Request) -> Request {
         let opens = self.first_key.is_none();
         self.first_key.get_or_insert(request.key);
         Request { transaction: Some(Enlistment::new(self.id, opens)), ..request }
     }
 
-    /// The request that ends it; none if no database has heard of it.
+    /// Builds the transaction's commit or abort request. Returns `None` if no statement was ever sent.
     pub fn ending(&self, id: OperationId, kind: OperationKind) -> Option<Request> {
         Some(Request::of_transaction(id, kind, self.id, self.first_key?))
     }
 
-    /// Notes the answer to a statement, and returns the row as the transaction sees it now.
+    /// Records the response to a statement, and returns the row as the transaction now sees it.
     ///
-    /// The answer to a write has the identity and version of what it overwrote, and the number that it wrote.
+    /// The response to a write has the id and version of the overwritten value, and the number that was
+    /// written.
     pub fn note(&mut self, request: &Request, response: &Response) -> Versioned {
         let (key, seen) = (request.key, response.result);
         if !request.is_write() || !response.outcome.is_ok() {
@@ -169,13 +176,14 @@ impl Open {
         written
     }
 
-    /// Notes a row that a range has returned, or has not found.
+    /// Records that a range query read a row, or found it missing.
     pub fn note_row(&mut self, key: KeyId, seen: Versioned) {
         self.accesses.push(Access::Read { key, seen });
     }
 
-    /// Keeps a write for a logged batch, which a ring takes in place of a transaction. All writes of a batch have one
-    /// time stamp, so Cassandra's rule for ties decides between two of a row: a deletion wins, and else the greater value.
+    /// Buffers a write for a logged batch, a ring's substitute for a transaction. All writes of a batch share
+    /// a timestamp, so Cassandra's tie-break decides between two writes to a row: a delete wins, then the
+    /// greater value.
     pub fn buffer(&mut self, request: Request) -> Versioned {
         let written = request.written_blindly(0);
         let rank = |row: &Versioned| (row.number.is_none(), row.number);
@@ -191,12 +199,13 @@ impl Open {
         written
     }
 
-    /// The writes that are kept for a batch.
+    /// Returns the writes buffered for a logged batch.
     pub fn buffered(&self) -> impl Iterator<Item = Request> + '_ {
         self.writes.iter().filter(|(_, shard, _)| shard.is_none()).map(|(request, ..)| *request)
     }
 
-    /// Ends it with the answers to its commit: one for each shard that has answered, and last the one for the whole.
+    /// Finishes the transaction, and returns its row accesses and the outcome of each write. `answers` has
+    /// one commit response per responding shard, then the overall response.
     pub fn settle(mut self, answers: &[Response]) -> (Vec<Access>, Vec<Settled>) {
         let (whole, shards) = answers.split_last().expect("a commit has an outcome");
         let mut settled = Vec::new();
@@ -205,7 +214,7 @@ impl Open {
             let answer = *own.unwrap_or(whole);
             let Access::Write { written, .. } = &mut self.accesses[place] else { continue };
             written.version = if answer.outcome.is_ok() { answer.result.version } else { 0 };
-            // Only a transaction's last write of a row is ever a version of that row.
+            // Only a transaction's last write to a row becomes a version of that row.
             settled.retain(|earlier: &Settled| earlier.request.key != request.key);
             settled
                 .push(Settled { request, response: Response { id: request.id, result: *written, ..answer } });

@@ -1,17 +1,17 @@
-//! Version vectors: how much of what each actor did has been seen.
+//! Version vectors, which record how many updates of each actor have been seen.
 //!
-//! Parker et al., "Detection of Mutual Inconsistency in Distributed Systems", 1983.
-//! A store that keeps siblings hands one to its readers, as a context that they
-//! bring back when they write (Dynamo, SOSP 2007, section 4.4).
+//! See Parker et al., "Detection of Mutual Inconsistency in Distributed Systems", 1983. A store that keeps
+//! siblings returns a version vector with each read, and the client sends it back as the context of its write
+//! (Dynamo, SOSP 2007, section 4.4).
 
-/// Who changed a row: one run of one node, so that a node that lost what it had not synced does not give
-/// the same name twice.
+/// Identifies a writer in a version vector: one incarnation of one node, so that a node that lost unsynced
+/// writes never reuses a dot.
 pub type Actor = u64;
 
-/// Stands for whoever wrote the rows that are there when a run begins. No node has this name.
+/// The actor credited with the rows that exist at the start of a run. No node has this id.
 pub const INITIAL_ACTOR: Actor = Actor::MAX;
 
-/// Of each actor, in ascending order, how many of its dots have been seen.
+/// A version vector: the number of updates seen from each actor, sorted by actor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VersionVector(Vec<(Actor, u32)>);
 
@@ -23,7 +23,7 @@ impl VersionVector {
         }
     }
 
-    /// Whether a dot has been seen.
+    /// Returns whether the vector includes update `number` of `actor`.
     pub fn covers(&self, actor: Actor, number: u32) -> bool {
         number <= self.seen(actor)
     }
@@ -41,12 +41,12 @@ impl VersionVector {
         }
     }
 
-    /// Whether everything that the other one has seen was seen.
+    /// Returns whether this vector includes every update that `other` includes.
     pub fn covers_all(&self, other: &VersionVector) -> bool {
         other.0.iter().all(|(actor, number)| self.covers(*actor, *number))
     }
 
-    /// Forgets the first so many actors that are not wanted.
+    /// Prunes the vector by removing up to `count` actors for which `is_wanted` is false, lowest id first.
     pub fn forget(&mut self, mut count: usize, is_wanted: impl Fn(Actor) -> bool) {
         self.0.retain(|(actor, _)| {
             let goes = count > 0 && !is_wanted(*actor);
@@ -67,11 +67,11 @@ impl VersionVector {
         self.0.is_empty()
     }
 
-    /// Bytes on the wire and on disk.
+    /// Returns the vector's size in bytes, on the wire and on disk.
     pub fn bytes(&self) -> u32 {
         self.0.len() as u32 * ENTRY_BYTES
     }
 }
 
-/// Bytes of an actor and a number.
+/// Size in bytes of one version vector entry: an actor and a counter.
 pub const ENTRY_BYTES: u32 = 12;

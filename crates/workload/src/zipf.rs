@@ -8,7 +8,7 @@
 
 use faultline_engine::Stream;
 
-/// A sampler of ranks 1 to n.
+/// Samples ranks 1 to n from a Zipf distribution.
 #[derive(Clone, Debug)]
 pub struct Zipf {
     ranks: f64,
@@ -19,7 +19,8 @@ pub struct Zipf {
 }
 
 impl Zipf {
-    /// `ranks` at least 1, `theta` from 0 (uniform) up.
+    /// Creates a Zipf sampler. `ranks` must be at least 1 and `theta` at least 0; zero gives a uniform
+    /// distribution.
     pub fn new(ranks: u32, theta: f64) -> Zipf {
         assert!(ranks >= 1 && theta >= 0.0, "a Zipf distribution has at least one rank and theta from 0 up");
         let mut zipf =
@@ -45,7 +46,7 @@ impl Zipf {
         }
     }
 
-    /// x^-θ.
+    /// The unnormalised Zipf density, x^-θ.
     fn density(&self, x: f64) -> f64 {
         libm::exp(-self.theta * libm::log(x))
     }

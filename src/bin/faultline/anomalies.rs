@@ -1,13 +1,13 @@
 //! `faultline anomalies`: which isolation level of which engine allows which anomaly.
 
+use super::error::CommandError;
 use super::output;
-use super::unusable::Unusable;
 use faultline::by_hand::anomalies::{Anomaly, ENGINES, levels, table};
 use serde_json::json;
 use std::fmt::Write;
 use std::process::ExitCode;
 
-pub fn anomalies(as_json: bool) -> Result<ExitCode, Unusable> {
+pub fn anomalies(as_json: bool) -> Result<ExitCode, CommandError> {
     match as_json {
         true => output::print_json(&json!(table()))?,
         false => output::print(&text(&table()))?,

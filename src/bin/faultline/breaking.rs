@@ -1,9 +1,9 @@
 //! `faultline break`: looks for the fewest faults that break a promise.
 
+use super::error::CommandError;
 use super::input;
 use super::journal::Journal;
 use super::right_size::cluster_of;
-use super::unusable::Unusable;
 use super::{exit_code, jobs_parser, output};
 use clap::{Args, value_parser};
 use faultline::report::verdict::Verdict;
@@ -14,7 +14,8 @@ use faultline::scenario::promise::Promise;
 use faultline::search::remedies::{Weighed, remedies, worth_a_second};
 use faultline::search::rig::{Done, Job, Rig};
 use faultline::search::{
-    Break, Finding, Pass, Quest, QuestError, SCHEDULES, SCHEDULES_MAX, Search, likely_promise, threads,
+    Break, Finding, Pass, SCHEDULES, SCHEDULES_MAX, Search, SearchError, SearchRequest, likely_promise,
+    threads,
 };
 use faultline::sweep::pool::in_order;
 use serde_json::json;
@@ -29,19 +30,19 @@ pub struct BreakOptions {
     /// A scenario by name, a file, or a share link in quotes. Its own faults are left out.
     #[arg(value_name = "NAME|FILE|LINK", default_value = "video-views")]
     scenario: String,
-    /// What has to hold; the first of the scenario's checks if not given, or else that no data is lost.
+    /// The promise to break; the first of the scenario's checks if not given, or else that no data is lost.
     #[arg(long)]
     promise: Option<Promise>,
-    /// What may happen: a fault model by name, a list of kinds such as crash,cut, or a JSON file.
+    /// The allowed faults: a fault model by name, a list of kinds such as crash,cut, or a JSON file.
     #[arg(long, value_name = "MODEL", default_value = "usual")]
     faults: String,
-    /// Faults at the same moment, at most.
+    /// The maximum number of simultaneous faults.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=i64::from(FAULTS_MAX)))]
     at_a_time: Option<u32>,
-    /// Faults in one schedule, at most.
+    /// The maximum number of faults in one schedule.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=i64::from(FAULTS_MAX)))]
     in_all: Option<u32>,
-    /// The longest that a fault lasts; 15000 if not given.
+    /// The maximum duration of a fault; 15000 if not given.
     #[arg(long, value_name = "MS", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=LONGEST_MS_MAX as i64))]
     longest_ms: Option<u32>,
     /// Parts, roles or nodes that no fault is aimed at.
@@ -50,19 +51,20 @@ pub struct BreakOptions {
     /// One design of the scenario; if not given, each in turn until one breaks.
     #[arg(long, value_name = "NAME")]
     cluster: Option<String>,
-    /// Schedules that are tried against each design, at most. If not given: every single fault, and then 500 guesses.
+    /// The maximum number of fault schedules to try against each design. If not given: every single fault,
+    /// and then 500 guesses.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=i64::from(SCHEDULES_MAX)))]
     schedules: Option<u32>,
     /// The seed of the traffic and of the search, in place of the scenario's.
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     seed: Option<u64>,
-    /// Runs at once; as many as there are cores if not given. The answer is the same.
+    /// The number of parallel runs; as many as there are cores if not given. It does not affect the result.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
     jobs: Option<usize>,
-    /// Also says what would have held, and what that costs.
+    /// Also tries design changes that would keep the promise, and prints their cost.
     #[arg(long)]
     remedies: bool,
-    /// Notes every run in a file. Started again with the same file, the search goes on where it was.
+    /// Records every run in a file. Started again with the same file, the search resumes where it stopped.
     #[arg(long, value_name = "FILE")]
     journal: Option<PathBuf>,
     /// Prints one JSON object in place of text.
@@ -78,7 +80,8 @@ fn help() -> String {
         + "\n\nExit codes: 0 held, 1 broken, 2 unusable input, 3 undecided: some runs could not be judged."
 }
 
-/// The promises, fault models and kinds of faults that a search can be given.
+/// Returns the help text that lists the guarantees that can be tested, the fault models and the kinds of
+/// faults.
 pub fn choices() -> String {
     let mut out = String::from("Promises (write your own limit behind the colon):\n");
     for promise in Promise::ALL {
@@ -91,7 +94,7 @@ pub fn choices() -> String {
     out + "\nKinds: crash, pause, cut, one-way-cut, loss, slow, clock, spike, disk-lost."
 }
 
-pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
+pub fn run(options: &BreakOptions) -> Result<ExitCode, CommandError> {
     output::check_out(options.out.as_deref(), options.json)?;
     let link = input::run(&options.scenario)?;
     let place = |path: &Path| fs::canonicalize(path).ok();
@@ -99,7 +102,7 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
         options.out.clone().filter(|out| out.exists() && place(out) == place(Path::new(&options.scenario)))
     {
         let error = std::io::Error::other("it is the scenario that is searched; name another file");
-        return Err(Unusable::Unwritable { path, error });
+        return Err(CommandError::Unwritable { path, error });
     }
     let scenario = Scenario { seed: options.seed.unwrap_or(link.seed), ..link.scenario };
     let searches = searches(&scenario, options)?;
@@ -143,7 +146,8 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
         });
         output::print_json(&answer)?;
     } else {
-        let mut paragraphs: Vec<String> = findings.iter().map(|finding| told(finding, &weighed)).collect();
+        let mut paragraphs: Vec<String> =
+            findings.iter().map(|finding| format_finding(finding, &weighed)).collect();
         if findings.len() < designs.len() {
             paragraphs.push(format!(
                 "Not searched: {}. Name a design with --cluster.\n",
@@ -158,8 +162,8 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, Unusable> {
     Ok(exit_code(worst))
 }
 
-/// A search for each design that can make the promise; an error if none can.
-fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, Unusable> {
+/// Creates a fault search for each design to which the tested guarantee applies. Fails if there is none.
+fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, CommandError> {
     let model = model(options)?;
     let clusters: Vec<usize> = match &options.cluster {
         Some(name) => vec![cluster_of(scenario, Some(name))?],
@@ -168,10 +172,10 @@ fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, 
     let (mut searches, mut misfits) = (Vec::new(), Vec::new());
     for cluster in clusters {
         let promise = options.promise.unwrap_or_else(|| likely_promise(scenario, cluster));
-        let quest = Quest::new(scenario.clone(), cluster, promise, model.clone());
+        let quest = SearchRequest::new(scenario.clone(), cluster, promise, model.clone());
         match Search::new(limited(quest, options.schedules, SCHEDULES)) {
             Ok(search) => searches.push(search),
-            Err(misfit @ QuestError::Misfit { .. }) => misfits.push(misfit),
+            Err(misfit @ SearchError::Misfit { .. }) => misfits.push(misfit),
             Err(error) => return Err(error.into()),
         }
     }
@@ -182,30 +186,31 @@ fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, 
     Ok(searches)
 }
 
-/// A limit that was asked for caps all schedules. Without one, the whole pass over single faults runs, and then `guesses`.
-pub fn limited(quest: Quest, limit: Option<u32>, guesses: u32) -> Quest {
+/// Sets how many fault schedules a search may try. An explicit `limit` caps the total. Without one, every
+/// single fault is tried, and then `guesses` further schedules.
+pub fn limited(quest: SearchRequest, limit: Option<u32>, guesses: u32) -> SearchRequest {
     match limit {
-        Some(schedules) => Quest { schedules, pass: Pass::WithinLimit, ..quest },
-        None => Quest { schedules: guesses, pass: Pass::Whole, ..quest },
+        Some(schedules) => SearchRequest { schedules, pass: Pass::WithinLimit, ..quest },
+        None => SearchRequest { schedules: guesses, pass: Pass::Whole, ..quest },
     }
 }
 
-/// A fault model by its name, or by a list of kinds.
-pub fn model_named(asked: &str) -> Result<FaultModel, QuestError> {
+/// Parses a fault model's name, or a comma-separated list of fault kinds.
+pub fn model_named(asked: &str) -> Result<FaultModel, SearchError> {
     match (FaultModel::named(asked), FaultModel::of_kinds(asked)) {
         (Ok(model), _) | (_, Ok(model)) => Ok(model),
-        (_, Err(no_kind)) if asked.contains(',') => Err(QuestError::Model(no_kind)),
-        (Err(no_name), _) => Err(QuestError::Model(format!("{no_name}; or list kinds, as in crash,cut"))),
+        (_, Err(no_kind)) if asked.contains(',') => Err(SearchError::Model(no_kind)),
+        (Err(no_name), _) => Err(SearchError::Model(format!("{no_name}; or list kinds, as in crash,cut"))),
     }
 }
 
-fn model(options: &BreakOptions) -> Result<FaultModel, Unusable> {
+fn model(options: &BreakOptions) -> Result<FaultModel, CommandError> {
     let (asked, path) = (&options.faults, Path::new(&options.faults));
     let mut model = match model_named(asked) {
         Ok(model) => model,
         _ if input::exists(path) || asked.ends_with(".json") => {
             read_file(&input::text(path)?, |_| Vec::new())
-                .map_err(|error| Unusable::Scenario { path: path.to_path_buf(), error })?
+                .map_err(|error| CommandError::Scenario { path: path.to_path_buf(), error })?
         }
         Err(error) => return Err(error.into()),
     };
@@ -217,7 +222,8 @@ fn model(options: &BreakOptions) -> Result<FaultModel, Unusable> {
     Ok(model)
 }
 
-/// Tries every remedy against a break, then pairs if none holds, and hands each to `take` in order.
+/// Tries each design change that might prevent a violation, then pairs of changes if none works, and passes
+/// each result to `take` in order.
 pub fn weigh(search: &Search, broken: &Break, jobs: usize, mut take: impl FnMut(Weighed)) {
     let (quest, faults) = (search.quest(), &broken.faults);
     let mut run = |all: Vec<Job>| {
@@ -225,7 +231,7 @@ pub fn weigh(search: &Search, broken: &Break, jobs: usize, mut take: impl FnMut(
             |place: u64| Rig::new(quest).expect("the search has checked it").work(&all[place as usize]);
         let mut results: Vec<Weighed> = Vec::new();
         in_order(jobs, all.len(), 0..all.len() as u64, work, |_, done| {
-            // Two remedies may each find the other.
+            // The same pair can be found from either of its remedies.
             if let Done::Weighed(weighed) = done
                 && !results.iter().any(|other| other.is_same_pair(&weighed))
             {
@@ -242,7 +248,7 @@ pub fn weigh(search: &Search, broken: &Break, jobs: usize, mut take: impl FnMut(
     run(firsts.into_iter().map(|number| Job::Pair { faults: faults.clone(), number }).collect());
 }
 
-fn told(finding: &Finding, remedies: &[Weighed]) -> String {
+fn format_finding(finding: &Finding, remedies: &[Weighed]) -> String {
     let Finding { design, promise, fault_model, seed, run_ms, .. } = finding;
     let mut out = format!("{design}, seed {seed}, runs of {} s\n", run_ms / 1e3);
     let _ = writeln!(out, "Promise: {}.\n{}\n", promise.describe(), fault_model.describe());

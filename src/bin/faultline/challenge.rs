@@ -1,13 +1,14 @@
-//! `faultline challenge`: tasks to solve by drawing, tried with a file, and held against their own proofs.
+//! `faultline challenge`: lists and prints design challenges, judges an attempt, and verifies challenge
+//! files.
 
+use super::error::CommandError;
 use super::input;
 use super::output::Answers;
-use super::unusable::Unusable;
 use super::{ChallengeCommand, UNUSABLE, VIOLATED, print};
 use faultline::challenge::attempt::design_in;
 use faultline::challenge::bundled::{self, Bundled, CHALLENGES};
 use faultline::challenge::file::Challenge;
-use faultline::challenge::verdict::{Judged, Verdict, asked};
+use faultline::challenge::verdict::{AttemptResult, Judged, asked};
 use faultline::scenario::ScenarioError;
 use faultline::scenario::error::UnknownName;
 use serde_json::{Value, json};
@@ -15,7 +16,7 @@ use std::fmt::Write;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-pub fn run(command: &ChallengeCommand) -> Result<ExitCode, Unusable> {
+pub fn run(command: &ChallengeCommand) -> Result<ExitCode, CommandError> {
     match command {
         ChallengeCommand::List(options) => options.print(&entries(), "about", "about"),
         ChallengeCommand::Show { name, json: true } => print(&read(name)?.1).map(|()| ExitCode::SUCCESS),
@@ -27,16 +28,16 @@ pub fn run(command: &ChallengeCommand) -> Result<ExitCode, Unusable> {
     }
 }
 
-/// A challenge that comes with the program.
-fn bundled(name: &str) -> Result<Bundled, Unusable> {
+/// Looks up a bundled challenge by name.
+fn bundled(name: &str) -> Result<Bundled, CommandError> {
     bundled::find(name).ok_or_else(|| {
         let names = CHALLENGES.iter().map(|challenge| challenge.name.to_string()).collect();
-        Unusable::NoSuchNameOrFile { unknown: Box::new(UnknownName::new("challenge", name, names)) }
+        CommandError::NoSuchNameOrFile { unknown: Box::new(UnknownName::new("challenge", name, names)) }
     })
 }
 
-/// A challenge by name, or else from a file, with its text.
-fn read(name_or_file: &str) -> Result<(Challenge, String), Unusable> {
+/// Loads a bundled challenge by name, or else a file. Returns the challenge and its source text.
+fn read(name_or_file: &str) -> Result<(Challenge, String), CommandError> {
     let path = Path::new(name_or_file);
     let text = match bundled(name_or_file) {
         Err(_) if input::exists(path) => input::text(path)?,
@@ -45,8 +46,8 @@ fn read(name_or_file: &str) -> Result<(Challenge, String), Unusable> {
     Ok((Challenge::parse(&text).map_err(|error| unusable(path, error))?, text))
 }
 
-fn unusable(path: &Path, error: ScenarioError) -> Unusable {
-    Unusable::Scenario { path: path.to_path_buf(), error }
+fn unusable(path: &Path, error: ScenarioError) -> CommandError {
+    CommandError::Scenario { path: path.to_path_buf(), error }
 }
 
 fn entries() -> Vec<Value> {
@@ -54,12 +55,12 @@ fn entries() -> Vec<Value> {
     CHALLENGES.iter().map(|bundled| entry(&read(bundled))).collect()
 }
 
-/// The line of a challenge in a site's `index.json`.
+/// Returns a challenge's entry for a site's `index.json`.
 fn entry(challenge: &Challenge) -> Value {
     json!({"name": challenge.name, "title": challenge.title, "about": challenge.about})
 }
 
-/// What the player needs: the situation, the goals, and the design to save and change.
+/// Formats a challenge for the player: the situation, the goals, and the starting design.
 fn shown(challenge: &Challenge) -> String {
     let mut text =
         format!("{}\n\n{}\n\nGoals, in each of three runs:\n", challenge.title, challenge.brief.join("\n\n"));
@@ -75,19 +76,19 @@ fn shown(challenge: &Challenge) -> String {
     text
 }
 
-fn attempt(name: &str, file: &Path, json: bool) -> Result<ExitCode, Unusable> {
+fn attempt(name: &str, file: &Path, json: bool) -> Result<ExitCode, CommandError> {
     let (challenge, _) = read(name)?;
     let design = design_in(&input::design_text(file)?).map_err(|error| unusable(file, error))?;
     let verdict = challenge.judge(&design).map_err(|error| unusable(file, error))?;
-    let text = if json { format!("{:#}\n", json!(verdict)) } else { told(&challenge, &verdict) };
+    let text = if json { format!("{:#}\n", json!(verdict)) } else { format_result(&challenge, &verdict) };
     print(&text)?;
     Ok(if verdict.is_won { ExitCode::SUCCESS } else { ExitCode::from(VIOLATED) })
 }
 
-fn told(challenge: &Challenge, verdict: &Verdict) -> String {
+fn format_result(challenge: &Challenge, verdict: &AttemptResult) -> String {
     let mut text = format!("{}: {}\n\n", challenge.title, if verdict.is_won { "won" } else { "not yet" });
     for goal in &verdict.goals {
-        text.push_str(&told_of(goal));
+        text.push_str(&format_goal(goal));
     }
     if let Some(idea) = &verdict.idea {
         let _ = write!(text, "\n{idea}\n");
@@ -95,7 +96,7 @@ fn told(challenge: &Challenge, verdict: &Verdict) -> String {
     text
 }
 
-fn told_of(goal: &Judged) -> String {
+fn format_goal(goal: &Judged) -> String {
     let mark = if goal.is_met { "kept  " } else { "missed" };
     let runs: Vec<&str> = goal.runs.iter().map(|run| run.said.as_str()).collect();
     let mut text = format!("{mark}  {}: {}. Asked: {}.\n", goal.label, runs.join(", "), goal.asked);
@@ -105,8 +106,8 @@ fn told_of(goal: &Judged) -> String {
     text
 }
 
-/// Checks each file: what can be seen in it, then what its runs prove.
-fn check(files: &[PathBuf], mut answers: Answers) -> Result<ExitCode, Unusable> {
+/// Checks each challenge file statically, and then runs its sample designs.
+fn check(files: &[PathBuf], mut answers: Answers) -> Result<ExitCode, CommandError> {
     let mut worst = 0;
     for file in files {
         let challenge = match Challenge::parse(&input::text(file)?) {

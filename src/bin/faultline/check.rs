@@ -1,7 +1,7 @@
 //! `faultline check`: reads a history and says whether it is linearizable, or keeps an isolation level.
 
+use super::error::CommandError;
 use super::input;
-use super::unusable::Unusable;
 use super::{HistoryOptions, UNKNOWN, VIOLATED, print};
 use clap::ValueEnum;
 use faultline::check::assumptions::Assumptions;
@@ -9,11 +9,11 @@ use faultline::check::dependencies::Level;
 use faultline::check::elle::{IsolationCheck, Workload};
 use faultline::check::import::{self, Format};
 use faultline::check::linearizability::search::Limits;
-use faultline::check::linearizability::{Object, Verdict};
+use faultline::check::linearizability::{HistoryVerdict, Object};
 use faultline::report::history_check::{CheckError, HistoryCheck, text};
 use std::process::ExitCode;
 
-/// What a history can be of.
+/// The data model against which a history is checked.
 #[derive(Clone, Copy, ValueEnum)]
 pub enum Model {
     Register,
@@ -27,17 +27,17 @@ pub enum Model {
     RwRegister,
 }
 
-/// How a history can be written down.
+/// The file format of a history.
 #[derive(Clone, Copy, ValueEnum)]
 pub enum FileFormat {
-    /// Told by how the file begins.
+    /// Detects the format from the start of the file.
     Auto,
     Jsonl,
     Edn,
     JepsenLog,
 }
 
-pub fn check(options: &HistoryOptions) -> Result<ExitCode, Unusable> {
+pub fn check(options: &HistoryOptions) -> Result<ExitCode, CommandError> {
     let format = match options.format {
         FileFormat::Auto => None,
         FileFormat::Jsonl => Some(Format::Jsonl),
@@ -54,7 +54,7 @@ pub fn check(options: &HistoryOptions) -> Result<ExitCode, Unusable> {
         Model::RwRegister => return check_isolation(options, Workload::RwRegister, format),
     };
     if options.isolation.is_some() {
-        return Err(Unusable::IsolationWithoutTransactions);
+        return Err(CommandError::IsolationWithoutTransactions);
     }
     let (calls, format) = input::history(&options.file, format)?;
     let limits = Limits { steps: options.steps, ..Limits::DEFAULT };
@@ -63,7 +63,8 @@ pub fn check(options: &HistoryOptions) -> Result<ExitCode, Unusable> {
         let assumed = Assumptions { initial, failed_cas_compared: options.failed_cas_compared };
         HistoryCheck::new(&calls, format, (object, limits), &assumed)
     };
-    let (checked, ..) = check().map_err(|error| Unusable::History { path: options.file.clone(), error })?;
+    let (checked, ..) =
+        check().map_err(|error| CommandError::History { path: options.file.clone(), error })?;
     if options.json {
         print(&format!("{}\n", checked.to_json()))?;
     } else {
@@ -76,14 +77,14 @@ fn check_isolation(
     options: &HistoryOptions,
     workload: Workload,
     format: Option<Format>,
-) -> Result<ExitCode, Unusable> {
+) -> Result<ExitCode, CommandError> {
     if options.initial != "nil" || options.failed_cas_compared {
-        return Err(Unusable::AssumptionWithTransactions);
+        return Err(CommandError::AssumptionWithTransactions);
     }
     let history = input::history_text(&options.file)?;
     let level = options.isolation.unwrap_or(Level::Serializable);
     let checked = IsolationCheck::new(&history, format, workload, level)
-        .map_err(|error| Unusable::History { path: options.file.clone(), error: error.into() })?;
+        .map_err(|error| CommandError::History { path: options.file.clone(), error: error.into() })?;
     if options.json {
         print(&format!("{}\n", checked.to_json()))?;
     } else {
@@ -92,10 +93,10 @@ fn check_isolation(
     Ok(exit_code(checked.verdict))
 }
 
-fn exit_code(verdict: Verdict) -> ExitCode {
+fn exit_code(verdict: HistoryVerdict) -> ExitCode {
     match verdict {
-        Verdict::Ok => ExitCode::SUCCESS,
-        Verdict::Violated => ExitCode::from(VIOLATED),
-        Verdict::Unknown => ExitCode::from(UNKNOWN),
+        HistoryVerdict::Ok => ExitCode::SUCCESS,
+        HistoryVerdict::Violated => ExitCode::from(VIOLATED),
+        HistoryVerdict::Unknown => ExitCode::from(UNKNOWN),
     }
 }

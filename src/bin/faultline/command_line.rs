@@ -1,13 +1,13 @@
-//! What can be asked on the command line, and how it ends.
+//! The commands and flags of the command line, and its exit codes.
 //!
-//! Exit codes: 0 all is well, 1 a check that the scenario asks for was violated, 2 the input cannot be used,
-//! 3 a check is undecided and none is violated. What was asked for goes to standard output; everything else
-//! that is said goes to standard error.
+//! Exit codes: 0 success, 1 a check of the scenario was violated, 2 the input cannot be used, 3 a check is
+//! undecided and none is violated. Results go to standard output, and all other messages to standard error.
 
 mod anomalies;
 mod breaking;
 mod challenge;
 mod check;
+mod error;
 mod exercise;
 mod explain;
 mod export;
@@ -36,7 +36,6 @@ mod site;
 mod sweep;
 mod systems;
 mod translate;
-mod unusable;
 mod walkthrough;
 
 use clap::builder::TypedValueParser;
@@ -52,7 +51,7 @@ use output::print;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// Longest run that can be asked for: a week, which only recorded traffic needs.
+/// Maximum run duration in simulated ms: a week, which only recorded traffic needs.
 const DURATION_MS_MAX: u64 = 7 * 86_400_000;
 
 const VIOLATED: u8 = 1;
@@ -81,7 +80,7 @@ struct CommandLine {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Serves the page on this computer, and says where.
+    /// Serves the page on this computer, and prints its address.
     Play(site::PlayOptions),
     /// Writes the page into a folder, for a static host or a USB stick.
     Site(site::SiteOptions),
@@ -107,7 +106,7 @@ enum Command {
         #[arg(long)]
         json: bool,
     },
-    /// Runs a scenario and prints what came of it.
+    /// Runs a scenario and prints the results.
     Run(RunOptions),
     /// Plays the script of a scenario: prints each step with its answer, and what every copy then holds.
     Script(script::ScriptOptions),
@@ -129,15 +128,15 @@ enum Command {
     /// Lists, checks and packs plans of lessons and exercises.
     #[command(subcommand)]
     Plan(plan::PlanCommand),
-    /// Grades what students handed in: runs it again, and prints a table.
+    /// Grades students' submissions: runs them again, and prints a table.
     Grade(grade::GradeOptions),
-    /// Interviews: data files of questions to walk.
+    /// Interviews: lists, checks and plays system-design questions.
     #[command(subcommand)]
     Interview(interview::InterviewCommand),
     /// Incidents: a design fails, and the fault is hidden.
     #[command(subcommand)]
     OnCall(on_call::OnCallCommand),
-    /// Challenges: small designs that fail, to be mended by drawing.
+    /// Challenges: small designs that fail, to be fixed by drawing.
     #[command(subcommand)]
     Challenge(ChallengeCommand),
     /// Says which operations show that a promise was broken, and draws what led to it.
@@ -191,7 +190,8 @@ enum ChallengeCommand {
         #[arg(long)]
         json: bool,
     },
-    /// Runs the designs that must win and those that must lose. Exit code 1: one does otherwise, 2: a file is unusable.
+    /// Runs the designs that must win and those that must lose. Exit code 1: a result is unexpected, 2: a
+    /// file is unusable.
     Check {
         #[arg(required = true, value_name = "FILE")]
         files: Vec<PathBuf>,
@@ -213,27 +213,27 @@ with its smallest cycle of dependencies.
 Exit codes: 0 linearizable or isolated, 1 violated, 2 unusable input, 3 unknown: nothing was observed, or more steps
 would be needed.")]
 struct HistoryOptions {
-    /// A history.
+    /// The history file to check.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// What the history is of; kv: texts by key, with append.
+    /// The data model of the history; kv: texts by key, with append.
     #[arg(long, value_enum, value_name = "MODEL")]
     model: check::Model,
     /// For list-append and rw-register: the level by Elle's name, such as read-committed, snapshot-isolation,
     /// repeatable-read or strict-serializable. Without it, serializable.
     #[arg(long, value_name = "LEVEL", alias = "consistency-models")]
     isolation: Option<faultline::check::dependencies::Level>,
-    /// How it is written down.
+    /// The file format of the history.
     #[arg(long, value_enum, value_name = "FORMAT", default_value = "auto")]
     format: check::FileFormat,
     /// The value of every key at first, as the history would write it: 0, '"text"', '[1 2]'.
     #[arg(long, value_name = "VALUE", default_value = "nil", allow_negative_numbers = true)]
     initial: String,
-    /// Takes a compare-and-set that failed without an :error to have found another value. Otherwise :fail says only
-    /// that it did not happen.
+    /// Assumes that a compare-and-set that failed without an :error found another value. Otherwise :fail says
+    /// only that it did not happen.
     #[arg(long)]
     failed_cas_compared: bool,
-    /// Operations that may be tried at most, for all keys together.
+    /// The maximum number of operations that the checker tries, for all keys together.
     #[arg(long, value_name = "N", default_value_t = Limits::DEFAULT.steps, allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..))]
     steps: u64,
     /// Prints one JSON object instead of text.
@@ -241,7 +241,7 @@ struct HistoryOptions {
     json: bool,
 }
 
-/// The run that is looked at, once it is over.
+/// The options that select a run, and optionally one of its clusters, to inspect.
 #[derive(Args)]
 struct WhichRun {
     /// A scenario by name, a scenario file, or a share link in quotes.
@@ -263,13 +263,14 @@ that. With --from-ms, whatever went on for a while is told and drawn instead.")]
 struct ExplainOptions {
     #[command(flatten)]
     run: WhichRun,
-    /// Which violation, in the order in which they were found. Without it: what broke the scenario's promise, or the first.
+    /// The number of the violation to explain, in the order found. Without it: what broke the scenario's
+    /// promise, or the first.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..))]
     number: Option<u64>,
-    /// Looks at what went on from a time on, in simulated ms.
+    /// Explains what happened from this time on, in simulated ms.
     #[arg(long, value_name = "MS", conflicts_with = "number")]
     from_ms: Option<u64>,
-    /// Until then; 100 ms later if not given.
+    /// The end of the time range to explain; 100 ms after --from-ms if not given.
     #[arg(long, value_name = "MS", requires = "from_ms")]
     to_ms: Option<u64>,
     /// Prints one JSON object in place of text.
@@ -289,10 +290,10 @@ wrong in the same way is kept. The same search tries the same runs. Exit code 1:
 struct ShrinkOptions {
     #[command(flatten)]
     run: WhichRun,
-    /// Which violation, as `explain` numbers them.
+    /// The number of the violation to keep, as `explain` lists it.
     #[arg(long, value_name = "N", default_value_t = 1, allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..))]
     number: u64,
-    /// Runs that the search may take.
+    /// The maximum number of runs that the search may take.
     #[arg(long, value_name = "N", default_value_t = u64::from(smaller::RUNS), allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..=u64::from(smaller::RUNS_MAX)))]
     runs: u64,
     /// Prints one JSON object in place of text.
@@ -310,7 +311,7 @@ once the cut was healed. Exit code 1: no cut was healed in this run.")]
 struct LedgerOptions {
     #[command(flatten)]
     run: WhichRun,
-    /// Which of the cuts that were healed.
+    /// The number of the healed network cut to report on.
     #[arg(long, value_name = "N", default_value_t = 1, allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..))]
     cut: u64,
     /// Prints one JSON object in place of text.
@@ -332,7 +333,8 @@ struct RunOptions {
     /// Simulated length of the run in ms, in place of the scenario's (or of the recorded traffic's).
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..=DURATION_MS_MAX))]
     duration_ms: Option<u64>,
-    /// Gives all parts of its kind the defaults of a real system, such as "Cassandra 5"; once for each. `systems` lists them.
+    /// Applies the defaults of a real system, such as "Cassandra 5", to all parts of its kind; can be
+    /// repeated. `systems` lists them.
     #[arg(long, value_name = "SYSTEM")]
     defaults_of: Vec<String>,
     /// The price sheet, in place of the scenario's.
@@ -381,11 +383,11 @@ struct Traffic {
     key: faultline::workload::recorded::KeyParts,
 }
 
-/// An item of a price sheet and a price. What is wrong with them, the scenario's checks say.
+/// Parses an `ITEM=USD` price override. The scenario's validation checks the item and the range.
 fn price(text: &str) -> Result<PriceOverride, String> {
     let (item, usd) =
         text.rsplit_once('=').ok_or("it must be an item and a price, such as \"EC2 m6i.large=0.05\"")?;
-    let usd = usd.parse().map_err(|_| format!("`{usd}` is no price; it must be a number, in USD"))?;
+    let usd = usd.parse().map_err(|_| format!("`{usd}` is not a price; it must be a number, in USD"))?;
     Ok(PriceOverride { item: item.to_string(), usd })
 }
 
@@ -411,16 +413,16 @@ struct SweepOptions {
     /// Seeds from A to B, both included, in place of the scenario's.
     #[arg(long, value_name = "A..B", allow_negative_numbers = true)]
     seeds: Option<Seeds>,
-    /// Runs at once; as many as there are cores if not given.
+    /// The number of parallel runs; as many as there are cores if not given.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
     jobs: Option<usize>,
-    /// Only the K-th of M parts, from 1/M to M/M.
+    /// Runs only the K-th of M equal slices of the sweep, from 1/M to M/M.
     #[arg(long, value_name = "K/M")]
     slice: Option<Slice>,
     /// Prints a JSON array with an object for each row. With --out the file stays CSV, and one object says how many rows it has.
     #[arg(long)]
     json: bool,
-    /// A file in place of standard output; a sweep that was interrupted goes on in it.
+    /// Writes the table to this file; an interrupted sweep resumes in it.
     #[arg(long, value_name = "FILE.csv")]
     out: Option<PathBuf>,
 }
@@ -443,13 +445,14 @@ struct RightSizeOptions {
     /// The cluster by its name or kind; may be left out where there is only one.
     #[arg(long, value_name = "NAME")]
     cluster: Option<String>,
-    /// Most that the 99th percentile of reads may take.
+    /// The highest allowed 99th-percentile latency of reads.
     #[arg(long, value_name = "MS", value_parser = at_least_0)]
     read_p99_ms: Option<f64>,
-    /// Most that the 99th percentile of writes may take.
+    /// The highest allowed 99th-percentile latency of writes.
     #[arg(long, value_name = "MS", value_parser = at_least_0)]
     write_p99_ms: Option<f64>,
-    /// Least share of the operations that succeed, 0 to 1; that of the scenario's checks if not given, or else 0.999.
+    /// The lowest allowed share of successful operations, 0 to 1; that of the scenario's checks if not given,
+    /// or else 0.999.
     #[arg(long, value_name = "SHARE", value_parser = share)]
     success_min: Option<f64>,
     #[command(flatten)]
@@ -458,28 +461,29 @@ struct RightSizeOptions {
     /// node where there are several.
     #[arg(long)]
     fewer_copies: bool,
-    /// Most stale reads for each read, 0 to 1.
+    /// The highest allowed share of stale reads, 0 to 1.
     #[arg(long, value_name = "SHARE", value_parser = share)]
     stale_share_max: Option<f64>,
-    /// Most acknowledged writes that are lost.
+    /// The highest allowed number of lost acknowledged writes.
     #[arg(long, value_name = "N")]
     lost_writes_max: Option<u64>,
-    /// Of a counting service: most that the 99th percentile may take from a view to where a reader shows it.
+    /// For a counting service: the highest allowed 99th-percentile delay from a view until a reader shows it.
     #[arg(long, value_name = "MS", value_parser = at_least_0)]
     shown_p99_ms: Option<f64>,
-    /// Of a counting service: most views that are not counted ten seconds after their window has ended.
+    /// For a counting service: the highest allowed number of views still uncounted ten seconds after their
+    /// window has ended.
     #[arg(long, value_name = "N")]
     views_missing_max: Option<u64>,
-    /// Of a counting service: most views that are counted twice.
+    /// For a counting service: the highest allowed number of views that are counted twice.
     #[arg(long, value_name = "N")]
     views_twice_max: Option<u64>,
-    /// Runs that the search may take.
+    /// The maximum number of runs that the search may take.
     #[arg(long, value_name = "N", default_value_t = cheapest::RUNS as u64, allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(1..=cheapest::RUNS_MAX as u64))]
     runs: u64,
     /// The first of the two seeds, in place of the scenario's.
     #[arg(long, value_name = "N", allow_negative_numbers = true)]
     seed: Option<u64>,
-    /// Runs at once; as many as there are cores if not given.
+    /// The number of parallel runs; as many as there are cores if not given.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
     jobs: Option<usize>,
     /// Prints everything that was tried as one JSON object, in place of a table.
@@ -505,7 +509,7 @@ fn jobs_parser() -> impl TypedValueParser<Value = usize> {
 }
 
 pub fn main() -> ExitCode {
-    // clap says itself what is wrong, with exit code 2.
+    // On a usage error, clap prints its own message and exits with code 2.
     let result = match CommandLine::parse().command {
         Command::List(options) => options.print(&scenarios::entries(), "title", "question"),
         Command::Show(options) => scenarios::show(&options),

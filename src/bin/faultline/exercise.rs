@@ -1,8 +1,8 @@
 //! `faultline exercise`: generated exam exercises.
 
+use super::error::CommandError;
 use super::listing::ListOptions;
 use super::output::{print, print_json};
-use super::unusable::Unusable;
 use clap::{Args, Subcommand};
 use faultline::learn::lessons;
 use faultline::learn::practice::Draw;
@@ -27,10 +27,10 @@ pub enum ExerciseCommand {
 pub struct ShowOptions {
     /// A name from `list`.
     kind: String,
-    /// Chooses the numbers.
+    /// The seed that chooses the exercise's numbers.
     #[arg(long, value_name = "N", default_value_t = 1, allow_negative_numbers = true)]
     seed: u64,
-    /// 1 is easy, 2 is as in an exam, 3 is hard.
+    /// The difficulty: 1 is easy, 2 is as in an exam, 3 is hard.
     #[arg(long, value_name = "N", default_value_t = 2, allow_negative_numbers = true, value_parser = clap::value_parser!(u8).range(1..=3))]
     level: u8,
     /// Leaves out the answer and the explanation.
@@ -41,7 +41,7 @@ pub struct ShowOptions {
     json: bool,
 }
 
-pub fn carry_out(command: &ExerciseCommand) -> Result<ExitCode, Unusable> {
+pub fn carry_out(command: &ExerciseCommand) -> Result<ExitCode, CommandError> {
     match command {
         ExerciseCommand::List(options) => {
             options.print(&Vec::from_iter(KINDS.iter().map(entry)), "title", "rule")
@@ -58,10 +58,10 @@ fn entry(kind: &Kind) -> Value {
     })
 }
 
-fn show(options: &ShowOptions) -> Result<(), Unusable> {
+fn show(options: &ShowOptions) -> Result<(), CommandError> {
     let kind = Kind::find(&options.kind).ok_or_else(|| {
         let names = KINDS.iter().map(|kind| kind.name.to_string()).collect();
-        Unusable::NoSuchLesson { unknown: Box::new(UnknownName::new("exercise", &options.kind, names)) }
+        CommandError::NoSuchLesson { unknown: Box::new(UnknownName::new("exercise", &options.kind, names)) }
     })?;
     let level = Level::try_from(options.level).expect("clap has checked the range");
     let draw = Draw { kind, level, seed: options.seed };
@@ -87,7 +87,7 @@ fn show(options: &ShowOptions) -> Result<(), Unusable> {
     print(&text)
 }
 
-/// All that is needed to solve it: the question, its picture as text, and what to answer.
+/// Formats an exercise for solving: the question, its diagram as text, and the answer fields.
 fn question(exercise: &Exercise) -> String {
     let picture = exercise.diagram.iter().flat_map(|diagram| &diagram.text).map(|line| format!("  {line}"));
     let field = |field: &Field| {

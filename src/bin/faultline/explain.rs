@@ -1,12 +1,13 @@
-//! `faultline explain`: what broke a promise in a run, or what went on for a while, as text and as a diagram.
+//! `faultline explain`: shows what broke a promise in a run, or what happened in a time range, as text and as
+//! a diagram.
 
+use super::error::CommandError;
 use super::input;
-use super::unusable::Unusable;
 use super::{ExplainOptions, output};
 use faultline::engine::SimTime;
 use faultline::report::broken_promise::{BrokenPromise, clusters, first_broken, look_at_failures};
 use faultline::report::promises::is_shown_by;
-use faultline::report::space_time::of_run::{self, Told};
+use faultline::report::space_time::of_run;
 use faultline::report::space_time::svg;
 use faultline::session::Session;
 use faultline::session::lookback::{Stretch, Wanted};
@@ -16,10 +17,10 @@ use std::fmt::Write;
 use std::process::ExitCode;
 use std::rc::Rc;
 
-/// Violations that are listed.
+/// Maximum number of violations listed.
 const LISTED_MAX: usize = 20;
 
-pub fn explain(options: &ExplainOptions) -> Result<ExitCode, Unusable> {
+pub fn explain(options: &ExplainOptions) -> Result<ExitCode, CommandError> {
     output::check_out(options.out.as_deref(), options.json)?;
     let (session, cluster) = input::finished_run(&options.run)?;
     let explanation = match options.from_ms {
@@ -38,16 +39,17 @@ pub fn explain(options: &ExplainOptions) -> Result<ExitCode, Unusable> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The violations of a run that is over, and a close look at one of them or at a stretch of time.
+/// The violations of a finished run, with a detailed account of one violation or of a time range.
 pub struct Explanation<'a> {
     session: &'a Session,
     marks: Vec<Rc<Mark>>,
-    /// The place in `marks` of the violation that is told.
+    /// The index in `marks` of the violation that is explained.
     explained: Option<usize>,
-    /// The promise of the scenario that is explained, with what was found, in sentences.
+    /// A description of the scenario's violated guarantee and of what was found, if there is one.
     promise: Option<String>,
-    /// The close look; none if the violation that was asked for does not exist.
-    pub told: Option<Told>,
+    /// The detailed account, or `None` if there is nothing to explain or the requested violation does not
+    /// exist.
+    pub told: Option<of_run::Explanation>,
 }
 
 impl<'a> Explanation<'a> {
@@ -57,8 +59,8 @@ impl<'a> Explanation<'a> {
         Explanation { session, marks: marks.cloned().collect(), explained: None, promise: None, told: None }
     }
 
-    /// Looks at a violation, counted from 0. Without one: at what broke the scenario's own promise, else at the first violation,
-    /// else at why requests failed.
+    /// Explains the violation with the given zero-based index. By default it explains what broke the
+    /// scenario's guarantee, or else the first violation, or else why requests failed.
     pub fn of(session: &'a Session, cluster: Option<usize>, place: Option<usize>) -> Self {
         if let Some(place) = place {
             return Self::of_violation(session, cluster, place);
@@ -91,7 +93,7 @@ impl<'a> Explanation<'a> {
         Explanation { explained: Some(place), told: Some(told), ..untold }
     }
 
-    /// Looks at a stretch of time, which is 100 ms long if it has no end.
+    /// Explains a time range, which is 100 ms long if no end is given.
     pub fn of_time(session: &'a Session, cluster: Option<usize>, from_ms: u64, to_ms: Option<u64>) -> Self {
         let time = |ms: u64| SimTime::from_ms(ms.min(super::DURATION_MS_MAX));
         let to = time(to_ms.unwrap_or(from_ms.saturating_add(100))).min(session.end());
@@ -125,7 +127,7 @@ impl<'a> Explanation<'a> {
         if !told.sentence.is_empty() && out.ends_with(&sentence) {
             out.truncate(out.len() - sentence.len());
         }
-        tell(&mut out, told);
+        write_account(&mut out, told);
         out
     }
 
@@ -149,7 +151,7 @@ impl<'a> Explanation<'a> {
     }
 }
 
-/// All that were found, with the one that is explained marked.
+/// Lists the violations, and marks the one that is explained.
 fn list(out: &mut String, session: &Session, marks: &[Rc<Mark>], explained: usize) {
     let first = explained.saturating_sub(LISTED_MAX / 2).min(marks.len().saturating_sub(LISTED_MAX));
     for (at, mark) in marks.iter().enumerate().skip(first).take(LISTED_MAX) {
@@ -171,7 +173,7 @@ fn list(out: &mut String, session: &Session, marks: &[Rc<Mark>], explained: usiz
     out.push('\n');
 }
 
-fn tell(out: &mut String, told: &Told) {
+fn write_account(out: &mut String, told: &of_run::Explanation) {
     if !told.sentence.is_empty() {
         let _ = writeln!(out, "{}\n", told.sentence.replace("**", ""));
     }

@@ -1,7 +1,7 @@
 //! `faultline export`: a design as a diagram for other programs.
 
+use super::error::CommandError;
 use super::right_size::cluster_of;
-use super::unusable::Unusable;
 use super::{input, output};
 use clap::{Args, ValueEnum};
 use faultline::report::diagram::Format;
@@ -23,7 +23,7 @@ pub struct ExportOptions {
     /// A scenario by name, a scenario file, or a share link in quotes.
     #[arg(value_name = "NAME|FILE|LINK")]
     scenario: String,
-    /// Without it: drawio if --out ends in .drawio, and else mermaid.
+    /// The diagram format. If not given: drawio if --out ends in .drawio, and else mermaid.
     #[arg(long, value_enum, value_name = "FORMAT", aliases = ["as", "to"])]
     format: Option<Program>,
     /// The design by its name or kind; may be left out where there is only one.
@@ -37,12 +37,12 @@ pub struct ExportOptions {
     json: bool,
 }
 
-pub fn export(options: &ExportOptions) -> Result<ExitCode, Unusable> {
+pub fn export(options: &ExportOptions) -> Result<ExitCode, CommandError> {
     output::check_out(options.out.as_deref(), options.json)?;
     let scenario = input::scenario_with_draft(&options.scenario)?;
     let cluster = cluster_of(&scenario, options.cluster.as_deref())?;
     let session =
-        Session::open(scenario, None, Vec::new(), None).map_err(|error| Unusable::Options { error })?;
+        Session::open(scenario, None, Vec::new(), None).map_err(|error| CommandError::Options { error })?;
     let extension = options.out.as_deref().and_then(Path::extension);
     let format = match options.format {
         Some(Program::Drawio) => Format::Drawio,

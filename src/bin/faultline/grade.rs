@@ -1,15 +1,15 @@
-//! `faultline grade`: hand-ins, run again and graded.
+//! `faultline grade`: replays and grades students' submissions.
 
+use super::error::CommandError;
 use super::input;
 use super::sweep::jobs;
-use super::unusable::Unusable;
 use super::{UNKNOWN, VIOLATED, jobs_parser, output};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use faultline::file_kind::{Kind, Opened, Other, recognise};
 use faultline::learn::grades::book::{Book, Student};
+use faultline::learn::grades::catalog::{Catalog, Source};
 use faultline::learn::grades::sheet::{Scores, Sheet};
-use faultline::learn::grades::shelf::{Shelf, Source};
 use faultline::learn::grades::tables::{self, or_unknown};
 use faultline::learn::grades::{FILES_MAX, FOLDER_DEPTH_MAX, is_hand_in, is_hidden};
 use faultline::learn::grading::{Given, Part, PartKind};
@@ -27,20 +27,21 @@ use std::process::ExitCode;
 #[command(after_help = "\
 Prints a row per file, then a row per student over all lessons.
 
-A hand-in fits every version of its lesson that grades the same: prose and weights may be corrected at any time.
+A submission fits every version of its lesson that grades the same: prose and weights may be corrected at any time.
 If you changed a prediction, a task or its figure, give several versions, under any file names:
   faultline grade hand-ins --lesson slow-disk.md --lesson old/slow-disk.md
 
-A hand-in whose runs do not come out as it says is named as forged, and one that was changed as changed; the
-others are graded all the same. Hand-ins of two students that have the same runs are marked. One that was made
-with another behaviour of the simulator is graded by its runs as they are now, and says so.
-Exit codes: 0 all were graded, 1 some were not, 2 a lesson cannot be used, 3 all were graded, and of some only a
-program with another behaviour, or the lesson as it was, can tell whether they were made as they say.")]
+A submission is marked as forged if its runs give other results than it claims, and as changed if it was edited.
+The others are still graded. Submissions of two students that have the same runs are marked. A submission from
+another simulator version is graded by running it again with this version, and gets a note.
+Exit codes: 0 all were graded, 1 some were not, 2 a lesson cannot be used, 3 all were graded, but some can be
+verified only with their own simulator version or with the earlier version of the lesson.")]
 pub struct GradeOptions {
-    /// Hand-ins, or folders that are searched for them; `-` is standard input.
+    /// Submissions, or folders that are searched for them; `-` is standard input.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// A lesson of your own, or a folder of them; once for each lesson and version. Those that come with the program are known.
+    /// A lesson of your own, or a folder of them; once for each lesson and version. The program's own lessons
+    /// need not be named.
     #[arg(long, value_name = "FILE.md")]
     lesson: Vec<PathBuf>,
     /// Your plan, as a file or a link; once for each version. Without it, a plan's submission is graded by the plan inside it.
@@ -61,7 +62,7 @@ pub struct GradeOptions {
     /// Prints files, answers and students as JSON.
     #[arg(long)]
     json: bool,
-    /// Hand-ins graded at once; as many as there are cores if not given.
+    /// The number of files graded in parallel; as many as there are cores if not given.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
     jobs: Option<usize>,
 }
@@ -74,7 +75,7 @@ fn style_parser() -> impl TypedValueParser<Value = Style> {
     })
 }
 
-pub fn grade(options: &GradeOptions) -> Result<ExitCode, Unusable> {
+pub fn grade(options: &GradeOptions) -> Result<ExitCode, CommandError> {
     let outputs = [options.csv.as_deref(), options.students_csv.as_deref()];
     outputs.iter().try_for_each(|path| output::check(*path, options.json))?;
     if let [Some(one), Some(other)] = outputs
@@ -89,7 +90,7 @@ pub fn grade(options: &GradeOptions) -> Result<ExitCode, Unusable> {
             if path.is_file() { path.display().to_string() } else { format!("your plan {}", plan.name) };
         sources.push(Source { file, text: plan.to_text(), is_given: true, ..Source::default() });
     }
-    let shelf = Shelf::new(sources);
+    let shelf = Catalog::new(sources);
     let (files, left_out) = hand_ins(&options.files)?;
     let (jobs, mut sheets) = (options.jobs.unwrap_or_else(jobs), Vec::new());
     in_order(
@@ -122,8 +123,8 @@ pub fn grade(options: &GradeOptions) -> Result<ExitCode, Unusable> {
     })
 }
 
-/// The teacher's own lessons.
-fn lessons(named: &[PathBuf]) -> Result<Vec<Source>, Unusable> {
+/// Reads the lessons that the teacher named, as files or folders.
+fn lessons(named: &[PathBuf]) -> Result<Vec<Source>, CommandError> {
     let mut files = Vec::new();
     for path in named {
         if path.is_dir() {
@@ -137,8 +138,8 @@ fn lessons(named: &[PathBuf]) -> Result<Vec<Source>, Unusable> {
     files.iter().map(|path| source(path)).collect()
 }
 
-/// A lesson with the scenarios that stand beside it, or beside its folder as a site has them.
-fn source(path: &Path) -> Result<Source, Unusable> {
+/// Reads a lesson with its scenarios, which are beside it or in `../scenarios`, as on a site.
+fn source(path: &Path) -> Result<Source, CommandError> {
     let text = input::text_up_to(path, LESSON_BYTES_MAX)?;
     let lesson = super::pack::parsed(path, &text)?;
     let scenarios = lesson.figures().filter_map(|live| {
@@ -157,8 +158,9 @@ fn source(path: &Path) -> Result<Source, Unusable> {
     })
 }
 
-/// The files to grade, and the other files of their folders. A lesson among them is left out: a student may have put it there.
-fn hand_ins(named: &[PathBuf]) -> Result<(Vec<PathBuf>, Vec<String>), Unusable> {
+/// Returns the submissions to grade, and the other files found in their folders. Lessons found there are
+/// ignored, since a student may have planted them.
+fn hand_ins(named: &[PathBuf]) -> Result<(Vec<PathBuf>, Vec<String>), CommandError> {
     let (mut files, mut left_out) = (Vec::new(), Vec::new());
     for path in named {
         if !path.is_dir() {
@@ -176,7 +178,7 @@ fn hand_ins(named: &[PathBuf]) -> Result<(Vec<PathBuf>, Vec<String>), Unusable> 
         }
     }
     match files.len() {
-        0 => Err(unreadable(&named[0], "there is no hand-in in this folder")),
+        0 => Err(unreadable(&named[0], "there is no submission in this folder")),
         1..=FILES_MAX => Ok((files, left_out)),
         _ => Err(too_many(&files[FILES_MAX])),
     }
@@ -184,23 +186,23 @@ fn hand_ins(named: &[PathBuf]) -> Result<(Vec<PathBuf>, Vec<String>), Unusable> 
 
 fn no_hand_in(kind: &Kind) -> &'static str {
     match kind {
-        Kind::Lesson => "it is no hand-in but a lesson; only those named by --lesson are used",
-        Kind::Plan => "it is no hand-in but a plan; only those named by --plan are used",
-        Kind::Other(Other::Packed) => "it is no hand-in but a packed file; unpack it, and name its folder",
-        Kind::Other(Other::Empty) => "it is no hand-in: it is empty",
-        _ => "it is no hand-in",
+        Kind::Lesson => "it is a lesson, not a submission; only lessons named by --lesson are used",
+        Kind::Plan => "it is a plan, not a submission; only plans named by --plan are used",
+        Kind::Other(Other::Packed) => "it is an archive, not a submission; unpack it, and name its folder",
+        Kind::Other(Other::Empty) => "it is not a submission: it is empty",
+        _ => "it is not a submission",
     }
 }
 
-/// All regular files in a folder and the folders within it, in order. Links to folders are not followed.
-fn files_in(folder: &Path, depth: usize) -> Result<Vec<PathBuf>, Unusable> {
+/// Lists all regular files under a folder, sorted. Symbolic links to folders are not followed.
+fn files_in(folder: &Path, depth: usize) -> Result<Vec<PathBuf>, CommandError> {
     if depth > FOLDER_DEPTH_MAX {
         return Err(unreadable(
             folder,
             &format!("it lies more than {FOLDER_DEPTH_MAX} folders deep; name a folder nearer to the files"),
         ));
     }
-    let failed = |error| Unusable::Unreadable { path: folder.to_path_buf(), error };
+    let failed = |error| CommandError::Unreadable { path: folder.to_path_buf(), error };
     let mut files = Vec::new();
     for entry in folder.read_dir().map_err(failed)? {
         let entry = entry.map_err(failed)?;
@@ -218,22 +220,22 @@ fn files_in(folder: &Path, depth: usize) -> Result<Vec<PathBuf>, Unusable> {
     Ok(files)
 }
 
-fn too_many(path: &Path) -> Unusable {
+fn too_many(path: &Path) -> CommandError {
     unreadable(path, &format!("at most {FILES_MAX} files are taken at once; grade them in parts"))
 }
 
-fn unreadable(path: &Path, why: &str) -> Unusable {
-    Unusable::Unreadable { path: path.to_path_buf(), error: io::Error::other(why) }
+fn unreadable(path: &Path, why: &str) -> CommandError {
+    CommandError::Unreadable { path: path.to_path_buf(), error: io::Error::other(why) }
 }
 
-/// Reads enough of a file to tell that it is too large.
+/// Reads a file up to just past the size limit of submissions, and detects its kind.
 fn read(path: &Path) -> io::Result<Opened> {
     let mut bytes = Vec::new();
     input::open(path)?.take(HAND_IN_BYTES_MAX as u64 + 4).read_to_end(&mut bytes)?;
     Ok(recognise(bytes))
 }
 
-fn sheet(path: &Path, shelf: &Shelf) -> Sheet {
+fn sheet(path: &Path, shelf: &Catalog) -> Sheet {
     let file = path.to_string_lossy();
     let opened = read(path);
     let is_of_plan = opened.as_ref().is_ok_and(|opened| is_submission(&opened.text));
@@ -338,7 +340,7 @@ fn answer(part: &Part) -> String {
     format!("{} ({verdict}): {answer}", part.id)
 }
 
-/// Rows in columns, each with some lines beneath it.
+/// Formats rows in aligned columns, each row followed by its indented notes.
 fn table(head: &[&str], rows: impl Iterator<Item = (Vec<String>, Vec<String>)>) -> String {
     let rows: Vec<_> =
         std::iter::once((head.iter().map(ToString::to_string).collect(), Vec::new())).chain(rows).collect();

@@ -1,7 +1,7 @@
 //! `faultline interview` for files of format version 1.
 
+use super::error::CommandError;
 use super::output::{print, print_json};
-use super::unusable::Unusable;
 use faultline::interview::guided::check::{Checked, check, check_runs, strong, walked};
 use faultline::interview::guided::scorecard::Scorecard;
 use faultline::report::outcome::outcome;
@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// Prints the scorecard of a strong candidate, once for each design that the question defends.
-pub fn show(file: &Path, text: &str, json: bool) -> Result<bool, Unusable> {
+/// Prints a strong candidate's scorecard, once for each design that the interview question accepts.
+pub fn show(file: &Path, text: &str, json: bool) -> Result<bool, CommandError> {
     let (checked, problems) = check(text);
     for problem in &problems {
         eprintln!("{}: {problem}", file.display());
@@ -46,7 +46,8 @@ fn as_json(card: &Scorecard, address: &str) -> Value {
     json!({"requirements": Value::from_iter(requirements), "address": address, "markdown": card.markdown(address)})
 }
 
-/// Checks a file: what can be seen in it, and if that is well, what its runs tell. Also gives the number of runs.
+/// Checks a question file statically and, if that passes, by running it. Returns the problems and the number
+/// of runs.
 pub fn problems(file: &Path, text: &str) -> (Vec<String>, usize) {
     let (checked, mut problems) = check(text);
     let mut runs = BTreeMap::new();

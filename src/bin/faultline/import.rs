@@ -1,6 +1,6 @@
-//! `faultline import`: a scenario of a Docker Compose file.
+//! `faultline import`: converts a Docker Compose file to a scenario.
 
-use super::unusable::Unusable;
+use super::error::CommandError;
 use super::{input, output};
 use clap::Args;
 use faultline::compose::{self, Imported};
@@ -27,11 +27,11 @@ pub struct ImportOptions {
     json: bool,
 }
 
-pub fn import(options: &ImportOptions) -> Result<ExitCode, Unusable> {
+pub fn import(options: &ImportOptions) -> Result<ExitCode, CommandError> {
     output::check_out(options.out.as_deref(), options.json)?;
     let text = input::text_up_to(&options.file, compose::BYTES_MAX)?;
-    let Imported { scenario, guessed, left_out } =
-        compose::import(&text).map_err(|error| Unusable::Compose { path: options.file.clone(), error })?;
+    let Imported { scenario, guessed, left_out } = compose::import(&text)
+        .map_err(|error| CommandError::Compose { path: options.file.clone(), error })?;
     match &options.out {
         Some(out) => {
             output::check_not_input(out).and_then(|()| output::write(out, output::json_text(&scenario)))?

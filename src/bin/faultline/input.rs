@@ -1,7 +1,7 @@
-//! Reads what a command names: scenarios, shared runs and recorded traffic.
+//! Reads a command's inputs: scenarios, shared runs, histories and recorded traffic.
 
+use super::error::CommandError;
 use super::right_size::cluster_of;
-use super::unusable::Unusable;
 use super::{Traffic, WhichRun};
 use faultline::board::Drawing;
 use faultline::board::Kind;
@@ -19,7 +19,7 @@ use faultline::session::Session;
 use faultline::session::behaviour::remark_on;
 use faultline::session::link::{LinkError, ShareLink};
 use faultline::session::packed::BY_HAND;
-use faultline::session::unknown_names;
+use faultline::session::warnings;
 use faultline::workload::recorded::{self, Recording, SkippedFor, SkippedLine};
 use std::cell::RefCell;
 use std::fs::File;
@@ -28,7 +28,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The most that is read of a file that the page has saved. Pictures are the largest.
+/// Maximum number of bytes read from a file that the page saved. Pictures are the largest.
 const SAVED_BYTES_MAX: u64 = 16 << 20;
 
 /// Whether a path means standard input.
@@ -36,7 +36,7 @@ pub fn is_standard(path: &Path) -> bool {
     path.as_os_str() == "-"
 }
 
-/// Whether there is something to read at a path.
+/// Returns whether a path exists or means standard input.
 pub fn exists(path: &Path) -> bool {
     is_standard(path) || path.exists()
 }
@@ -45,7 +45,7 @@ thread_local! {
     static READ: RefCell<Vec<PathBuf>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Whether the command has read this regular file, under whatever name.
+/// Returns whether the command has read this regular file, under any name.
 pub fn was_read(path: &Path) -> bool {
     path.is_file() && path.canonicalize().is_ok_and(|path| READ.with_borrow(|read| read.contains(&path)))
 }
@@ -63,9 +63,9 @@ pub fn open(path: &Path) -> io::Result<Box<dyn Read>> {
     Ok(Box::new(io::stdin()))
 }
 
-/// A scenario that comes with the program.
-pub fn preset(name: &str) -> Result<Preset, Unusable> {
-    presets::find(name).ok_or_else(|| Unusable::NoSuchScenario { unknown: unknown(name) })
+/// Looks up a bundled scenario by name.
+pub fn preset(name: &str) -> Result<Preset, CommandError> {
+    presets::find(name).ok_or_else(|| CommandError::NoSuchScenario { unknown: unknown(name) })
 }
 
 fn unknown(name: &str) -> Box<UnknownName> {
@@ -76,13 +76,14 @@ fn unknown(name: &str) -> Box<UnknownName> {
     ))
 }
 
-/// What runs of a scenario by name, or else from a file.
-pub fn scenario(name_or_file: &str) -> Result<Scenario, Unusable> {
+/// Loads a scenario by name or from a file, without unfinished edits that cannot run.
+pub fn scenario(name_or_file: &str) -> Result<Scenario, CommandError> {
     what_runs(scenario_with_draft(name_or_file)?)
 }
 
-/// All of it. What was done by hand in a saved run or a link is no part of a scenario; that is said.
-pub fn scenario_with_draft(asked: &str) -> Result<Scenario, Unusable> {
+/// Loads a scenario including its unfinished edits. Drops the manually injected faults of a saved run or
+/// link, with a warning.
+pub fn scenario_with_draft(asked: &str) -> Result<Scenario, CommandError> {
     let (ShareLink { scenario, seed, commands, .. }, _) = run_with_draft(asked, scenario::parse)?;
     if !commands.is_empty() {
         eprintln!("the faults that were caused by hand in this run are left out; only its scenario is taken");
@@ -90,34 +91,37 @@ pub fn scenario_with_draft(asked: &str) -> Result<Scenario, Unusable> {
     Ok(Scenario { seed, ..scenario })
 }
 
-/// A run, and the behaviour of the simulator that it was made with, if it says so.
-fn run_with_draft(asked: &str, parse: Parse) -> Result<(ShareLink, Option<u16>), Unusable> {
+/// Loads a run, and the simulator version that made it, if that is recorded.
+fn run_with_draft(asked: &str, parse: Parse) -> Result<(ShareLink, Option<u16>), CommandError> {
     let path = PathBuf::from(asked);
     let made = |(run, behaviour)| (run, Some(behaviour));
     let parsed = match (presets::find(asked), asked.split_once('#')) {
         (Some(preset), _) => preset.scenario(),
         (None, Some((_, link))) if !path.exists() => {
-            return ShareLink::decode_as_made(link).map(made).map_err(|error| Unusable::Link { error });
+            return ShareLink::decode_as_made(link).map(made).map_err(|error| CommandError::Link { error });
         }
-        _ if !exists(&path) => return Err(Unusable::NoSuchNameOrFile { unknown: unknown(asked) }),
+        _ if !exists(&path) => return Err(CommandError::NoSuchNameOrFile { unknown: unknown(asked) }),
         _ => match saved(&path)? {
             Saved::Scenario(text) => parse(&text),
-            Saved::Run(opened) => return opened.map(made).map_err(|error| Unusable::Saved { path, error }),
+            Saved::Run(opened) => {
+                return opened.map(made).map_err(|error| CommandError::Saved { path, error });
+            }
         },
     };
-    let scenario = parsed.map_err(|error| Unusable::Scenario { path, error })?;
+    let scenario = parsed.map_err(|error| CommandError::Scenario { path, error })?;
     Ok((ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None }, None))
 }
 
 enum Saved {
-    /// Or what is meant to be one.
+    /// The text of a scenario file, not yet validated.
     Scenario(String),
     Run(Box<Result<(ShareLink, u16), LinkError>>),
 }
 
-/// Reads a scenario, or anything else that the page saves of a run: the run itself, and the reports and pictures that hold its link.
-fn saved(path: &Path) -> Result<Saved, Unusable> {
-    let unreadable = |error| Unusable::Unreadable { path: path.to_path_buf(), error };
+/// Reads a scenario, or any file that the page saves of a run: the run itself, or a report or picture that
+/// embeds its link.
+fn saved(path: &Path) -> Result<Saved, CommandError> {
+    let unreadable = |error| CommandError::Unreadable { path: path.to_path_buf(), error };
     let mut bytes = Vec::new();
     open(path).and_then(|file| file.take(SAVED_BYTES_MAX).read_to_end(&mut bytes)).map_err(unreadable)?;
     let Opened { kind, text } = recognise(bytes.clone());
@@ -126,46 +130,46 @@ fn saved(path: &Path) -> Result<Saved, Unusable> {
         FileKind::Address(link) if !link.starts_with('/') || link.starts_with(BY_HAND) => {
             Ok(Saved::Run(Box::new(ShareLink::decode_as_made(&link))))
         }
-        FileKind::Compose => Err(Unusable::NotImported { path: path.to_path_buf() }),
+        FileKind::Compose => Err(CommandError::NotImported { path: path.to_path_buf() }),
         _ if bytes.len() > TEXT_BYTES_MAX => {
             let bytes = path.metadata().map_or(bytes.len(), |metadata| metadata.len() as usize);
-            Err(Unusable::Scenario { path: path.to_path_buf(), error: ScenarioError::TooLarge { bytes } })
+            Err(CommandError::Scenario { path: path.to_path_buf(), error: ScenarioError::TooLarge { bytes } })
         }
         _ => decoded(path, bytes).map(Saved::Scenario),
     }
 }
 
-/// The text of a file with a design. Of anything that the page saves of a run, it is the run's scenario.
-pub fn design_text(path: &Path) -> Result<String, Unusable> {
+/// Returns the text of a file with a design. For a saved run, report or picture, returns the run's scenario.
+pub fn design_text(path: &Path) -> Result<String, CommandError> {
     match saved(path)? {
         Saved::Scenario(text) => Ok(text),
         Saved::Run(opened) => match *opened {
             Ok((run, _)) => Ok(super::output::json_text(&run.scenario)),
-            Err(error) => Err(Unusable::Saved { path: path.to_path_buf(), error }),
+            Err(error) => Err(CommandError::Saved { path: path.to_path_buf(), error }),
         },
     }
 }
 
-/// A scenario without its draft. Says on standard error what is left idle.
-fn what_runs(scenario: Scenario) -> Result<Scenario, Unusable> {
+/// Strips a scenario's unfinished edits, and reports the components that cannot run on standard error.
+fn what_runs(scenario: Scenario) -> Result<Scenario, CommandError> {
     if let Some(note) = note_on_draft(&scenario)? {
         eprintln!("{note}");
     }
     Ok(scenario.without_draft())
 }
 
-/// What of a scenario's board does not run, and why; none if all of it does. It is an error if nothing does.
-pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, Unusable> {
+/// Returns a note on which drawn parts cannot run, and why, or `None` if all can. Fails if nothing can run.
+pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, CommandError> {
     let Some(draft) = &scenario.draft else { return Ok(None) };
     let why = scenario.draft_error().map_or_else(
-        || "it stands in `draft`; open it on the page, or move its fields into the scenario".to_string(),
+        || "it is inside `draft`; open it on the page, or move its fields into the scenario".to_string(),
         |error| error.to_string(),
     );
     let designs: Vec<DesignSection> = scenario.clusters.iter().map(as_drawn).collect();
     if !designs.iter().flat_map(|design| design.parts.values()).any(|part| part.kind() == Kind::Users) {
-        return Err(Unusable::NothingRuns { why });
+        return Err(CommandError::NothingRuns { why });
     }
-    let mut note = format!("the drawing does not run yet: {why}\nwhat could run of it last takes its place");
+    let mut note = format!("the drawing does not run yet: {why}\nits last runnable version is used instead");
     for (design, drawing) in designs.iter().zip(draft.designs().cloned().map(Drawing::new)) {
         let idle = drawing.parts().into_iter().filter(|part| !design.parts.contains_key(part.key));
         let idle: Vec<String> =
@@ -177,14 +181,15 @@ pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, Unusable> {
     Ok(Some(note))
 }
 
-/// A run that is asked for: a scenario by name or from a file, a saved run, or what a share link holds, with or without the address
-/// of the page before its `#`. Says so if the link was made with another behaviour of the simulator.
-pub fn run(asked: &str) -> Result<ShareLink, Unusable> {
+/// Loads a run from a scenario name, a scenario file, a saved run, or a share link with or without the page's
+/// URL. Warns if the run was made with another simulator version.
+pub fn run(asked: &str) -> Result<ShareLink, CommandError> {
     run_parsed_by(asked, scenario::parse)
 }
 
-/// The same, where a file may have parts and wires that have no meaning. Says on standard error what is left idle.
-pub fn run_allowing_idle(asked: &str) -> Result<ShareLink, Unusable> {
+/// Loads a run like [`run`], but tolerates invalid parts and wires, and reports them as idle on standard
+/// error.
+pub fn run_allowing_idle(asked: &str) -> Result<ShareLink, CommandError> {
     run_parsed_by(asked, |text| {
         let (scenario, idle) = scenario::idle::parse_without_idle(text)?;
         for Idle { part, to, why, .. } in idle {
@@ -197,7 +202,7 @@ pub fn run_allowing_idle(asked: &str) -> Result<ShareLink, Unusable> {
 
 type Parse = fn(&str) -> Result<Scenario, ScenarioError>;
 
-fn run_parsed_by(asked: &str, parse: Parse) -> Result<ShareLink, Unusable> {
+fn run_parsed_by(asked: &str, parse: Parse) -> Result<ShareLink, CommandError> {
     let (run, behaviour) = run_with_draft(asked, parse)?;
     if let Some(remark) = behaviour.and_then(remark_on) {
         eprintln!("{remark}");
@@ -205,27 +210,30 @@ fn run_parsed_by(asked: &str, parse: Parse) -> Result<ShareLink, Unusable> {
     Ok(ShareLink { scenario: what_runs(run.scenario)?, ..run })
 }
 
-/// A run that is over, and the one cluster of it that is asked for, if one is.
-pub fn finished_run(which: &WhichRun) -> Result<(Session, Option<usize>), Unusable> {
+/// Loads a run and executes it to its end. Returns the session, and the index of the requested cluster, if
+/// any.
+pub fn finished_run(which: &WhichRun) -> Result<(Session, Option<usize>), CommandError> {
     let (mut session, cluster) = opened_run(which)?;
     session.run_until(session.end());
     Ok((session, cluster))
 }
 
-/// The same before it has run.
-pub fn opened_run(which: &WhichRun) -> Result<(Session, Option<usize>), Unusable> {
+/// Loads a run without executing it. Returns the session, and the index of the requested cluster, if any.
+pub fn opened_run(which: &WhichRun) -> Result<(Session, Option<usize>), CommandError> {
     let ShareLink { scenario, seed, commands, .. } = run(&which.scenario)?;
     let cluster = which.cluster.as_deref().map(|name| cluster_of(&scenario, Some(name))).transpose()?;
     let session = Session::open(scenario, Some(which.seed.unwrap_or(seed)), commands, None)
-        .map_err(|error| Unusable::Options { error })?;
-    unknown_names::warnings(&session).iter().for_each(|warning| eprintln!("{warning}"));
+        .map_err(|error| CommandError::Options { error })?;
+    warnings::warnings(&session).iter().for_each(|warning| eprintln!("{warning}"));
     Ok((session, cluster))
 }
 
-/// The calls of a history of any store. One that a run has written is read line by line if it is too large for a text.
-pub fn history(path: &Path, format: Option<Format>) -> Result<(Vec<Call>, Format), Unusable> {
-    let unreadable = |error| Unusable::Unreadable { path: path.to_path_buf(), error };
-    let refused = |error: ImportError| Unusable::History { path: path.to_path_buf(), error: error.into() };
+/// Reads the operations of a history file from any store. A history written by a Faultline run is streamed
+/// line by line if it is too large to load whole.
+pub fn history(path: &Path, format: Option<Format>) -> Result<(Vec<Call>, Format), CommandError> {
+    let unreadable = |error| CommandError::Unreadable { path: path.to_path_buf(), error };
+    let refused =
+        |error: ImportError| CommandError::History { path: path.to_path_buf(), error: error.into() };
     let (mut file, mut bytes) = (open(path).map_err(unreadable)?, Vec::new());
     (&mut file).take(import::TEXT_BYTES_MAX as u64 + 1).read_to_end(&mut bytes).map_err(unreadable)?;
     if bytes.len() <= import::TEXT_BYTES_MAX {
@@ -251,12 +259,12 @@ pub fn history(path: &Path, format: Option<Format>) -> Result<(Vec<Call>, Format
     Ok((reader.calls, Format::Jsonl))
 }
 
-/// The text of a history that has to be read as a whole.
-pub fn history_text(path: &Path) -> Result<String, Unusable> {
+/// Reads a whole history file as text, up to the size limit.
+pub fn history_text(path: &Path) -> Result<String, CommandError> {
     let text = text_up_to(path, import::TEXT_BYTES_MAX)?;
     if text.len() > import::TEXT_BYTES_MAX {
         let bytes = path.metadata().map_or(text.len(), |metadata| metadata.len() as usize);
-        return Err(Unusable::History {
+        return Err(CommandError::History {
             path: path.to_path_buf(),
             error: ImportError::TooLarge { bytes }.into(),
         });
@@ -264,20 +272,21 @@ pub fn history_text(path: &Path) -> Result<String, Unusable> {
     Ok(text)
 }
 
-/// The text of a file of at most the size that scenarios may have.
-pub fn text(path: &Path) -> Result<String, Unusable> {
+/// Reads a text file, and fails if it exceeds the size limit of scenarios.
+pub fn text(path: &Path) -> Result<String, CommandError> {
     let text = text_up_to(path, TEXT_BYTES_MAX)?;
     if text.len() > TEXT_BYTES_MAX {
         let length = path.metadata().map_or(text.len(), |metadata| metadata.len() as usize);
         let error = ScenarioError::TooLarge { bytes: length };
-        return Err(Unusable::Scenario { path: path.to_path_buf(), error });
+        return Err(CommandError::Scenario { path: path.to_path_buf(), error });
     }
     Ok(text)
 }
 
-/// The text of a file; a longer one than allowed is cut, and still too long for its parser to take it.
-pub fn text_up_to(path: &Path, bytes_max: usize) -> Result<String, Unusable> {
-    let unreadable = |error| Unusable::Unreadable { path: path.to_path_buf(), error };
+/// Reads a text file. An oversized file is truncated just past `bytes_max`, so that its parser still rejects
+/// it.
+pub fn text_up_to(path: &Path, bytes_max: usize) -> Result<String, CommandError> {
+    let unreadable = |error| CommandError::Unreadable { path: path.to_path_buf(), error };
     let file = open(path).map_err(unreadable)?;
     let mut bytes = Vec::new();
     file.take(bytes_max as u64 + 4).read_to_end(&mut bytes).map_err(unreadable)?;
@@ -287,38 +296,38 @@ pub fn text_up_to(path: &Path, bytes_max: usize) -> Result<String, Unusable> {
     decoded(path, bytes)
 }
 
-fn decoded(path: &Path, bytes: Vec<u8>) -> Result<String, Unusable> {
+fn decoded(path: &Path, bytes: Vec<u8>) -> Result<String, CommandError> {
     let problem = match content(bytes) {
         Content::Text { text, damaged_at: None } => return Ok(text),
         Content::Text { damaged_at: Some(line), .. } => format!(
             "line {line} is not UTF-8, but probably in an encoding of Windows (ANSI, Windows-1252); save it as UTF-8 and try again"
         ),
         Content::Other { .. } => {
-            "it is no text; if it is packed, or a document of an office program, save it as plain text"
+            "it is not a text file; if it is an archive or an office document, save it as plain text"
                 .to_string()
         }
     };
-    Err(Unusable::Unreadable {
+    Err(CommandError::Unreadable {
         path: path.to_path_buf(),
         error: io::Error::new(io::ErrorKind::InvalidData, problem),
     })
 }
 
-/// Recorded traffic from a file. What lies beyond the bound of its size is not kept, only counted.
-pub fn recording(traffic: &Traffic) -> Result<Option<Rc<Recording>>, Unusable> {
+/// Reads recorded traffic from a file. Lines beyond the size limit are counted but not kept.
+pub fn recording(traffic: &Traffic) -> Result<Option<Rc<Recording>>, CommandError> {
     let Some(path) = &traffic.workload else { return Ok(None) };
-    let unreadable = |error| Unusable::Unreadable { path: path.to_path_buf(), error };
+    let unreadable = |error| CommandError::Unreadable { path: path.to_path_buf(), error };
     let mut file = open(path).map_err(unreadable)?;
     let mut bytes = Vec::new();
     (&mut file).take(recorded::TEXT_BYTES_MAX as u64).read_to_end(&mut bytes).map_err(unreadable)?;
     let left = lines_left(&mut file).map_err(unreadable)?;
-    // The line that the bound cuts through is one of those that are left.
+    // The line that straddles the limit counts as skipped.
     if let (true, Some(end)) = (left > 0, bytes.iter().rposition(|byte| *byte == b'\n')) {
         bytes.truncate(end);
     }
     let mut recording = recorded::parse_keyed(&bytes, traffic.time_scale, traffic.key)
         .and_then(Recording::representative)
-        .map_err(|error| Unusable::Recording { path: path.to_path_buf(), error })?;
+        .map_err(|error| CommandError::Recording { path: path.to_path_buf(), error })?;
     recording.skipped += left;
     if left > 0 {
         let line = bytes.iter().filter(|byte| **byte == b'\n').count() as u64 + 2;
@@ -332,7 +341,7 @@ pub fn recording(traffic: &Traffic) -> Result<Option<Rc<Recording>>, Unusable> {
     Ok(Some(Rc::new(recording)))
 }
 
-/// Lines from here to the end of a file.
+/// Counts the lines from the current position to the end of a file.
 fn lines_left(file: &mut impl Read) -> io::Result<u64> {
     let mut buffer = [0; 64 << 10];
     let (mut lines, mut is_open) = (0, false);

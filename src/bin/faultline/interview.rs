@@ -1,9 +1,9 @@
-//! `faultline interview`: checks a question's file, shows a made-up candidate's verdict, or judges a design.
+//! `faultline interview`: checks a question's file, shows a scripted candidate's verdict, or grades a design.
 
+use super::error::CommandError;
 use super::input;
 use super::listing::ListOptions;
 use super::output::{Answers, print_json};
-use super::unusable::Unusable;
 use super::{VIOLATED, guided_interview, print, questions};
 use clap::Subcommand;
 use clap::builder::PossibleValuesParser;
@@ -16,10 +16,10 @@ use faultline::interview::check::{disproved, mistakes};
 use faultline::interview::exam::Exam;
 use faultline::interview::export::markdown;
 use faultline::interview::grade::Grade;
-use faultline::interview::hearing::Hearing;
 use faultline::interview::question::{Question, is_guided};
-use faultline::interview::sitting::Exchange;
-use faultline::interview::verdict::Verdict;
+use faultline::interview::state::Exchange;
+use faultline::interview::topic_matcher::TopicMatcher;
+use faultline::interview::verdict::Assessment;
 use faultline::interview::work::Results;
 use faultline::scenario::ScenarioError;
 use faultline::scenario::document::parse_tree;
@@ -56,7 +56,7 @@ pub enum InterviewCommand {
         #[arg(long)]
         json: bool,
     },
-    /// Prints what the interviewer hears in questions, and answers.
+    /// Prints the topics that each question matches, and the interviewer's answer.
     Ask {
         #[arg(value_name = "NAME|FILE")]
         file: PathBuf,
@@ -66,13 +66,13 @@ pub enum InterviewCommand {
         #[arg(long)]
         json: bool,
     },
-    /// Holds a design against all requirements. Exit code 1 unless it keeps them all.
+    /// Grades a design against all requirements. Exit code 1 unless it meets them all.
     Try {
         #[arg(value_name = "NAME|FILE")]
         file: PathBuf,
         /// A file with a design, or a scenario file with one.
         design: PathBuf,
-        /// The requirements after this twist.
+        /// Uses the requirements that apply after this twist.
         #[arg(long, value_name = "NAME")]
         twist: Option<String>,
         /// An option of one of the question's choices, such as its shard key. Without it, the strong candidate's counts.
@@ -84,7 +84,7 @@ pub enum InterviewCommand {
     },
 }
 
-pub fn run(command: &InterviewCommand) -> Result<ExitCode, Unusable> {
+pub fn run(command: &InterviewCommand) -> Result<ExitCode, CommandError> {
     let is_good = match command {
         InterviewCommand::List(options) => return options.print(&questions::entries(), "about", "about"),
         InterviewCommand::Check { files, schedules, json } => check(files, *schedules, Answers::new(*json))?,
@@ -103,7 +103,7 @@ fn choice(written: &str) -> Result<(String, String), &'static str> {
     Ok((choice.to_string(), option.to_string()))
 }
 
-fn read(file: &Path) -> Result<Question, Unusable> {
+fn read(file: &Path) -> Result<Question, CommandError> {
     let text = questions::text(file)?;
     let question = match is_guided(&text) {
         true => Err(ScenarioError::wrong(
@@ -112,10 +112,10 @@ fn read(file: &Path) -> Result<Question, Unusable> {
         )),
         false => Question::parse(&text),
     };
-    question.map_err(|error| Unusable::Scenario { path: file.to_path_buf(), error })
+    question.map_err(|error| CommandError::Scenario { path: file.to_path_buf(), error })
 }
 
-fn check(files: &[PathBuf], schedules: Option<u32>, mut answers: Answers) -> Result<bool, Unusable> {
+fn check(files: &[PathBuf], schedules: Option<u32>, mut answers: Answers) -> Result<bool, CommandError> {
     let mut is_good = true;
     for file in files {
         let text = questions::text(file)?;
@@ -134,7 +134,7 @@ fn check(files: &[PathBuf], schedules: Option<u32>, mut answers: Answers) -> Res
     answers.finish().map(|()| is_good)
 }
 
-/// The problems of a question, and the number of runs that it took to look for them.
+/// Checks a question's text. Returns its problems, and the number of runs that the check took.
 fn checked(text: &str, schedules: Option<u32>) -> (Calibration, usize) {
     let (mut results, mut found) = (Results::default(), Calibration::default());
     let problems = match Question::read(text).map(|question| (mistakes(&question, text), question)) {
@@ -149,7 +149,7 @@ fn checked(text: &str, schedules: Option<u32>) -> (Calibration, usize) {
     (found, results.runs())
 }
 
-fn show(file: &Path, name: &str, json: bool) -> Result<bool, Unusable> {
+fn show(file: &Path, name: &str, json: bool) -> Result<bool, CommandError> {
     let text = questions::text(file)?;
     if is_guided(&text) {
         return guided_interview::show(file, &text, json);
@@ -162,7 +162,7 @@ fn show(file: &Path, name: &str, json: bool) -> Result<bool, Unusable> {
         Candidate::ALL.into_iter().find(|(own, _)| *own == name).expect("clap has checked it");
     let mut results = Results::default();
     let sitting = candidate.sit(&question, 0, &mut results);
-    let verdict = results.settle(|results| Verdict::of(&question, &sitting, results));
+    let verdict = results.settle(|results| Assessment::of(&question, &sitting, results));
     if json {
         let answer = json!({"candidate": name, "verdict": verdict, "sitting": sitting, "address": sitting.address().ok()});
         return print_json(&answer).map(|()| true);
@@ -170,8 +170,8 @@ fn show(file: &Path, name: &str, json: bool) -> Result<bool, Unusable> {
     print(&markdown(&question, &sitting, &verdict, "")).map(|()| true)
 }
 
-fn ask(question: &Question, questions: &[String], mut answers: Answers) -> Result<bool, Unusable> {
-    let (hearing, brief) = (Hearing::new(question), Brief::new(question, None));
+fn ask(question: &Question, questions: &[String], mut answers: Answers) -> Result<bool, CommandError> {
+    let (hearing, brief) = (TopicMatcher::new(question), Brief::new(question, None));
     for typed in questions {
         let exchange = Exchange {
             typed: typed.clone(),
@@ -190,8 +190,8 @@ fn attempt(
     twist: Option<&str>,
     choices: &[(String, String)],
     json: bool,
-) -> Result<bool, Unusable> {
-    let unusable = |error| Unusable::Scenario { path: design.to_path_buf(), error };
+) -> Result<bool, CommandError> {
+    let unusable = |error| CommandError::Scenario { path: design.to_path_buf(), error };
     let text = input::design_text(design)?;
     let drawing = parse_tree(&text)
         .ok()
@@ -205,7 +205,7 @@ fn attempt(
     let named = |name: &str| {
         let names = question.twists.iter().map(|twist| twist.name.clone()).collect();
         let found = question.twists.iter().find(|twist| twist.name == name);
-        found.ok_or_else(|| Unusable::NoSuchTwist {
+        found.ok_or_else(|| CommandError::NoSuchTwist {
             unknown: Box::new(UnknownName::new("twist", name, names)),
         })
     };

@@ -1,14 +1,14 @@
-//! Follows a search: shows how far it is, and notes results in a file so that a search that was stopped can go on.
+//! Shows a fault search's progress, and journals its results so that an interrupted search can resume.
 //!
-//! The file has a first line that says what it is, then one line of JSON for each run: a hash of everything that the
-//! result depends on, and the result. Lines of other searches, and a last line that was cut off, are passed over.
+//! The file has a header line, and then one line of JSON for each run: a hash of all its inputs, and the
+//! result. Lines of other searches, and a torn last line, are ignored.
 
+use super::error::CommandError;
 use super::sweep::progress;
-use super::unusable::Unusable;
 use faultline::search::descent::fingerprint;
 use faultline::search::rig::{Done, Job, Tried};
 use faultline::search::threads::Follower;
-use faultline::search::{Pass, Quest, Search};
+use faultline::search::{Pass, Search, SearchRequest};
 use faultline::session::behaviour::BEHAVIOUR;
 use indicatif::ProgressBar;
 use std::collections::BTreeMap;
@@ -17,26 +17,28 @@ use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::Path;
 
 const HEAD: &str = "faultline break, journal 1";
-/// Bytes that are read of a journal; runs beyond them are done again.
+/// Maximum number of bytes read from a journal. Runs recorded beyond it are repeated.
 const BYTES_MAX: u64 = 1 << 30;
 
 pub struct Journal {
     file: Option<File>,
     known: BTreeMap<u64, Tried>,
-    /// The hash of the current search, whatever its bound on schedules.
+    /// The hash of the current search request, excluding its limit on schedules.
     quest: u64,
     bar: ProgressBar,
 }
 
 impl Journal {
-    pub fn open(path: Option<&Path>) -> Result<Journal, Unusable> {
+    pub fn open(path: Option<&Path>) -> Result<Journal, CommandError> {
         let mut journal =
             Journal { file: None, known: BTreeMap::new(), quest: 0, bar: ProgressBar::hidden() };
         if let Some(path) = path {
             if path != Path::new("/dev/null") {
                 super::output::check_regular(path)?;
             }
-            journal.read(path).map_err(|error| Unusable::Unwritable { path: path.to_path_buf(), error })?;
+            journal
+                .read(path)
+                .map_err(|error| CommandError::Unwritable { path: path.to_path_buf(), error })?;
         }
         Ok(journal)
     }
@@ -51,7 +53,7 @@ impl Journal {
             }
             Some(_) => {
                 return Err(io::Error::other(
-                    "it is no journal of a search, and is left as it is; name another file",
+                    "it is not a search journal, and was not changed; name another file",
                 ));
             }
         }
@@ -59,11 +61,11 @@ impl Journal {
         Ok(())
     }
 
-    pub fn begin(&mut self, quest: &Quest) {
+    pub fn begin(&mut self, quest: &SearchRequest) {
         self.quest = fingerprint(&(
             BEHAVIOUR,
             env!("CARGO_PKG_VERSION"),
-            Quest { schedules: 0, pass: Pass::Whole, ..quest.clone() },
+            SearchRequest { schedules: 0, pass: Pass::Whole, ..quest.clone() },
         ));
         self.bar = progress(&(0..u64::from(quest.schedules)));
     }
@@ -76,7 +78,8 @@ impl Journal {
 impl Follower for Journal {
     fn knows(&mut self, job: &Job) -> Option<Done> {
         let tried = self.known.get(&fingerprint(&(self.quest, job)))?;
-        // A break is always run: no break rests on the file alone.
+        // A run that broke the promise is always repeated, so that no reported break relies on the file
+        // alone.
         (!tried.standing.is_broken).then(|| Done::Tried(tried.clone()))
     }
 

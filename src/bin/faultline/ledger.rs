@@ -1,16 +1,16 @@
-//! `faultline ledger`: what became of the writes that both sides of a cut had accepted.
+//! `faultline ledger`: shows the fate of the writes that each side of a network partition accepted.
 
+use super::error::CommandError;
 use super::input;
-use super::unusable::Unusable;
 use super::{LedgerOptions, VIOLATED, output};
-use faultline::check::split::Fate;
+use faultline::check::split::WriteOutcome;
 use faultline::report::csv::line;
 use faultline::report::cut_ledger::{self, COLUMNS, CutLedger, healed_cuts};
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::process::ExitCode;
 
-pub fn ledger(options: &LedgerOptions) -> Result<ExitCode, Unusable> {
+pub fn ledger(options: &LedgerOptions) -> Result<ExitCode, CommandError> {
     output::check(options.csv.as_deref(), options.json)?;
     let (session, cluster) = input::finished_run(&options.run)?;
     let cuts = healed_cuts(&session);
@@ -46,12 +46,12 @@ pub fn ledger(options: &LedgerOptions) -> Result<ExitCode, Unusable> {
 }
 
 fn as_json(cluster: &str, ledger: &CutLedger) -> Value {
-    let names = Fate::ALL.map(|fate| match fate {
-        Fate::Kept => "kept",
-        Fate::Overwritten => "overwritten",
-        Fate::Displaced => "displaced",
-        Fate::Conflicted => "conflicted",
-        Fate::Lost => "lost",
+    let names = WriteOutcome::ALL.map(|fate| match fate {
+        WriteOutcome::Kept => "kept",
+        WriteOutcome::Overwritten => "overwritten",
+        WriteOutcome::Displaced => "displaced",
+        WriteOutcome::Conflicted => "conflicted",
+        WriteOutcome::Lost => "lost",
     });
     let sides = ledger.table().into_iter().map(
         |(side, counts)| json!({"side": side, "fates": Value::from_iter(names.into_iter().zip(counts))}),
@@ -65,12 +65,13 @@ fn as_json(cluster: &str, ledger: &CutLedger) -> Value {
 fn table(out: &mut String, cluster: &str, ledger: &CutLedger) {
     let _ = writeln!(out, "{cluster}, {}: {} writes were accepted", ledger.fault, ledger.writes.len());
     let rows = ledger.table();
-    let width = Fate::ALL.iter().map(|fate| cut_ledger::words(*fate).chars().count()).max().unwrap_or(0);
+    let width =
+        WriteOutcome::ALL.iter().map(|fate| cut_ledger::words(*fate).chars().count()).max().unwrap_or(0);
     let _ = write!(out, "  {:width$}", "");
     for (side, _) in &rows {
         let _ = write!(out, "  {side:>14}");
     }
-    for (at, fate) in Fate::ALL.into_iter().enumerate() {
+    for (at, fate) in WriteOutcome::ALL.into_iter().enumerate() {
         let _ = write!(out, "\n  {:width$}", cut_ledger::words(fate));
         for (side, counts) in &rows {
             let _ = write!(out, "  {:>1$}", counts[at], side.chars().count().max(14));

@@ -1,9 +1,9 @@
-//! `faultline lesson`: what a teacher writes, held against its runs.
+//! `faultline lesson`: lists, prints, checks and packages lessons.
 
+use super::error::CommandError;
 use super::input;
 use super::output;
 use super::sweep::jobs;
-use super::unusable::Unusable;
 use super::{UNUSABLE, VIOLATED, jobs_parser, print};
 use clap::{Args, Subcommand};
 use faultline::learn::lesson::LESSON_BYTES_MAX;
@@ -43,21 +43,22 @@ pub struct CheckOptions {
     /// Files, or names from `list`; `-` is standard input.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Also runs the tasks with the seeds of so many students.
+    /// Also runs the tasks with the seeds of this many sample students.
     #[arg(long, value_name = "N", default_value_t = 0, allow_negative_numbers = true, value_parser = clap::value_parser!(u64).range(0..=1000))]
     students: u64,
-    /// Writes the numbers as they were measured into the files, where they are others. A lesson from standard input goes to standard output.
+    /// Replaces outdated numbers in the files with the measured ones. A lesson from standard input goes to
+    /// standard output.
     #[arg(long)]
     mend: bool,
     /// Prints a list in JSON, with an entry for each file.
     #[arg(long)]
     json: bool,
-    /// Runs at once; as many as there are cores if not given.
+    /// The number of parallel runs; as many as there are cores if not given.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = jobs_parser())]
     jobs: Option<usize>,
 }
 
-pub fn carry_out(command: &LessonCommand) -> Result<ExitCode, Unusable> {
+pub fn carry_out(command: &LessonCommand) -> Result<ExitCode, CommandError> {
     match command {
         LessonCommand::List(options) => return options.print(&entries(LESSONS), "topic", "about"),
         LessonCommand::Show { name, json: false } => print(bundled(name)?.text)?,
@@ -70,15 +71,15 @@ pub fn carry_out(command: &LessonCommand) -> Result<ExitCode, Unusable> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// A lesson that comes with the program.
-pub fn bundled(name: &str) -> Result<Bundled, Unusable> {
+/// Looks up a bundled lesson by name.
+pub fn bundled(name: &str) -> Result<Bundled, CommandError> {
     lessons::find(name).ok_or_else(|| {
         let names = LESSONS.iter().map(|lesson| lesson.name.to_string()).collect();
-        Unusable::NoSuchLesson { unknown: Box::new(UnknownName::new("lesson", name, names)) }
+        CommandError::NoSuchLesson { unknown: Box::new(UnknownName::new("lesson", name, names)) }
     })
 }
 
-/// The lines of a list of bundled lessons or walkthroughs.
+/// Returns the listing entries of bundled lessons or walkthroughs.
 pub fn entries(all: &[Bundled]) -> Vec<Value> {
     let entry = |bundled: &Bundled| {
         let lesson = bundled.lesson().expect("every bundled lesson can be read");
@@ -90,8 +91,9 @@ pub fn entries(all: &[Bundled]) -> Vec<Value> {
     all.iter().map(entry).collect()
 }
 
-/// Checks files. The name of one of `bundled` stands for its text, unless there is such a file.
-pub fn check(options: &CheckOptions, bundled: &[Bundled]) -> Result<ExitCode, Unusable> {
+/// Checks lesson files. A name from `bundled` stands for that bundled text, unless a file of that name
+/// exists.
+pub fn check(options: &CheckOptions, bundled: &[Bundled]) -> Result<ExitCode, CommandError> {
     let (mut worst, mut answers) = (0, Vec::new());
     for path in &options.files {
         let is_piped = input::is_standard(path);
@@ -120,7 +122,7 @@ pub fn check(options: &CheckOptions, bundled: &[Bundled]) -> Result<ExitCode, Un
                 output::write(path, mended)?;
             }
             for remark in review.remarks.extract_if(.., |remark| remark.is_mended) {
-                eprintln!("{}: mended {remark}", path.display());
+                eprintln!("{}: fixed {remark}", path.display());
             }
         }
         let code = |remark: &Remark| if remark.is_unusable { UNUSABLE } else { VIOLATED };
@@ -130,10 +132,10 @@ pub fn check(options: &CheckOptions, bundled: &[Bundled]) -> Result<ExitCode, Un
             let file = path.to_string_lossy();
             answers.push(json!({ "file": file, "holds": remarks.is_empty(), "remarks": remarks, "mended": mended, "entry": entry }));
         } else if is_piped && options.mend {
-            eprint!("{}", told(path, &review));
+            eprint!("{}", format_review(path, &review));
             print(review.mended.as_ref().unwrap_or(&text))?;
         } else {
-            print(&told(path, &review))?;
+            print(&format_review(path, &review))?;
         }
     }
     if options.json {
@@ -142,15 +144,18 @@ pub fn check(options: &CheckOptions, bundled: &[Bundled]) -> Result<ExitCode, Un
     Ok(ExitCode::from(worst))
 }
 
-fn told(path: &Path, review: &Review) -> String {
+fn format_review(path: &Path, review: &Review) -> String {
     let path = path.display();
     match (review.remarks.as_slice(), &review.entry) {
-        ([], Some(entry)) => format!("{path}: all that it says holds. Its line in index.json:\n  {entry}\n"),
+        ([], Some(entry)) => {
+            format!("{path}: the lesson passes all checks. Its line in index.json:\n  {entry}\n")
+        }
         (remarks, _) => remarks.iter().map(|remark| format!("{path}: {remark}\n")).collect(),
     }
 }
 
-/// A scenario that a lesson names: from the program, from beside the lesson, or from beside its folder, as a site has them.
+/// Loads a scenario that a lesson names: a bundled one, a file beside the lesson, or a file in
+/// `../scenarios`, as on a site.
 pub fn scenario_near(lesson: &Path, name: &str) -> Result<Scenario, String> {
     if let Some(preset) = presets::find(name) {
         return preset.scenario().map_err(|error| error.to_string());

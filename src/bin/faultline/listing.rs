@@ -1,7 +1,7 @@
-//! The lists of what comes with the program: one line for each entry, with its name first.
+//! Prints lists of bundled content: one line per entry, starting with its name.
 
+use super::error::CommandError;
 use super::output::{print, print_json};
-use super::unusable::Unusable;
 use clap::Args;
 use serde_json::Value;
 use std::process::ExitCode;
@@ -10,7 +10,7 @@ const COLUMNS: usize = 80;
 
 #[derive(Args)]
 pub struct ListOptions {
-    /// Prints the whole description of each, however long its line becomes.
+    /// Prints each entry's whole description, however long the line becomes.
     #[arg(long)]
     long: bool,
     /// Prints a JSON array in place of text.
@@ -19,8 +19,8 @@ pub struct ListOptions {
 }
 
 impl ListOptions {
-    /// Prints objects that have a `name`. Beside it stands their field `short`, or with `--long` their field `long`.
-    pub fn print(&self, entries: &[Value], short: &str, long: &str) -> Result<ExitCode, Unusable> {
+    /// Prints each entry's `name`, followed by the field named by `short`, or by `long` with `--long`.
+    pub fn print(&self, entries: &[Value], short: &str, long: &str) -> Result<ExitCode, CommandError> {
         let field = |entry: &Value, name: &str| entry[name].as_str().unwrap_or_default().to_string();
         let width = entries.iter().map(|entry| field(entry, "name").len()).max().unwrap_or(0);
         let line = |entry: &Value| {
@@ -35,7 +35,7 @@ impl ListOptions {
     }
 }
 
-/// A line that is cut behind the last word that fits.
+/// Truncates a line after the last word that fits into 80 columns.
 fn fitted(line: String) -> String {
     if line.chars().count() <= COLUMNS {
         return line;

@@ -1,6 +1,7 @@
-//! `faultline completions` and `faultline man`: what shells and `man` need, made from the same text as `--help`.
+//! `faultline completions` and `faultline man`: generate shell completions and manual pages from the text of
+//! `--help`.
 
-use super::unusable::Unusable;
+use super::error::CommandError;
 use super::{CommandLine, output};
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, Command, CommandFactory, ValueHint};
@@ -12,7 +13,7 @@ use std::io;
 use std::path::Path;
 use std::process::ExitCode;
 
-pub fn completions(shell: Shell) -> Result<ExitCode, Unusable> {
+pub fn completions(shell: Shell) -> Result<ExitCode, CommandError> {
     let names = PossibleValuesParser::new(PRESETS.iter().map(|preset| preset.name));
     let mut command = with_hints(CommandLine::command())
         .mut_subcommand("show", |show| show.mut_arg("name", |name| name.value_parser(names)));
@@ -21,7 +22,7 @@ pub fn completions(shell: Shell) -> Result<ExitCode, Unusable> {
     output::write(Path::new("-"), script).map(|()| ExitCode::SUCCESS)
 }
 
-/// Lets the shell offer files and folders wherever the help asks for one.
+/// Adds path-completion hints to every argument that takes a file or folder.
 fn with_hints(command: Command) -> Command {
     let hinted = |argument: Arg| match argument.get_value_names().and_then(<[_]>::first) {
         Some(name) if name.contains("FILE") => argument.value_hint(ValueHint::AnyPath),
@@ -32,7 +33,7 @@ fn with_hints(command: Command) -> Command {
 }
 
 /// Prints one page with all commands, or writes a page for each command into a folder.
-pub fn man(folder: Option<&Path>) -> Result<ExitCode, Unusable> {
+pub fn man(folder: Option<&Path>) -> Result<ExitCode, CommandError> {
     let mut program = CommandLine::command().disable_help_subcommand(true);
     program.build();
     let commands = family(&program);
@@ -50,7 +51,7 @@ pub fn man(folder: Option<&Path>) -> Result<ExitCode, Unusable> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// A command, and all commands below it.
+/// Returns a command and all its visible subcommands, recursively.
 fn family(command: &Command) -> Vec<&Command> {
     let below = command.get_subcommands().filter(|below| !below.is_hide_set()).flat_map(family);
     [command].into_iter().chain(below).collect()
@@ -69,7 +70,7 @@ fn page(command: &Command, names_other_pages: bool) -> String {
     page
 }
 
-/// A command as a section of the one page: its own sections become subsections.
+/// Renders a command as a section of the single manual page, with its own sections as subsections.
 fn chapter(command: &Command) -> String {
     let title = command.get_bin_name().unwrap_or_default().to_ascii_uppercase();
     Roff::new().control("SH", [title.as_str()]).render() + &body(command).replace("\n.SH ", "\n.SS ")
@@ -89,7 +90,8 @@ fn section(command: &Command, render: Section) -> String {
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-/// The text below the options. Its indented lines are examples and tables, and keep their shape.
+/// Renders a command's after-help text as a NOTES section. Indented lines are examples and tables, and keep
+/// their layout.
 fn notes(command: &Command) -> String {
     let Some(text) = command.get_after_help() else { return String::new() };
     let mut roff = Roff::new();

@@ -1,9 +1,9 @@
 //! `faultline on-call`: incidents with hidden faults, shown as text, and checked over many seeds.
 
+use super::error::CommandError;
 use super::input;
 use super::listing::ListOptions;
 use super::output::{Answers, json_text};
-use super::unusable::Unusable;
 use super::{UNUSABLE, VIOLATED, print};
 use clap::Subcommand;
 use faultline::on_call::bundled::{self, INCIDENTS};
@@ -11,9 +11,9 @@ use faultline::on_call::case::Case;
 use faultline::on_call::difficulty::Difficulty;
 use faultline::on_call::file::Incident;
 use faultline::on_call::harm::Damage;
-use faultline::on_call::night::{Night, NightError};
 use faultline::on_call::proof::flaws;
 use faultline::on_call::signal::{Dashboard, READING_MS, wall_clock};
+use faultline::on_call::variant::{Variant, VariantError};
 use faultline::scenario::error::UnknownName;
 use serde_json::{Value, json};
 use std::fmt::Write;
@@ -26,17 +26,17 @@ const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
 pub enum OnCallCommand {
     /// Lists the incidents that come with the program.
     List(ListOptions),
-    /// Draws one night of an incident, and prints what users see.
+    /// Generates one variant of an incident, and prints what users see.
     Show {
         #[arg(value_name = "NAME|FILE")]
         name: String,
-        /// The night to draw; the page draws the same from the same seed
+        /// The variant to generate; the same seed gives the same variant on the page
         #[arg(long, default_value_t = 1)]
         seed: u32,
         /// Also prints the signals of a machine, or of `traffic` or `data`; can be given several times
         #[arg(long, value_name = "NAME")]
         look: Vec<String>,
-        /// Also prints what happened, which mends hold, and the difficulty
+        /// Also prints what happened, which fixes work, and the difficulty
         #[arg(long)]
         answer: bool,
         /// Prints the data file itself, answers included; save it to change it.
@@ -46,11 +46,12 @@ pub enum OnCallCommand {
         #[arg(long)]
         json: bool,
     },
-    /// Checks that nights of incidents can be solved and mended. Exit 1 if one cannot, 2 if a file is unusable.
+    /// Checks that variants of incidents can be diagnosed and fixed. Exit 1 if one cannot, 2 if a file is
+    /// unusable.
     Check {
         #[arg(value_name = "NAME|FILE", required = true)]
         names: Vec<String>,
-        /// Nights to draw of each, from seed 1 on
+        /// The number of variants to check for each incident, from seed 1 on
         #[arg(long, default_value_t = 6, value_parser = clap::value_parser!(u32).range(1..=1000))]
         seeds: u32,
         /// Prints a JSON array in place of text.
@@ -59,7 +60,7 @@ pub enum OnCallCommand {
     },
 }
 
-pub fn run(command: &OnCallCommand) -> Result<ExitCode, Unusable> {
+pub fn run(command: &OnCallCommand) -> Result<ExitCode, CommandError> {
     let text = match command {
         OnCallCommand::List(options) => return options.print(&entries(), "about", "about"),
         OnCallCommand::Show { name, source: true, .. } => source(name)?,
@@ -71,12 +72,12 @@ pub fn run(command: &OnCallCommand) -> Result<ExitCode, Unusable> {
     print(&text).map(|()| ExitCode::SUCCESS)
 }
 
-fn unusable(name: &str, problem: impl ToString) -> Unusable {
-    Unusable::Incident { name: name.to_string(), problem: problem.to_string() }
+fn unusable(name: &str, problem: impl ToString) -> CommandError {
+    CommandError::Incident { name: name.to_string(), problem: problem.to_string() }
 }
 
-/// The text of an incident by name, or else from a file.
-fn source(name: &str) -> Result<String, Unusable> {
+/// Returns the text of a bundled incident by name, or else of a file.
+fn source(name: &str) -> Result<String, CommandError> {
     match bundled::find(name) {
         Some(text) => Ok(text.to_string()),
         None if input::exists(Path::new(name)) => input::text(Path::new(name)),
@@ -87,7 +88,7 @@ fn source(name: &str) -> Result<String, Unusable> {
     }
 }
 
-fn incident(name: &str) -> Result<Incident, Unusable> {
+fn incident(name: &str) -> Result<Incident, CommandError> {
     Incident::parse(&source(name)?).map_err(|error| unusable(name, error))
 }
 
@@ -99,8 +100,8 @@ fn entries() -> Vec<Value> {
     INCIDENTS.iter().map(entry).collect()
 }
 
-fn show(name: &str, seed: u32, looks: &[String], answers: bool, json: bool) -> Result<String, Unusable> {
-    let night = Night::draw(&incident(name)?, seed).map_err(|error| unusable(name, error))?;
+fn show(name: &str, seed: u32, looks: &[String], answers: bool, json: bool) -> Result<String, CommandError> {
+    let night = Variant::draw(&incident(name)?, seed).map_err(|error| unusable(name, error))?;
     let Case { title, brief, monitoring, .. } = &night.case;
     let offered = || monitoring.looks().map(|look| monitoring.shown(look));
     let names: Vec<String> = offered().map(|(name, _)| name.to_ascii_lowercase()).collect();
@@ -122,7 +123,7 @@ fn show(name: &str, seed: u32, looks: &[String], answers: bool, json: bool) -> R
             "answer": difficulty.map(|difficulty| answer_as_json(&night.case, &difficulty)),
         })));
     }
-    let mut text = format!("{title}, night {seed}\n\n{brief}\n");
+    let mut text = format!("{title}, variant {seed}\n\n{brief}\n");
     text.extend(dashboards.iter().map(|(title, dashboard)| drawn(title, dashboard)));
     text += &match difficulty {
         Some(difficulty) => answer(&night.case, &difficulty),
@@ -142,7 +143,7 @@ fn answer_as_json(case: &Case, difficulty: &Difficulty) -> Value {
     })
 }
 
-/// A line of bars for each signal; a dot where there was no reading.
+/// Renders a dashboard as one sparkline per signal, with a dot for a missing reading.
 fn drawn(title: &str, dashboard: &Dashboard) -> String {
     let mut text = format!("\n{title}\n");
     for signal in &dashboard.signals {
@@ -182,7 +183,7 @@ fn causes(case: &Case) -> String {
     case.hidden.iter().map(|hidden| hidden.cause().label()).collect::<Vec<_>>().join("; ")
 }
 
-fn check(names: &[String], seeds: u32, mut answers: Answers) -> Result<ExitCode, Unusable> {
+fn check(names: &[String], seeds: u32, mut answers: Answers) -> Result<ExitCode, CommandError> {
     let mut worst = 0;
     for name in names {
         match incident(name) {
@@ -205,9 +206,10 @@ fn check(names: &[String], seeds: u32, mut answers: Answers) -> Result<ExitCode,
     answers.finish().map(|()| ExitCode::from(worst))
 }
 
-/// Whether a night is good, and a line about it.
-fn checked(incident: &Incident, seed: u32) -> Result<(bool, String), NightError> {
-    let night = Night::draw(incident, seed)?;
+/// Checks one variant of an incident. Returns whether it is a fair puzzle (users complain only after a fault,
+/// signals identify the cause, and not every fix works), and a one-line summary.
+fn checked(incident: &Incident, seed: u32) -> Result<(bool, String), VariantError> {
+    let night = Variant::draw(incident, seed)?;
     let difficulty = Difficulty::measure(&night)?;
     let flaws = flaws(&night, &difficulty);
     let verdict = if flaws.is_empty() { "good".to_string() } else { flaws.join("; ") };

@@ -1,7 +1,7 @@
 //! `faultline lesson pack`: a lesson as a package for a learning management system.
 
+use super::error::CommandError;
 use super::input;
-use super::unusable::Unusable;
 use super::{lesson, output, site};
 use clap::Args;
 use faultline::learn::files::name_of;
@@ -24,13 +24,13 @@ pub struct PackOptions {
     package: PackageOptions,
 }
 
-/// The options that lessons and plans share.
+/// The packaging options that lessons and plans share.
 #[derive(Args)]
 pub struct PackageOptions {
     /// Makes a SCORM 1.2 package, as Moodle and Canvas take it.
     #[arg(long, required = true)]
     scorm: bool,
-    /// The score from which on the course counts it as passed. Without a mark, it is only completed.
+    /// The minimum score that counts as passed. Without a pass mark, the course only records completion.
     #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u8).range(0..=100))]
     pub pass_mark: Option<u8>,
     /// The zip file, or `-` for standard output; NAME-scorm.zip if not given.
@@ -45,8 +45,8 @@ pub struct PackageOptions {
 }
 
 impl PackageOptions {
-    /// The file to write, if it can be written.
-    pub fn out(&self, name: &str) -> Result<PathBuf, Unusable> {
+    /// Returns the package's output path, after checking that it can be written.
+    pub fn out(&self, name: &str) -> Result<PathBuf, CommandError> {
         let out = self.out.clone().unwrap_or_else(|| scorm::file_name(name).into());
         output::check_out(Some(&out), self.json)?;
         if output::is_standard(&out) && io::stdout().is_terminal() {
@@ -55,8 +55,9 @@ impl PackageOptions {
         Ok(out)
     }
 
-    /// Writes the package, and says so. `about` has the fields of the JSON output that name its content.
-    pub fn save(&self, out: &Path, zip: &[u8], mut about: Value) -> Result<(), Unusable> {
+    /// Writes the package, and prints a confirmation. `about` holds the JSON output's fields that describe
+    /// the content.
+    pub fn save(&self, out: &Path, zip: &[u8], mut about: Value) -> Result<(), CommandError> {
         output::check_not_input(out)?;
         output::write(out, zip)?;
         let file = out.display().to_string();
@@ -72,15 +73,15 @@ impl PackageOptions {
     }
 }
 
-/// Reads the text of the lesson at a path. The error is its first mistake.
-pub fn parsed(path: &Path, text: &str) -> Result<Lesson, Unusable> {
-    Lesson::parse(text).map_err(|mut mistakes| Unusable::Lesson {
+/// Parses a lesson's text. The error is its first mistake, reported for `path`.
+pub fn parsed(path: &Path, text: &str) -> Result<Lesson, CommandError> {
+    Lesson::parse(text).map_err(|mut mistakes| CommandError::Lesson {
         path: path.to_path_buf(),
         mistake: Box::new(mistakes.swap_remove(0)),
     })
 }
 
-pub fn pack(PackOptions { lesson: path, package: options }: &PackOptions) -> Result<(), Unusable> {
+pub fn pack(PackOptions { lesson: path, package: options }: &PackOptions) -> Result<(), CommandError> {
     let name = name_of(&path.file_name().unwrap_or_default().to_string_lossy());
     let out = options.out(&name)?;
     let mut site = site::files(options.site.as_deref())?;
@@ -96,12 +97,13 @@ pub fn pack(PackOptions { lesson: path, package: options }: &PackOptions) -> Res
     }
     site.insert(scorm::lesson_path(&name), text.into_bytes());
     let zip = scorm::pack_with_pass_mark(&name, &lesson, site, options.pass_mark)
-        .map_err(|error| Unusable::Site(format!("{}: {error}", path.display())))?;
+        .map_err(|error| CommandError::Site(format!("{}: {error}", path.display())))?;
     options.save(&out, &zip, json!({ "lesson": name, "title": lesson.title }))
 }
 
-/// The scenarios and images of a lesson's file, found as `lesson check` finds them, by their paths in a site.
-pub fn files_near(path: &Path, lesson: &Lesson) -> Result<Files, Unusable> {
+/// Reads a lesson's scenarios and images from where `lesson check` finds them, keyed by their paths in a
+/// site.
+pub fn files_near(path: &Path, lesson: &Lesson) -> Result<Files, CommandError> {
     let (named, mut files) = (lesson.files(), Files::new());
     for name in named.scenarios.into_iter().filter(|name| presets::find(name).is_none()) {
         let places = ["", "../scenarios/"].map(|folder| path.with_file_name(format!("{folder}{name}.json")));
@@ -109,13 +111,13 @@ pub fn files_near(path: &Path, lesson: &Lesson) -> Result<Files, Unusable> {
             files.insert(scorm::scenario_path(name), input::text(place)?.into_bytes());
         }
     }
-    // One byte more than a package may have is enough to be refused.
+    // Reading one byte past the package limit is enough to trigger the size error.
     let mut room = PACKAGE_BYTES_MAX as u64 + 1;
     for image in named.images {
         let (path, mut content) = (path.with_file_name(image), Vec::new());
         if path.is_file() {
             let read = input::open(&path).and_then(|file| file.take(room).read_to_end(&mut content));
-            room -= read.map_err(|error| Unusable::Unreadable { path, error })? as u64;
+            room -= read.map_err(|error| CommandError::Unreadable { path, error })? as u64;
             files.insert(scorm::image_path(image), content);
         }
     }

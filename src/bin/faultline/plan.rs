@@ -1,10 +1,10 @@
 //! `faultline plan`: ordered lists of lessons, exercises, walkthroughs, challenges and interviews.
 
+use super::error::CommandError;
 use super::listing::ListOptions;
 use super::output::{print, print_json};
 use super::pack::PackageOptions;
 use super::questions::QUESTIONS;
-use super::unusable::Unusable;
 use super::{input, pack, site};
 use clap::Subcommand;
 use faultline::challenge::bundled::CHALLENGES;
@@ -20,7 +20,7 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// What stands before a plan in an address.
+/// The URL prefix of a study plan.
 const ADDRESS: &str = "#/plan/";
 
 #[derive(Subcommand)]
@@ -46,7 +46,7 @@ pub enum PlanCommand {
     },
 }
 
-pub fn carry_out(command: &PlanCommand) -> Result<ExitCode, Unusable> {
+pub fn carry_out(command: &PlanCommand) -> Result<ExitCode, CommandError> {
     match command {
         PlanCommand::List(options) => {
             let plans = PLANS
@@ -66,10 +66,10 @@ pub fn carry_out(command: &PlanCommand) -> Result<ExitCode, Unusable> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Reads a plan from a file, a link or the program.
-pub fn read(path: &Path) -> Result<Plan, Unusable> {
+/// Loads a plan from a file, from a link, or by the name of a bundled plan.
+pub fn read(path: &Path) -> Result<Plan, CommandError> {
     let given = path.to_string_lossy();
-    let wrong = |name: &str, error: &dyn ToString| Unusable::StudyPlan {
+    let wrong = |name: &str, error: &dyn ToString| CommandError::StudyPlan {
         name: name.to_string(),
         problem: error.to_string(),
     };
@@ -83,13 +83,13 @@ pub fn read(path: &Path) -> Result<Plan, Unusable> {
         None if name.starts_with("1.") => Plan::from_link(name).map_err(|error| wrong("the link", &error)),
         None => {
             let names = PLANS.iter().map(|bundled| bundled.name.to_string()).collect();
-            Err(Unusable::NoSuchNameOrFile { unknown: Box::new(UnknownName::new("plan", name, names)) })
+            Err(CommandError::NoSuchNameOrFile { unknown: Box::new(UnknownName::new("plan", name, names)) })
         }
     }
 }
 
-/// A lesson of the teacher's own: beside the plan's file, or in `lessons` beside its folder, as a site has them.
-fn lesson_near(plan: &Path, name: &str) -> Result<Option<(PathBuf, String, Lesson)>, Unusable> {
+/// Looks for a teacher's own lesson beside the plan's file, or in `../lessons`, as on a site.
+fn lesson_near(plan: &Path, name: &str) -> Result<Option<(PathBuf, String, Lesson)>, CommandError> {
     let places = ["", "../lessons/"].map(|folder| plan.with_file_name(format!("{folder}{name}.md")));
     let Some(path) = places.into_iter().find(|place| plan.is_file() && place.is_file()) else {
         return Ok(None);
@@ -99,7 +99,7 @@ fn lesson_near(plan: &Path, name: &str) -> Result<Option<(PathBuf, String, Lesso
     Ok(Some((path, text, lesson)))
 }
 
-fn outline(plan: &Plan, path: &Path) -> Result<String, Unusable> {
+fn outline(plan: &Plan, path: &Path) -> Result<String, CommandError> {
     let (mut text, mut total) = (format!("{}\n", printable(&plan.title)), 0);
     for section in &plan.sections {
         text += &format!("\n{}\n", printable(&section.heading));
@@ -111,7 +111,7 @@ fn outline(plan: &Plan, path: &Path) -> Result<String, Unusable> {
     }
     let link = plan
         .to_link()
-        .map_err(|error| Unusable::StudyPlan { name: plan.name.clone(), problem: error.to_string() })?;
+        .map_err(|error| CommandError::StudyPlan { name: plan.name.clone(), problem: error.to_string() })?;
     Ok(text
         + &format!(
             "\n{} h {} min in all. Put this after the address of your site:\n{ADDRESS}{link}\n",
@@ -120,9 +120,9 @@ fn outline(plan: &Plan, path: &Path) -> Result<String, Unusable> {
         ))
 }
 
-/// An item's line and its time. It is an error if the item does not exist.
-fn describe(item: &Item, plan: &Path) -> Result<(String, u32), Unusable> {
-    let unknown = |what, name: &str, names: Vec<&str>| Unusable::StudyPlan {
+/// Returns a plan item's label and its time in minutes. Fails if the item does not exist.
+fn describe(item: &Item, plan: &Path) -> Result<(String, u32), CommandError> {
+    let unknown = |what, name: &str, names: Vec<&str>| CommandError::StudyPlan {
         name: plan.display().to_string(),
         problem: UnknownName::new(what, name, names.into_iter().map(String::from).collect()).to_string(),
     };
@@ -154,7 +154,7 @@ fn describe(item: &Item, plan: &Path) -> Result<(String, u32), Unusable> {
     Ok((format!("{what}: {}", printable(lesson.heading())), item.minutes(Some(lesson.minutes))))
 }
 
-fn pack(path: &Path, options: &PackageOptions) -> Result<(), Unusable> {
+fn pack(path: &Path, options: &PackageOptions) -> Result<(), CommandError> {
     let plan = read(path)?;
     let out = options.out(&plan.name)?;
     let mut site = site::files(options.site.as_deref())?;
@@ -165,6 +165,6 @@ fn pack(path: &Path, options: &PackageOptions) -> Result<(), Unusable> {
         }
     }
     let zip = scorm::pack_plan(&plan, site, options.pass_mark)
-        .map_err(|error| Unusable::StudyPlan { name: plan.name.clone(), problem: error.to_string() })?;
+        .map_err(|error| CommandError::StudyPlan { name: plan.name.clone(), problem: error.to_string() })?;
     options.save(&out, &zip, json!({"plan": plan.name, "title": plan.title}))
 }

@@ -1,8 +1,9 @@
-//! `faultline right-size`: searches, and prints the frontier that was found, or all that was tried.
+//! `faultline right-size`: searches for the cheapest configuration, and prints the frontier or everything
+//! that was tried.
 
+use super::error::CommandError;
 use super::input;
 use super::sweep::{jobs, progress};
-use super::unusable::Unusable;
 use super::{RightSizeOptions, VIOLATED, output};
 use faultline::measure::load::Spare;
 use faultline::report::run_report::hash_digits;
@@ -20,7 +21,7 @@ use std::fmt::Write;
 use std::process::ExitCode;
 use std::rc::Rc;
 
-pub fn right_size(options: &RightSizeOptions) -> Result<ExitCode, Unusable> {
+pub fn right_size(options: &RightSizeOptions) -> Result<ExitCode, CommandError> {
     output::check_out(options.out.as_deref(), options.json)?;
     let scenario = input::scenario(&options.scenario)?;
     let target = Target {
@@ -34,12 +35,12 @@ pub fn right_size(options: &RightSizeOptions) -> Result<ExitCode, Unusable> {
         views_twice_max: options.views_twice_max,
     };
     if target.is_empty() {
-        return Err(Unusable::NoTarget);
+        return Err(CommandError::NoTarget);
     }
     let target = target.with_success(&scenario);
     let cluster = cluster_of(&scenario, options.cluster.as_deref())?;
     if target.is_of_views() && !Design::of(&scenario.clusters[cluster]).counts_events() {
-        return Err(Unusable::NoService { cluster: scenario.clusters[cluster].name().to_string() });
+        return Err(CommandError::NoService { cluster: scenario.clusters[cluster].name().to_string() });
     }
     let seed = options.seed.unwrap_or(scenario.seed);
     let space = if options.fewer_copies { Space::with_fewer_copies } else { Space::new };
@@ -47,9 +48,9 @@ pub fn right_size(options: &RightSizeOptions) -> Result<ExitCode, Unusable> {
     let mut search = Search::new(space, target, seed, options.runs as usize);
     let recording = input::recording(&options.traffic)?;
     if let Some((recording, path)) = recording.as_ref().zip(options.traffic.workload.as_ref()) {
-        super::run::tell_recording(recording, path, &scenario, recording.end_ns());
+        super::run::print_recording_summary(recording, path, &scenario, recording.end_ns());
         if recording.end_ns() / 1_000_000 > super::DURATION_MS_MAX {
-            return Err(Unusable::LongRecording { path: path.clone() });
+            return Err(CommandError::LongRecording { path: path.clone() });
         }
     }
     run(&mut search, recording.as_deref(), options.jobs.unwrap_or_else(jobs), options.runs);
@@ -65,21 +66,21 @@ pub fn right_size(options: &RightSizeOptions) -> Result<ExitCode, Unusable> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The number of the cluster with a name or of a kind; of the only one there is, without.
-pub fn cluster_of(scenario: &Scenario, name: Option<&str>) -> Result<usize, Unusable> {
+/// Returns the index of the cluster with the given name or kind. Without a name, the scenario must have
+/// exactly one cluster.
+pub fn cluster_of(scenario: &Scenario, name: Option<&str>) -> Result<usize, CommandError> {
     match name {
-        Some(name) => {
-            cluster_number(&tree_of(scenario), name).map_err(|unknown| Unusable::NoSuchCluster { unknown })
-        }
+        Some(name) => cluster_number(&tree_of(scenario), name)
+            .map_err(|unknown| CommandError::NoSuchCluster { unknown }),
         None if scenario.clusters.len() == 1 => Ok(0),
         None => {
             let names = scenario.clusters.iter().map(|cluster| cluster.name().to_string()).collect();
-            Err(Unusable::WhichCluster { names })
+            Err(CommandError::WhichCluster { names })
         }
     }
 }
 
-/// Round by round, each one's runs at once.
+/// Runs the search to its end, executing each round's runs in parallel.
 fn run(search: &mut Search, recording: Option<&Recording>, jobs: usize, runs: u64) {
     let bar = progress(&(0..runs));
     while !search.is_over() {
@@ -107,7 +108,7 @@ fn differences(search: &Search, point: &Point) -> String {
     search.space().differences(&point.configuration)
 }
 
-/// What of a point is not as it should be, in words.
+/// Describes the targets that a configuration misses.
 fn misses(point: &Point) -> String {
     let words = point.misses.iter().map(|miss| match miss.found {
         Some(found) => format!("{} {found:.4}", miss.limit),

@@ -1,8 +1,8 @@
-//! `faultline run`: opens a session, runs it to its end, and writes what came of it.
+//! `faultline run`: runs a scenario to its end, and prints or writes the results.
 
+use super::error::CommandError;
 use super::input;
 use super::output::{self, Sink};
-use super::unusable::Unusable;
 use super::{DURATION_MS_MAX, RunOptions, exit_code, print};
 use faultline::check::history::HISTORY_MAX;
 use faultline::engine::SimTime;
@@ -15,7 +15,7 @@ use faultline::session::Session;
 use faultline::session::frames::ending_of;
 use faultline::session::link::ShareLink;
 use faultline::session::replay::note_on_idle_faults;
-use faultline::session::unknown_names;
+use faultline::session::warnings;
 use faultline::workload::recorded::Recording;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use std::io::IsTerminal;
@@ -24,11 +24,12 @@ use std::process::ExitCode;
 
 /// How often the progress bar moves, per run.
 const STEPS: u64 = 2_000;
-/// A run that has gone on for the first of these times, in seconds, says how long it will take if that is above the second.
+/// The seconds after which a traffic replay estimates its total running time. The estimate is printed if it
+/// exceeds `LONG_S` seconds.
 const TIMED_FOR_S: f64 = 1.0;
 const LONG_S: f64 = 10.0;
 
-pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
+pub fn run(options: &RunOptions) -> Result<ExitCode, CommandError> {
     output::check(options.history.as_deref(), options.json)?;
     let read = if options.allow_idle { input::run_allowing_idle } else { input::run };
     let ShareLink { mut scenario, seed, commands, trace_hash, at } = read(&options.scenario)?;
@@ -41,19 +42,19 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
     scenario.price_overrides.retain(|own| options.price.iter().all(|new| new.item != own.item));
     scenario.price_overrides.extend(options.price.iter().cloned());
     let recording = input::recording(&options.traffic)?;
-    // A longer run is another scenario; a shorter one is the same, left early.
+    // A longer run is a different scenario. A shorter one is the same scenario, stopped early.
     let asked_ms = options.duration_ms.map(|ms| ms as f64);
     if recording.is_none() && asked_ms.is_some_and(|ms| ms > scenario.duration_ms) {
         scenario.duration_ms = asked_ms.unwrap_or(scenario.duration_ms);
     }
-    // What the link says of its run, unless another one is asked for.
+    // The link's trace hash applies only if no option changes the run.
     let is_as_shared = recording.is_none()
         && options.defaults_of.is_empty()
         && options.seed.is_none_or(|asked| asked == seed);
     let shared = at.zip(trace_hash).filter(|_| is_as_shared);
     let seed = options.seed.unwrap_or(seed);
     let mut session = Session::open(scenario, Some(seed), commands, recording.clone())
-        .map_err(|error| Unusable::Options { error })?;
+        .map_err(|error| CommandError::Options { error })?;
     let longest = SimTime::from_ms(DURATION_MS_MAX);
     match options.duration_ms {
         Some(ms) => session.set_end(SimTime::from_ms(ms)),
@@ -61,7 +62,7 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
         None => {}
     }
     if let (Some(recording), Some(path)) = (&recording, &options.traffic.workload) {
-        tell_recording(recording, path, session.scenario(), session.end().0);
+        print_recording_summary(recording, path, session.scenario(), session.end().0);
         if session.scenario().workload.data.len() > 1 {
             eprintln!(
                 "its keys are dealt out to the kinds in `workload.data` by their shares, not by their names"
@@ -107,12 +108,13 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, Unusable> {
     Ok(exit_code(report.checks.iter().map(|check| check.verdict).max().unwrap_or(Verdict::Kept)))
 }
 
-/// What a run does otherwise than its author will expect.
+/// Returns warnings about settings that do not do what the scenario's author probably expects.
 pub fn warnings(session: &Session) -> Vec<String> {
-    [unknown_names::warnings(session), notes_on_cores(session)].concat()
+    [warnings::warnings(session), notes_on_cores(session)].concat()
 }
 
-/// A machine's type is only its price. Whoever names a larger one and leaves its cores as they were pays for nothing.
+/// Warns of nodes that have a large machine type but the default core count. The type sets only the price, so
+/// they cost more and are no faster.
 pub fn notes_on_cores(session: &Session) -> Vec<String> {
     let usual = MachineSection::default().cores;
     let blueprints = session.clusters().iter().map(|run| run.blueprint());
@@ -128,8 +130,9 @@ pub fn notes_on_cores(session: &Session) -> Vec<String> {
     names.into_iter().map(note).collect()
 }
 
-/// How much of a file was taken, what of it was not, and what the run is too short for.
-pub fn tell_recording(recording: &Recording, path: &Path, scenario: &Scenario, end_ns: u64) {
+/// Prints a summary of recorded traffic: the operations read, the lines skipped, and the operations after the
+/// run's end.
+pub fn print_recording_summary(recording: &Recording, path: &Path, scenario: &Scenario, end_ns: u64) {
     eprintln!(
         "{}: {}, {} operations on {} keys over {:.3} s",
         path.display(),
@@ -158,9 +161,9 @@ pub fn tell_recording(recording: &Recording, path: &Path, scenario: &Scenario, e
     }
 }
 
-/// Runs to the end, with a progress bar if a terminal watches; returns how long it took. On the way it holds the run
-/// against the trace hash that a link says it had at some time.
-// The command line may look at the computer's clock: what it says is no part of the run.
+/// Runs to the end with a progress bar, and returns the wall time in ms. On the way, it compares the trace
+/// hash with the one that a share link recorded.
+// The command line may read the wall clock, because the value never affects the run.
 #[allow(clippy::disallowed_methods)]
 fn run_to_end(session: &mut Session, shared: Option<(SimTime, u64)>) -> f64 {
     let began = std::time::Instant::now();
@@ -196,7 +199,7 @@ fn run_to_end(session: &mut Session, shared: Option<(SimTime, u64)>) -> f64 {
     began.elapsed().as_secs_f64() * 1_000.0
 }
 
-fn write_history(session: &Session, file: Sink, path: &Path, report: &RunReport) -> Result<(), Unusable> {
+fn write_history(session: &Session, file: Sink, path: &Path, report: &RunReport) -> Result<(), CommandError> {
     let mut count = None;
     file.fill(|out| history_file::write(session, out).map(|written| count = Some(written)))?;
     let invoked: u64 = report.clusters.iter().map(|cluster| cluster.operations.invoked).sum();
@@ -211,7 +214,7 @@ fn write_history(session: &Session, file: Sink, path: &Path, report: &RunReport)
     Ok(())
 }
 
-fn write_report(session: &Session, directory: &Path, report: &RunReport) -> Result<(), Unusable> {
+fn write_report(session: &Session, directory: &Path, report: &RunReport) -> Result<(), CommandError> {
     let write = |name: &str, text: String| output::write(&directory.join(name), text);
     write("index.html", page::page(session, report))?;
     for name in files::names(session) {

@@ -1,8 +1,8 @@
 //! `faultline list`, `show` and `schema`: the scenarios that come with the program, and their format.
 
+use super::error::CommandError;
 use super::input;
 use super::output::{self, json_text};
-use super::unusable::Unusable;
 use clap::Args;
 use faultline::scenario::design::draw;
 use faultline::scenario::json_schema::json_schema;
@@ -17,7 +17,7 @@ use std::process::ExitCode;
 pub struct ShowOptions {
     /// A name that `faultline list` prints, or a file.
     name: String,
-    /// With its clusters written out as parts and wires; a run of it has the same trace hash.
+    /// Prints the clusters as parts and wires; the result runs with the same trace hash.
     #[arg(long)]
     as_design: bool,
     /// Changes nothing: a scenario is always printed as JSON.
@@ -27,7 +27,8 @@ pub struct ShowOptions {
 
 #[derive(Args)]
 pub struct SchemaOptions {
-    /// Prints every setting in its place: its path for `sweep --vary`, its range, its default, what it does. Then every fault.
+    /// Prints every setting with its path for `sweep --vary`, its range, its default and its meaning. Then
+    /// every fault.
     #[arg(long)]
     settings: bool,
     /// Prints the settings as the page's panel offers them.
@@ -36,7 +37,7 @@ pub struct SchemaOptions {
     /// Prints --settings as a JSON array; the others are always JSON.
     #[arg(long)]
     json: bool,
-    /// Writes it into this file, once all of it is there.
+    /// Writes the output into this file, once it is complete.
     #[arg(long, value_name = "FILE", default_value = "-")]
     out: PathBuf,
 }
@@ -50,7 +51,7 @@ pub fn entries() -> Vec<Value> {
     PRESETS.iter().map(entry).collect()
 }
 
-pub fn show(options: &ShowOptions) -> Result<ExitCode, Unusable> {
+pub fn show(options: &ShowOptions) -> Result<ExitCode, CommandError> {
     if options.as_design {
         let mut scenario = input::scenario_with_draft(&options.name)?;
         draw(&mut scenario);
@@ -66,7 +67,7 @@ pub fn show(options: &ShowOptions) -> Result<ExitCode, Unusable> {
     Ok(ExitCode::SUCCESS)
 }
 
-pub fn schema(options: &SchemaOptions) -> Result<ExitCode, Unusable> {
+pub fn schema(options: &SchemaOptions) -> Result<ExitCode, CommandError> {
     output::check_out(Some(&options.out), false)?;
     let text = match options {
         SchemaOptions { settings: true, json: true, .. } => {

@@ -1,6 +1,6 @@
 //! `faultline script`: plays the steps of a scenario, and prints each with its answer and with what every copy then holds.
 
-use super::unusable::Unusable;
+use super::error::CommandError;
 use super::{VIOLATED, WhichRun, input, output};
 use clap::Args;
 use faultline::by_hand::table;
@@ -10,7 +10,7 @@ use faultline::session::Session;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
-/// What is said of a scenario without a script.
+/// The error message for a scenario without a script.
 pub const MISSING: &str = "the scenario has no `script`; add one such as {\"rows\": [[\"price\", 10]], \"steps\": [[\"ada\", \"write\", \"price\", 12], [\"bob\", \"read\", \"price\"]]}";
 
 #[derive(Args)]
@@ -26,7 +26,7 @@ A script is a list of single requests, faults, and messages that are held, deliv
 pub struct ScriptOptions {
     #[command(flatten)]
     run: WhichRun,
-    /// Also tells every message, with the number that a step `next` counts up to.
+    /// Also prints every message, with the number that a `next` step counts up to.
     #[arg(long, conflicts_with = "json")]
     moments: bool,
     /// Prints one JSON object in place of text.
@@ -34,10 +34,10 @@ pub struct ScriptOptions {
     json: bool,
 }
 
-pub fn script(options: &ScriptOptions) -> Result<ExitCode, Unusable> {
+pub fn script(options: &ScriptOptions) -> Result<ExitCode, CommandError> {
     let (mut session, cluster) = input::opened_run(&options.run)?;
     if session.scenario().script.is_none() {
-        return Err(Unusable::NoScript);
+        return Err(CommandError::NoScript);
     }
     session.run_until(session.end());
     let (answer, unmet) = as_json(&session, cluster);
@@ -50,7 +50,7 @@ pub fn script(options: &ScriptOptions) -> Result<ExitCode, Unusable> {
     Ok(if unmet.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(VIOLATED) })
 }
 
-/// Of all clusters of a finished run, or of one.
+/// Formats the script's results as text, for one cluster or for all.
 pub fn text(session: &Session, cluster: Option<usize>, has_moments: bool) -> String {
     let runs = session
         .clusters()
@@ -60,7 +60,7 @@ pub fn text(session: &Session, cluster: Option<usize>, has_moments: bool) -> Str
     runs.map(|(_, run)| table::text(run, has_moments)).collect::<Vec<_>>().join("\n")
 }
 
-/// The same for programs, and the expectations that are not met.
+/// Returns the script's results as JSON, and the expectations that failed.
 pub fn as_json(session: &Session, cluster: Option<usize>) -> (Value, Vec<Unmet>) {
     let is_asked = |name: &str| cluster.is_none_or(|asked| session.clusters()[asked].name() == name);
     let clusters = session.clusters().iter().filter(|run| is_asked(run.name())).filter_map(|run| {

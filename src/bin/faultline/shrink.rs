@@ -1,15 +1,15 @@
 //! `faultline shrink`: looks for a smaller run that still breaks the same promise.
 
+use super::error::CommandError;
 use super::input;
 use super::sweep::progress;
-use super::unusable::Unusable;
 use super::{ShrinkOptions, VIOLATED, output};
 use faultline::search::shrink::{Shrink, Size, link_to};
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::process::ExitCode;
 
-pub fn shrink(options: &ShrinkOptions) -> Result<ExitCode, Unusable> {
+pub fn shrink(options: &ShrinkOptions) -> Result<ExitCode, CommandError> {
     output::check_out(options.out.as_deref(), options.json)?;
     let answer = |text: &str, object: Value| match options.json {
         true => output::print_json(&object),

@@ -1,11 +1,12 @@
-//! The site that the program carries: `play` serves it, `site` writes it out for a host.
+//! The site that is embedded in the program. `play` serves it, and `site` writes it out for a host.
 //!
-//! `build.rs` puts it inside during `cargo install --git`, and `cargo xtask package` for a download. A developer's build has
-//! none, and takes the checkout's `dist/`.
+//! `build.rs` embeds it during `cargo install --git`, and `cargo xtask package` does so for a download. A
+//! developer's build embeds none, and uses the checkout's `dist/`.
 
+use super::error::CommandError;
 use super::output::{self, print};
-use super::unusable::Unusable;
 use clap::Args;
+use faultline_plain::Site;
 use serde_json::json;
 use site_server::Server;
 use std::collections::BTreeMap;
@@ -20,15 +21,15 @@ const INSIDE: Option<&[u8]> = Some(include_bytes!(env!("FAULTLINE_SITE_ZIP")));
 #[cfg(not(site_inside))]
 const INSIDE: Option<&[u8]> = None;
 
-/// Largest site that is read from a folder.
+/// Maximum total size of a site that is read from a folder, in bytes.
 const BYTES_MAX: u64 = 512 << 20;
 
-/// The content of each file, by its name in a URL.
+/// File contents, keyed by URL path.
 pub type Files = BTreeMap<String, Vec<u8>>;
 
 #[derive(Args)]
 pub struct PlayOptions {
-    /// The port on 127.0.0.1; 0 takes any free one. A browser keeps progress for each port apart
+    /// The port on 127.0.0.1; 0 takes any free one. A browser keeps separate progress for each port
     #[arg(long, value_name = "N", default_value_t = 8080)]
     port: u16,
     /// Opens the page in the browser
@@ -44,9 +45,15 @@ pub struct PlayOptions {
 
 #[derive(Args)]
 pub struct SiteOptions {
-    /// A new or empty folder
+    /// A new or empty folder; with --refresh, the folder of a site
     #[arg(value_name = "DIR")]
     folder: PathBuf,
+    /// Writes only the plain pages again, in a site whose lessons or plans you have changed
+    #[arg(long)]
+    refresh: bool,
+    /// The address at which the site will be, for a sitemap, canonical links and link previews
+    #[arg(long, value_name = "URL")]
+    address: Option<String>,
     /// Prints the names of the files as JSON
     #[arg(long)]
     json: bool,
@@ -57,35 +64,64 @@ enum Source {
     Folder(PathBuf),
 }
 
-pub fn play(options: &PlayOptions) -> Result<ExitCode, Unusable> {
+impl Source {
+    fn read(&self, name: &str) -> Option<Vec<u8>> {
+        match self {
+            Source::Inside(files) => files.get(name).cloned(),
+            Source::Folder(folder) => fs::read(folder.join(name)).ok(),
+        }
+    }
+}
+
+pub fn play(options: &PlayOptions) -> Result<ExitCode, CommandError> {
     let source = source(options.site.as_deref())?;
     // A folder is read at each request, so that an author sees a change at the next reload.
-    let read = move |name: &str| match &source {
-        Source::Inside(files) => files.get(name).cloned(),
-        Source::Folder(folder) => fs::read(folder.join(name)).ok(),
+    let read = move |name: &str| {
+        Site::new(&|name| source.read(name)).generate_file(name).or_else(|| source.read(name))
     };
-    let server =
-        Server::listen(Box::new(read), options.port).map_err(|error| Unusable::Site(error.to_string()))?;
+    let server = Server::listen(Box::new(read), options.port)
+        .map_err(|error| CommandError::Site(error.to_string()))?;
     let said = if options.json { json!({ "url": server.is_ready() }).to_string() } else { server.greeting() };
     print(&format!("{said}\n"))?;
     server.serve(options.open)
 }
 
-pub fn write(SiteOptions { folder, json }: &SiteOptions) -> Result<ExitCode, Unusable> {
+pub fn write(SiteOptions { folder, refresh, address, json }: &SiteOptions) -> Result<ExitCode, CommandError> {
     let shown = folder.display();
-    if fs::read_dir(folder).is_ok_and(|mut entries| entries.next().is_some()) {
-        return Err(Unusable::Site(format!(
-            "{shown} is not empty, and your own lessons may be listed there; name a new folder"
+    if !refresh && fs::read_dir(folder).is_ok_and(|mut entries| entries.next().is_some()) {
+        return Err(CommandError::Site(format!(
+            "{shown} is not empty, and your own lessons may be listed there; name a new folder, or add --refresh to update its plain pages"
         )));
     }
-    let mut files = files(None)?;
+    if *refresh && !is_site(folder) {
+        return Err(CommandError::Site(format!(
+            "{shown} has no site to refresh; `faultline site DIR` writes one into a new folder"
+        )));
+    }
+    let built = files(refresh.then_some(folder))?;
+    let read = |name: &str| built.get(name).cloned();
+    let site = match address {
+        Some(address) => {
+            Site::new(&read).at(address).map_err(|why| CommandError::Site(format!("--address: {why}")))?
+        }
+        None => Site::new(&read),
+    };
+    let generated = site.generate();
+    generated.problems.iter().for_each(|problem| eprintln!("not written: {problem}"));
+    let mut files = if *refresh { Files::new() } else { built.clone() };
+    files.extend(generated.files);
+    let former = Site::new(&|name| fs::read(folder.join(name)).ok()).generated_before();
+    for path in former.iter().filter(|name| !files.contains_key(*name)).map(|name| folder.join(name)) {
+        // Its owner may have deleted it already.
+        let _ = fs::remove_file(path);
+    }
     // Without it, GitHub Pages runs Jekyll over the lessons.
     files.insert(".nojekyll".to_string(), Vec::new());
     for (name, content) in &files {
         let path = folder.join(name);
         let written =
             fs::create_dir_all(path.parent().unwrap_or(folder)).and_then(|()| fs::write(&path, content));
-        written.map_err(|error| Unusable::Unwritable { path, error })?;
+        written.map_err(|error| CommandError::Unwritable { path, error })?;
     }
     if *json {
         output::print_json(
@@ -96,25 +132,33 @@ pub fn write(SiteOptions { folder, json }: &SiteOptions) -> Result<ExitCode, Unu
             "The site is in {shown}. Copy it to any static host, or try it:\n  faultline play --site {shown}\n"
         ))?;
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(ExitCode::from(u8::from(!generated.problems.is_empty())))
 }
 
-/// The site in `folder`, or the program's own.
-pub fn files(folder: Option<&Path>) -> Result<Files, Unusable> {
-    match source(folder)? {
-        Source::Inside(files) => Ok(files),
-        Source::Folder(path) => read_folder(&path).map_err(|error| Unusable::Unreadable { path, error }),
-    }
+/// Returns the files of the site in `folder`, or of the program's own site, without the generated static HTML
+/// pages.
+pub fn files(folder: Option<&Path>) -> Result<Files, CommandError> {
+    let mut files = match source(folder)? {
+        Source::Inside(files) => files,
+        Source::Folder(path) => {
+            read_folder(&path).map_err(|error| CommandError::Unreadable { path, error })?
+        }
+    };
+    let generated = Site::new(&|name| files.get(name).cloned()).generated_before();
+    files.retain(|name, _| !generated.contains(name));
+    Ok(files)
 }
 
-fn source(folder: Option<&Path>) -> Result<Source, Unusable> {
-    let is_site =
-        |folder: &Path| ["index.html", "version.txt"].iter().all(|name| folder.join(name).is_file());
+fn is_site(folder: &Path) -> bool {
+    ["index.html", "version.txt"].iter().all(|name| folder.join(name).is_file())
+}
+
+fn source(folder: Option<&Path>) -> Result<Source, CommandError> {
     let built = Path::new(env!("CARGO_MANIFEST_DIR")).join("dist");
     match (folder, INSIDE) {
         (Some(folder), _) if is_site(folder) => Ok(Source::Folder(folder.to_owned())),
-        (Some(folder), _) => Err(Unusable::Site(format!(
-            "--site: {} is no site of Faultline, which has index.html and version.txt; `faultline site DIR` writes one",
+        (Some(folder), _) => Err(CommandError::Site(format!(
+            "--site: {} is not a Faultline site, which has index.html and version.txt; `faultline site DIR` writes one",
             folder.display()
         ))),
         (None, Some(zip)) => Ok(Source::Inside(unpacked(zip).expect("the build wrote this zip"))),
@@ -123,7 +167,7 @@ fn source(folder: Option<&Path>) -> Result<Source, Unusable> {
             let remedy = option_env!("FAULTLINE_NO_PAGE").unwrap_or(
                 "install it again with FAULTLINE_WITH_PAGE=yes in the environment, or run `cargo xtask build` in its checkout",
             );
-            Err(Unusable::Site(format!("this program was built without the page: {remedy}")))
+            Err(CommandError::Site(format!("this program was built without the page: {remedy}")))
         }
     }
 }
@@ -139,7 +183,7 @@ fn unpacked(zip: &[u8]) -> io::Result<Files> {
     Ok(files)
 }
 
-/// Hidden files, such as `.git`, are no part of a site.
+/// Reads all files of a site folder, skipping hidden files such as `.git`.
 fn read_folder(root: &Path) -> io::Result<Files> {
     let (mut files, mut bytes, mut folders) = (Files::new(), 0, vec![String::new()]);
     while let Some(folder) = folders.pop() {

@@ -1,11 +1,11 @@
-//! `faultline sweep`: runs every combination, and writes a row for each; goes on where it was left.
+//! `faultline sweep`: runs every combination of parameters, writes a row for each, and resumes after an
+//! interruption.
 //!
-//! Beside a table stands what it is a table of, as `FILE.csv.plan.json`. A sweep that is started again
-//! keeps the rows that are there, drops the last one if it is torn, and runs the rest. With another plan
-//! it refuses, whatever the file holds.
+//! The sweep's plan is saved beside the table, as `FILE.csv.plan.json`. A restarted sweep keeps the existing
+//! rows, drops a torn last row, and runs the rest. It refuses to continue a table with a different plan.
 
+use super::error::CommandError;
 use super::input;
-use super::unusable::Unusable;
 use super::{SweepOptions, output, print};
 use faultline::session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
 use faultline::sweep::limits::WAITING_PER_JOB_MAX;
@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::thread;
 
-pub fn sweep(options: &SweepOptions) -> Result<ExitCode, Unusable> {
+pub fn sweep(options: &SweepOptions) -> Result<ExitCode, CommandError> {
     let out = options.out.as_ref().filter(|path| !output::is_standard(path));
     if let Some(path) = out {
         output::check_regular(path)?;
@@ -30,7 +30,7 @@ pub fn sweep(options: &SweepOptions) -> Result<ExitCode, Unusable> {
     let scenario = input::scenario(&options.scenario)?;
     out.map(|path| output::check_not_input(path)).transpose()?;
     let plan = Plan::new(&scenario, &options.vary, options.seeds)
-        .map_err(|error| Unusable::Plan { error: Box::new(error) })?;
+        .map_err(|error| CommandError::Plan { error: Box::new(error) })?;
     let slice = options.slice.unwrap_or(Slice::WHOLE);
     let table = Table::of(&plan);
     let all = plan.slice(slice);
@@ -53,17 +53,17 @@ pub fn sweep(options: &SweepOptions) -> Result<ExitCode, Unusable> {
         let mut result = Ok(());
         run(row, all.clone(), jobs, &bar, |row| match io::stdout().lock().write_all(row.as_bytes()) {
             Ok(()) => true,
-            // A reader who has seen enough (`| head`) is no error.
+            // A closed pipe (`| head`) is not an error.
             Err(error) if error.kind() == ErrorKind::BrokenPipe => false,
             Err(error) => {
-                result = Err(Unusable::Output { error });
+                result = Err(CommandError::Output { error });
                 false
             }
         });
         result?;
         return print(if options.json { "\n]\n" } else { "" }).map(|()| ExitCode::SUCCESS);
     };
-    let unwritable = |error| Unusable::Unwritable { path: path.clone(), error };
+    let unwritable = |error| CommandError::Unwritable { path: path.clone(), error };
     let (mut file, rows) = open(path, &header, &all, &description(&plan, slice, &table))?;
     let left = all.start + rows..all.end;
     if rows > 0 {
@@ -71,7 +71,7 @@ pub fn sweep(options: &SweepOptions) -> Result<ExitCode, Unusable> {
     }
     bar.set_position(rows);
     let mut written = Ok(());
-    // Each row is written at once, so that whatever ends this leaves whole rows, but for the last.
+    // Each row is written immediately, so an interruption can tear only the last row.
     run(
         |run| table.row(run),
         left,
@@ -106,12 +106,12 @@ fn run(
     bar.finish_and_clear();
 }
 
-/// As many as the computer has cores.
+/// Returns the default number of parallel jobs: the number of cores.
 pub fn jobs() -> usize {
     thread::available_parallelism().map_or(1, usize::from)
 }
 
-/// A bar, if a terminal watches.
+/// Creates a progress bar, which is drawn only if standard error is a terminal.
 pub fn progress(runs: &Range<u64>) -> ProgressBar {
     let bar = ProgressBar::with_draw_target(Some(runs.end - runs.start), ProgressDrawTarget::stderr());
     let style = ProgressStyle::with_template("{bar:30} {pos} of {len} runs, {eta} to go");
@@ -119,7 +119,7 @@ pub fn progress(runs: &Range<u64>) -> ProgressBar {
     bar
 }
 
-/// All that decides what stands in the table.
+/// Returns all inputs that determine a sweep's CSV output, to be saved in the plan file beside it.
 fn description(plan: &Plan, slice: Slice, table: &Table) -> Value {
     let varied = plan.varied().iter().map(|varied| json!({"path": varied.name, "values": varied.values}));
     json!({
@@ -133,9 +133,15 @@ fn description(plan: &Plan, slice: Slice, table: &Table) -> Value {
     })
 }
 
-/// Opens a table to be gone on with, and says how many rows it has; what is torn is cut off.
-fn open(path: &Path, header: &str, all: &Range<u64>, description: &Value) -> Result<(File, u64), Unusable> {
-    let unwritable = |error| Unusable::Unwritable { path: path.to_path_buf(), error };
+/// Opens a sweep's CSV file for appending, removes an incomplete last row, and returns the file and its row
+/// count.
+fn open(
+    path: &Path,
+    header: &str,
+    all: &Range<u64>,
+    description: &Value,
+) -> Result<(File, u64), CommandError> {
+    let unwritable = |error| CommandError::Unwritable { path: path.to_path_buf(), error };
     let plan_path = PathBuf::from(format!("{}.plan.json", path.display()));
     output::check_regular(&plan_path)?;
     let has_rows = path.metadata().is_ok_and(|metadata| metadata.len() > 0);
@@ -143,7 +149,7 @@ fn open(path: &Path, header: &str, all: &Range<u64>, description: &Value) -> Res
         check_description(path, &plan_path, description)?;
     } else {
         fs::write(&plan_path, format!("{description:#}\n"))
-            .map_err(|error| Unusable::Unwritable { path: plan_path, error })?;
+            .map_err(|error| CommandError::Unwritable { path: plan_path, error })?;
     }
     let mut file = OpenOptions::new()
         .read(true)
@@ -160,10 +166,11 @@ fn open(path: &Path, header: &str, all: &Range<u64>, description: &Value) -> Res
     Ok((file, rows))
 }
 
-fn check_description(path: &Path, plan_path: &Path, description: &Value) -> Result<(), Unusable> {
-    let other = |what: String| Unusable::OtherTable { path: path.to_path_buf(), what };
-    let text = fs::read_to_string(plan_path)
-        .map_err(|_| other(format!("there is no {} beside it that says of which", plan_path.display())))?;
+fn check_description(path: &Path, plan_path: &Path, description: &Value) -> Result<(), CommandError> {
+    let other = |what: String| CommandError::OtherTable { path: path.to_path_buf(), what };
+    let text = fs::read_to_string(plan_path).map_err(|_| {
+        other(format!("there is no {} beside it that says which sweep made it", plan_path.display()))
+    })?;
     let mut found: Value = serde_json::from_str(&text).unwrap_or_default();
     if let Some(found) = found.as_object_mut() {
         found.entry("behaviour").or_insert(FIRST_BEHAVIOUR.into());
@@ -178,9 +185,9 @@ fn check_description(path: &Path, plan_path: &Path, description: &Value) -> Resu
     }
 }
 
-/// Bytes and rows up to where the table is whole.
-fn whole_rows(file: &File, path: &Path, header: &str, all: &Range<u64>) -> Result<(u64, u64), Unusable> {
-    let unreadable = |error| Unusable::Unreadable { path: path.to_path_buf(), error };
+/// Returns the byte length and row count of the complete rows at the start of a sweep's CSV file.
+fn whole_rows(file: &File, path: &Path, header: &str, all: &Range<u64>) -> Result<(u64, u64), CommandError> {
+    let unreadable = |error| CommandError::Unreadable { path: path.to_path_buf(), error };
     let mut reader = BufReader::new(file);
     let (mut bytes, mut rows) = (0, 0);
     let mut line = Vec::new();
@@ -197,8 +204,11 @@ fn whole_rows(file: &File, path: &Path, header: &str, all: &Range<u64>) -> Resul
             false => run < all.end && line.starts_with(format!("{},", run + 1).as_bytes()),
         };
         if !is_ours {
-            let what = format!("its line {} is none of this sweep", u64::from(!header.is_empty()) + rows + 1);
-            return Err(Unusable::OtherTable { path: path.to_path_buf(), what });
+            let what = format!(
+                "its line {} does not belong to this sweep",
+                u64::from(!header.is_empty()) + rows + 1
+            );
+            return Err(CommandError::OtherTable { path: path.to_path_buf(), what });
         }
         bytes += line.len() as u64;
         rows += u64::from(!is_header);

@@ -1,6 +1,6 @@
 //! `faultline systems`, and `--defaults-of`.
 
-use super::unusable::Unusable;
+use super::error::CommandError;
 use faultline::scenario::Scenario;
 use faultline::scenario::design::draw;
 use faultline::scenario::document::fits;
@@ -21,7 +21,7 @@ The defaults replace what the part had, also what you wrote yourself; the comman
 `faultline systems` prints this page.
 ";
 
-/// `docs/systems.md`.
+/// Generates the Markdown of `docs/systems.md`.
 pub fn page() -> String {
     let mut page = HEAD.to_string();
     for (kind, system) in bundled() {
@@ -42,7 +42,7 @@ pub fn page() -> String {
     page
 }
 
-/// The same facts for `--json`.
+/// Returns the descriptions of the real systems as JSON, for `--json`.
 pub fn entries() -> Vec<Value> {
     let entry = |(kind, system): (&str, System)| {
         let System { name, date, sources, defaults, modelled, differs, missing } = system;
@@ -54,13 +54,13 @@ pub fn entries() -> Vec<Value> {
     bundled().into_iter().map(entry).collect()
 }
 
-/// The scenario in which every part of a system's kind has that system's defaults. Its version may be left out of its name.
-/// `tell` hears which settings were replaced.
+/// Applies a real system's defaults to every part of that system's kind. The name may omit the version.
+/// `tell` receives a note on the settings that were replaced.
 pub fn with_defaults(
     mut scenario: Scenario,
     name: &str,
     tell: impl FnOnce(String),
-) -> Result<Scenario, Unusable> {
+) -> Result<Scenario, CommandError> {
     let mut systems = bundled();
     systems.retain(|(_, system)| !system.defaults.is_empty());
     let is_meant = |system: &System| {
@@ -74,7 +74,7 @@ pub fn with_defaults(
     };
     let Some((kind, system)) = systems.iter().find(|(_, system)| is_meant(system)) else {
         let names = systems.iter().map(|(_, system)| system.name.clone()).collect();
-        return Err(Unusable::NoSuchSystem {
+        return Err(CommandError::NoSuchSystem {
             unknown: Box::new(UnknownName::new("system with defaults", name, names)),
         });
     };
@@ -86,7 +86,7 @@ pub fn with_defaults(
         .flat_map(|parts| parts.values_mut());
     let sections: Vec<_> = parts.filter_map(|part| part.get_mut(kind)).collect();
     if sections.is_empty() {
-        return Err(Unusable::NoPartFor { system: system.name.clone(), kind });
+        return Err(CommandError::NoPartFor { system: system.name.clone(), kind });
     }
     let mut replaced = std::collections::BTreeSet::new();
     for section in sections {
@@ -112,5 +112,5 @@ pub fn with_defaults(
     if !replaced.is_empty() {
         tell(format!("the defaults of {} replace: {}", system.name, Vec::from_iter(replaced).join(", ")));
     }
-    from_tree(&tree, None).map_err(|error| Unusable::Options { error })
+    from_tree(&tree, None).map_err(|error| CommandError::Options { error })
 }

@@ -1,6 +1,6 @@
-//! `faultline translate`: what a translator has to do, and taking in what they have done.
+//! `faultline translate`: lists the texts left to translate, and imports translations.
 
-use super::unusable::Unusable;
+use super::error::CommandError;
 use super::{VIOLATED, input, output};
 use clap::Args;
 use faultline::learn::notation::Notation;
@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// The largest file of texts.
+/// Maximum size of a translation file, in bytes.
 const BYTES_MAX: usize = 8 << 20;
 
 #[derive(Args)]
@@ -33,7 +33,7 @@ pub struct TranslateOptions {
     /// Writes the texts that are left into this file, to be filled in.
     #[arg(long, value_name = "FILE.json")]
     out: Option<PathBuf>,
-    /// Takes in such a file, or a translated lesson that has the name of the English one.
+    /// Imports a file that --out wrote, or a translated lesson that has the name of the English one.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     take: Vec<PathBuf>,
     /// Prints one JSON object in place of text.
@@ -41,7 +41,7 @@ pub struct TranslateOptions {
     json: bool,
 }
 
-/// A language of a site.
+/// A site's source texts, and their translations into one language.
 struct Language<'o> {
     tag: &'o str,
     folder: PathBuf,
@@ -49,7 +49,7 @@ struct Language<'o> {
     texts: Map<String, Value>,
 }
 
-pub fn translate(options: &TranslateOptions) -> Result<ExitCode, Unusable> {
+pub fn translate(options: &TranslateOptions) -> Result<ExitCode, CommandError> {
     output::check_out(options.out.as_deref(), options.json)?;
     let mut language = Language::open(&options.language, &options.site)?;
     let mut refused = Vec::new();
@@ -65,7 +65,7 @@ pub fn translate(options: &TranslateOptions) -> Result<ExitCode, Unusable> {
     if let Some(out) = &options.out {
         // It may hold a translator's work.
         if out.is_file() && !options.take.contains(out) || out.is_file() && !refused.is_empty() {
-            return Err(output::refused(out, "it exists; take it in by --take first, or name another file"));
+            return Err(output::refused(out, "it exists; import it with --take first, or name another file"));
         }
         output::write(out, output::json_text(&to_do))?;
     }
@@ -97,14 +97,14 @@ pub fn translate(options: &TranslateOptions) -> Result<ExitCode, Unusable> {
     Ok(if refused.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(VIOLATED) })
 }
 
-fn object_in(path: &Path) -> Result<Map<String, Value>, Unusable> {
+fn object_in(path: &Path) -> Result<Map<String, Value>, CommandError> {
     match parse_tree(&input::text_up_to(path, BYTES_MAX)?) {
         Ok(Value::Object(texts)) => Ok(texts),
-        Ok(_) => Err(Unusable::Translation(format!(
+        Ok(_) => Err(CommandError::Translation(format!(
             "{}: it must be one JSON object, as --out writes it",
             path.display()
         ))),
-        Err(error) => Err(Unusable::Translation(format!("{}: {error}", path.display()))),
+        Err(error) => Err(CommandError::Translation(format!("{}: {error}", path.display()))),
     }
 }
 
@@ -113,16 +113,16 @@ fn bare(key: &str) -> &str {
 }
 
 impl<'o> Language<'o> {
-    fn open(tag: &'o str, site: &Path) -> Result<Language<'o>, Unusable> {
+    fn open(tag: &'o str, site: &Path) -> Result<Language<'o>, CommandError> {
         if Notation::of(tag).is_none() || tag == "en" {
-            return Err(Unusable::Translation(format!(
-                "“{tag}” is no language to translate into; give a tag such as de or pt-BR"
+            return Err(CommandError::Translation(format!(
+                "“{tag}” is not a language to translate into; give a tag such as de or pt-BR"
             )));
         }
         let folder = site.join(FOLDER);
         if !folder.join("en.json").is_file() {
             let advice = "name a checkout, or a folder that `faultline site` wrote, by --site";
-            return Err(Unusable::Translation(format!(
+            return Err(CommandError::Translation(format!(
                 "{} has no {FOLDER}/en.json; {advice}",
                 site.display()
             )));
@@ -153,7 +153,8 @@ impl<'o> Language<'o> {
         }
     }
 
-    /// The translation of an earlier wording. Texts of data files have no key by which it could be found.
+    /// Returns the translation of an earlier wording of a text, if any. Texts from data files have no stable
+    /// key, so none is found for them.
     fn former(&self, source: &Source) -> Option<&Value> {
         let has_own_key = source.area == INTERFACE || source.lesson().is_some();
         self.texts.iter().find(|(key, _)| has_own_key && bare(key) == bare(&source.key)).map(|(_, text)| text)
@@ -168,8 +169,8 @@ impl<'o> Language<'o> {
         left.iter().filter(|source| source.lesson().is_none()).map(entry).collect()
     }
 
-    /// Says why each text was not taken.
-    fn take(&mut self, file: &Path) -> Result<Vec<String>, Unusable> {
+    /// Imports a file of translations or a translated lesson. Returns the reason for each rejected text.
+    fn take(&mut self, file: &Path) -> Result<Vec<String>, CommandError> {
         if file.extension().is_some_and(|extension| extension == "md") {
             return self.take_lesson(file).map(Vec::from_iter);
         }
@@ -191,7 +192,7 @@ impl<'o> Language<'o> {
         Ok(refused)
     }
 
-    fn take_lesson(&mut self, file: &Path) -> Result<Option<String>, Unusable> {
+    fn take_lesson(&mut self, file: &Path) -> Result<Option<String>, CommandError> {
         let (name, text) =
             (file.file_stem().unwrap_or_default().to_string_lossy(), input::text_up_to(file, BYTES_MAX)?);
         let Some(source) = self.sources.iter().find(|source| source.lesson() == Some(&name)) else {
@@ -209,8 +210,8 @@ impl<'o> Language<'o> {
         Ok(problem)
     }
 
-    /// Writes its file without the texts that newer ones have replaced, and lists it in the index.
-    fn save(&mut self) -> Result<(), Unusable> {
+    /// Writes the language's file without superseded translations, and adds the language to the index.
+    fn save(&mut self) -> Result<(), CommandError> {
         let renewed = self.sources.iter().filter(|source| {
             (source.area == INTERFACE || source.lesson().is_some()) && self.texts.contains_key(&source.key)
         });
@@ -220,7 +221,7 @@ impl<'o> Language<'o> {
         output::write(&self.folder.join(format!("{}.json", self.tag)), output::json_text(&self.texts))?;
         let path = self.folder.join("index.json");
         let Ok(Value::Array(mut index)) = parse_tree(&input::text_up_to(&path, BYTES_MAX)?) else {
-            return Err(Unusable::Translation(format!(
+            return Err(CommandError::Translation(format!(
                 "{}: it must be a JSON list of languages",
                 path.display()
             )));

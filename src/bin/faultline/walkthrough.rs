@@ -1,10 +1,11 @@
-//! `faultline walkthrough`: the worked answers to interview questions. Their files are lessons, and are checked as those are.
+//! `faultline walkthrough`: worked answers to interview questions. Their files are lessons, and are checked
+//! like lessons.
 
+use super::error::CommandError;
 use super::lesson::{self, CheckOptions};
 use super::listing::ListOptions;
 use super::output::print_json;
 use super::print;
-use super::unusable::Unusable;
 use clap::Subcommand;
 use faultline::learn::lessons::Bundled;
 use faultline::learn::walkthroughs::WALKTHROUGHS;
@@ -27,7 +28,7 @@ pub enum WalkthroughCommand {
     Check(CheckOptions),
 }
 
-pub fn carry_out(command: &WalkthroughCommand) -> Result<ExitCode, Unusable> {
+pub fn carry_out(command: &WalkthroughCommand) -> Result<ExitCode, CommandError> {
     match command {
         WalkthroughCommand::List(options) => {
             return options.print(&lesson::entries(WALKTHROUGHS), "title", "about");
@@ -41,9 +42,9 @@ pub fn carry_out(command: &WalkthroughCommand) -> Result<ExitCode, Unusable> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn bundled(name: &str) -> Result<&'static Bundled, Unusable> {
+fn bundled(name: &str) -> Result<&'static Bundled, CommandError> {
     WALKTHROUGHS.iter().find(|one| one.name == name).ok_or_else(|| {
         let names = WALKTHROUGHS.iter().map(|one| one.name.to_string()).collect();
-        Unusable::NoSuchLesson { unknown: Box::new(UnknownName::new("walkthrough", name, names)) }
+        CommandError::NoSuchLesson { unknown: Box::new(UnknownName::new("walkthrough", name, names)) }
     })
 }

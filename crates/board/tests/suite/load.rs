@@ -1,4 +1,4 @@
-//! The load is typed as people say it.
+//! Checks the parsing of load phrases, such as `5,000 reads and 200 writes a second`.
 
 use faultline_board::load::{load_as_typed, type_load};
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! A drawing that cannot run is told in the words of the board, with edits that help.
+//! Checks that validation errors are reworded for the board, and come with fixes that help.
 
 use faultline_board::refusal::{Fix, fixes, in_words};
 use faultline_board::{Drawing, Kind};
@@ -72,4 +72,34 @@ fn a_queue_that_cannot_hold_conditional_writes_is_offered_to_only_tell_of_them()
     drawn["workload"]["requests"] = json!({"claim": {"steps": ["read jobs", "write_if_unchanged jobs"]}});
     let meaning = faultline_scenario::meaning::Meaning::Notifies;
     assert_eq!(fixes(&drawn, 0, "queue")[0], Fix::Mean { from: "app".into(), to: "queue".into(), meaning });
+}
+
+#[test]
+fn reasons_are_german_when_german_is_spoken() {
+    let german: Value =
+        serde_json::from_str(include_str!("../../../../static/texts/de.json")).expect("it is JSON");
+    let texts = german.as_object().expect("it is an object").iter();
+    faultline_texts::translate(texts.filter_map(|(key, text)| Some((key.as_str(), text.as_str()?))));
+    let reason = |parts: Value, wires: Value| {
+        let refused = faultline_scenario::parse::from_tree(&scenario(&parts, &wires), None);
+        refused.map_or_else(|error| error.to_string(), |_| String::new())
+    };
+    let reasons = [
+        (reason(json!({"users": {"users": {}}}), json!([])), "erreichen nichts: Ziehe"),
+        (
+            reason(json!({"users": {"users": {}}, "lb": {"load_balancer": {}}}), json!([["users", "lb"]])),
+            "hat keinen Dienst",
+        ),
+        (
+            reason(
+                json!({"users": {"users": {}}, "db": {"ring": {"nodes": 100_000}}}),
+                json!([["users", "db"]]),
+            ),
+            "erlaubt ist eine ganze Zahl von",
+        ),
+    ];
+    faultline_texts::Translation::default().speak();
+    for (said, expected) in reasons {
+        assert!(said.contains(expected), "{said:?} lacks {expected:?}");
+    }
 }

@@ -1,4 +1,4 @@
-//! The editor of requests, and the ready-made ones.
+//! Checks the request editor and the request templates.
 
 use faultline_board::data::name_derived;
 use faultline_board::ready_made::ReadyMade;

@@ -1,6 +1,6 @@
 //! Wires pass behind no box, wherever boxes stand.
 
-use faultline_board::layout::{Wanted, arrange};
+use faultline_board::layout::{BoxRequest, arrange};
 use faultline_board::routes::{label_place, passes_behind, routes};
 use proptest::prelude::*;
 
@@ -15,7 +15,7 @@ proptest! {
     ) {
         let count = boxes.len() as u8;
         let wires: Vec<(u8, u8)> = ends.iter().map(|(from, to)| (from % count, to % count)).filter(|(from, to)| from < to).collect();
-        let wanted: Vec<Wanted> = boxes.iter().map(|(width, height, at)| Wanted { size: (*width, *height), at: *at }).collect();
+        let wanted: Vec<BoxRequest> = boxes.iter().map(|(width, height, at)| BoxRequest { size: (*width, *height), at: *at }).collect();
         let placed = arrange(&wanted, &wires, FRAME);
         for (route, (from, to)) in routes(&placed, &wires, FRAME, is_turned).iter().zip(&wires) {
             for (number, place) in placed.iter().enumerate() {
@@ -30,7 +30,7 @@ proptest! {
 
 #[test]
 fn a_wire_goes_round_a_box_in_its_row_and_its_label_lies_on_none() {
-    let in_row = [150.0, 500.0, 850.0].map(|x| Wanted { size: (150.0, 72.0), at: Some((x, 260.0)) });
+    let in_row = [150.0, 500.0, 850.0].map(|x| BoxRequest { size: (150.0, 72.0), at: Some((x, 260.0)) });
     let placed = arrange(&in_row, &[(0, 2)], FRAME);
     assert!(passes_behind(&[placed[0].at, placed[2].at], &placed[1], 0.0), "the straight way is taken");
     let route = &routes(&placed, &[(0, 2)], FRAME, false)[0];

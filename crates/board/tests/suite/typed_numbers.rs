@@ -1,4 +1,5 @@
-//! Numbers as people type them, in fields of every kind: what has one reading is read, what has several is asked.
+//! Checks the parsing of typed numbers in every kind of field. Unambiguous input is accepted, and ambiguous
+//! input prompts a question.
 
 use faultline_quantity::Unit;
 use faultline_quantity::typed::{Field, Reading, Wrong};
@@ -170,7 +171,7 @@ proptest! {
         }
     }
 
-    /// What a field says of a number, and what it shows of it, can be typed again.
+    /// A number that a field has formatted can be typed back in.
     #[test]
     fn a_number_that_was_written_is_read_as_itself_or_asked(number in -1e12f64..1e12) {
         for field in ["", "ms", "MB"].map(Field::called) {

@@ -1,10 +1,10 @@
-//! Small designs, and scripts in them.
+//! Small designs and scripts that the tests share.
 
 use faultline_report::script::ScriptReport;
 use faultline_scenario::Scenario;
 use serde_json::{Value, json};
 
-/// Users, and one store that they call.
+/// Returns a design in which users call one store directly.
 pub fn store(store: Value) -> Value {
     json!({"parts": {"people": {"users": {}}, "db": store}, "wires": [["people", "db"]]})
 }
@@ -15,7 +15,7 @@ pub fn ring(settings: Value) -> Value {
     store(json!({"ring": ring}))
 }
 
-/// Designs that take every verb, by what they are called in messages.
+/// Returns the designs that accept every verb, each with a name for assertion messages.
 pub fn all() -> Vec<(&'static str, Value)> {
     let served = |more: Value, wires: Value| {
         let mut parts = json!({"people": {"users": {}}, "app": {"service": {}}, "db": {"database": {}}});
@@ -51,7 +51,7 @@ pub fn all() -> Vec<(&'static str, Value)> {
     ]
 }
 
-/// The price is 10 at first.
+/// Returns a scenario that plays `steps` on a design, with a row `price` that starts at 10.
 pub fn scripted(design: &Value, steps: Value) -> Scenario {
     faultline_test_runs::scenario(&json!({
         "version": 1, "name": "by-hand", "title": "By hand", "clusters": [{"design": design}],

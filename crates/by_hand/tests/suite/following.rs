@@ -1,11 +1,11 @@
-//! One write of a large run, step by step.
+//! Tests the step-by-step replay of one write in a large run.
 
 use crate::designs::store;
 use faultline_by_hand::follow::follow;
 use faultline_session::Session;
 use serde_json::{Value, json};
 
-/// The sentences about the first violation of a run with traffic.
+/// Runs a database under traffic and faults, and returns the sentences that explain its first violation.
 fn followed(database: Value, faults: Value) -> String {
     let scenario = faultline_test_runs::scenario(&json!({
         "version": 1, "name": "large", "title": "Large", "duration_ms": 12_000, "workload": {"rate_per_s": 200, "keys": 50, "reads": 0.5},

@@ -1,4 +1,4 @@
-//! What presses make of a script, and what is drawn and said of it.
+//! Tests how button presses edit a script, and the scenes and sentences that result.
 
 use crate::designs::{all, ring, scripted};
 use faultline_by_hand::edit::{self, FAULTS};
@@ -70,8 +70,8 @@ fn no_node_hides_another_or_a_line_in_either_direction() {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
 
-    /// Whatever is pressed at whatever scene: what was seen until then stays, every scene has a sentence, and the worker's short
-    /// way gives the run that the command line has.
+    /// For any press at any scene, the earlier scenes stay unchanged, every scene has a sentence, and the
+    /// worker's incremental replay gives the same run as the command line.
     #[test]
     fn a_press_keeps_the_scenes_before_it(design in 0..7_usize, presses in prop::collection::vec(any::<[u8; 3]>(), 1..9)) {
         let mut scenario = scripted(&all()[design].1, json!([]));

@@ -1,4 +1,4 @@
-//! What the steps of a script are answered, in every kind of design.
+//! Tests the answers to a script's steps in every kind of design.
 
 use crate::designs::{all, played, ring, scripted, store};
 use faultline_content::presets::PRESETS;
@@ -89,7 +89,7 @@ fn writes_on_both_sides_of_a_cut_are_siblings_or_add_up_or_one_wins() {
     }
 }
 
-/// The text of `faultline script`.
+/// Plays a script, and returns the text that `faultline script` prints for it.
 fn told(design: &Value, steps: Value, has_moments: bool) -> String {
     let session = faultline_test_runs::run(scripted(design, steps));
     faultline_by_hand::table::text(&session.clusters()[0], has_moments)
@@ -207,7 +207,8 @@ fn in_every_bundled_scenario_a_change_by_hand_is_confirmed_and_read() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// A bundled scenario with a script in place of its traffic, or the reason why that is refused.
+/// Plays a script in a bundled scenario instead of its traffic. The error is the reason why the script is
+/// refused.
 fn bundled_with(name: &str, steps: Value) -> Result<ScriptReport, String> {
     let scenario = PRESETS.iter().find(|preset| preset.name == name).unwrap().scenario().unwrap();
     let mut tree = json!(scenario);
@@ -252,7 +253,7 @@ fn the_sums_of_a_key_are_its_value_in_every_kind_of_store() {
     }
 }
 
-/// A script on a service, a log, workers that add up and a database.
+/// Returns a scenario that plays a script on a service, a log, aggregating workers and a database.
 fn counting(script: Value) -> Value {
     let parts = json!({"people": {"users": {}}, "app": {"service": {}}, "log": {"event_log": {}},
         "workers": {"workers": {"task": "add_up"}}, "counts": {"database": {}}});

@@ -9,7 +9,7 @@ use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// The report, and every sentence. The rows `a` and `z` begin with 100.
+/// Plays a script whose rows `a` and `z` start at 100, and returns the report and all sentences.
 fn played(design: &Value, steps: Value) -> (Value, String) {
     let session = run(scenario(&json!({
         "version": 1, "name": "by-hand", "title": "By hand", "clusters": [{"design": design}],
@@ -18,14 +18,14 @@ fn played(design: &Value, steps: Value) -> (Value, String) {
     (json!(RunReport::of(&session, None, None).clusters[0]), text(&session.clusters()[0], true))
 }
 
-/// `a` and `z` are on different shards.
+/// Returns a database with two shards, on which the rows `a` and `z` are separated.
 fn two_shards(across_shards: &str) -> Value {
     store(json!({"database": {
         "shards": [{"from": "A", "to": "M"}, {"from": "N", "to": "Z"}], "query_proxies": 2, "transactions": {"across_shards": across_shards},
     }}))
 }
 
-/// A transfer whose coordinator is killed after some moments of its commit.
+/// Returns the steps of a transfer whose coordinator is killed `moments` snapshots into its commit.
 fn interrupted(coordinator: &str, moments: usize, after: Value) -> Value {
     let steps = json!([
         {"client": "ada", "asks": coordinator}, ["ada", "begin"], ["ada", "add", "a", -10], ["ada", "add", "z", 10], ["ada", "commit"],
@@ -34,7 +34,8 @@ fn interrupted(coordinator: &str, moments: usize, after: Value) -> Value {
     [steps, after].iter().flat_map(|steps| steps.as_array().expect("a list").clone()).collect()
 }
 
-/// The final values of `a` and `z` for every moment at which the coordinator can die.
+/// Returns the final values of `a` and `z` for each point at which the coordinator can die, without
+/// consecutive duplicates.
 fn endings(design: &Value, coordinator: &str) -> Vec<Value> {
     let rows = |moments| {
         played(design, interrupted(coordinator, moments, json!([{"wait_ms": 8_000}]))).0["script"]["rows"]

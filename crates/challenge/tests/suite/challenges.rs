@@ -1,11 +1,11 @@
-//! Challenges: each is won by its idea and by other honest answers, and lost without it and by the ways round it. What
-//! belongs to the world stays as it is, whatever a player's file says.
+//! Challenges: each is won by its intended idea and by other valid designs, and lost without them or by
+//! loopholes. A player's file cannot change the world.
 
 use faultline_challenge::attempt::design_in;
 use faultline_challenge::bundled::{self, CHALLENGES};
 use faultline_challenge::file::Challenge;
 use faultline_challenge::rules::is_fact;
-use faultline_challenge::verdict::Verdict;
+use faultline_challenge::verdict::AttemptResult;
 use faultline_scenario::Scenario;
 use faultline_scenario::json_schema::json_schema;
 use serde_json::{Value, json};
@@ -73,7 +73,7 @@ fn all_content_a_switch_that_wins_by_itself_is_among_the_designs_that_must_win()
     assert!(unlisted.is_empty(), "add these to `wins`, or stop them by a goal:\n{}", unlisted.join("\n"));
 }
 
-/// What one switch of the page can make of a design: the JSON Pointer of a setting, and its new value.
+/// Returns every change that one of the page's switches can make to a design, as (JSON Pointer, new value).
 fn single_changes(design: &Value, switches: &[Value]) -> Vec<(String, Value)> {
     let mut changes = Vec::new();
     for (name, part) in design["parts"].as_object().expect("it has parts") {
@@ -96,7 +96,8 @@ fn single_changes(design: &Value, switches: &[Value]) -> Vec<(String, Value)> {
     changes
 }
 
-/// Every value of a toggle or a choice; of a number, a tenth and ten times of what it is; of nodes, also 2 to 5.
+/// Returns the values to try for a switch: all values of a toggle or choice, a tenth and ten times a number,
+/// and also 2 to 5 for node counts.
 fn values_of(switch: &Value, now: &Value) -> Vec<Value> {
     if let Some(choices) = switch["choices"].as_array() {
         return choices.iter().map(|choice| choice["value"].clone()).collect();
@@ -202,7 +203,7 @@ fn every_time_that_a_part_takes_is_a_fact() {
     assert_eq!(times, [] as [String; 0], "players of challenges could choose how long these take");
 }
 
-/// Fields below a section that hold a distribution of times and are no facts.
+/// Collects the fields under a schema section that hold a time distribution and that players may change.
 fn decided_times(schema: &Value, section: &str, seen: &mut BTreeSet<String>, times: &mut Vec<String>) {
     if !seen.insert(section.to_string()) {
         return;
@@ -217,7 +218,8 @@ fn decided_times(schema: &Value, section: &str, seen: &mut BTreeSet<String>, tim
     });
 }
 
-/// Every section that a definition refers to, with the field that does; none for the kinds of a choice.
+/// Calls `see` for every schema section that a definition refers to, with the referring field, or `None` for
+/// an enum variant.
 fn fields(definition: &Value, see: &mut dyn FnMut(Option<&str>, &str)) {
     let references = |of: &Value| -> Vec<String> {
         let text = of.to_string();
@@ -289,7 +291,7 @@ fn a_goal_that_is_just_missed_does_not_read_as_if_it_were_kept() {
             "cost": {"usd_per_month": 500.01},
         }]})
     };
-    let verdict = Verdict::of(&challenge, &[report(98_999), report(99_000), report(99_900)], &[])
+    let verdict = AttemptResult::of(&challenge, &[report(98_999), report(99_000), report(99_900)], &[])
         .expect("it has all figures");
     let said: Vec<&str> = verdict.goals[0].runs.iter().map(|run| run.said.as_str()).collect();
     assert_eq!(said, ["a little less than 99 %", "99 %", "99.9 %"]);

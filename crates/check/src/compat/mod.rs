@@ -1,4 +1,4 @@
-//! Former checkers, which no run uses. They stay for programs that use the library.
+//! Deprecated checkers that runs no longer use, kept for library compatibility.
 #![allow(deprecated)]
 
 pub mod unseen;

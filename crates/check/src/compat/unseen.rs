@@ -1,15 +1,15 @@
-//! Writes that somebody overwrote who had not seen them.
+//! Detects lost updates: acknowledged writes overwritten by a request that had not read them.
 //!
-//! Two people look at the same free seat, and both book it. The store keeps the later booking, and the earlier one is gone,
-//! although it was acknowledged.
+//! Two people look at the same free seat, and both book it. The store keeps the later booking, and the
+//! earlier one is gone, although it was acknowledged.
 //!
 //! ```text
-//! read seat=free ── write seat=1 ├ack           lost: what took its place was made of the free seat
+//! read seat=free ── write seat=1 ├ack           lost: the later write also read the seat as free
 //!    read seat=free ────────── write seat=2 ├ack
 //! ```
 //!
-//! Of each row the latest [`WRITES_REMEMBERED`] acknowledged writes are remembered. The order is the store's own; there is
-//! none between shards. A write whose outcome nobody knows is held against nobody.
+//! The checker tracks the last [`WRITES_REMEMBERED`] acknowledged writes per row, in the store's version
+//! order. Writes on different shards are unordered. Writes with an unknown outcome are ignored.
 
 use crate::violation::Violation;
 use faultline_engine::PagedVec;
@@ -21,7 +21,7 @@ use std::rc::Rc;
 /// Acknowledged writes remembered per row.
 pub const WRITES_REMEMBERED: usize = 32;
 
-/// Writes under way at most of which it is remembered what they build upon.
+/// Maximum number of in-flight writes for which the checker remembers the row version that they read first.
 const UNDER_WAY_MAX: usize = 65_536;
 
 /// An acknowledged write.
@@ -29,29 +29,29 @@ const UNDER_WAY_MAX: usize = 65_536;
 struct Written {
     content: Versioned,
     shard: u16,
-    /// The version that its request had read before; none if it had read nothing.
+    /// The version that the writing request read beforehand, or `None` for a blind write.
     seen: Option<u64>,
     is_lost: bool,
 }
 
 impl Written {
-    /// Whether it took the place of another one without having seen it.
+    /// Returns whether this write overwrote `other` without having read it.
     fn overwrote(&self, other: &Written) -> bool {
         let is_later = self.shard == other.shard && self.content.is_newer_than(&other.content);
         is_later && self.seen.is_some_and(|seen| seen < other.content.version)
     }
 }
 
-/// What requests read before they wrote, and what became of it.
+/// Lost-update checker that compares each write with the version that its request read.
 #[derive(Clone)]
 #[deprecated = "the write ledger of a run does this"]
 pub struct Unseen {
     rows: PagedVec<Option<Rc<Vec<Written>>>>,
-    /// Of writes under way: the version that their request has read.
+    /// For each in-flight write, the row version that its request read beforehand.
     seen: BTreeMap<OperationId, u64>,
     acknowledged: u64,
     lost: u64,
-    /// The latest that was lost, and what took its place.
+    /// The most recent lost write: its key, its value and the value that replaced it.
     example: Option<(KeyId, u64, Option<u64>)>,
 }
 
@@ -61,16 +61,17 @@ impl Unseen {
         Unseen { rows, seen: BTreeMap::new(), acknowledged: 0, lost: 0, example: None }
     }
 
-    /// A write is about to be sent by somebody who has seen this in its row.
+    /// Records the row version that a write is based on, before the write is sent.
     pub fn builds_upon(&mut self, id: OperationId, seen: Versioned) {
-        // Some end without anybody hearing of it: their clients had given up.
+        // Writes abandoned by their clients never report completion.
         if self.seen.len() == UNDER_WAY_MAX {
             self.seen.pop_first();
         }
         self.seen.insert(id, seen.version);
     }
 
-    /// Takes in an acknowledged write, which may be lost by another rule, as others may be: how many more are lost now.
+    /// Records an acknowledged write, and returns the number of newly lost writes. `is_lost` and `is_gone`
+    /// exclude writes that another rule already counts as lost.
     pub fn acknowledged(
         &mut self,
         write: &Completed,
@@ -104,17 +105,17 @@ impl Unseen {
         self.lost - before
     }
 
-    /// A write will not be acknowledged any more.
+    /// Forgets an in-flight write that will never be acknowledged.
     pub fn ended(&mut self, id: OperationId) {
         self.seen.remove(&id);
     }
 
-    /// Acknowledged writes, and those of them that are lost so.
+    /// Returns the number of acknowledged writes and the number of lost updates among them.
     pub fn counts(&self) -> (u64, u64) {
         (self.acknowledged, self.lost)
     }
 
-    /// The evidence of one, as whoever knows all writes finds it.
+    /// Returns evidence for the most recent lost update, which `find` looks up in the full history.
     pub fn violation(
         &self,
         find: impl FnOnce(u64, (KeyId, u64, Option<u64>)) -> Option<Violation>,

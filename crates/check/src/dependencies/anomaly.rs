@@ -1,27 +1,27 @@
-//! Anomalies, by Elle's names and by the lecture's.
+//! Isolation anomalies, with both Elle's names and the textbook names.
 
 use super::Level;
 use serde::{Deserialize, Serialize};
 
-/// Why one transaction comes before another.
+/// The reason why one transaction must precede another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Dependency {
     WriteWrite,
     WriteRead,
     ReadWrite,
-    /// One process ran both, one after the other.
+    /// The same process ran both transactions, one after the other.
     Process,
-    /// The first ended before the second began.
+    /// The first transaction ended before the second began.
     RealTime,
 }
 
 impl Dependency {
-    /// Elle's name.
+    /// Returns Elle's name for the dependency, such as `ww`.
     pub fn name(self) -> &'static str {
         ["ww", "wr", "rw", "process", "realtime"][self as usize]
     }
 
-    /// The order that has to be asked for if this dependency is to count.
+    /// Returns the weakest [`Order`] that includes edges of this dependency type.
     pub fn order(self) -> Order {
         match self {
             Dependency::Process => Order::Process,
@@ -31,32 +31,33 @@ impl Dependency {
     }
 }
 
-/// A dependency between two transactions, by their ids.
+/// A dependency between two transactions, identified by their ids.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Edge {
     pub from: u64,
     pub to: u64,
     pub dependency: Dependency,
-    /// 0 for process and real-time edges.
+    /// The key that causes the dependency; 0 for process and real-time edges.
     pub key: u32,
 }
 
-/// The class of a cycle, the gravest first. A level that forbids one forbids all before it.
+/// The class of a dependency cycle, most severe first. An isolation level that forbids a class also forbids
+/// all earlier classes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Shape {
-    /// Neither wr nor rw edges.
+    /// A cycle with neither wr nor rw edges.
     G0,
-    /// Some wr edge and no rw edge.
+    /// A cycle with at least one wr edge and no rw edge.
     G1c,
-    /// Exactly one rw edge.
+    /// A cycle with exactly one rw edge.
     Single,
-    /// Several rw edges, no two in a row.
+    /// A cycle with several rw edges, no two of them adjacent.
     Nonadjacent,
-    /// Two rw edges in a row.
+    /// A cycle with two adjacent rw edges.
     G2,
 }
 
-/// The edges that count beside those of data. Each includes the one before it.
+/// Which ordering edges the graph includes besides data dependencies. Each variant includes the previous one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Order {
     Data,
@@ -66,7 +67,7 @@ pub enum Order {
 
 /// An anomaly as Adya and Elle classify it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Kind {
+pub enum AnomalyKind {
     Cycle(Shape, Order),
     /// A read of a value that nobody wrote.
     GarbageRead,
@@ -76,13 +77,13 @@ pub enum Kind {
     CyclicVersions,
     /// A read of an aborted write.
     G1a,
-    /// A read of a write that its own transaction overwrote.
+    /// A read of an intermediate value, which the writing transaction later overwrote.
     G1b,
     /// A committed write on top of an aborted one.
     DirtyUpdate,
     /// Two reads of a list, neither a prefix of the other.
     IncompatibleOrder,
-    /// A read of what the same transaction writes later.
+    /// A read of a value that the same transaction writes only later.
     FutureRead,
     /// A read that contradicts the transaction's own reads and writes.
     Internal,
@@ -98,26 +99,26 @@ const CYCLE_NAMES: [[&str; 3]; 5] = [
     ["G2-item", "G2-item-process", "G2-item-realtime"],
 ];
 
-impl Kind {
-    /// Elle's name.
+impl AnomalyKind {
+    /// Returns Elle's name for the anomaly.
     pub fn name(self) -> &'static str {
         self.name_and_rank().0
     }
 
-    /// A lower rank is graver.
+    /// Returns the anomaly's name and severity rank. A lower rank is more severe.
     fn name_and_rank(self) -> (&'static str, u8) {
         match self {
-            Kind::GarbageRead => ("garbage-read", 0),
-            Kind::DuplicateElements => ("duplicate-elements", 1),
-            Kind::CyclicVersions => ("cyclic-versions", 2),
-            Kind::G1a => ("G1a", 4),
-            Kind::G1b => ("G1b", 5),
-            Kind::DirtyUpdate => ("dirty-update", 6),
-            Kind::IncompatibleOrder => ("incompatible-order", 7),
-            Kind::FutureRead => ("future-read", 8),
-            Kind::Internal => ("internal", 10),
-            Kind::LostUpdate => ("lost-update", 11),
-            Kind::Cycle(shape, order) => (
+            AnomalyKind::GarbageRead => ("garbage-read", 0),
+            AnomalyKind::DuplicateElements => ("duplicate-elements", 1),
+            AnomalyKind::CyclicVersions => ("cyclic-versions", 2),
+            AnomalyKind::G1a => ("G1a", 4),
+            AnomalyKind::G1b => ("G1b", 5),
+            AnomalyKind::DirtyUpdate => ("dirty-update", 6),
+            AnomalyKind::IncompatibleOrder => ("incompatible-order", 7),
+            AnomalyKind::FutureRead => ("future-read", 8),
+            AnomalyKind::Internal => ("internal", 10),
+            AnomalyKind::LostUpdate => ("lost-update", 11),
+            AnomalyKind::Cycle(shape, order) => (
                 CYCLE_NAMES[shape as usize][order as usize],
                 [3, 9, 12, 13, 14][shape as usize] + 16 * order as u8,
             ),
@@ -125,7 +126,7 @@ impl Kind {
     }
 }
 
-/// The lecture's word for an anomaly.
+/// The textbook name of an anomaly, such as write skew.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Pattern {
     DirtyWrite,
@@ -147,7 +148,7 @@ pub enum Pattern {
 }
 
 impl Pattern {
-    /// The word in lower case.
+    /// Returns the anomaly's textbook name in lower case.
     pub fn name(self) -> &'static str {
         match self {
             Pattern::DirtyWrite => "dirty write",
@@ -170,39 +171,41 @@ impl Pattern {
     }
 }
 
-/// All occurrences of one kind and pattern, with the smallest example.
+/// All occurrences of one kind and pattern of anomaly, with the smallest example.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Anomaly {
-    pub kind: Kind,
+    pub kind: AnomalyKind,
     pub pattern: Pattern,
-    /// Transactions with it: those on a cycle that was found, or else those that made the wrong read or write.
-    /// For cycles it is a lower bound, since only one cycle through each edge is looked for, within a budget.
+    /// Number of affected transactions: those on a detected cycle, or those that made the invalid read or
+    /// write. For cycles this is a lower bound, because the search looks for only one cycle per edge, within
+    /// a budget.
     pub count: u64,
-    /// The example's edges in order, an rw edge first if it has one. For G1a and G1b it is the one wr edge, for a
-    /// dirty update the one ww edge. Other anomalies that are no cycles have none.
+    /// The example's edges in order, starting with an rw edge if there is one. G1a and G1b have a single wr
+    /// edge, and a dirty update a single ww edge. Other non-cycle anomalies have none.
     pub cycle: Vec<Edge>,
     /// The ids of the example's transactions.
     pub involved: Vec<u64>,
-    /// The key of the example, or of its first edge.
+    /// The database key on which the example anomaly occurred; for a cycle, the key of its first edge.
     pub key: u32,
 }
 
-/// What a check found.
+/// The anomalies that an isolation check found.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Findings {
-    /// Transactions that were checked, whatever their fate.
+    /// Number of transactions checked, whether or not they committed.
     pub transactions: usize,
-    /// One for each kind and pattern, the gravest first.
+    /// One entry per kind and pattern of anomaly, most severe first.
     pub anomalies: Vec<Anomaly>,
 }
 
 impl Findings {
-    /// The anomalies that a level forbids.
+    /// Returns the anomalies that an isolation level forbids.
     pub fn violating(&self, level: Level) -> impl Iterator<Item = &Anomaly> {
         self.anomalies.iter().filter(move |anomaly| level.forbids(anomaly.kind))
     }
 
-    /// Adds the findings of a later window. Counts add up, and the earlier example stays unless the later is smaller.
+    /// Merges in the anomalies found in a later part of the history. Counts add up, and the earlier example
+    /// stays unless the later is smaller.
     pub fn merge(&mut self, later: Findings) {
         self.transactions += later.transactions;
         for anomaly in later.anomalies {
@@ -212,24 +215,24 @@ impl Findings {
 
     fn add(&mut self, new: Anomaly) {
         let rank = |anomaly: &Anomaly| (anomaly.kind.name_and_rank().1, anomaly.pattern);
-        let place = self.anomalies.iter().take_while(|known| rank(known) < rank(&new)).count();
-        match self.anomalies.get_mut(place).filter(|known| rank(known) == rank(&new)) {
+        let index = self.anomalies.iter().take_while(|known| rank(known) < rank(&new)).count();
+        match self.anomalies.get_mut(index).filter(|known| rank(known) == rank(&new)) {
             Some(known) if new.cycle.len() < known.cycle.len() => {
                 *known = Anomaly { count: known.count + new.count, ..new };
             }
             Some(known) => known.count += new.count,
-            None => self.anomalies.insert(place, new),
+            None => self.anomalies.insert(index, new),
         }
     }
 }
 
-/// Collects occurrences, and counts each transaction once for a kind and pattern.
-/// Transactions are named by their places in the history until [`Tally::finish`].
+/// Collects anomalies, counting each transaction once per kind and pattern. Until [`Tally::finish`],
+/// transactions are identified by their index in the history.
 pub(crate) struct Tally {
     findings: Findings,
-    /// The kinds and patterns so far; there are fewer than 64.
-    classes: Vec<(Kind, Pattern)>,
-    /// By transaction: a bit for each class in which it has been counted.
+    /// The distinct anomaly classes seen so far, as (kind, textbook pattern); fewer than 64.
+    classes: Vec<(AnomalyKind, Pattern)>,
+    /// For each transaction, a bit set of the anomaly classes in which it has been counted.
     counted: Vec<u64>,
 }
 
@@ -239,47 +242,48 @@ impl Tally {
         Tally { findings, classes: Vec::new(), counted: vec![0; transactions] }
     }
 
-    /// An anomaly that is no cycle. The last of the transactions made the wrong read or write.
-    pub fn direct(&mut self, kind: Kind, pattern: Pattern, key: u32, involved: &[u32]) {
-        let involved: Vec<u64> = involved.iter().map(|place| u64::from(*place)).collect();
+    /// Records an anomaly that is not a cycle. The last transaction in `involved` made the invalid read or
+    /// write.
+    pub fn direct(&mut self, kind: AnomalyKind, pattern: Pattern, key: u32, involved: &[u32]) {
+        let involved: Vec<u64> = involved.iter().map(|index| u64::from(*index)).collect();
         let edge = |dependency| vec![Edge { from: involved[0], to: involved[1], dependency, key }];
         let cycle = match kind {
-            Kind::G1a | Kind::G1b => edge(Dependency::WriteRead),
-            Kind::DirtyUpdate => edge(Dependency::WriteWrite),
+            AnomalyKind::G1a | AnomalyKind::G1b => edge(Dependency::WriteRead),
+            AnomalyKind::DirtyUpdate => edge(Dependency::WriteWrite),
             _ => Vec::new(),
         };
         let count = self.count(kind, pattern, &involved[involved.len() - 1..]);
         self.findings.add(Anomaly { kind, pattern, count, cycle, involved, key });
     }
 
-    pub fn cycle(&mut self, kind: Kind, pattern: Pattern, cycle: Vec<Edge>) {
+    pub fn cycle(&mut self, kind: AnomalyKind, pattern: Pattern, cycle: Vec<Edge>) {
         let involved: Vec<u64> = cycle.iter().map(|edge| edge.from).collect();
         let count = self.count(kind, pattern, &involved);
         self.findings.add(Anomaly { kind, pattern, count, key: cycle[0].key, cycle, involved });
     }
 
-    /// The findings, with ids in the place of places.
+    /// Returns the findings, with history indexes replaced by transaction ids.
     pub fn finish(mut self, id: &dyn Fn(usize) -> u64) -> Findings {
         for anomaly in &mut self.findings.anomalies {
             for edge in &mut anomaly.cycle {
                 (edge.from, edge.to) = (id(edge.from as usize), id(edge.to as usize));
             }
-            for place in &mut anomaly.involved {
-                *place = id(*place as usize);
+            for index in &mut anomaly.involved {
+                *index = id(*index as usize);
             }
         }
         self.findings
     }
 
-    fn count(&mut self, kind: Kind, pattern: Pattern, places: &[u64]) -> u64 {
+    fn count(&mut self, kind: AnomalyKind, pattern: Pattern, places: &[u64]) -> u64 {
         let class = self.classes.iter().take_while(|class| **class != (kind, pattern)).count();
         if class == self.classes.len() {
             self.classes.push((kind, pattern));
         }
         let mut new = 0;
-        for place in places {
-            new += !self.counted[*place as usize] >> class & 1;
-            self.counted[*place as usize] |= 1 << class;
+        for index in places {
+            new += !self.counted[*index as usize] >> class & 1;
+            self.counted[*index as usize] |= 1 << class;
         }
         new
     }

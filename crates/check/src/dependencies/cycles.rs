@@ -9,15 +9,17 @@
 //! component that already violates snapshot isolation.
 
 use super::graph::{Graph, Link, NONE, Walks};
-use super::{Dependency, Edge, Kind, Order, Pattern, Shape, Tally};
+use super::{AnomalyKind, Dependency, Edge, Order, Pattern, Shape, Tally};
 use std::collections::VecDeque;
 
-/// Links that one search may look at, in each round.
+/// For each round of cycle detection, the maximum number of graph edges that one search may examine.
 const ROUNDS: [usize; 3] = [32, 1024, usize::MAX];
-/// Links that the searches of a later round may look at together, beside one for each link of the graph.
+/// Work budget for each round of cycle detection after the first: it may examine this many edges, plus as
+/// many as the graph has.
 const BUDGET: usize = 500_000;
 
-/// Reports cycles of every shape, first without and then with the edges of each order up to the given one.
+/// Reports dependency cycles of every class: first with data dependencies alone, then adding process and
+/// real-time edges as far as `order_max` allows.
 pub fn find_cycles(graph: &Graph, order_max: Order, tally: &mut Tally) {
     let mut search = Search {
         graph,
@@ -36,11 +38,12 @@ pub fn find_cycles(graph: &Graph, order_max: Order, tally: &mut Tally) {
     }
 }
 
-/// Where the cycles of one shape can lie.
+/// The subgraph of the dependency graph that can contain cycles of one anomaly class.
 struct Scope<'a> {
     walks: Walks,
     component: &'a [u32],
-    /// For G-single: the components without rw edges, whose numbers never rise along a path.
+    /// For finding cycles with exactly one rw edge: the strongly connected component numbers of the graph
+    /// without rw edges. They never increase along a path.
     descending: Option<&'a [u32]>,
 }
 
@@ -61,13 +64,15 @@ enum Outcome {
 struct Search<'a> {
     graph: &'a Graph,
     tally: &'a mut Tally,
-    /// By link: the gravest shape that a search from it has found. Milder ones would add nothing.
+    /// For each graph edge, the most severe class of cycle found through it. Milder classes would add
+    /// nothing.
     gravest: Vec<Option<Shape>>,
-    /// By state: the state and the link by which the present search has reached it.
+    /// For each state of the current cycle search, its predecessor and the graph edge by which it was
+    /// reached.
     reached: Vec<(u32, u32)>,
     touched: Vec<u32>,
     queue: VecDeque<u32>,
-    /// Links looked at in this round.
+    /// Number of graph edges examined in the current round of cycle detection.
     steps: usize,
 }
 
@@ -92,13 +97,13 @@ impl Search<'_> {
             let scope =
                 Scope { walks: Walks(shape, order), component, descending: is_single.then_some(&flow[..]) };
             let mut seeds = Vec::new();
-            for (place, link) in graph.links.iter().enumerate() {
+            for (index, link) in graph.links.iter().enumerate() {
                 if link.dependency == Some(dependency)
-                    && self.gravest[place].is_none_or(|found| found > shape)
+                    && self.gravest[index].is_none_or(|found| found > shape)
                     && scope.may_reach(behind(link, shape), link.from * 2)
                     && (!is_single || apart[link.from as usize * 2] == apart[link.to as usize * 2 + 1])
                 {
-                    seeds.push(place as u32);
+                    seeds.push(index as u32);
                 }
             }
             if !self.rounds(&mut seeds, &scope)
@@ -110,7 +115,8 @@ impl Search<'_> {
         }
     }
 
-    /// Searches from the seeds, and leaves those that stay undecided. Returns whether a cycle was found.
+    /// Searches for a cycle through each edge in `seeds`, and retains only the edges for which the search was
+    /// inconclusive. Returns whether a cycle was found.
     fn rounds(&mut self, seeds: &mut Vec<u32>, scope: &Scope) -> bool {
         let mut is_found = false;
         for limit in ROUNDS {
@@ -138,14 +144,14 @@ impl Search<'_> {
         let goal = link.from * 2;
         self.reach(behind(link, scope.walks.0), NONE, seed);
         while let Some(state) = self.queue.pop_front() {
-            for place in graph.starts[state as usize / 2]..graph.starts[state as usize / 2 + 1] {
+            for index in graph.starts[state as usize / 2]..graph.starts[state as usize / 2 + 1] {
                 self.steps += 1;
                 if self.steps - begun > limit {
                     return Outcome::GaveUp;
                 }
-                let Some(to) = scope.walks.step(state, &graph.links[place as usize]) else { continue };
+                let Some(to) = scope.walks.step(state, &graph.links[index as usize]) else { continue };
                 if self.reached[to as usize].1 == NONE && scope.may_reach(to, goal) {
-                    self.reach(to, state, place);
+                    self.reach(to, state, index);
                     if to == goal {
                         self.report(seed, goal, scope.walks.0);
                         return Outcome::Found;
@@ -172,8 +178,8 @@ impl Search<'_> {
         // without adjacent rw edges, and is reported in its place.
         let (mut cycle, mut state, mut to) = (Vec::<Edge>::new(), goal, 0);
         while state != NONE {
-            let (before, place) = self.reached[state as usize];
-            let link = &self.graph.links[place as usize];
+            let (before, index) = self.reached[state as usize];
+            let link = &self.graph.links[index as usize];
             if link.to < self.graph.transactions {
                 to = u64::from(link.to);
                 if searched == Shape::Nonadjacent && self.reached[state as usize ^ 1].0 == PASSED {
@@ -193,19 +199,20 @@ impl Search<'_> {
         prefer_one_key(self.graph, &mut cycle);
         let (shape, order) = classify(&cycle);
         self.gravest[seed as usize] = Some(shape);
-        self.tally.cycle(Kind::Cycle(shape, order), pattern(&cycle, shape, order), cycle);
+        self.tally.cycle(AnomalyKind::Cycle(shape, order), pattern(&cycle, shape, order), cycle);
     }
 }
 
-/// Marks a state of the walk that has been read.
+/// Marks a state already visited while tracing a cycle backwards.
 const PASSED: u32 = NONE - 1;
 
-/// The state behind a seed.
+/// Returns the state in which a cycle search starts, just after following the edge `seed`.
 fn behind(seed: &Link, shape: Shape) -> u32 {
     seed.to * 2 + u32::from(shape == Shape::Nonadjacent)
 }
 
-/// An rw link among the seeds whose end leads back to its start without another rw link.
+/// Returns an rw edge among `seeds` that closes a G-single cycle: its target reaches its source without
+/// another rw edge.
 fn closing_seed(graph: &Graph, seeds: &[u32], scope: &Scope, flow: &[u32]) -> Option<u32> {
     if seeds.is_empty() {
         return None;
@@ -218,7 +225,7 @@ fn closing_seed(graph: &Graph, seeds: &[u32], scope: &Scope, flow: &[u32]) -> Op
             links.push(condensed(link));
         }
     }
-    // Sorted, the seeds of a batch lie close together. Their keys hold their places.
+    // Sorting keeps the seeds of a batch close together. The `key` field carries each seed's link index.
     for seed in seeds {
         asked.push(Link { key: *seed, ..condensed(&graph.links[*seed as usize]) });
     }
@@ -245,7 +252,8 @@ fn closing_seed(graph: &Graph, seeds: &[u32], scope: &Scope, flow: &[u32]) -> Op
     None
 }
 
-/// Of the parallel edges behind the only rw edge of a cycle, takes those on its key: they tell the simpler story.
+/// Rewrites a G-single cycle to use parallel edges on the key of its rw edge, which makes the example easier
+/// to explain.
 fn prefer_one_key(graph: &Graph, cycle: &mut [Edge]) {
     if classify(cycle).0 != Shape::Single {
         return;
@@ -262,18 +270,18 @@ fn prefer_one_key(graph: &Graph, cycle: &mut [Edge]) {
 }
 
 fn classify(cycle: &[Edge]) -> (Shape, Order) {
-    let is_rw = |place: usize| cycle[place % cycle.len()].dependency == Dependency::ReadWrite;
-    let shape = match (0..cycle.len()).filter(|place| is_rw(*place)).count() {
+    let is_rw = |index: usize| cycle[index % cycle.len()].dependency == Dependency::ReadWrite;
+    let shape = match (0..cycle.len()).filter(|index| is_rw(*index)).count() {
         0 if cycle.iter().any(|edge| edge.dependency == Dependency::WriteRead) => Shape::G1c,
         0 => Shape::G0,
         1 => Shape::Single,
-        _ if (0..cycle.len()).any(|place| is_rw(place) && is_rw(place + 1)) => Shape::G2,
+        _ if (0..cycle.len()).any(|index| is_rw(index) && is_rw(index + 1)) => Shape::G2,
         _ => Shape::Nonadjacent,
     };
     (shape, cycle.iter().fold(Order::Data, |order, edge| order.max(edge.dependency.order())))
 }
 
-/// The lecture's word for a cycle that begins with its rw edge, if it has one.
+/// Returns the textbook name for a cycle. The cycle must start with an rw edge if it has one.
 fn pattern(cycle: &[Edge], shape: Shape, order: Order) -> Pattern {
     let has_one_key = cycle.iter().all(|edge| edge.key == cycle[0].key);
     let reader_overwrote = cycle[cycle.len() - 1].dependency == Dependency::WriteWrite;

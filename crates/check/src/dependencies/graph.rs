@@ -6,19 +6,19 @@
 
 use super::{Dependency, Order, Shape};
 
-/// No node, link or component.
+/// Sentinel for a missing node, link or component.
 pub const NONE: u32 = u32::MAX;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Link {
     pub from: u32,
     pub to: u32,
-    /// None if the link leaves a relay.
+    /// The edge's dependency type, or `None` if the edge starts at a helper node that is not a transaction.
     pub dependency: Option<Dependency>,
     pub key: u32,
 }
 
-/// A graph that is being built.
+/// Builder for a dependency graph.
 pub struct Links {
     transactions: u32,
     nodes: u32,
@@ -37,7 +37,8 @@ impl Links {
         }
     }
 
-    /// Adds a relay for each target, which leads to that target and all later ones. Returns the first relay.
+    /// Adds a chain of helper nodes, one per target, so that a single edge can reach a target and all later
+    /// ones. Returns the first helper node.
     pub fn relays(&mut self, targets: &[u32]) -> u32 {
         let first = self.nodes;
         for target in targets {
@@ -65,14 +66,15 @@ impl Links {
     }
 }
 
-/// The walks that cycles of one shape, or a graver one, can take.
+/// The rule for which links a search may follow to find cycles of a given shape, or of a more severe one.
 ///
 /// A walk is in a *state*: twice its node, plus one if its next edge must not be an rw edge.
 #[derive(Clone, Copy)]
 pub struct Walks(pub Shape, pub Order);
 
 impl Walks {
-    /// The state after a link, if the link may be taken. Searches for G-single start behind their one rw edge.
+    /// Returns the cycle search's state after following an edge, or `None` if the edge is not allowed.
+    /// G-single searches start after their single rw edge.
     pub fn step(self, state: u32, link: &Link) -> Option<u32> {
         let is_barred = match (link.dependency, self.0) {
             (None, _) => state & 1,
@@ -89,9 +91,9 @@ impl Walks {
 
 pub struct Graph {
     pub transactions: u32,
-    /// Sorted.
+    /// All links, sorted by source node.
     pub links: Vec<Link>,
-    /// By node: the place of its first link. One more entry ends the last node's links.
+    /// For each node, the index of its first link. An extra entry marks the end of the last node's links.
     pub starts: Vec<u32>,
 }
 
@@ -100,7 +102,8 @@ impl Graph {
         (self.starts.len() - 1) * 2
     }
 
-    /// The component of each state. No step leads to a component with a higher number.
+    /// Returns the strongly connected component of each cycle-search state (see [`Walks`]). No step leads to
+    /// a higher-numbered component.
     pub fn components(&self, walks: Walks) -> Vec<u32> {
         let (mut component, mut index) = (vec![NONE; self.states()], vec![NONE; self.states()]);
         let (mut visited, mut components) = (0, 0);

@@ -4,11 +4,12 @@
 //! As in Elle, a level whose own phenomenon is not looked for (G-cursor, G-monotonic, G-update) forbids only
 //! the kinds that are.
 
-use super::{Kind, Order, Shape};
+use super::{AnomalyKind, Order, Shape};
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
-/// An isolation level. Strong session levels also keep the order of each process, strong and strict ones that of real time.
+/// An isolation level. Strong session levels also preserve per-process order; strong and strict levels
+/// preserve real-time order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Level {
@@ -39,10 +40,11 @@ pub enum Level {
     StrictSerializable,
 }
 
-/// A level, its name, the mildest cycle that it forbids, the edges that count, and the next weaker levels.
+/// The definition of an isolation level: variant, name, mildest forbidden cycle, ordering edges, and next
+/// weaker levels.
 type Definition = (Level, &'static str, Shape, Order, &'static [Level]);
 
-/// In the order of the variants.
+/// The definitions of all isolation levels, in the order of the [`Level`] variants.
 #[rustfmt::skip]
 const LEVELS: [Definition; 25] = { use {Level::*, Order::*, Shape::*}; [
     (ReadUncommitted, "read-uncommitted", G0, Data, &[]),
@@ -95,27 +97,27 @@ const ALIASES: [(&str, Level); 19] = [
 ];
 
 impl Level {
-    /// Every level, each after those that it implies.
+    /// Returns every isolation level, each after the weaker levels that it implies.
     pub fn all() -> impl Iterator<Item = Level> {
         LEVELS.iter().map(|definition| definition.0)
     }
 
-    /// Elle's name.
+    /// Returns Elle's name for the isolation level.
     pub fn name(self) -> &'static str {
         LEVELS[self as usize].1
     }
 
-    /// The mildest cycle that it forbids.
+    /// Returns the mildest class of dependency cycle that the isolation level forbids.
     pub fn shape(self) -> Shape {
         LEVELS[self as usize].2
     }
 
-    /// The edges that count for it.
+    /// Returns which ordering edges (process, real-time) the level takes into account.
     pub fn order(self) -> Order {
         LEVELS[self as usize].3
     }
 
-    /// Whether every history of this level is also of the other.
+    /// Returns whether every history that satisfies this level also satisfies `other`.
     pub fn implies(self, other: Level) -> bool {
         let mut implied = 1_u32 << self as u32;
         for (level, .., weaker) in LEVELS.iter().rev() {
@@ -127,15 +129,19 @@ impl Level {
     }
 
     /// Whether an anomaly of this kind violates the level.
-    pub fn forbids(self, kind: Kind) -> bool {
+    pub fn forbids(self, kind: AnomalyKind) -> bool {
         match kind {
-            Kind::Cycle(shape, order) => shape <= self.shape() && order <= self.order(),
-            Kind::GarbageRead | Kind::DuplicateElements | Kind::CyclicVersions => true,
-            Kind::G1a | Kind::G1b | Kind::DirtyUpdate | Kind::IncompatibleOrder | Kind::FutureRead => {
-                self.implies(Level::ReadCommitted)
+            AnomalyKind::Cycle(shape, order) => shape <= self.shape() && order <= self.order(),
+            AnomalyKind::GarbageRead | AnomalyKind::DuplicateElements | AnomalyKind::CyclicVersions => true,
+            AnomalyKind::G1a
+            | AnomalyKind::G1b
+            | AnomalyKind::DirtyUpdate
+            | AnomalyKind::IncompatibleOrder
+            | AnomalyKind::FutureRead => self.implies(Level::ReadCommitted),
+            AnomalyKind::Internal => self.implies(Level::ReadAtomic),
+            AnomalyKind::LostUpdate => {
+                self.implies(Level::CursorStability) || self.implies(Level::UpdateAtomic)
             }
-            Kind::Internal => self.implies(Level::ReadAtomic),
-            Kind::LostUpdate => self.implies(Level::CursorStability) || self.implies(Level::UpdateAtomic),
         }
     }
 }
@@ -143,7 +149,7 @@ impl Level {
 impl FromStr for Level {
     type Err = String;
 
-    /// Takes Elle's and Adya's names in any case, with hyphens, underscores or blanks.
+    /// Parses Elle's or Adya's name for a level, in any case, with hyphens, underscores or spaces.
     fn from_str(text: &str) -> Result<Level, String> {
         let name = text.trim_start_matches(':').to_ascii_lowercase().replace(['_', ' '], "-");
         let alias = ALIASES.iter().find(|(alias, _)| *alias == name).map(|(_, level)| *level);

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! Each edge says that T1 comes before T2 in every equivalent serial order, so a cycle proves that there is none.
-//! The edges of a cycle decide its [`Kind`], and a [`Level`] forbids some kinds.
+//! The edges of a cycle decide its [`AnomalyKind`], and a [`Level`] forbids some kinds.
 //!
 //! [`check_versioned`] takes the order of writes from the store's versions; [`crate::elle`] infers it from values.
 //! Predicates are left out: every read is of one key.
@@ -19,7 +19,12 @@ mod level;
 mod versioned;
 
 pub(crate) use anomaly::Tally;
-pub use anomaly::{Anomaly, Dependency, Edge, Findings, Kind, Order, Pattern, Shape};
+pub use anomaly::{Anomaly, AnomalyKind, Dependency, Edge, Findings, Order, Pattern, Shape};
 pub(crate) use cycles::find_cycles;
 pub use level::Level;
-pub use versioned::{Access, Fate, Transaction, check_versioned};
+#[doc(hidden)]
+pub use versioned::TransactionOutcome as Fate;
+pub use versioned::{Access, Transaction, TransactionOutcome, check_versioned};
+
+#[doc(hidden)]
+pub use self::AnomalyKind as Kind;

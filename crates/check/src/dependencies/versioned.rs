@@ -1,11 +1,11 @@
-//! Dependencies of a history whose store tells the order of its writes.
+//! Builds the dependency graph of a history whose store reports the version order of writes.
 
 use super::graph::Links;
-use super::{Dependency, Findings, Kind, Order, Pattern, Tally, find_cycles};
+use super::{AnomalyKind, Dependency, Findings, Order, Pattern, Tally, find_cycles};
 
 /// How a transaction ended, as far as its client knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum TransactionOutcome {
     Committed,
     Aborted,
     Unknown,
@@ -14,15 +14,17 @@ pub enum Fate {
 /// One read or write of a row.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Access {
-    /// `write` is the identity of the write that was seen; 0 is the row as it was at the start. `version` is 0 if it is not known.
+    /// A read. `write` identifies the write observed, with 0 for the row's initial value. `version` is 0 if
+    /// unknown.
     Read { key: u32, write: u64, version: u64 },
-    /// `write` is unique for its key. `version` orders the writes of a key; it is 0 if the writer never learnt it.
-    /// `overwrote` is the identity and version of what it replaced, where the store says so.
+    /// A write. `write` is an id unique within the key. `version` orders the key's writes, and is 0 if the
+    /// writer never learned it. `overwrote` is the id and version of the replaced write, if the store reports
+    /// them.
     Write { key: u32, write: u64, version: u64, overwrote: Option<(u64, u64)> },
 }
 
 impl Access {
-    /// The key, identity and version of the write that this access read or replaced.
+    /// Returns the key, id and version of the write that this access read or replaced.
     fn witnessed(self) -> Option<(u32, u64, u64)> {
         match self {
             Access::Read { key, write, version } => Some((key, write, version)),
@@ -35,7 +37,7 @@ impl Access {
 #[derive(Clone, Debug)]
 pub struct Transaction {
     pub id: u64,
-    pub fate: Fate,
+    pub fate: TransactionOutcome,
     pub accesses: Vec<Access>,
 }
 
@@ -59,8 +61,8 @@ pub fn check_versioned(transactions: &[Transaction]) -> Findings {
     for pair in order.windows(2).filter(|pair| pair[0][0] == pair[1][0]) {
         links.add(pair[0][3] as u32, pair[1][3] as u32, Dependency::WriteWrite, pair[0][0] as u32);
     }
-    for (place, transaction) in transactions.iter().enumerate().filter(|(place, _)| committed[*place]) {
-        let place = place as u32;
+    for (index, transaction) in transactions.iter().enumerate().filter(|(index, _)| committed[*index]) {
+        let index = index as u32;
         for access in &transaction.accesses {
             let Some((key, write, mut version)) = access.witnessed() else { continue };
             let is_read = matches!(access, Access::Read { .. });
@@ -68,33 +70,34 @@ pub fn check_versioned(transactions: &[Transaction]) -> Findings {
                 let (writer, is_final) = (writes.rows[found][2] as u32, writes.facts[found].1);
                 version = writes.facts[found].0;
                 let wrong = match (committed[writer as usize], is_read) {
-                    _ if writer == place => continue,
-                    (false, true) => Some((Kind::G1a, Pattern::DirtyRead)),
-                    (false, false) => Some((Kind::DirtyUpdate, Pattern::DirtyWrite)),
-                    (true, true) if !is_final => Some((Kind::G1b, Pattern::IntermediateRead)),
+                    _ if writer == index => continue,
+                    (false, true) => Some((AnomalyKind::G1a, Pattern::DirtyRead)),
+                    (false, false) => Some((AnomalyKind::DirtyUpdate, Pattern::DirtyWrite)),
+                    (true, true) if !is_final => Some((AnomalyKind::G1b, Pattern::IntermediateRead)),
                     (true, _) => None,
                 };
                 if let Some((kind, pattern)) = wrong {
-                    tally.direct(kind, pattern, key, &[writer, place]);
+                    tally.direct(kind, pattern, key, &[writer, index]);
                     continue;
                 }
                 if is_read {
-                    links.add(writer, place, Dependency::WriteRead, key);
+                    links.add(writer, index, Dependency::WriteRead, key);
                 }
             }
             if is_read && (version != 0 || write == 0) {
                 let next = first_from(&order, [key.into(), version, write, u64::MAX]);
                 if let Some(next) = order.get(next).filter(|next| next[0] == u64::from(key)) {
-                    links.add(place, next[3] as u32, Dependency::ReadWrite, key);
+                    links.add(index, next[3] as u32, Dependency::ReadWrite, key);
                 }
             }
         }
     }
     find_cycles(&links.finish(), Order::Data, &mut tally);
-    tally.finish(&|place| transactions[place].id)
+    tally.finish(&|index| transactions[index].id)
 }
 
-/// All tables have rows of one type, so that the page loads the code for sorting them once.
+/// The row type of all sorted tables here. Sharing one type keeps a single copy of the sorting code in the
+/// WebAssembly module.
 type Row = [u64; 4];
 
 fn first_from(rows: &[Row], row: Row) -> usize {
@@ -102,15 +105,16 @@ fn first_from(rows: &[Row], row: Row) -> usize {
 }
 
 struct Writes {
-    /// Key, identity, writer and place among the writer's accesses; sorted.
+    /// One sorted row per write: key, write id, writer, and index among the writer's accesses.
     rows: Vec<Row>,
-    /// For each row: the version, from whoever learnt it, and whether it is the writer's last write of the key.
+    /// For each write: its version, from any transaction that learned it, and whether it is the writer's last
+    /// write to the key.
     facts: Vec<(u64, bool)>,
 }
 
 impl Writes {
     fn of(transactions: &[Transaction]) -> Writes {
-        // Key, writer, place among the writer's accesses, and identity.
+        // Key, writer, index among the writer's accesses, and write id.
         let mut by_writer: Vec<Row> = Vec::new();
         for (writer, transaction) in transactions.iter().enumerate() {
             for (step, access) in transaction.accesses.iter().enumerate() {
@@ -143,20 +147,21 @@ impl Writes {
     }
 
     fn find(&self, key: u32, write: u64) -> Option<usize> {
-        let place = first_from(&self.rows, [key.into(), write, 0, 0]);
-        self.rows.get(place).is_some_and(|row| row[0] == u64::from(key) && row[1] == write).then_some(place)
+        let index = first_from(&self.rows, [key.into(), write, 0, 0]);
+        self.rows.get(index).is_some_and(|row| row[0] == u64::from(key) && row[1] == write).then_some(index)
     }
 }
 
-/// By transaction: whether it counts as committed.
+/// Returns, for each transaction, whether it counts as committed.
 fn committed(transactions: &[Transaction], writes: &Writes) -> Vec<bool> {
-    let mut committed: Vec<bool> = transactions.iter().map(|one| one.fate == Fate::Committed).collect();
-    let mut witnesses: Vec<usize> = (0..transactions.len()).filter(|place| committed[*place]).collect();
+    let mut committed: Vec<bool> =
+        transactions.iter().map(|one| one.fate == TransactionOutcome::Committed).collect();
+    let mut witnesses: Vec<usize> = (0..transactions.len()).filter(|index| committed[*index]).collect();
     while let Some(witness) = witnesses.pop() {
         for (key, write, _) in transactions[witness].accesses.iter().filter_map(|access| access.witnessed()) {
             let Some(found) = writes.find(key, write) else { continue };
             let writer = writes.rows[found][2] as usize;
-            if transactions[writer].fate == Fate::Unknown && !committed[writer] {
+            if transactions[writer].fate == TransactionOutcome::Unknown && !committed[writer] {
                 committed[writer] = true;
                 witnesses.push(writer);
             }

@@ -1,17 +1,17 @@
-//! A history key by key, and the inferences that lists and registers share.
+//! Splits a history by key, and provides the inferences shared by lists and registers.
 
 use super::Inference;
 use crate::calls::Value;
-use crate::dependencies::{Dependency, Fate, Kind, Pattern};
+use crate::dependencies::{AnomalyKind, Dependency, Pattern, TransactionOutcome};
 use crate::import::transactions::Recorded;
 use crate::import::{ImportError, excerpt};
 use std::collections::BTreeMap;
 
-/// A write, or a read of a committed transaction.
+/// One access to a key: any write, or a read by a committed transaction.
 #[derive(Clone, Copy)]
-pub struct Touch<'a> {
+pub struct KeyAccess<'a> {
     pub transaction: u32,
-    /// Its place in the transaction.
+    /// The index of the access within its transaction.
     pub step: usize,
     pub is_write: bool,
     pub value: &'a Value,
@@ -21,31 +21,32 @@ pub struct Touch<'a> {
 pub struct Write {
     pub transaction: u32,
     pub step: usize,
-    pub fate: Fate,
-    /// Whether it is the transaction's last write of the key.
+    pub fate: TransactionOutcome,
+    /// Whether this is the transaction's last write to the key.
     pub is_final: bool,
 }
 
 pub struct Key<'a> {
     pub number: u32,
     pub name: &'a Value,
-    /// By transaction, then in program order.
-    touches: Vec<Touch<'a>>,
+    /// The key's accesses, ordered by transaction and then by program order.
+    touches: Vec<KeyAccess<'a>>,
     pub writes: BTreeMap<&'a Value, Write>,
 }
 
 impl<'a> Key<'a> {
-    /// The touches of each transaction.
-    pub fn by_transaction(&self) -> impl Iterator<Item = &[Touch<'a>]> {
+    /// Returns the key's accesses, grouped by transaction.
+    pub fn by_transaction(&self) -> impl Iterator<Item = &[KeyAccess<'a>]> {
         self.touches.chunk_by(|one, other| one.transaction == other.transaction)
     }
 
-    pub fn reads(&self) -> impl Iterator<Item = &Touch<'a>> {
+    pub fn reads(&self) -> impl Iterator<Item = &KeyAccess<'a>> {
         self.touches.iter().filter(|touch| !touch.is_write)
     }
 }
 
-/// The keys of a history. A value may be written again only if no more than one of its writers can have committed.
+/// Splits a history by key. Fails if a value is written to a key twice, unless at most one of its writers can
+/// have committed.
 pub fn split(history: &[Recorded]) -> Result<Vec<Key<'_>>, ImportError> {
     let (mut keys, mut numbers) = (Vec::<Key>::new(), BTreeMap::new());
     for (transaction, recorded) in (0..).zip(history) {
@@ -55,19 +56,19 @@ pub fn split(history: &[Recorded]) -> Result<Vec<Key<'_>>, ImportError> {
             if number == keys.len() {
                 keys.push(Key { number: number as u32, name, touches: Vec::new(), writes: BTreeMap::new() });
             }
-            if is_write || recorded.fate == Fate::Committed {
-                keys[number].touches.push(Touch { transaction, step, is_write, value: &operation.value });
+            if is_write || recorded.fate == TransactionOutcome::Committed {
+                keys[number].touches.push(KeyAccess { transaction, step, is_write, value: &operation.value });
             }
         }
     }
     for key in &mut keys {
         let mut writes = key.touches.iter().filter(|touch| touch.is_write).peekable();
-        while let Some(&Touch { transaction, step, value, .. }) = writes.next() {
+        while let Some(&KeyAccess { transaction, step, value, .. }) = writes.next() {
             let Recorded { fate, line, .. } = history[transaction as usize];
             let is_final = writes.peek().is_none_or(|next| next.transaction != transaction);
-            match key.writes.get(value).filter(|earlier| earlier.fate != Fate::Aborted) {
+            match key.writes.get(value).filter(|earlier| earlier.fate != TransactionOutcome::Aborted) {
                 None => drop(key.writes.insert(value, Write { transaction, step, fate, is_final })),
-                Some(_) if fate == Fate::Aborted => {}
+                Some(_) if fate == TransactionOutcome::Aborted => {}
                 Some(earlier) => {
                     let [value, name] = [value, key.name].map(|value| excerpt(&value.to_string()));
                     let before = history[earlier.transaction as usize].line;
@@ -89,12 +90,12 @@ impl Inference<'_> {
     pub(super) fn lost_updates(&mut self, key: &Key) {
         let mut updaters = BTreeMap::new();
         for touches in key.by_transaction() {
-            let Touch { transaction, is_write, value, .. } = touches[0];
+            let KeyAccess { transaction, is_write, value, .. } = touches[0];
             if !is_write && touches.iter().any(|touch| touch.is_write) {
                 let first = *updaters.entry(value).or_insert(transaction);
                 if first != transaction {
                     for pair in [[first, transaction], [transaction, first]] {
-                        self.tally.direct(Kind::LostUpdate, Pattern::LostUpdate, key.number, &pair);
+                        self.tally.direct(AnomalyKind::LostUpdate, Pattern::LostUpdate, key.number, &pair);
                     }
                 }
             }

@@ -23,14 +23,15 @@ use crate::dependencies::{Findings, Level, Tally, find_cycles};
 use crate::import::ImportError;
 use crate::import::transactions::Recorded;
 
-/// What the inference reads, and what it adds to.
+/// The state of dependency inference: the input history, and the graph and anomalies found so far.
 struct Inference<'a> {
     history: &'a [Recorded],
     links: Links,
     tally: Tally,
 }
 
-/// The anomalies, with places in the history as ids, and the keys by their numbers.
+/// Returns a history's anomalies, with history indexes as transaction ids, and its keys indexed by key
+/// number.
 fn analyse(
     history: &[Recorded],
     workload: Workload,
@@ -48,5 +49,5 @@ fn analyse(
     }
     inference.timing(level.order());
     find_cycles(&inference.links.finish(), level.order(), &mut inference.tally);
-    Ok((inference.tally.finish(&|place| place as u64), keys.iter().map(|key| key.name).collect()))
+    Ok((inference.tally.finish(&|index| index as u64), keys.iter().map(|key| key.name).collect()))
 }

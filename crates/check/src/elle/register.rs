@@ -1,34 +1,35 @@
-//! The dependencies of one register.
+//! Infers transaction dependencies from the reads and writes of one register.
 //!
 //! A write destroys the value before it, so only a partial order of versions can be inferred:
 //!
 //! - Nil comes before every value.
 //! - A write comes after the value that its transaction read.
-//! - At session and real-time levels from snapshot isolation up, a write comes after the values that earlier
-//!   transactions of its process, or transactions that had ended, read or wrote.
+//! - At session and real-time levels from snapshot isolation up, a write comes after the values read or
+//!   written by earlier transactions of its process, or by transactions that had already ended.
 //!
 //! Every edge is sound, but some anomalies stay hidden: deciding serializability of registers is NP-complete
 //! (Papadimitriou, 1979).
 
 use super::Inference;
-use super::keys::{Key, Touch};
+use super::keys::{Key, KeyAccess};
 use crate::calls::Value;
-use crate::dependencies::{Dependency, Fate, Kind, Level, Order, Pattern};
+use crate::dependencies::{AnomalyKind, Dependency, Level, Order, Pattern, TransactionOutcome};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Direct rw edges from one reader at most, where a relay would lead back to the reader itself.
+/// Maximum number of direct rw edges from one reading transaction. They are used where a shared helper node
+/// would create a false cycle back to the reader.
 const DIRECT_MAX: usize = 16;
 
-/// What a transaction shows to others of the register.
+/// A transaction's externally visible read and write of one register.
 struct External<'a> {
     transaction: u32,
-    /// The value that it read first, if it had not written before.
+    /// The first value that the transaction read, unless it had already written the register.
     read: Option<&'a Value>,
-    /// The value that it wrote last, unless it aborted.
+    /// The last value that the transaction wrote, unless it aborted.
     written: Option<&'a Value>,
 }
 
-/// By value: the transactions that read it first.
+/// For each value, the transactions whose first access to the register read that value.
 type Readers<'a> = BTreeMap<&'a Value, Vec<u32>>;
 
 impl Inference<'_> {
@@ -36,7 +37,7 @@ impl Inference<'_> {
         let (mut externals, mut readers) = (Vec::new(), Readers::new());
         for touches in key.by_transaction() {
             let transaction = touches[0].transaction;
-            if self.history[transaction as usize].fate == Fate::Aborted {
+            if self.history[transaction as usize].fate == TransactionOutcome::Aborted {
                 continue;
             }
             self.judge_reads(key, touches);
@@ -65,30 +66,30 @@ impl Inference<'_> {
         }
     }
 
-    /// Reports the reads of one transaction that no history explains, and adds its wr edges.
-    fn judge_reads(&mut self, key: &Key, touches: &[Touch]) {
-        for (place, read) in touches.iter().enumerate().filter(|(_, touch)| !touch.is_write) {
+    /// Reports the invalid reads of one transaction, and adds its wr edges.
+    fn judge_reads(&mut self, key: &Key, touches: &[KeyAccess]) {
+        for (index, read) in touches.iter().enumerate().filter(|(_, touch)| !touch.is_write) {
             let reader = read.transaction;
             let mut report =
                 |kind, pattern, involved: &[u32]| self.tally.direct(kind, pattern, key.number, involved);
-            if let Some(previous) = touches[..place].last().filter(|previous| previous.value != read.value) {
+            if let Some(previous) = touches[..index].last().filter(|previous| previous.value != read.value) {
                 let pattern =
                     if previous.is_write { Pattern::OwnWriteMissed } else { Pattern::NonRepeatableRead };
-                report(Kind::Internal, pattern, &[reader]);
+                report(AnomalyKind::Internal, pattern, &[reader]);
             }
             match key.writes.get(read.value) {
                 None if *read.value == Value::Nil => {}
-                None => report(Kind::GarbageRead, Pattern::GarbageRead, &[reader]),
+                None => report(AnomalyKind::GarbageRead, Pattern::GarbageRead, &[reader]),
                 Some(write) if write.transaction == reader => {
                     if write.step > read.step {
-                        report(Kind::FutureRead, Pattern::FutureRead, &[reader]);
+                        report(AnomalyKind::FutureRead, Pattern::FutureRead, &[reader]);
                     }
                 }
-                Some(write) if write.fate == Fate::Aborted => {
-                    report(Kind::G1a, Pattern::DirtyRead, &[write.transaction, reader]);
+                Some(write) if write.fate == TransactionOutcome::Aborted => {
+                    report(AnomalyKind::G1a, Pattern::DirtyRead, &[write.transaction, reader]);
                 }
                 Some(write) if !write.is_final => {
-                    report(Kind::G1b, Pattern::IntermediateRead, &[write.transaction, reader]);
+                    report(AnomalyKind::G1b, Pattern::IntermediateRead, &[write.transaction, reader]);
                 }
                 Some(write) => self.links.add(write.transaction, reader, Dependency::WriteRead, key.number),
             }
@@ -102,8 +103,10 @@ impl Inference<'_> {
         for &External { transaction, read, written } in externals {
             let (Some(read), Some(_)) = (read, written) else { continue };
             successors.entry(read).or_default().push(transaction);
-            let installed =
-                key.writes.get(read).filter(|write| write.is_final && write.fate != Fate::Aborted);
+            let installed = key
+                .writes
+                .get(read)
+                .filter(|write| write.is_final && write.fate != TransactionOutcome::Aborted);
             if let Some(write) = installed.filter(|write| write.transaction != transaction) {
                 predecessor.insert(transaction, write.transaction);
             }
@@ -117,7 +120,7 @@ impl Inference<'_> {
             }
             if let Some(begin) = path.iter().position(|transaction| Some(*transaction) == next) {
                 self.tally.direct(
-                    Kind::CyclicVersions,
+                    AnomalyKind::CyclicVersions,
                     Pattern::ContradictoryOrder,
                     key.number,
                     &path[begin..],
@@ -146,7 +149,7 @@ impl Inference<'_> {
                 }
                 seen.clear();
             }
-            if recorded.fate == Fate::Committed {
+            if recorded.fate == TransactionOutcome::Committed {
                 seen.extend(written.or(read));
             }
         }
@@ -159,7 +162,7 @@ impl Inference<'_> {
         for external in externals {
             let recorded = &history[external.transaction as usize];
             for value in [external.read, external.written].into_iter().flatten() {
-                if recorded.fate == Fate::Committed {
+                if recorded.fate == TransactionOutcome::Committed {
                     let since = known.entry(value).or_insert(recorded.completed);
                     *since = recorded.completed.min(*since);
                 }

@@ -2,72 +2,73 @@
 
 use super::{Workload, analyse};
 use crate::calls::Value;
-use crate::dependencies::{Anomaly, Dependency, Fate, Kind, Level, Order};
+use crate::dependencies::{Anomaly, AnomalyKind, Dependency, Level, Order, TransactionOutcome};
 use crate::import::transactions::{self, MicroOperation, Recorded};
 use crate::import::{Format, ImportError};
-use crate::linearizability::Verdict;
+use crate::linearizability::HistoryVerdict;
 use serde::Serialize;
 
-/// Steps of a transaction, and elements of a list, that an example shows at most.
+/// Maximum number of transaction steps, or of list elements, shown in an example.
 const SHOWN_MAX: usize = 12;
 
-/// What came of a history of transactions. Its `Display` is the text for the terminal.
+/// The result of checking a transaction history against an isolation level. `Display` gives the terminal
+/// output.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct IsolationCheck {
     pub model: &'static str,
     pub format: Format,
     pub isolation: Level,
-    pub verdict: Verdict,
-    /// Transactions of every fate.
+    pub verdict: HistoryVerdict,
+    /// Number of transactions, whether or not they committed.
     pub operations: u64,
     pub keys: u64,
     /// Elle's names of the anomalies that the level forbids, sorted.
     pub anomaly_types: Vec<&'static str>,
-    /// The weakest levels that the anomalies rule out.
+    /// The weakest isolation levels that the anomalies rule out.
     pub not: Vec<Level>,
-    /// The other levels that they rule out.
+    /// The stronger isolation levels that the anomalies also rule out.
     pub also_not: Vec<Level>,
-    /// The anomalies that the level forbids, the gravest first.
+    /// The anomalies that the level forbids, most severe first.
     pub findings: Vec<Finding>,
-    /// The anomalies that it allows.
+    /// The anomalies found that the isolation level allows.
     pub allowed: Vec<Finding>,
-    /// The reason for an unknown verdict.
+    /// Why the verdict is unknown, if it is.
     pub nothing_observed: Option<&'static str>,
-    /// Assumptions that the verdict hangs on, in sentences.
+    /// Sentences that state the assumptions on which the verdict depends.
     pub notes: Vec<&'static str>,
 }
 
 /// An anomaly with its example.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Finding {
-    /// Elle's name.
+    /// Elle's name for the anomaly.
     #[serde(rename = "type")]
     pub name: &'static str,
-    /// The lecture's word.
+    /// The textbook name of the anomaly.
     pub pattern: &'static str,
-    /// See [`Anomaly::count`].
+    /// Number of affected transactions; see [`Anomaly::count`].
     pub count: u64,
-    /// The key of an anomaly that is no cycle.
+    /// The key on which the anomaly occurred, or `None` for a cycle.
     pub key: Option<String>,
     pub transactions: Vec<Participant>,
-    /// See [`Anomaly::cycle`].
+    /// The dependency edges of the example; see [`Anomaly::cycle`].
     pub cycle: Vec<Step>,
     #[serde(skip)]
-    pub kind: Kind,
+    pub kind: AnomalyKind,
 }
 
-/// A transaction of an example.
+/// A transaction involved in an anomaly's example.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Participant {
-    /// Its place among the transactions of the file, from 1.
+    /// The transaction's position in the history file, starting at 1.
     pub id: u64,
     pub line: u64,
-    /// `ok`, `fail` or `info`.
+    /// The transaction's outcome: `ok`, `fail` or `info`.
     pub outcome: &'static str,
     pub operation: String,
 }
 
-/// An edge of an example.
+/// A dependency edge in an anomaly's example.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Step {
     pub from: u64,
@@ -80,7 +81,7 @@ pub struct Step {
 }
 
 impl IsolationCheck {
-    /// Reads a history and checks it against a level. The format is told by the beginning if it is not given.
+    /// Parses a history and checks it against an isolation level. Detects the format if none is given.
     pub fn new(
         text: &str,
         format: Option<Format>,
@@ -100,13 +101,13 @@ impl IsolationCheck {
         let (also_not, not) = violated
             .iter()
             .partition(|level| violated.iter().any(|other| other != *level && level.implies(*other)));
-        let committed = || history.iter().filter(|recorded| recorded.fate == Fate::Committed);
+        let committed = || history.iter().filter(|recorded| recorded.fate == TransactionOutcome::Committed);
         let verdict = if !findings.is_empty() {
-            Verdict::Violated
+            HistoryVerdict::Violated
         } else if committed().flat_map(|recorded| &recorded.operations).all(|step| step.is_write) {
-            Verdict::Unknown
+            HistoryVerdict::Unknown
         } else {
-            Verdict::Ok
+            HistoryVerdict::Ok
         };
         let has_skew = anomaly_types.contains(&"G2-item");
         let is_untimed = level.order() == Order::RealTime && committed().any(|one| one.invoked.is_none());
@@ -127,13 +128,13 @@ impl IsolationCheck {
             also_not,
             findings,
             allowed,
-            nothing_observed: (verdict == Verdict::Unknown)
+            nothing_observed: (verdict == HistoryVerdict::Unknown)
                 .then_some("no committed transaction read anything"),
             notes: notes.into_iter().filter(|note| note.0).map(|note| note.1).collect(),
         })
     }
 
-    /// One JSON object.
+    /// Serializes the result as a JSON object.
     pub fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("texts and numbers can be written as JSON")
     }
@@ -148,10 +149,10 @@ const UNTIMED: &str =
 
 fn finding(anomaly: &Anomaly, history: &[Recorded], keys: &[&Value], workload: Workload) -> Finding {
     let key = |number: u32| shown(keys[number as usize]);
-    let participant = |place: &u64| {
-        let recorded = &history[*place as usize];
+    let participant = |index: &u64| {
+        let recorded = &history[*index as usize];
         // Of a long transaction, only the steps on the example's keys are shown.
-        let on_cycle = anomaly.cycle.iter().filter(|edge| edge.from == *place || edge.to == *place);
+        let on_cycle = anomaly.cycle.iter().filter(|edge| edge.from == *index || edge.to == *index);
         let is_long = recorded.operations.len() > SHOWN_MAX;
         let wanted: Vec<u32> =
             if is_long { on_cycle.map(|edge| edge.key).chain([anomaly.key]).collect() } else { Vec::new() };
@@ -162,17 +163,17 @@ fn finding(anomaly: &Anomaly, history: &[Recorded], keys: &[&Value], workload: W
             .iter()
             .filter(matters)
             .take(SHOWN_MAX)
-            .map(|step| told(step, recorded.fate, workload))
+            .map(|step| describe_step(step, recorded.fate, workload))
             .collect();
         if is_long {
             steps.push("…".to_string());
         }
         let outcome = match recorded.fate {
-            Fate::Committed => "ok",
-            Fate::Aborted => "fail",
-            Fate::Unknown => "info",
+            TransactionOutcome::Committed => "ok",
+            TransactionOutcome::Aborted => "fail",
+            TransactionOutcome::Unknown => "info",
         };
-        Participant { id: place + 1, line: recorded.line as u64, outcome, operation: steps.join(", ") }
+        Participant { id: index + 1, line: recorded.line as u64, outcome, operation: steps.join(", ") }
     };
     let steps = anomaly.cycle.iter().map(|edge| Step {
         from: edge.from + 1,
@@ -185,24 +186,24 @@ fn finding(anomaly: &Anomaly, history: &[Recorded], keys: &[&Value], workload: W
         name: anomaly.kind.name(),
         pattern: anomaly.pattern.name(),
         count: anomaly.count,
-        key: (!matches!(anomaly.kind, Kind::Cycle(..))).then(|| key(anomaly.key)),
+        key: (!matches!(anomaly.kind, AnomalyKind::Cycle(..))).then(|| key(anomaly.key)),
         transactions: anomaly.involved.iter().map(participant).collect(),
         cycle: steps.collect(),
         kind: anomaly.kind,
     }
 }
 
-fn told(step: &MicroOperation, fate: Fate, workload: Workload) -> String {
+fn describe_step(step: &MicroOperation, fate: TransactionOutcome, workload: Workload) -> String {
     let (key, value) = (shown(&step.key), shown(&step.value));
     match (step.is_write, workload) {
         (true, Workload::ListAppend) => format!("append {value} to {key}"),
         (true, Workload::RwRegister) => format!("write {key} = {value}"),
-        (false, _) if fate == Fate::Committed => format!("read {key} = {value}"),
+        (false, _) if fate == TransactionOutcome::Committed => format!("read {key} = {value}"),
         (false, _) => format!("read {key}"),
     }
 }
 
-/// A value, or the end of a long list.
+/// Formats a value for display, keeping only the tail of a long list.
 fn shown(value: &Value) -> String {
     match value {
         Value::Nil => "nil".to_string(),

@@ -11,20 +11,20 @@
 //! ```
 
 use super::{Finding, IsolationCheck, Participant, Step};
-use crate::dependencies::{Dependency, Kind};
-use crate::linearizability::Verdict;
+use crate::dependencies::{AnomalyKind, Dependency};
+use crate::linearizability::HistoryVerdict;
 use std::fmt::{self, Display, Formatter};
 
-/// Transactions of one example that the text shows at most. JSON has all.
+/// Maximum number of transactions per example in the text output. The JSON output lists all of them.
 const DRAWN_MAX: usize = 20;
 
 impl Display for IsolationCheck {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let level = self.isolation.name();
         match self.verdict {
-            Verdict::Ok => write!(f, "{level} holds")?,
-            Verdict::Violated => write!(f, "not {level}")?,
-            Verdict::Unknown => write!(f, "unknown whether {level}")?,
+            HistoryVerdict::Ok => write!(f, "{level} holds")?,
+            HistoryVerdict::Violated => write!(f, "not {level}")?,
+            HistoryVerdict::Unknown => write!(f, "unknown whether {level}")?,
         }
         let (transactions, keys) = (counted(self.operations, "transaction"), counted(self.keys, "key"));
         writeln!(f, ": {transactions} on {keys} ({}, {})", self.model, self.format)?;
@@ -59,10 +59,10 @@ impl Display for Finding {
             self.transactions.iter().take(DRAWN_MAX).try_for_each(|one| writeln!(f, "  {one}"))?;
             return more.map_or(Ok(()), |more| writeln!(f, "  {more}"));
         }
-        for (place, (transaction, step)) in
+        for (index, (transaction, step)) in
             self.transactions.iter().zip(&self.cycle).take(DRAWN_MAX).enumerate()
         {
-            let before = if place == 0 { "┌─▶" } else { "│    ▼\n  │  " };
+            let before = if index == 0 { "┌─▶" } else { "│    ▼\n  │  " };
             writeln!(f, "  {before} {transaction}\n  │    │ {step}")?;
         }
         if let Some(more) = more {
@@ -97,21 +97,21 @@ impl Display for Step {
     }
 }
 
-fn explanation(kind: Kind) -> &'static str {
+fn explanation(kind: AnomalyKind) -> &'static str {
     match kind {
-        Kind::Cycle(..) => "transactions depend on each other",
-        Kind::GarbageRead => "a transaction read a value that nobody wrote",
-        Kind::DuplicateElements => "a transaction read an element twice that was appended once",
-        Kind::CyclicVersions => {
+        AnomalyKind::Cycle(..) => "transactions depend on each other",
+        AnomalyKind::GarbageRead => "a transaction read a value that nobody wrote",
+        AnomalyKind::DuplicateElements => "a transaction read an element twice that was appended once",
+        AnomalyKind::CyclicVersions => {
             "each transaction overwrote the value of the next, and the last that of the first"
         }
-        Kind::G1a => "the second transaction read a write of the first, which aborted",
-        Kind::G1b => "the second transaction read a write that was not the last write of the first",
-        Kind::DirtyUpdate => "the second transaction built on a write of the first, which aborted",
-        Kind::IncompatibleOrder => "two reads disagree: neither is the beginning of the other",
-        Kind::FutureRead => "a transaction read a value before it wrote that value itself",
-        Kind::Internal => "a read contradicts what the same transaction read or wrote before",
-        Kind::LostUpdate => "two transactions read the same value, and both wrote",
+        AnomalyKind::G1a => "the second transaction read a write of the first, which aborted",
+        AnomalyKind::G1b => "the second transaction read a write that was not the last write of the first",
+        AnomalyKind::DirtyUpdate => "the second transaction built on a write of the first, which aborted",
+        AnomalyKind::IncompatibleOrder => "two reads disagree: neither is the beginning of the other",
+        AnomalyKind::FutureRead => "a transaction read a value before it wrote that value itself",
+        AnomalyKind::Internal => "a read contradicts what the same transaction read or wrote before",
+        AnomalyKind::LostUpdate => "two transactions read the same value, and both wrote",
     }
 }
 

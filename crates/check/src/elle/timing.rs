@@ -1,8 +1,9 @@
-//! Process and real-time edges. They leave only committed transactions: one of unknown fate may still be running.
+//! Process and real-time edges. They start only at committed transactions, because one with an unknown
+//! outcome may still be running.
 
 use super::Inference;
 use crate::calls::Value;
-use crate::dependencies::{Dependency, Fate, Order};
+use crate::dependencies::{Dependency, Order, TransactionOutcome};
 use std::collections::BTreeMap;
 
 impl Inference<'_> {
@@ -17,18 +18,18 @@ impl Inference<'_> {
 
     fn process_edges(&mut self, order: Order) {
         let mut latest = BTreeMap::new();
-        for (place, recorded) in (0..).zip(self.history) {
-            if recorded.fate == Fate::Aborted || recorded.process == Value::Nil {
+        for (index, recorded) in (0..).zip(self.history) {
+            if recorded.fate == TransactionOutcome::Aborted || recorded.process == Value::Nil {
                 continue;
             }
             // Real-time edges include those of processes, wherever the invocation is known.
             if let Some(previous) = latest.get(&recorded.process)
                 && (order == Order::Process || recorded.invoked.is_none())
             {
-                self.links.add(*previous, place, Dependency::Process, 0);
+                self.links.add(*previous, index, Dependency::Process, 0);
             }
-            if recorded.fate == Fate::Committed {
-                latest.insert(&recorded.process, place);
+            if recorded.fate == TransactionOutcome::Committed {
+                latest.insert(&recorded.process, index);
             }
         }
     }
@@ -37,15 +38,19 @@ impl Inference<'_> {
         let history = self.history;
         let begun: Vec<u32> = (0..)
             .zip(history)
-            .filter(|(_, recorded)| recorded.fate != Fate::Aborted && recorded.invoked.is_some())
-            .map(|(place, _)| place)
+            .filter(|(_, recorded)| {
+                recorded.fate != TransactionOutcome::Aborted && recorded.invoked.is_some()
+            })
+            .map(|(index, _)| index)
             .collect();
         let relays = self.links.relays(&begun);
-        for (place, recorded) in (0..).zip(history).filter(|(_, recorded)| recorded.fate == Fate::Committed) {
+        for (index, recorded) in
+            (0..).zip(history).filter(|(_, recorded)| recorded.fate == TransactionOutcome::Committed)
+        {
             let later =
                 begun.partition_point(|other| history[*other as usize].invoked < Some(recorded.completed));
             if later < begun.len() {
-                self.links.add(place, relays + later as u32, Dependency::RealTime, 0);
+                self.links.add(index, relays + later as u32, Dependency::RealTime, 0);
             }
         }
     }

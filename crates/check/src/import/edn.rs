@@ -1,10 +1,11 @@
-//! Histories in EDN, as Jepsen and Knossos keep them.
+//! Parses histories in EDN, the format of Jepsen and Knossos.
 //!
-//! Every event is a map with `:process`, `:type`, `:f` and `:value`, and perhaps `:key` and `:error`; other
-//! fields are not looked at. Maps stand one after the other, or in one vector or list, and may be records
-//! (`#jepsen.history.Op{…}`). Events whose process is no number are the test's own, such as `:nemesis`.
+//! Every event is a map with `:process`, `:type`, `:f` and `:value`, and optionally `:key` and `:error`;
+//! other fields are ignored. The maps follow each other or are wrapped in one vector or list, and may be
+//! records (`#jepsen.history.Op{…}`). Events with a non-numeric process, such as `:nemesis`, belong to the
+//! test harness and are skipped.
 
-use super::events::{Event, KINDS, Kind, Operations, is_transaction, name};
+use super::events::{Event, EventType, KINDS, Operations, is_transaction, name};
 use super::{ImportError, NESTING_MAX, excerpt};
 use crate::calls::{Call, Value};
 use clojure_reader::edn::{self, Edn};
@@ -20,13 +21,13 @@ pub fn read(text: &str) -> Result<Vec<Call>, ImportError> {
     Ok(operations.finish())
 }
 
-/// Takes a form, its line, and the text from its beginning on.
+/// Callback that receives an EDN form, its line number, and the source text from the start of the form.
 type Take<'a> = dyn FnMut(&Edn<'_>, usize, &str) -> Result<(), ImportError> + 'a;
 
-/// Hands over the forms of a file one by one.
+/// Calls `take` for each top-level EDN form in a file.
 pub(super) fn each_form(text: &str, take: &mut Take) -> Result<(), ImportError> {
     check_nesting(text, 1)?;
-    let text = &super::spelling::plain(text);
+    let text = &super::normalize::plain(text);
     let mut rest = next_form(text);
     // A vector around all events is read as if it were not there.
     let closing = match rest.chars().next() {
@@ -62,7 +63,7 @@ pub(super) fn each_form(text: &str, take: &mut Take) -> Result<(), ImportError> 
     }
 }
 
-/// The text behind blanks, commas and forms that `#_` leaves out.
+/// Skips leading whitespace, commas and forms discarded with `#_`.
 fn next_form(mut text: &str) -> &str {
     loop {
         text = text.trim_start_matches(|character: char| character.is_whitespace() || character == ',');
@@ -77,7 +78,7 @@ fn newlines(text: &str) -> usize {
     text.bytes().filter(|byte| *byte == b'\n').count()
 }
 
-/// What stands there is no EDN.
+/// Converts an EDN syntax error to an [`ImportError`].
 pub fn unreadable(error: &Error, text: &str, line: usize) -> ImportError {
     let line = line + error.line.unwrap_or(1) - 1;
     let place = error.ptr.unwrap_or(0).min(text.len());
@@ -93,7 +94,7 @@ pub fn unreadable(error: &Error, text: &str, line: usize) -> ImportError {
     ImportError::unexpected(line, found, expected)
 }
 
-/// An event; none if it is not a client's.
+/// Parses an EDN form as an event. Returns `None` if the event does not belong to a client.
 fn event(form: &Edn<'_>, line: usize, text: &str) -> Result<Option<Event>, ImportError> {
     let form = match form {
         Edn::Tagged(_, record) => record,
@@ -115,7 +116,7 @@ fn event(form: &Edn<'_>, line: usize, text: &str) -> Result<Option<Event>, Impor
         Some(_) => return Ok(None),
         None => return wrong("an event with a :process"),
     };
-    let Some(kind) = field("type").and_then(word).and_then(Kind::from_name) else {
+    let Some(kind) = field("type").and_then(word).and_then(EventType::from_name) else {
         return wrong(KINDS);
     };
     // Elle's own examples name no function.
@@ -141,7 +142,7 @@ fn word<'a>(form: &'a Edn<'_>) -> Option<&'a str> {
     }
 }
 
-/// A value; nested no deeper than [`check_nesting`] allows.
+/// Converts an EDN form to a [`Value`]. [`check_nesting`] bounds the recursion depth.
 pub fn value(form: &Edn<'_>) -> Value {
     match form {
         Edn::Nil => Value::Nil,
@@ -161,7 +162,7 @@ pub fn value(form: &Edn<'_>) -> Value {
     }
 }
 
-/// Refuses brackets that stand too deep, before memory is spent on them.
+/// Rejects brackets that are nested too deeply, before the parser allocates memory for them.
 pub fn check_nesting(text: &str, first_line: usize) -> Result<(), ImportError> {
     let (mut depth, mut line) = (0_usize, first_line);
     let mut bytes = text.bytes();

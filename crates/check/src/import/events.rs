@@ -1,12 +1,13 @@
-//! Jepsen's events, and the operations that they come to: one event when an operation is asked for, one when
-//! its answer comes.
+//! Pairs Jepsen's invocation and completion events into operations.
 //!
-//! - `:ok`: done. A read's value is in this event.
-//! - `:fail`: surely not done. A compare-and-set that failed without an `:error` is marked as refused; whether that
-//!   tells anything of the object is one of the [assumptions](crate::assumptions) of a check.
-//! - `:info`, or no second event: nobody knows; it may have been done at any time after it was asked for.
+//! - `:ok`: the operation took effect. This event carries a read's result.
+//! - `:fail`: the operation definitely did not take effect. A compare-and-set that failed without an `:error`
+//!   is marked as refused; whether that reveals anything about the object is one of a check's
+//!   [assumptions](crate::assumptions).
+//! - `:info`, or no completion: the outcome is unknown. The operation may take effect at any time after its
+//!   invocation.
 //!
-//! Where every value is a pair, the first is the key (`jepsen.independent`); a compare-and-set is then
+//! If every value is a pair, its first element is the key (`jepsen.independent`). A compare-and-set is then
 //! `[key [old new]]` or `[key old new]`.
 
 use super::{CALLS_MAX, ImportError};
@@ -14,32 +15,36 @@ use crate::calls::{Call, Function, Outcome, Value};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// What an event says of its operation.
+/// The `:type` of a Jepsen event: an invocation, or one of three completions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum EventType {
     Invoke,
     Ok,
     Fail,
     Info,
 }
 
-impl Kind {
-    pub fn from_name(name: &str) -> Option<Kind> {
+#[doc(hidden)]
+pub use self::EventType as Kind;
+
+impl EventType {
+    pub fn from_name(name: &str) -> Option<EventType> {
         Some(match name {
-            "invoke" => Kind::Invoke,
-            "ok" => Kind::Ok,
-            "fail" => Kind::Fail,
-            "info" => Kind::Info,
+            "invoke" => EventType::Invoke,
+            "ok" => EventType::Ok,
+            "fail" => EventType::Fail,
+            "info" => EventType::Info,
             _ => return None,
         })
     }
 }
 
-/// What an event can be about, for messages.
+/// The accepted `:f` values, worded for error messages.
 pub const FUNCTIONS: &str = "an :f of :read, :write, :cas, :get, :put, :append, :add, :remove, :inc or :dec";
 pub const KINDS: &str = "a :type of :invoke, :ok, :fail or :info";
 
-/// A function by its name in histories, and what its value is multiplied by.
+/// Parses a function name from a history. Also returns the factor for the call's value: -1 for a decrement,
+/// otherwise 1.
 pub fn function(name: &str) -> Option<(Function, i64)> {
     Some(match name {
         "read" | "get" => (Function::Read, 1),
@@ -53,35 +58,36 @@ pub fn function(name: &str) -> Option<(Function, i64)> {
     })
 }
 
-/// One event of a client.
+/// A client's invocation or completion event.
 #[derive(Clone, Debug)]
 pub struct Event {
     pub process: i64,
-    pub kind: Kind,
-    /// Its name as it stands there.
+    pub kind: EventType,
+    /// The function name as spelled in the file.
     pub function: String,
     pub key: Option<Rc<str>>,
     pub value: Value,
-    /// Whether it says what went wrong.
+    /// Whether the event carries an error.
     pub has_error: bool,
     pub line: usize,
 }
 
-/// Puts events together.
+/// Pairs invocation and completion events into calls.
 #[derive(Default)]
 pub struct Operations {
     calls: Vec<Call>,
-    /// Of each call, the step of an increment or decrement that names none; 0 for other functions.
+    /// For each call, the amount that it adds to a counter if the history gives none: 1 for an increment, -1
+    /// for a decrement and 0 otherwise.
     steps: Vec<i64>,
-    /// By process: the place of its open call.
+    /// For each process, the index of its in-flight call.
     open: BTreeMap<i64, usize>,
     events: u64,
-    /// An event whose value is no pair of a key and a value.
+    /// Whether any event has a value that is not a `[key value]` pair.
     has_plain: bool,
 }
 
 impl Operations {
-    /// Takes the next event.
+    /// Processes the next event of the history.
     pub fn take(&mut self, event: Event) -> Result<(), ImportError> {
         self.events += 1;
         let Event { process, line, .. } = event;
@@ -91,13 +97,13 @@ impl Operations {
         let Some((function, factor)) = function(&event.function) else {
             return Err(ImportError::unexpected(line, format!("found `:{}`", event.function), FUNCTIONS));
         };
-        if matches!(event.kind, Kind::Invoke | Kind::Ok) {
+        if matches!(event.kind, EventType::Invoke | EventType::Ok) {
             self.has_plain |= event.key.is_some() || !is_keyed(function, &event.value);
         }
-        if event.kind == Kind::Invoke {
-            if let Some(place) = self.open.insert(process, self.calls.len()) {
+        if event.kind == EventType::Invoke {
+            if let Some(index) = self.open.insert(process, self.calls.len()) {
                 let found = format!("process {process} asks again");
-                let before = self.calls[place].line;
+                let before = self.calls[index].line;
                 return Err(ImportError::unexpected(
                     line,
                     found,
@@ -121,34 +127,34 @@ impl Operations {
             });
             return Ok(());
         }
-        let Some(place) = self.open.remove(&process) else {
+        let Some(index) = self.open.remove(&process) else {
             let found = format!("process {process} has an answer");
             return Err(ImportError::unexpected(line, found, "an :invoke of this process first"));
         };
-        let call = &mut self.calls[place];
+        let call = &mut self.calls[index];
         if call.function != function {
             let found = format!("process {process} has an answer to `:{}`", event.function);
             let expected = format!("one to its {} of line {}", call.function.name(), call.line);
             return Err(ImportError::unexpected(line, found, expected));
         }
         call.outcome = match event.kind {
-            Kind::Ok => Outcome::Ok,
-            Kind::Fail
+            EventType::Ok => Outcome::Ok,
+            EventType::Fail
                 if function == Function::CompareAndSet && !event.has_error && event.value == call.value =>
             {
                 Outcome::Refused
             }
-            Kind::Fail => Outcome::Failed,
+            EventType::Fail => Outcome::Failed,
             _ => return Ok(()),
         };
         call.returned = Some(self.events);
-        if function == Function::Read && event.kind == Kind::Ok {
+        if function == Function::Read && event.kind == EventType::Ok {
             call.value = event.value;
         }
         Ok(())
     }
 
-    /// All operations, in the order in which they were asked for.
+    /// Returns all calls in invocation order.
     pub fn finish(mut self) -> Vec<Call> {
         for (call, step) in self.calls.iter_mut().zip(self.steps) {
             if let (false, Value::Many(keyed)) = (self.has_plain, &call.value) {
@@ -168,7 +174,7 @@ impl Operations {
     }
 }
 
-/// A key as it is shown.
+/// Returns the display name of a key.
 pub fn name(key: &Value) -> Rc<str> {
     match key {
         Value::Text(text) => Rc::clone(text),
@@ -176,7 +182,7 @@ pub fn name(key: &Value) -> Rc<str> {
     }
 }
 
-/// Whether a value can be a key and a value.
+/// Returns whether a value has the shape of a `[key value]` pair.
 fn is_keyed(function: Function, value: &Value) -> bool {
     match value {
         Value::Many(pair) if pair.len() == 2 => {
@@ -188,7 +194,7 @@ fn is_keyed(function: Function, value: &Value) -> bool {
     }
 }
 
-/// Whether a value is a list of steps such as `[:append 3 1]`.
+/// Returns whether a value is a list of transaction steps such as `[:append 3 1]`.
 pub fn is_transaction(value: &Value) -> bool {
     let is_step = |step: &Value| match step {
         Value::Many(step) if step.len() == 3 => {

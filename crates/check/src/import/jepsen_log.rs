@@ -1,24 +1,23 @@
-//! Histories from what Jepsen prints while it tests.
+//! Parses histories from Jepsen's log output.
 //!
 //! ```text
 //! INFO  jepsen.util - 3   :invoke   :cas   [1 4]
 //! 2024-05-01 10:00:00,123{GMT}  INFO  [jepsen worker 3] jepsen.util: 3   :ok   :cas   [1 4]
 //! ```
 //!
-//! A line of an operation names the logger, then process, type, function and value; what follows the value is
-//! an error. All other lines are the log's own business. `history.txt`, which Jepsen keeps beside `history.edn`, has
-//! the same lines without the logger.
+//! An operation's line has the logger, process, type, function and value; anything after the value is an
+//! error. All other lines are ignored. Jepsen's `history.txt` has the same lines without the logger.
 
 use super::edn::{check_nesting, unreadable, value};
-use super::events::{Event, FUNCTIONS, KINDS, Kind, Operations};
+use super::events::{Event, EventType, FUNCTIONS, KINDS, Operations};
 use super::{ImportError, excerpt};
 use crate::calls::{Call, Value};
 use clojure_reader::edn;
 
-/// Who prints operations, in older and newer versions.
+/// Names of the loggers that print operations, in older and newer Jepsen versions.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 
-/// Whether a text is a log of Jepsen's, or its `history.txt`.
+/// Returns whether a text is a Jepsen log or a Jepsen `history.txt`.
 pub fn is_one(text: &str) -> bool {
     let asks = |line: &str| next_word(next_word(line).1).0 == ":invoke";
     [" jepsen.", "\tjepsen."].iter().chain(&LOGGERS).any(|sign| text.contains(sign)) || text.lines().any(asks)
@@ -38,7 +37,7 @@ pub fn read(text: &str) -> Result<Vec<Call>, ImportError> {
     Ok(operations.finish())
 }
 
-/// An event; none if the message is about something else.
+/// Parses a log message as an event. Returns `None` for unrelated messages.
 fn event(message: &str, line: usize) -> Result<Option<Event>, ImportError> {
     let message = message.trim_start_matches([' ', '\t', '-', ':']);
     let (process, rest) = next_word(message);
@@ -47,12 +46,12 @@ fn event(message: &str, line: usize) -> Result<Option<Event>, ImportError> {
         return Ok(None);
     };
     let found = || format!("found {}", excerpt(message));
-    let kind = Kind::from_name(kind).ok_or_else(|| ImportError::unexpected(line, found(), KINDS))?;
+    let kind = EventType::from_name(kind).ok_or_else(|| ImportError::unexpected(line, found(), KINDS))?;
     let (function, rest) = next_word(rest);
     let function =
         function.strip_prefix(':').ok_or_else(|| ImportError::unexpected(line, found(), FUNCTIONS))?;
     check_nesting(rest, line)?;
-    let rest = &super::spelling::plain(rest);
+    let rest = &super::normalize::plain(rest);
     let (value, after) = if rest.trim().is_empty() {
         (Value::Nil, "")
     } else {

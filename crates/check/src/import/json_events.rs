@@ -5,7 +5,7 @@
 //! ```
 
 use super::ImportError;
-use super::events::{Event, FUNCTIONS, KINDS, Kind, Operations, name};
+use super::events::{Event, EventType, FUNCTIONS, KINDS, Operations, name};
 use crate::calls::{Call, Value};
 use serde_json::{Deserializer, Value as Json};
 
@@ -18,7 +18,7 @@ pub fn read(text: &str) -> Result<Vec<Call>, ImportError> {
     Ok(operations.finish())
 }
 
-/// Hands over the objects of a file one by one, each with its line.
+/// Calls `take` for each top-level JSON object in a file, with its line number.
 pub fn each_object(
     text: &str,
     take: &mut dyn FnMut(&Json, usize) -> Result<(), ImportError>,
@@ -49,7 +49,7 @@ fn event(object: &Json, process: i64, line: usize) -> Result<Event, ImportError>
     };
     Ok(Event {
         process,
-        kind: word("type").and_then(Kind::from_name).ok_or_else(|| wrong("type", KINDS))?,
+        kind: word("type").and_then(EventType::from_name).ok_or_else(|| wrong("type", KINDS))?,
         function: word("f").ok_or_else(|| wrong("f", FUNCTIONS))?.to_string(),
         key: object.get("key").map(|key| name(&value(key))),
         value: value(&object["value"]),

@@ -1,7 +1,7 @@
-//! Histories of our own runs, as `faultline run --history` writes them: one operation a line.
+//! Parses the histories that `faultline run --history` writes, with one operation per line.
 //!
-//! Each cluster's keys are objects of their own. Queries over many rows say nothing that a checker of single
-//! objects could use, and are left out.
+//! The keys of each cluster are separate objects. Multi-row queries are skipped, because single-object
+//! checkers cannot use them.
 
 use super::{ImportError, LINE_BYTES_MAX, excerpt};
 use crate::calls::{Call, Function, Outcome, Value};
@@ -11,7 +11,7 @@ use serde::Deserialize;
 use serde_json::Value as Json;
 use std::borrow::Cow;
 
-/// What is needed of a line; the rest is for others.
+/// The fields of a history line that the checkers need. Other fields are ignored.
 #[derive(Deserialize)]
 struct Line<'a> {
     #[serde(borrow)]
@@ -34,12 +34,13 @@ enum Ended {
     Unknown,
 }
 
-/// The most operations that a run of four designs writes.
+/// Maximum number of operations in a history exported by the simulator, which runs up to four designs at
+/// once.
 pub const RUN_CALLS_MAX: usize = 4 * HISTORY_MAX;
 
 type Fits = fn(&Json) -> bool;
 
-/// The fields that are read, each with what it has to be.
+/// The fields of a history line, each with a description of its type and a validator.
 const FIELDS: [(&str, &str, Fits); 8] = [
     ("cluster", "a text", Json::is_string),
     ("client", "a whole number below 2^32", |value| u32::deserialize(value).is_ok()),
@@ -57,7 +58,7 @@ pub fn read(text: &str) -> Result<Vec<Call>, ImportError> {
     Ok(reader.calls)
 }
 
-/// Reads line by line, so that a history can be larger than a text may be.
+/// Incremental history parser. Reading line by line allows histories beyond the size limit for whole files.
 #[derive(Default)]
 pub struct Reader {
     pub calls: Vec<Call>,
@@ -111,7 +112,7 @@ fn unreadable(text: &str, line: usize) -> ImportError {
     }
 }
 
-/// A call; none if it is of many rows.
+/// Converts a history line to a call. Returns `None` for multi-row operations.
 fn call(line: &Line, number: usize) -> Result<Option<Call>, ImportError> {
     let Some(function) = Function::of_run(line.kind) else {
         return Ok(None);

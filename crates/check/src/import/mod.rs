@@ -1,4 +1,4 @@
-//! Histories from files: what other stores did, and our own runs.
+//! Imports history files, from real stores or from simulated runs.
 //!
 //! ```text
 //! JSON lines   {"cluster":"Ring","client":3,"op":17,"kind":"read","key":"K42","value":7,"invoked_ns":81,…}
@@ -6,22 +6,23 @@
 //! Jepsen log   INFO  jepsen.util - 3   :invoke   :read   nil
 //! ```
 //!
-//! [`json_lines`] is what `run --history` writes. [`edn`] is how Jepsen and Knossos keep histories: a map for
-//! each event, one after the other or in one vector; [`jepsen_log`] is what Jepsen prints. In both an
-//! operation is two [`events`], and time is their order. [`transactions`] reads the histories that Elle checks.
+//! [`json_lines`] parses the output of `run --history`. [`edn`] parses Jepsen's and Knossos's history files,
+//! and [`jepsen_log`] Jepsen's log output. In both of these an operation is two [`events`], and event order
+//! serves as time. [`transactions`] parses the histories that Elle checks.
 //!
-//! A file is taken whole or not at all: [`ImportError`] says which line can't be read and what would be
-//! right. Everything is bounded by the constants below, since a file can come from anywhere.
+//! An import is all or nothing: [`ImportError`] names the bad line and what was expected. Files are
+//! untrusted, so the constants below bound every dimension of the input.
 //!
-//! **To add a format of histories.** A file in `crates/check/src/import` that gives calls and bounds what it reads; in
-//! `detect` how it begins. Tests: `crates/check/tests/suite/import.rs`, and a target with a small corpus in `fuzz/`.
+//! **To add a format of histories.** Add a parser in `crates/check/src/import` that returns calls and bounds
+//! its input, and teach `detect` to recognise the format. Test it in `crates/check/tests/suite/import.rs`,
+//! and add a target with a small corpus in `fuzz/`.
 
 pub mod edn;
 pub mod events;
 pub mod jepsen_log;
 mod json_events;
 pub mod json_lines;
-mod spelling;
+mod normalize;
 pub mod transactions;
 
 use super::calls::{Call, Value};
@@ -29,16 +30,16 @@ use serde::Serialize;
 use std::fmt;
 use thiserror::Error;
 
-/// Bytes of a file at most.
+/// Maximum size of a history file, in bytes.
 pub const TEXT_BYTES_MAX: usize = 64 << 20;
-/// Bytes of a line at most: a set of a hundred thousand elements.
+/// Maximum length of a line in bytes; enough for a set of 100,000 elements.
 pub const LINE_BYTES_MAX: usize = 1 << 20;
-/// Brackets within brackets at most.
+/// Maximum nesting depth of brackets.
 pub const NESTING_MAX: usize = 16;
-/// Operations of a history at most.
+/// Maximum number of operations in an imported history.
 pub const CALLS_MAX: usize = 1_000_000;
 
-/// How a history is written down.
+/// The file format of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Format {
@@ -57,7 +58,7 @@ impl fmt::Display for Format {
     }
 }
 
-/// Why a history can't be used. Nothing was checked.
+/// The reason why a history could not be imported. Nothing was checked.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum ImportError {
     #[error("the file has {bytes} bytes; at most {TEXT_BYTES_MAX} are read")]
@@ -96,7 +97,7 @@ impl ImportError {
     }
 }
 
-/// Reads a history, whose format is told by its beginning if it is not given.
+/// Parses a history. Detects the format from the start of the text if none is given.
 pub fn read(text: &str, format: Option<Format>) -> Result<(Vec<Call>, Format), ImportError> {
     if text.len() > TEXT_BYTES_MAX {
         return Err(ImportError::TooLarge { bytes: text.len() });
@@ -124,9 +125,9 @@ pub fn read(text: &str, format: Option<Format>) -> Result<(Vec<Call>, Format), I
     }
 }
 
-/// One value as histories write it: `0`, `"text"`, `#{1 2}`.
+/// Parses a single EDN value, such as `0`, `"text"` or `#{1 2}`.
 pub fn value(text: &str) -> Result<Value, String> {
-    let plain = spelling::plain(text);
+    let plain = normalize::plain(text);
     match edn::check_nesting(text, 1).map(|()| clojure_reader::edn::read(&plain)) {
         Ok(Ok((form, after))) if after.trim().is_empty() => Ok(edn::value(&form)),
         _ => Err(format!("{} is no value; write one such as 0, \"text\" or [1 2]", excerpt(text))),
@@ -149,7 +150,7 @@ fn detect(text: &str) -> Format {
     }
 }
 
-/// What was found, short enough for a message.
+/// Shortens and quotes a piece of input for an error message.
 pub(crate) fn excerpt(text: &str) -> String {
     let shown: String = text.trim().chars().filter(|character| !character.is_control()).take(60).collect();
     let dots = if shown.len() < text.trim().len() { "…" } else { "" };

@@ -8,18 +8,18 @@
 //! A transaction is an invocation and its completion, or a completion alone. An invocation without a completion has
 //! an unknown fate. Events of the nemesis are skipped.
 
-use super::events::{KINDS, Kind};
+use super::events::{EventType, KINDS};
 use super::{CALLS_MAX, Format, ImportError, TEXT_BYTES_MAX, detect, edn, excerpt, json_events};
 use crate::calls::Value;
-use crate::dependencies::Fate;
+use crate::dependencies::TransactionOutcome;
 use clojure_reader::edn::Edn;
 use std::collections::BTreeMap;
 
 pub(super) const EVENT: &str = "{:process 0, :type :ok, :f :txn, :value [[:append :x 1] [:r :x [1]]]}";
-/// Tags in a row at most.
+/// Maximum number of consecutive EDN tags.
 const TAGS_MAX: usize = 64;
 
-/// What the transactions work on.
+/// The data type that an Elle workload's transactions operate on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Workload {
     /// Lists, which are appended to and read whole.
@@ -29,7 +29,7 @@ pub enum Workload {
 }
 
 impl Workload {
-    /// Its name on the command line.
+    /// Returns the workload's name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Workload::ListAppend => "list-append",
@@ -38,7 +38,8 @@ impl Workload {
     }
 }
 
-/// One read, write or append. A read of a list has a [`Value::Many`], also if it found nothing.
+/// One read, write or append within a transaction. A list read always has a [`Value::Many`], even if the list
+/// was empty.
 #[derive(Clone, Debug)]
 pub struct MicroOperation {
     pub is_write: bool,
@@ -46,18 +47,18 @@ pub struct MicroOperation {
     pub value: Value,
 }
 
-/// One transaction of a file.
+/// One transaction parsed from a history file.
 #[derive(Clone, Debug)]
 pub struct Recorded {
-    /// [`Value::Nil`] if the file names none.
+    /// The process that ran the transaction, or [`Value::Nil`] if the file names none.
     pub process: Value,
-    pub fate: Fate,
+    pub fate: TransactionOutcome,
     pub operations: Vec<MicroOperation>,
-    /// The place of its invocation among the events, if it has one.
+    /// The sequence number of the transaction's invocation event, if it has one.
     pub invoked: Option<usize>,
-    /// The place of its last event.
+    /// The sequence number of the transaction's last event.
     pub completed: usize,
-    /// The line of its last event.
+    /// The line number of the transaction's last event.
     pub line: usize,
 }
 
@@ -108,7 +109,7 @@ pub fn read(
     Ok((pairing.transactions, format))
 }
 
-/// Refuses long chains of tags, which nest without brackets.
+/// Rejects long chains of EDN tags, which nest without brackets.
 fn check_tags(text: &str) -> Result<(), ImportError> {
     let (mut tags, mut line, mut is_text, mut bytes) = (0, 1, false, text.bytes());
     while let Some(byte) = bytes.next() {
@@ -143,7 +144,7 @@ const FIELDS: [&str; 4] = ["process", "type", "f", "value"];
 struct Pairing {
     workload: Workload,
     transactions: Vec<Recorded>,
-    /// By process: the place of its open transaction.
+    /// For each process, the index of its in-flight transaction.
     open: BTreeMap<Value, usize>,
     events: usize,
 }
@@ -155,14 +156,14 @@ impl Pairing {
         if word(&process) == "nemesis" || !(is_numbered || matches!(word(&function), "txn" | "")) {
             return Ok(());
         }
-        let Some(kind) = Kind::from_name(word(&kind)) else {
+        let Some(kind) = EventType::from_name(word(&kind)) else {
             return Err(ImportError::unexpected(line, format!("its type is {}", shown(&kind)), KINDS));
         };
         let operations = match &value {
             Value::Many(steps) => Some(
                 steps.iter().map(|step| self.micro_operation(step, line)).collect::<Result<Vec<_>, _>>()?,
             ),
-            Value::Nil if matches!(kind, Kind::Fail | Kind::Info) => None,
+            Value::Nil if matches!(kind, EventType::Fail | EventType::Info) => None,
             _ => {
                 let expected = format!("a transaction as in {EVENT}, or another --model");
                 return Err(ImportError::unexpected(
@@ -173,20 +174,20 @@ impl Pairing {
             }
         };
         let fate = match kind {
-            Kind::Ok => Fate::Committed,
-            Kind::Fail => Fate::Aborted,
-            Kind::Invoke | Kind::Info => Fate::Unknown,
+            EventType::Ok => TransactionOutcome::Committed,
+            EventType::Fail => TransactionOutcome::Aborted,
+            EventType::Invoke | EventType::Info => TransactionOutcome::Unknown,
         };
-        if let Some(place) = self.open.remove(&process) {
-            let begun = &mut self.transactions[place];
-            if kind == Kind::Invoke {
+        if let Some(index) = self.open.remove(&process) {
+            let begun = &mut self.transactions[index];
+            if kind == EventType::Invoke {
                 let expected = format!("how its transaction of line {} ended", begun.line);
                 return Err(ImportError::unexpected(line, format!("process {process} asks again"), expected));
             }
             (begun.fate, begun.completed, begun.line) = (fate, self.events, line);
             // A transaction that broke off may report fewer steps than it was asked for.
             if let Some(operations) =
-                operations.filter(|all| kind == Kind::Ok || all.len() >= begun.operations.len())
+                operations.filter(|all| kind == EventType::Ok || all.len() >= begun.operations.len())
             {
                 begun.operations = operations;
             }
@@ -195,7 +196,7 @@ impl Pairing {
         if self.transactions.len() == CALLS_MAX {
             return Err(ImportError::TooMany { line });
         }
-        let invoked = (kind == Kind::Invoke).then_some(self.events);
+        let invoked = (kind == EventType::Invoke).then_some(self.events);
         if invoked.is_some() {
             self.open.insert(process.clone(), self.transactions.len());
         }
@@ -227,7 +228,7 @@ impl Pairing {
     }
 }
 
-/// A keyword or text without its colon; empty for other values.
+/// Returns a keyword or string without its leading colon, or an empty string for other values.
 fn word(value: &Value) -> &str {
     match value {
         Value::Text(word) | Value::Word(word) => word.trim_start_matches(':'),

@@ -1,10 +1,10 @@
-//! Which configuration is tried next.
+//! Chooses which configuration the linearizability search expands next.
 //!
-//! Depth first finds the end soon if every wrong turn shows at once. Where it does not, everything that can be
-//! done late is tried again and again for the sake of one step that was wrong early. A search that has not come
-//! to an end that way goes on in rounds: at each front the best few are tried, then the best few at the next
-//! one, and what is left over waits for the next round, which tries twice as many (a beam search that leaves
-//! nothing out; Zhou and Hansen, "Beam-stack search", ICAPS 2005).
+//! Depth-first search finishes quickly if wrong choices fail at once. Otherwise it retries all later choices
+//! again and again because of one early mistake. A search that has not finished depth-first therefore
+//! continues in rounds. Each round expands the best few configurations at each front in turn and defers the
+//! rest to the next round, which is twice as wide. This is a complete beam search (Zhou and Hansen,
+//! "Beam-stack search", ICAPS 2005).
 //!
 //! ```text
 //! front     0    1    2    3    4    5
@@ -15,18 +15,20 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// Configurations to be tried.
+/// The queue of states that the linearizability search has yet to expand.
 pub struct Agenda {
-    /// Whether the latest is next, or the best of this round.
+    /// Whether the search is depth-first. Otherwise it is a beam search in rounds.
     pub is_deep: bool,
-    /// The latest last. Nothing is taken from here once there are rounds.
+    /// Unexpanded states of the depth-first search, newest last. Unused once the beam search starts.
     stack: Vec<u32>,
-    /// The same by their fronts, the most likely first, and of equal ones the latest.
+    /// Unexpanded search states, grouped by their first unlinearized operation: most promising first, and
+    /// newest first among ties.
     fronts: Vec<BinaryHeap<(Reverse<i32>, u32)>>,
-    /// By configuration.
+    /// For each search state, whether it has been expanded.
     is_tried: Vec<bool>,
     count: usize,
-    /// Where this round is, how many it has tried there, and how many it may.
+    /// The beam search's position in the history (a completion index), the number of states expanded there,
+    /// and the beam width.
     front: usize,
     tried: usize,
     width: usize,
@@ -46,7 +48,8 @@ impl Agenda {
         }
     }
 
-    /// Puts in the next configuration; they are numbered from 0. `unlikely`: how unlikely it leads to the end.
+    /// Enqueues a search state. States are numbered from 0, and one with a lower `unlikely` score is expanded
+    /// sooner.
     pub fn put(&mut self, front: u32, unlikely: i32, number: u32) {
         self.stack.push(number);
         self.fronts[front as usize].push((Reverse(unlikely), number));
@@ -58,12 +61,12 @@ impl Agenda {
         self.count == 0
     }
 
-    /// Bytes that are taken, with the room that lists keep for more.
+    /// Returns the memory used in bytes, including spare vector capacity.
     pub fn bytes(&self) -> usize {
         2 * self.is_tried.len() * (size_of::<(Reverse<i32>, u32)>() + size_of::<u32>() + size_of::<bool>())
     }
 
-    /// The next one of this round, or of one after it. There is one that was not tried.
+    /// Returns the next state for the beam search to expand. At least one must be pending.
     fn next_in_round(&mut self) -> u32 {
         loop {
             if self.tried < self.width

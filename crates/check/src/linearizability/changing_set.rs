@@ -1,8 +1,8 @@
-//! A set to which elements are added and from which they are removed, and which is read whole.
+//! Linearizability of a set that supports add, remove and whole-set reads.
 //!
-//! Elements do not depend on each other (P-compositionality; Horn and Kroening 2015): only reads tie them
-//! together. So nothing but the order of reads is searched for. With it, each [`element`](super::element) says
-//! by itself how it may be, and a read can come next if each may be as it was read.
+//! Elements are independent (P-compositionality; Horn and Kroening 2015), and only reads tie them together.
+//! So the search is only over the order of reads. Given that order, each [`element`](super::element) tracks
+//! its own possible states, and a read can come next if every element can be in the state that the read saw.
 //!
 //! ```text
 //! add 1 ├──────────────┤
@@ -11,8 +11,8 @@
 //!            {} ├────┤
 //! ```
 //!
-//! A read takes place when its answer comes, or before: because another one has to come after it, or because
-//! a call ends after which an element is not any more as it was read.
+//! A read is linearized at its response, or earlier if another read must follow it or a completing write
+//! would contradict it.
 
 use super::agenda::Agenda;
 use super::element::{Possibility, Put, Writers};
@@ -26,28 +26,29 @@ use faultline_engine::random::mix;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// Words of sets that are compared in the time of one step.
+/// Number of bit-set word comparisons that count as one search step.
 const LOOKED_AT_PER_STEP: u64 = 5;
 
-/// What happens: at a front, an operation takes place if it reads, or ends if it writes.
+/// A step of the linearizability search, as (completion index, call): a read is linearized, or a write
+/// completes.
 type Event = (u32, u32);
 
-/// Where a search has got to.
+/// One state of the search for a linearization of set operations.
 #[derive(Clone)]
 struct Configuration {
     front: u32,
-    /// Reads under way that took place, by their bits.
+    /// Bit set of the in-flight reads that are already linearized.
     read: Vec<u64>,
-    /// By element: how it may be, as a place in [`Search::known`].
+    /// For each set element, its possible states, as an index into [`Search::known`].
     elements: PagedVec<u32>,
-    /// Elements that may be out, and those that may be in.
+    /// Two bit sets: the elements that may be absent, and the elements that may be present.
     may_be: [Vec<u64>; 2],
     hash: u64,
-    /// What calls that were put early have cost.
+    /// Heuristic cost of the calls that were linearized early.
     spent: i32,
 }
 
-/// A configuration that was kept, with what led to it.
+/// A stored search state, with its parent and the steps that led to it.
 struct Kept {
     configuration: Configuration,
     parent: usize,
@@ -56,18 +57,18 @@ struct Kept {
 
 struct Search<'a> {
     writers: Writers<'a>,
-    /// By call: what was read, a bit for each element.
+    /// For each read call, the set that it returned, with one bit per element.
     content: Vec<Option<Vec<u64>>>,
     known: Vec<Vec<Possibility>>,
     numbers: BTreeMap<Vec<Possibility>, u32>,
     kept: Vec<Kept>,
-    /// Those that were kept, by front and hash.
+    /// The visited search states, keyed by the completion index that they reached and by their hash.
     seen: BTreeMap<(u32, u64), Vec<u32>>,
     bytes: usize,
     steps: u64,
 }
 
-/// Looks for an order.
+/// Searches for a linearization of a set's history.
 pub fn find(calls: &[&Call], elements: &Elements, intervals: &[Interval], limits: Limits) -> Found {
     let given_up = Found { end: End::GivenUp, order: Vec::new(), stuck: None, steps: 0, bytes: 0 };
     let is_read = |call: &Call| call.function == Function::Read;
@@ -111,7 +112,7 @@ pub fn find(calls: &[&Call], elements: &Elements, intervals: &[Interval], limits
     found
 }
 
-/// Whether an order is one in which the calls can have taken place.
+/// Returns whether `order` is a valid linearization of the set's calls.
 fn holds(search: &Search, intervals: &[Interval], order: &[u32]) -> bool {
     let mut set = vec![0; search.content.iter().flatten().map(Vec::len).max().unwrap_or(0)];
     is_in_time(intervals, order)
@@ -157,12 +158,12 @@ impl Search<'_> {
                 let (mut next, mut events) = (at.clone(), vec![event]);
                 if self.take(&mut next, event) {
                     self.settle(&mut next, &mut events);
-                    if self.can_go_on(&next) {
+                    if self.is_viable(&next) {
                         all.push((next, events));
                     }
                 }
             }
-            // What spends least comes last, for the latest is tried first.
+            // Sort the cheapest last, because the newest configuration is expanded first.
             all.sort_by_key(|(next, _)| Reverse(next.spent));
             for (next, events) in all {
                 let Some(child) = self.keep(next, number as usize, events, &mut agenda) else { continue };
@@ -185,7 +186,7 @@ impl Search<'_> {
         Found { end, order: self.order(best), stuck, steps: self.steps, bytes: self.bytes }
     }
 
-    /// Words of a set.
+    /// Returns the number of 64-bit words in a bit set of elements.
     fn words(&self) -> usize {
         self.kept[0].configuration.may_be[0].len()
     }
@@ -194,7 +195,7 @@ impl Search<'_> {
         self.kept[number].configuration.front as usize == self.writers.timeline.ended.len()
     }
 
-    /// Reads under way that have not taken place.
+    /// Returns the in-flight reads that are not yet linearized.
     fn reads(&self, at: &Configuration) -> Vec<u32> {
         let timeline = self.writers.timeline;
         let under_way = timeline.places(at.front).map(|place| timeline.under_way(place));
@@ -206,7 +207,7 @@ impl Search<'_> {
         at.read[bit as usize / 64] >> (bit % 64) & 1 == 1
     }
 
-    /// What can come next: the call that ends first, or any read.
+    /// Returns the candidate next events: the write that completes first, or any in-flight read.
     fn tries(&self, at: &Configuration) -> Vec<Event> {
         let front = self.writers.timeline.ended[at.front as usize];
         let mut tries: Vec<Event> = self.reads(at).into_iter().map(|read| (at.front, read)).collect();
@@ -216,7 +217,7 @@ impl Search<'_> {
         tries
     }
 
-    /// Returns false if it can't take place.
+    /// Applies a read or a write completion to a search state. Returns `false` if that is impossible.
     fn take(&mut self, at: &mut Configuration, (front, call): Event) -> bool {
         if let Some((element, _)) = self.writers.writes[call as usize] {
             let old = &self.known[at.elements.get(element as usize).map_or(0, |known| *known as usize)];
@@ -233,10 +234,10 @@ impl Search<'_> {
         is_possible
     }
 
-    /// A read finds every element as it says.
+    /// Constrains every element to the state that a read returned. Returns `false` if that is impossible.
     fn see(&mut self, at: &mut Configuration, content: &[u64]) -> bool {
         for (word, seen) in content.iter().enumerate() {
-            // Those that may be otherwise.
+            // The elements that might differ from the read.
             let mut open = seen & at.may_be[0][word] | !seen & at.may_be[1][word];
             while open != 0 {
                 let element = word as u32 * 64 + open.trailing_zeros();
@@ -254,7 +255,8 @@ impl Search<'_> {
         true
     }
 
-    /// What it costs to put a call early: one that stays open could have been of use to the end.
+    /// Returns the heuristic cost of linearizing a call early. A call that never completes costs more,
+    /// because it could be useful until the end.
     fn cost(&self, put: Put) -> i32 {
         match put {
             Put::Now(call) if self.writers.timeline.front[call as usize] == NEVER => 4,
@@ -286,7 +288,8 @@ impl Search<'_> {
         }
     }
 
-    /// Whether a read changes nothing of what may be.
+    /// Returns whether a read matches every possible state of the set, so that linearizing it rules nothing
+    /// out.
     fn fits(&self, at: &Configuration, read: u32) -> bool {
         self.content[read as usize].as_ref().is_some_and(|content| {
             let may_be = at.may_be[0].iter().zip(&at.may_be[1]);
@@ -294,7 +297,8 @@ impl Search<'_> {
         })
     }
 
-    /// Lets everything happen that hinders nothing.
+    /// Applies all search steps that are safe to take at once, because they cannot rule out any
+    /// linearization.
     fn settle(&mut self, at: &mut Configuration, events: &mut Vec<Event>) {
         while let Some(front) = self.writers.timeline.ended.get(at.front as usize).copied() {
             if self.content[front as usize].is_some() && self.is_done(at, front) {
@@ -310,7 +314,7 @@ impl Search<'_> {
                 at.read[bit as usize / 64] |= 1 << (bit % 64);
                 continue;
             }
-            // Who writes an element hinders only reads that saw it otherwise.
+            // A write conflicts only with reads that saw the element in the opposite state.
             let Some((element, adds)) = self.writers.writes[front as usize] else { return };
             if reads.iter().any(|read| self.saw(*read, element) != adds) {
                 return;
@@ -326,8 +330,8 @@ impl Search<'_> {
         content.is_some_and(|content| content[element as usize / 64] >> (element % 64) & 1 == 1)
     }
 
-    /// Whether every read under way can still take place, as far as each element can say by itself.
-    fn can_go_on(&self, at: &Configuration) -> bool {
+    /// Returns whether every in-flight read can still be linearized, judging each element separately.
+    fn is_viable(&self, at: &Configuration) -> bool {
         if at.front as usize == self.writers.timeline.ended.len() {
             return true;
         }
@@ -351,7 +355,8 @@ impl Search<'_> {
         })
     }
 
-    /// Keeps a configuration, unless one is there that is as good.
+    /// Stores a search state and returns its index, unless a stored state already allows all its
+    /// continuations.
     fn keep(
         &mut self,
         configuration: Configuration,
@@ -361,18 +366,18 @@ impl Search<'_> {
     ) -> Option<usize> {
         let Configuration { front, hash, .. } = configuration;
         let others = self.seen.entry((front, hash)).or_default();
-        let is_as_good = |other: &u32| {
+        let dominates = |other: &u32| {
             let other = &self.kept[*other as usize].configuration;
             other.read.iter().zip(&configuration.read).all(|(theirs, ours)| ours & !theirs == 0)
                 && other.elements.iter().eq(configuration.elements.iter())
         };
-        if others.iter().any(is_as_good) {
+        if others.iter().any(dominates) {
             return None;
         }
         let number = self.kept.len();
         others.push(number as u32);
         agenda.put(front, configuration.spent, number as u32);
-        // About two pages are written for each.
+        // Each configuration writes about two pages.
         let page = 2 * size_of::<u32>() * configuration.elements.len().min(PAGE_ENTRIES);
         let pages = configuration.elements.page_count() * size_of::<usize>() + page;
         self.bytes += 600 + pages + configuration.may_be[0].len() * 16 + events.len() * size_of::<Event>();
@@ -380,7 +385,7 @@ impl Search<'_> {
         Some(number)
     }
 
-    /// The order of calls that leads to a configuration.
+    /// Returns the linearization order that leads to a stored search state.
     fn order(&self, mut number: usize) -> Vec<u32> {
         let mut events = Vec::new();
         loop {
@@ -393,7 +398,7 @@ impl Search<'_> {
         }
         events.reverse();
         let count = self.kept[0].configuration.elements.len();
-        // Calls by where they stand among the events: first those that write, then the one that reads.
+        // Calls sorted by event position: an event's writes first, then its read.
         let mut placed: Vec<(usize, u32, usize, u32)> = Vec::new();
         for element in 0..count as u32 {
             self.place(element, &events, &mut placed);
@@ -404,7 +409,8 @@ impl Search<'_> {
         placed.into_iter().map(|(.., call)| call).collect()
     }
 
-    /// Where the calls of an element took place: once more how it may be, this time with where that came from.
+    /// Finds the linearization points of one element's calls, by replaying its possible states and tracing
+    /// them back.
     fn place(&self, element: u32, events: &[Event], placed: &mut Vec<(usize, u32, usize, u32)>) {
         let mut now = vec![Possibility::default()];
         let mut history = Vec::new();

@@ -1,35 +1,39 @@
-//! Every configuration that a search has seen: Lowe's memo.
+//! The memo of configurations that a search has visited (Lowe 2017).
 //!
-//! A configuration is not worth trying if one was tried from which everything is possible that is possible
-//! from it. That is the same one, and also one with the same state that
+//! A configuration can be pruned if a visited one *dominates* it, that is, allows every continuation that it
+//! allows. That holds for an identical configuration, and for one with the same object state that
 //!
-//! - has done more of what only looks, for that has to be done anyway,
-//! - has taken fewer of the open operations, for those can still come,
-//! - has taken fewer of those that reset, if they can still go into the hole where nobody sees them,
-//! - has a hole into which more can go.
+//! - has linearized more read-only operations, which have to be linearized anyway,
+//! - has used fewer never-completed operations, which remain available,
+//! - has used fewer overwrites, if they still fit unobserved into the hole (see [`search`](super::search)),
+//! - has a hole that admits more operations.
 //!
-//! A table with open addressing over records of equal length that stand one after the other. What has to be
-//! equal is compared in full, the hash only says where to look; records that are equal so far are chained.
-//! The hash is the same everywhere, so that a search takes the same steps on every platform.
+//! The memo is an open-addressing hash table over contiguous fixed-length records. The key fields are
+//! compared in full, and records with equal keys are chained. The hash is portable, so a search takes the
+//! same steps on every platform.
 
 use super::timeline::Group;
 use faultline_engine::random::mix;
 
-/// Where a search has got to.
+/// One state of the linearizability search: the operations linearized so far, and the resulting object state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Configuration {
-    /// Everything that ended before is done.
+    /// Index, in completion order, of the first operation that is not yet linearized.
     pub front: u32,
-    /// The latest reset took place when so many operations had been asked for; 0: there was none.
+    /// Number of operations invoked before the latest overwrite, which may still be inserted ahead of it; 0
+    /// if there was no overwrite.
     pub hole: u32,
-    /// The front has to be done before anything else is reset.
+    /// Whether the earliest-completing unlinearized operation must be linearized before the next overwrite.
     pub owes: bool,
     pub state: u64,
-    /// While something is put in before the latest reset: the state that is left for it.
+    /// While operations are being inserted before the latest overwrite, the object state to resume from
+    /// afterwards.
     pub outer: Option<u64>,
-    /// What is done of the rest, by [`Timeline::bit`](super::timeline::Timeline::bit).
+    /// Bit set of the in-flight operations that are already linearized, indexed by
+    /// [`Timeline::bit`](super::timeline::Timeline::bit).
     pub done: Vec<u64>,
-    /// Of those that reset and are not done: which can go into the hole, by their bits within their group.
+    /// Bit set of the pending overwrites that can be inserted unobserved before the latest overwrite, indexed
+    /// within their group.
     pub free: Vec<u64>,
 }
 
@@ -50,49 +54,52 @@ impl Configuration {
     }
 }
 
-/// Words of a record before those of `done`; then `free` and `hole` follow.
+/// Number of header words in the record of a visited search state. `done`, `free` and `hole` follow.
 const HEAD: usize = 3;
-/// No state is this.
+/// Sentinel that encodes `outer: None` in the record of a visited search state. No object state has this
+/// value.
 const NO_OUTER: u64 = (1 << 63) + 1;
 const EMPTY: u32 = u32::MAX;
 
-/// How a configuration came from another.
+/// The parent and the step from which a search state was produced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Origin {
     pub parent: u32,
     pub step: super::search::Step,
 }
 
-/// What came of an attempt to keep a configuration.
+/// The result of inserting a search state into the set of visited states.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Kept {
-    /// Its number; none if another one is as good.
+    /// The new search state's index, or `None` if a stored state makes it redundant.
     pub number: Option<u32>,
-    /// Configurations that it was compared with.
+    /// Number of stored search states that the new one was compared with.
     pub compared: u32,
 }
 
-/// Records in a page: memory grows by pages, so that it is never needed twice at once.
+/// Number of visited search states stored per page. Growing by pages avoids holding two copies during
+/// reallocation.
 const PAGE_RECORDS: usize = 1 << 14;
 
-/// The memo.
+/// The set of states that the linearizability search has visited.
 pub struct Configurations {
-    /// Words of a set by group.
+    /// Length in 64-bit words of the bit set of linearized operations, for each [`Group`] of operations.
     words: [usize; 4],
-    /// Words that have to be equal, and words of a record.
+    /// Number of 64-bit words in the hash key of a stored search state, and in its whole record.
     equal: usize,
     length: usize,
     pages: Vec<Vec<u64>>,
-    /// With the next record that is equal so far.
+    /// For each stored search state, how it was reached, and the next state with the same hash key.
     origins: Vec<Vec<(Origin, u32)>>,
     count: usize,
-    /// The latest record of each chain.
+    /// The hash table. Each slot holds the newest record of a chain.
     table: Vec<u32>,
     chains: usize,
 }
 
 impl Configurations {
-    /// For sets of so many words by group.
+    /// Creates an empty set of visited states, given the bit-set length in words for each [`Group`] of
+    /// operations.
     pub fn new(words: [usize; 4]) -> Configurations {
         let length = HEAD + words.iter().sum::<usize>() + words[Group::Resets as usize] + 1;
         Configurations {
@@ -107,20 +114,20 @@ impl Configurations {
         }
     }
 
-    /// Nothing is done yet.
+    /// Returns the initial search state, in which no operation is linearized.
     pub fn first(&self, state: u64) -> Configuration {
         let done = vec![0; self.words.iter().sum()];
         let free = vec![0; self.words[Group::Resets as usize]];
         Configuration { front: 0, hole: 0, owes: false, state, outer: None, done, free }
     }
 
-    /// Bytes that are taken.
+    /// Returns the memo's memory use in bytes.
     pub fn bytes(&self) -> usize {
         let record = self.length * size_of::<u64>() + size_of::<(Origin, u32)>();
         self.count * record + self.table.len() * size_of::<u32>()
     }
 
-    /// Keeps a configuration, unless one is there that is as good.
+    /// Stores a search state, unless a stored state already allows all its continuations.
     pub fn keep(&mut self, configuration: &Configuration, origin: Origin) -> Kept {
         let head = [
             u64::from(configuration.front) << 1 | u64::from(configuration.owes),
@@ -134,7 +141,7 @@ impl Configurations {
         let mut other = first;
         while other != EMPTY {
             compared += 1;
-            if self.is_as_good(self.record(other), configuration) {
+            if self.dominates(self.record(other), configuration) {
                 return Kept { number: None, compared };
             }
             other = self.origins[other as usize / PAGE_RECORDS][other as usize % PAGE_RECORDS].1;
@@ -162,8 +169,9 @@ impl Configurations {
         Kept { number: Some(number), compared }
     }
 
-    /// Whether everything is possible from a record that is possible from a configuration.
-    fn is_as_good(&self, record: &[u64], than: &Configuration) -> bool {
+    /// Returns whether a stored record dominates a configuration, that is, allows every continuation that it
+    /// allows.
+    fn dominates(&self, record: &[u64], than: &Configuration) -> bool {
         let [others, looks, resets, _] = self.words;
         let done = |from: usize, to: usize| {
             record[HEAD + from..HEAD + to]
@@ -181,7 +189,8 @@ impl Configurations {
                 .all(|((theirs, ours), free)| theirs & !ours == 0 && ours & !theirs & !free == 0)
     }
 
-    /// Where the chain of equal records is, or would be.
+    /// Returns the hash table slot of the chain with a matching key, or the empty slot where that chain
+    /// belongs.
     fn place(&self, is_equal: impl Fn(&[u64]) -> bool, hash: u64) -> usize {
         let mask = self.table.len() - 1;
         let mut place = hash as usize & mask;
@@ -206,7 +215,7 @@ impl Configurations {
         &self.pages[number / PAGE_RECORDS][number % PAGE_RECORDS * self.length..][..self.length]
     }
 
-    /// Writes a configuration over another one.
+    /// Loads a stored search state into `into`.
     pub fn load(&self, number: u32, into: &mut Configuration) {
         let words = self.record(number);
         into.front = (words[0] >> 1) as u32;

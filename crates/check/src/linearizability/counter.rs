@@ -1,17 +1,18 @@
-//! A counter: numbers are added to it, and its sum is read. It begins at 0.
+//! The sequential model of a counter, which starts at 0 and supports adding and reading.
 //!
-//! One that only grows says in which order its reads came: the smaller sum first. So nothing may be added
-//! that would go beyond a sum which somebody still has to read.
+//! In a grow-only counter, the values read determine the order of the reads. So the search allows no addition
+//! that would overshoot a value which a pending read returned.
 //!
-//! Whatever the order, a read has all that had been added before it began, and nothing that was added after
-//! it ended. A sum outside of these bounds needs no search.
+//! In any order, a read includes every addition that completed before it began, and none that began after it
+//! ended. A read outside these bounds is a violation that needs no search.
 
 use super::misfit::Misfit;
 use super::model::{Model, Role, State};
 use crate::calls::{Call, Function, Outcome, Value};
 use std::collections::BTreeMap;
 
-/// Largest number that is added or read: a million of them fit a state.
+/// Largest number that a counter history may add or read. The sum of a million such numbers fits in the
+/// model's one-word state.
 pub const NUMBER_MAX: i64 = 1 << 40;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,23 +28,24 @@ impl Act {
     }
 }
 
-/// A counter and its calls.
+/// The sequential model of a counter, with the calls of one history.
 pub struct Counter {
     acts: Vec<Act>,
     alike: Vec<u32>,
-    /// Of one that only grows.
+    /// The values read, if the counter only grows.
     sums: Option<Sums>,
-    /// Most that is added or taken away at once.
+    /// The largest magnitude of a single addition or subtraction.
     largest: u64,
     impossible: Option<u32>,
 }
 
-/// The sums that were read, ascending, and how often each.
+/// The distinct values that reads returned, ascending, each with its number of reads.
 struct Sums(Vec<(i64, u32)>);
 
-/// A state of a counter that only grows has its sum, and below that how often this sum was read.
+/// Number of low bits in a grow-only counter's state that count the reads of its current value. The higher
+/// bits hold the value.
 const READS_BITS: u32 = 20;
-/// The sum when nobody reads any more.
+/// Sentinel that replaces a counter's value once no reads remain to observe it.
 const UNREAD: i64 = 1 << 42;
 
 impl Sums {
@@ -61,13 +63,13 @@ impl Sums {
         ((state >> READS_BITS).cast_signed(), (state & ((1 << READS_BITS) - 1)) as u32)
     }
 
-    /// The next sum that somebody still has to read.
+    /// Returns the smallest sum that a pending read returned.
     fn next(&self, state: State) -> Option<i64> {
         let (sum, reads) = Sums::parts(state);
-        // Nothing can come before one that is below 0, for it never comes.
-        let place = if self.0.first()?.0 < 0 { 0 } else { self.0.partition_point(|(other, _)| *other < sum) };
-        let is_over = self.0.get(place) == Some(&(sum, reads));
-        self.0.get(place + usize::from(is_over)).map(|(sum, _)| *sum)
+        // A negative sum is never reached, so it blocks all later reads.
+        let index = if self.0.first()?.0 < 0 { 0 } else { self.0.partition_point(|(other, _)| *other < sum) };
+        let is_over = self.0.get(index) == Some(&(sum, reads));
+        self.0.get(index + usize::from(is_over)).map(|(sum, _)| *sum)
     }
 
     fn apply(&self, state: State, act: Act) -> Option<State> {
@@ -100,9 +102,9 @@ impl Counter {
     }
 }
 
-/// The first read to end whose sum nothing explains.
+/// Returns the earliest-completing read whose result is impossible in any order.
 fn out_of_bounds(calls: &[&Call], acts: &[Act]) -> Option<u32> {
-    // What was added by when, at the earliest and at the latest: up, and down.
+    // Earliest and latest times at which additions took effect, for increments and for decrements.
     let (mut earliest, mut latest) = ([Vec::new(), Vec::new()], [Vec::new(), Vec::new()]);
     for (call, act) in calls.iter().zip(acts) {
         if let Act::Adds(number) = act {
@@ -124,16 +126,16 @@ fn out_of_bounds(calls: &[&Call], acts: &[Act]) -> Option<u32> {
         let count = adds.partition_point(|(at, _)| is_in_time(*at));
         count.checked_sub(1).map_or(0, |last| adds[last].1)
     };
-    let is_impossible = |place: &usize| {
-        let (Act::Sees(sum), call) = (acts[*place], calls[*place]) else { return false };
+    let is_impossible = |index: &usize| {
+        let (Act::Sees(sum), call) = (acts[*index], calls[*index]) else { return false };
         let (before, until) =
             (|at| at < call.invoked, |at| call.returned.is_none_or(|returned| at <= returned));
         let least = by(&latest[0], &before) + by(&earliest[1], &until);
         let most = by(&earliest[0], &until) + by(&latest[1], &before);
         !(least..=most).contains(&sum)
     };
-    let found = (0..calls.len()).filter(is_impossible).min_by_key(|place| calls[*place].returned);
-    found.map(|place| place as u32)
+    let found = (0..calls.len()).filter(is_impossible).min_by_key(|index| calls[*index].returned);
+    found.map(|index| index as u32)
 }
 
 fn act(call: &Call) -> Result<Act, Misfit> {

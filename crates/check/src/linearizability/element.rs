@@ -1,11 +1,12 @@
-//! One element of a set: it is in or out, and whoever adds or removes it writes that.
+//! Tracks the possible states of one set element, which is present or absent.
 //!
-//! Only reads of the whole set look at it. Whatever comes between two reads is decided as late as it can be:
+//! Only whole-set reads observe an element. The order of writes between two reads is decided as late as
+//! possible:
 //!
-//! - A read finds the element as it is, or a call that is under way has changed it just before: the one that
-//!   ends first, for the others can still take its place.
-//! - A call that ends without having been needed changes the element now, or it took place where nobody saw
-//!   it: right before the latest write, if it had been asked for by then (the *hole*).
+//! - A read sees the element's current state, or an in-flight write changes it just before. The search picks
+//!   the write that completes first, because the others remain available.
+//! - A write that completes without having been needed either takes effect now, or took effect unobserved
+//!   just before the latest write, if it had been invoked by then (the *hole*).
 //!
 //! ```text
 //! add    ├────────────┤                  hole: up to the end of the add
@@ -17,46 +18,46 @@
 
 use super::timeline::Timeline;
 
-/// How an element may be.
+/// One possible state of a set element during the search.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Possibility {
     pub is_in: bool,
-    /// Of the calls that write the opposite, those can have come unseen that were asked for before so many
-    /// others.
+    /// Bound on invocation indexes: earlier calls that would flip the element's presence can be linearized
+    /// unobserved, just before its latest write.
     hole: u32,
-    /// Calls without an answer that took place: removals, additions.
+    /// Number of never-completed removals and additions that are linearized.
     open: [u32; 2],
-    /// Calls that took place and are still to end.
+    /// In-flight calls that are already linearized.
     taken: Vec<u32>,
 }
 
-/// Where a call was put.
+/// The position at which a call is inserted into the linearization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Put {
-    /// It had been put before, or nothing was.
+    /// No call is inserted in this step.
     Nowhere,
     Now(u32),
-    /// Right before the latest write.
+    /// The call is inserted just before the latest write.
     IntoHole(u32),
 }
 
-/// What becomes of a possibility.
+/// A successor of one of a set element's possible states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Next {
     pub possibility: Possibility,
-    /// The place of the possibility that it comes from.
+    /// The index of the predecessor state.
     pub from: usize,
     pub put: Put,
 }
 
-/// Who writes each element.
+/// An index of the calls that add or remove each set element.
 pub struct Writers<'a> {
     pub timeline: &'a Timeline,
-    /// By call: its element, and whether it adds it; none if it is a read.
+    /// For each call, its element and whether it adds the element; `None` for a read.
     pub writes: Vec<Option<(u32, bool)>>,
-    /// By element, removals and additions: fronts of those that end, ascending.
+    /// For each element, the completion indexes of its removals and additions, ascending.
     ended: Vec<[Vec<u32>; 2]>,
-    /// And of those that do not: when they were asked for.
+    /// For each element, the invocation indexes of its removals and additions that never complete.
     open: Vec<[Vec<u32>; 2]>,
 }
 
@@ -77,7 +78,7 @@ impl<'a> Writers<'a> {
         Writers { timeline, writes, ended, open }
     }
 
-    /// The call of a front ends: what becomes of its element.
+    /// Returns an element's possible states after the write at completion index `front` completes.
     pub fn end(&self, front: u32, possibilities: &[Possibility]) -> Vec<Next> {
         let call = self.timeline.ended[front as usize];
         let Some((element, adds)) = self.writes[call as usize] else { return Vec::new() };
@@ -95,10 +96,11 @@ impl<'a> Writers<'a> {
             (possibility.is_in, possibility.hole) = (adds, self.timeline.horizon[front as usize]);
             all.push(Next { possibility, from, put: Put::Now(call) });
         }
-        self.tidy(element, front, true, all)
+        self.normalize(element, front, true, all)
     }
 
-    /// A read takes place before the call of a front ends, and finds the element in or out.
+    /// Returns an element's possible states after a read sees it present or absent, before the call at
+    /// `front` completes.
     pub fn see(&self, front: u32, element: u32, is_in: bool, possibilities: &[Possibility]) -> Vec<Next> {
         let mut all = Vec::new();
         for (from, old) in possibilities.iter().enumerate() {
@@ -122,10 +124,10 @@ impl<'a> Writers<'a> {
             };
             all.push(Next { possibility, from, put: Put::Now(call) });
         }
-        self.tidy(element, front, false, all)
+        self.normalize(element, front, false, all)
     }
 
-    /// Whether a read that is the call of a later front may still find the element in or out.
+    /// Returns whether a read that completes later, at index `read`, can still see the element as `is_in`.
     pub fn may_be(
         &self,
         front: u32,
@@ -147,13 +149,15 @@ impl<'a> Writers<'a> {
             || self.under_way(read, element, is_in).any(is_free)
     }
 
-    /// Calls that write the same and are under way at a front, the first to end first.
+    /// Returns the calls in flight at completion index `front` that would set the element's presence to
+    /// `is_in`, in completion order.
     fn under_way(&self, front: u32, element: u32, is_in: bool) -> impl Iterator<Item = u32> {
         let calls = self.timeline.places(front).map(|place| self.timeline.under_way(place));
         calls.filter(move |call| self.writes[*call as usize] == Some((element, is_in)))
     }
 
-    /// The next call without an answer.
+    /// Returns the next never-completed call, not yet linearized, that would set the element's presence to
+    /// `is_in`.
     fn next_open(&self, front: u32, element: u32, is_in: bool, old: &Possibility) -> Option<u32> {
         let taken = old.open[usize::from(is_in)] as usize;
         let invoked = *self.open[element as usize][usize::from(is_in)].get(taken)?;
@@ -162,8 +166,9 @@ impl<'a> Writers<'a> {
         (invoked < self.timeline.horizon[front as usize]).then(|| self.timeline.open[place])
     }
 
-    /// Leaves out what is no better than another possibility, and says in one way what is the same.
-    fn tidy(&self, element: u32, front: u32, is_over: bool, mut all: Vec<Next>) -> Vec<Next> {
+    /// Puts a set element's possible states in canonical form, and drops those that another state makes
+    /// redundant.
+    fn normalize(&self, element: u32, front: u32, is_over: bool, mut all: Vec<Next>) -> Vec<Next> {
         for next in &mut all {
             let Possibility { is_in, hole, taken, .. } = &mut next.possibility;
             let unseen = self
@@ -176,8 +181,8 @@ impl<'a> Writers<'a> {
         }
         let mut kept: Vec<Next> = Vec::new();
         for next in all {
-            if !kept.iter().any(|other| self.is_as_good(&other.possibility, &next.possibility)) {
-                kept.retain(|other| !self.is_as_good(&next.possibility, &other.possibility));
+            if !kept.iter().any(|other| self.dominates(&other.possibility, &next.possibility)) {
+                kept.retain(|other| !self.dominates(&next.possibility, &other.possibility));
                 kept.push(next);
             }
         }
@@ -185,13 +190,14 @@ impl<'a> Writers<'a> {
         kept
     }
 
-    /// Whether everything can follow from one that can follow from another one.
-    fn is_as_good(&self, one: &Possibility, than: &Possibility) -> bool {
+    /// Returns whether the state `one` dominates `than`, that is, allows every continuation that `than`
+    /// allows.
+    fn dominates(&self, one: &Possibility, than: &Possibility) -> bool {
         one.is_in == than.is_in
             && one.hole >= than.hole
             && one.open.iter().zip(than.open).all(|(ours, theirs)| *ours <= theirs)
             && one.taken.iter().all(|call| than.taken.binary_search(call).is_ok())
-            // What the other one has taken can still be put somewhere.
+            // Every call that only `than` has used must still fit somewhere.
             && than.taken.iter().all(|call| {
                 one.taken.binary_search(call).is_ok()
                     || self.writes[*call as usize].is_some_and(|(_, adds)| adds == one.is_in)

@@ -1,26 +1,25 @@
-//! A set to which elements are only added, and which is read whole.
+//! The sequential model of a grow-only set with whole-set reads.
 //!
-//! What was read then says in which order things came: of two reads, the smaller came first, and has nothing
-//! that the larger lacks. So elements come in levels, and nothing is left to be tried.
+//! The reads determine the order: of two reads, the smaller came first and is a subset of the larger. So
+//! elements fall into levels, and no backtracking is needed.
 //!
 //! ```text
 //! level 0: add 1, add 2   reads of {1 2}
 //! level 1: add 5          reads of {1 2 5}
-//! level 2: whatever nobody read
+//! level 2: elements that no read saw
 //! ```
 //!
-//! A read that fits none of those that ended before it, because each has something that the other lacks, can
-//! come nowhere.
+//! A read that is neither a subset nor a superset of an earlier-completing read cannot be linearized.
 
 use super::misfit::Misfit;
 use super::model::{Model, Role, State};
 use crate::calls::{Call, Function, Outcome, Value};
 use std::collections::BTreeMap;
 
-/// The elements of a history by numbers, and what was read of them, ascending.
+/// The elements of a set history, numbered, and the sorted elements that each read returned.
 pub struct Elements {
     pub count: usize,
-    /// By call: the element that it adds or removes.
+    /// For each call, the element that it adds or removes.
     pub of: Vec<u32>,
     pub read: Vec<Vec<u32>>,
 }
@@ -30,19 +29,19 @@ impl Elements {
         let mut numbers: BTreeMap<&Value, u32> = BTreeMap::new();
         let mut elements =
             Elements { count: 0, of: vec![0; calls.len()], read: vec![Vec::new(); calls.len()] };
-        for (place, call) in calls.iter().enumerate() {
+        for (index, call) in calls.iter().enumerate() {
             let mut number = |value| {
                 let next = numbers.len() as u32;
                 *numbers.entry(value).or_insert(next)
             };
             match (call.function, &call.value) {
-                (Function::Add | Function::Remove, value) => elements.of[place] = number(value),
+                (Function::Add | Function::Remove, value) => elements.of[index] = number(value),
                 (Function::Read, Value::Nil) => {}
                 (Function::Read, Value::Many(values)) if call.outcome == Outcome::Ok => {
                     let mut read: Vec<u32> = values.iter().map(number).collect();
                     read.sort_unstable();
                     read.dedup();
-                    elements.read[place] = read;
+                    elements.read[index] = read;
                 }
                 (Function::Read, _) if call.outcome != Outcome::Ok => {}
                 _ => return Err(Misfit::of(call, "add, remove, or read with a set of elements")),
@@ -56,9 +55,9 @@ impl Elements {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Act {
     Nothing,
-    /// All of a level.
+    /// A read that returned the set's n-th smallest observed content, counted from 0.
     Sees(u32),
-    /// What can't have been there.
+    /// A read that no state of the set can explain.
     SeesOther,
     Adds {
         element: u32,
@@ -66,35 +65,36 @@ enum Act {
     },
 }
 
-/// One level.
+/// For one distinct read result of a grow-only set: how many elements first appear in it, and how many reads
+/// returned it. An extra last level counts the elements that no such result has.
 #[derive(Clone, Copy, Default)]
 struct Level {
     elements: u32,
     reads: u32,
 }
 
-/// How far the set has come.
+/// The state of a grow-only set: which of the observed contents it is growing towards, and the progress made.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Progress {
     level: u32,
-    /// Elements and reads of the level that are done.
+    /// Number of linearized additions and reads that belong to the set content currently being built.
     added: u32,
     read: u32,
-    /// Of the elements that are added more than once: those that are in.
+    /// The elements that are now in the set and that more than one call adds.
     twice: Vec<u32>,
 }
 
-/// A set that only grows, and its calls.
+/// The sequential model of a grow-only set, with the calls of one history.
 pub struct GrowingSet {
     acts: Vec<Act>,
     levels: Vec<Level>,
-    /// By element: whether several calls add it.
-    is_twice: Vec<bool>,
+    /// For each element, whether several calls add it.
+    has_several_adds: Vec<bool>,
     states: Vec<Progress>,
     known: BTreeMap<Progress, State>,
 }
 
-/// Whether all of `few` are in `many`; both ascend.
+/// Returns whether `few` is a subset of `many`. Both must be sorted.
 fn is_within(few: &[u32], many: &[u32]) -> bool {
     let mut rest = many.iter();
     few.len() <= many.len() && few.iter().all(|element| rest.any(|other| other == element))
@@ -103,13 +103,13 @@ fn is_within(few: &[u32], many: &[u32]) -> bool {
 impl GrowingSet {
     pub fn new(calls: &[&Call], elements: &Elements) -> GrowingSet {
         let reads =
-            |place: &usize| calls[*place].function == Function::Read && calls[*place].outcome == Outcome::Ok;
+            |index: &usize| calls[*index].function == Function::Read && calls[*index].outcome == Outcome::Ok;
         let mut by_end: Vec<usize> = (0..calls.len()).filter(reads).collect();
-        by_end.sort_by_key(|place| calls[*place].returned);
-        // Distinct reads that fit each other, by size.
+        by_end.sort_by_key(|index| calls[*index].returned);
+        // Distinct reads that form a chain of subsets, by size.
         let mut chain: Vec<&[u32]> = Vec::new();
-        for place in by_end {
-            let read: &[u32] = &elements.read[place];
+        for index in by_end {
+            let read: &[u32] = &elements.read[index];
             let at = chain.partition_point(|other| other.len() < read.len());
             let fits = at.checked_sub(1).is_none_or(|before| is_within(chain[before], read))
                 && chain.get(at).is_none_or(|after| is_within(read, after));
@@ -125,11 +125,11 @@ impl GrowingSet {
         level_of.iter().for_each(|level| levels[*level as usize].elements += 1);
         let mut adds = vec![0_u32; elements.count];
         let mut acts = vec![Act::Nothing; calls.len()];
-        for (place, call) in calls.iter().enumerate() {
-            let element = elements.of[place];
-            acts[place] = match (call.function, call.outcome) {
+        for (index, call) in calls.iter().enumerate() {
+            let element = elements.of[index];
+            acts[index] = match (call.function, call.outcome) {
                 (Function::Read, Outcome::Ok) => {
-                    let read: &[u32] = &elements.read[place];
+                    let read: &[u32] = &elements.read[index];
                     match chain.binary_search_by_key(&read.len(), |other| other.len()) {
                         Ok(level) if chain[level] == read => {
                             levels[level].reads += 1;
@@ -153,7 +153,7 @@ impl GrowingSet {
         let mut set = GrowingSet {
             acts,
             levels,
-            is_twice: adds.iter().map(|adds| *adds > 1).collect(),
+            has_several_adds: adds.iter().map(|adds| *adds > 1).collect(),
             states: Vec::new(),
             known: BTreeMap::new(),
         };
@@ -162,7 +162,7 @@ impl GrowingSet {
     }
 
     fn number(&mut self, mut progress: Progress) -> State {
-        // A level that is over is as good as the next one that is not begun.
+        // A finished level is equivalent to the start of the next.
         while let Some(level) = self.levels.get(progress.level as usize)
             && progress.level as usize + 1 < self.levels.len()
             && (progress.added, progress.read) == (level.elements, level.reads)
@@ -205,17 +205,17 @@ impl Model for GrowingSet {
                 Some(self.number(next))
             }
             Act::Adds { element, level } => {
-                let is_twice = self.is_twice[element as usize];
-                if level < progress.level || is_twice && progress.twice.contains(&element) {
+                let has_several_adds = self.has_several_adds[element as usize];
+                if level < progress.level || has_several_adds && progress.twice.contains(&element) {
                     return Some(state);
                 }
                 if level > progress.level {
                     return None;
                 }
                 let mut next = Progress { added: progress.added + 1, ..progress.clone() };
-                if is_twice {
-                    let place = next.twice.partition_point(|other| *other < element);
-                    next.twice.insert(place, element);
+                if has_several_adds {
+                    let index = next.twice.partition_point(|other| *other < element);
+                    next.twice.insert(index, element);
                 }
                 Some(self.number(next))
             }

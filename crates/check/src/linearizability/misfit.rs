@@ -1,9 +1,9 @@
-//! A call that an object does not have.
+//! The error for a call that the checked data type does not support.
 
 use crate::calls::Call;
 use thiserror::Error;
 
-/// A call that an object does not have. Nothing was checked.
+/// Error: the history has a call that the checked data type does not support. Nothing was checked.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("line {line}: found `{found}`, expected {expected}")]
 pub struct Misfit {

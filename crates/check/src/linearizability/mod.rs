@@ -1,8 +1,8 @@
-//! Linearizability: whether a history could be that of a single object.
+//! Linearizability: whether a concurrent history could have come from a single object.
 //!
-//! Each operation must seem to take place at one moment between when it was asked for and when its answer
-//! came (Herlihy and Wing 1990). Then there is an order in which every answer is the one that the object
-//! would have given, and in which nothing comes before what had ended when it was asked for.
+//! Each operation must appear to take effect at one instant between its invocation and its response (Herlihy
+//! and Wing 1990). The history then has a sequential order that explains every response and respects real
+//! time.
 //!
 //! ```text
 //! client 1  ├─ write 5 ─┤                       ├─ read: 5 ─┤
@@ -12,25 +12,25 @@
 //! order: write 5, write 7, read 7 … and then nothing explains a 5: violated.
 //! ```
 //!
-//! A history is linearizable if it is so key by key, and so it is checked. [`search`](mod@search) looks for
-//! the order: an algorithm by Wing and Gong (1993), which tries every operation that can come next, with the
-//! memory that Lowe added (2017): what was done, and the state that it left. [`timeline`] says what can come
-//! next, [`outlook`] what can't any more, [`configurations`] is the memory, [`model`] what the search has to know
-//! of an object. The objects: [`register`], [`counter`], [`growing_set`] and [`changing_set`], [`text`].
+//! Linearizability is compositional, so each key is checked separately. [`search`](mod@search) looks for the
+//! order with the algorithm of Wing and Gong (1993), which tries every operation that can come next, and
+//! Lowe's memoization (2017). [`timeline`] lists the candidate operations, [`outlook`] prunes dead ends,
+//! [`configurations`] is the memo, and [`model`] is the interface to a data type. The data types are
+//! [`register`], [`counter`], [`growing_set`], [`changing_set`] and [`text`].
 //!
-//! Whether an operation without an answer was done, nobody knows: it can come at any time after it was asked
-//! for, or never. The problem is NP-complete (Gibbons and Korach 1997), so a search can take very long. It is
-//! bounded by steps and by memory, never by time: the same history gets the same answer everywhere, which may
-//! be [`Verdict::Unknown`].
+//! An operation without a response may take effect at any time after its invocation, or never. The problem is
+//! NP-complete (Gibbons and Korach 1997), so the search is bounded by steps and memory. It is never bounded
+//! by time, so a history gets the same answer everywhere, which may be [`HistoryVerdict::Unknown`].
 //!
 //! Papers: Wing and Gong, "Testing and verifying concurrent objects", JPDC 17 (1993); Lowe, "Testing for
 //! linearizability", Concurrency and Computation 29 (2017); Horn and Kroening, "Faster linearizability
 //! checking via P-compositionality", FORTE 2015.
 //!
-//! **To add an object to `faultline check`.** A model in `crates/check/src/linearizability` (`model.rs` says what the search
-//! has to know), its variant of `Object`, its name in `crates/report/src/history_check.rs` and `src/bin/faultline/check.rs`.
-//! Test: as simple as it can be in `crates/check/tests/suite/real_object.rs`, whose histories
-//! `crates/check/tests/suite/linearizability.rs` holds against trying every order.
+//! **To add an object to `faultline check`.** Implement the trait in `model.rs` in a new file in
+//! `crates/check/src/linearizability`, add a variant to `Object`, and name it in
+//! `crates/report/src/history_check.rs` and `src/bin/faultline/check.rs`. To test it, add a minimal
+//! implementation to `crates/check/tests/suite/real_object.rs`, whose histories
+//! `crates/check/tests/suite/linearizability.rs` compares with a brute-force search.
 
 pub mod agenda;
 pub mod changing_set;
@@ -55,7 +55,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use timeline::{Group, Interval, Timeline};
 
-/// What kind of object a history is of.
+/// The data type against which a history is checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Object {
     Register,
@@ -65,56 +65,60 @@ pub enum Object {
     Text,
 }
 
-/// What came of a check.
+/// The outcome of a consistency check: ok, violated or unknown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Verdict {
+pub enum HistoryVerdict {
     Ok,
     Violated,
-    /// The search reached a limit first.
+    /// The check could not decide, for example because the search reached a limit.
     Unknown,
 }
 
-/// What came of the check of one key.
+#[doc(hidden)]
+pub use self::HistoryVerdict as Verdict;
+
+/// The result of the linearizability check for one key.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Checked {
     pub key: Option<Rc<str>>,
-    pub verdict: Verdict,
-    /// Calls of the key, by their places in the history.
+    pub verdict: HistoryVerdict,
+    /// The key's calls, as indexes into the history.
     pub calls: Vec<u32>,
-    /// An order that explains every answer in it: of all calls, or of as many as there is one for.
+    /// A valid linearization of all the key's calls, or the longest valid prefix found.
     pub order: Vec<u32>,
-    /// The call that can't come next, nor anywhere before.
+    /// The call that could not be linearized, if any.
     pub stuck: Option<u32>,
     pub steps: u64,
-    /// Memory that the search took.
+    /// Memory that the search used, in bytes.
     pub bytes: usize,
 }
 
 impl Limits {
-    /// What can be had in less than ten seconds and a gigabyte, with the history itself.
+    /// Default search limits: under ten seconds and one gigabyte, including the history itself.
     pub const DEFAULT: Limits = Limits { steps: 6_000_000, bytes: 512 << 20 };
 }
 
-/// Checks a history, key by key. The steps of the limits are for all keys together, the memory for each.
+/// Checks a history for linearizability, key by key. The step limit covers all keys together; the memory
+/// limit applies to each key.
 pub fn check(calls: &[Call], object: Object, limits: Limits) -> Result<Vec<Checked>, Misfit> {
     let mut keys: BTreeMap<Option<&Rc<str>>, Vec<u32>> = BTreeMap::new();
-    for (place, call) in calls.iter().enumerate() {
-        keys.entry(call.key.as_ref()).or_default().push(place as u32);
+    for (index, call) in calls.iter().enumerate() {
+        keys.entry(call.key.as_ref()).or_default().push(index as u32);
     }
     let mut left = limits;
     let mut checked = Vec::new();
     for (key, places) in keys {
-        let of_key: Vec<&Call> = places.iter().map(|place| &calls[*place as usize]).collect();
+        let of_key: Vec<&Call> = places.iter().map(|index| &calls[*index as usize]).collect();
         let found = check_one(&of_key, object, left)?;
         left.steps = left.steps.saturating_sub(found.steps);
-        let in_history = |place: &u32| places[*place as usize];
+        let in_history = |index: &u32| places[*index as usize];
         checked.push(Checked {
             key: key.cloned(),
             verdict: match found.end {
-                End::Found => Verdict::Ok,
-                End::Exhausted => Verdict::Violated,
-                End::GivenUp => Verdict::Unknown,
+                End::Found => HistoryVerdict::Ok,
+                End::Exhausted => HistoryVerdict::Violated,
+                End::GivenUp => HistoryVerdict::Unknown,
             },
             order: found.order.iter().map(in_history).collect(),
             stuck: found.stuck.as_ref().map(in_history),
@@ -126,24 +130,25 @@ pub fn check(calls: &[Call], object: Object, limits: Limits) -> Result<Vec<Check
     Ok(checked)
 }
 
-/// The worst of all keys: violated if one is, then unknown.
-pub fn verdict(checked: &[Checked]) -> Verdict {
+/// Combines the results of all keys: violated if any key is, otherwise unknown if any key is, otherwise ok.
+pub fn verdict(checked: &[Checked]) -> HistoryVerdict {
     let has = |verdict| checked.iter().any(|key| key.verdict == verdict);
-    match (has(Verdict::Violated), has(Verdict::Unknown)) {
-        (true, _) => Verdict::Violated,
-        (_, true) => Verdict::Unknown,
-        _ => Verdict::Ok,
+    match (has(HistoryVerdict::Violated), has(HistoryVerdict::Unknown)) {
+        (true, _) => HistoryVerdict::Violated,
+        (_, true) => HistoryVerdict::Unknown,
+        _ => HistoryVerdict::Ok,
     }
 }
 
-/// What a search that found no order says of the answer that it names.
+/// Whether the response at which a failed linearizability search got stuck is the history's first violation,
+/// or only a bound on it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Blame {
-    /// Until it came, there was an order.
+    /// The reported response is the first violation: the history was linearizable until then.
     First,
-    /// That, or a later one: the model looks ahead.
+    /// The first violation is the reported response or a later one, because the model looks ahead.
     NotBefore,
-    /// That, or an earlier one: nobody has looked for an order.
+    /// The first violation is the reported response or an earlier one, because no search was run.
     NotAfter,
 }
 
@@ -186,22 +191,21 @@ fn intervals(calls: &[&Call]) -> Vec<Interval> {
     calls.iter().map(|call| Interval { invoked: call.invoked, returned: call.returned }).collect()
 }
 
-/// The part of all steps that may go into finding the first answer to blame.
+/// Locating a history's first violating response may use the search's step limit divided by this number.
 const FIRST_STEPS_PART: u64 = 8;
 
-/// Finds the first answer with which a history is not linearizable any more: before it came, there was an
-/// order.
+/// Finds the first response that makes a history non-linearizable.
 fn first_violation(
     calls: &[&Call],
     object: Object,
     limits: Limits,
     (all, blame): (Found, Blame),
 ) -> Result<Found, Misfit> {
-    let is_certain = |place: &u32| calls[*place as usize].returned.is_some();
+    let is_certain = |index: &u32| calls[*index as usize].returned.is_some();
     let mut ended: Vec<u32> = (0..calls.len() as u32).filter(is_certain).collect();
-    ended.sort_by_key(|place| calls[*place as usize].returned);
-    let named = ended.iter().position(|place| Some(*place) == all.stuck).unwrap_or(0);
-    // With so many answers there is an order, and with so many there is none.
+    ended.sort_by_key(|index| calls[*index as usize].returned);
+    let named = ended.iter().position(|index| Some(*index) == all.stuck).unwrap_or(0);
+    // The history is linearizable with the first `good` responses, and not with the first `bad`.
     let (mut good, mut bad) = if blame == Blame::NotBefore { (named, ended.len()) } else { (0, named + 1) };
     let (mut tried, mut step) = (if blame == Blame::NotBefore { named + 1 } else { named }, 1);
     let mut best = all.clone();
@@ -224,16 +228,16 @@ fn first_violation(
     Ok(Found { end: End::Exhausted, stuck: ended.get(good).copied(), ..best })
 }
 
-/// A history as it was when the last of these answers had just come.
+/// Returns the history as it stood just after the last response in `ended`.
 fn until(calls: &[&Call], ended: &[u32]) -> Vec<Call> {
-    let last = ended.last().and_then(|place| calls[*place as usize].returned).unwrap_or(0);
+    let last = ended.last().and_then(|index| calls[*index as usize].returned).unwrap_or(0);
     let mut then: Vec<Call> = calls.iter().map(|call| (*call).clone()).collect();
     let mut is_over = vec![false; calls.len()];
-    ended.iter().for_each(|place| is_over[*place as usize] = true);
+    ended.iter().for_each(|index| is_over[*index as usize] = true);
     for (call, is_over) in then.iter_mut().zip(is_over) {
         if !is_over && call.outcome != Outcome::Failed {
             call.returned = None;
-            // Whoever will be refused changes nothing.
+            // A call that will be refused changes nothing.
             let never = call.invoked > last || call.outcome == Outcome::Refused;
             call.outcome = if never { Outcome::Failed } else { Outcome::Unknown };
         }
@@ -241,14 +245,14 @@ fn until(calls: &[&Call], ended: &[u32]) -> Vec<Call> {
     then
 }
 
-/// Looks for an order of operations at these times.
+/// Searches for a linearization of the model's operations, given their time intervals.
 pub fn find<M: Model>(model: &mut M, intervals: &[Interval], limits: Limits) -> Found {
     let matters = |operation: &u32| model.role(*operation as usize) != Role::Nothing;
     let operations: Vec<u32> = (0..intervals.len() as u32).filter(matters).collect();
     let group = |operation: u32| match model.role(operation as usize) {
         Role::Looks => Group::Looks,
         Role::Resets => Group::Resets,
-        // Whoever has taken fewer and came to the same can still take them.
+        // A configuration that reached the same state with fewer of these can still use the rest.
         Role::Builds if M::COMMUTES => Group::Open,
         _ => Group::Others,
     };
@@ -261,7 +265,7 @@ pub fn find<M: Model>(model: &mut M, intervals: &[Interval], limits: Limits) -> 
     found
 }
 
-/// Numbers what does the same alike.
+/// Assigns equal numbers to operations with identical effects.
 fn alike<T: Ord + Copy>(acts: &[T]) -> Vec<u32> {
     let mut numbers: BTreeMap<T, u32> = BTreeMap::new();
     let number = |act: &T| {

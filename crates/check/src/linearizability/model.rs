@@ -1,78 +1,81 @@
-//! What the search has to know of an object: what each operation does to it when operations come one by one.
+//! The interface between the linearizability search and a data type: its sequential specification.
 
-/// A state of the object in one word; only the model knows what it means.
+/// An object's state, encoded in one word. Only the model can interpret it.
 pub type State = u64;
 
-/// A state of which nobody will ever see anything, whatever it is: all such states are one.
+/// The single state that stands for all object states which no read ever observes.
 pub const UNSEEN: State = 1 << 63;
 
-/// What an operation is to the search. The more it is told, the less it has to try.
+/// Classifies an operation by its effect on the state. A more specific class lets the search prune more.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Role {
-    /// It neither changes nor says anything: it failed, or nobody knows what came of it and nobody saw it.
+    /// An irrelevant operation: it failed, or its outcome is unknown and no read observed it.
     Nothing,
-    /// It never changes the state: as soon as it is possible it may as well take place.
+    /// A read-only operation, which is safe to linearize as soon as it is valid.
     Looks,
-    /// As soon as it is possible it may as well take place, though it changes the state.
+    /// An operation that changes the state, but is safe to linearize as soon as it is valid.
     Settles,
-    /// It is always possible, and the state is the same afterwards whatever it was before: a write, a put.
+    /// An overwrite, such as a put: always valid, with a result that is independent of the previous state.
     Resets,
-    /// It is always possible, and what it makes depends on what there is: an append, an addition.
+    /// An update, such as an append or an addition: always valid, with a result that depends on the previous
+    /// state.
     Builds,
-    /// Whether it is possible, and what it makes, depends on what there is: a compare-and-set.
+    /// A conditional update, such as a compare-and-set: both its validity and its result depend on the state.
     Depends,
 }
 
-/// A sequential object, and the operations of one history on it, which are named by their places.
+/// The sequential specification of a data type, applied to one history. Operations are identified by their
+/// index in that history.
 pub trait Model {
-    /// Of operations that build, whether their order does not matter.
+    /// Whether updates ([`Role::Builds`]) commute.
     const COMMUTES: bool = false;
 
-    /// Whether building never takes away what there was, so that [`Model::leads_to`] can tell early who will
-    /// not see any more what they saw.
+    /// Whether updates only extend the object's state, as appends do, so that [`Model::leads_to`] can detect
+    /// early that a read has become impossible.
     const GROWS: bool = false;
 
     fn start(&self) -> State;
 
     fn role(&self, operation: usize) -> Role;
 
-    /// Operations with the same number do the same: of two that are under way, it never hurts to take the one
-    /// that ended first. Those of different roles have different numbers.
+    /// Returns an operation's equivalence class. Operations of one class have the same effect, so the search
+    /// only tries the one that completes first. Different roles have different classes.
     fn alike(&self, operation: usize) -> u32;
 
-    /// The state after an operation; none if it could not have ended as it did.
+    /// Returns the state after an operation, or `None` if its recorded result is impossible in `state`.
     fn apply(&mut self, state: State, operation: usize) -> Option<State>;
 
-    /// Whether operations that build can lead from a state to what `look` saw, without anything else being
-    /// seen before. Asked where they commute, and of what grows.
+    /// Returns whether updates alone can lead from a state to the value that a read returned, with no other
+    /// read in between. Used for commuting and grow-only models.
     fn leads_to(&self, _state: State, _look: usize) -> bool {
         true
     }
 
-    /// Whether what the second look saw can have grown from what the first one saw. Asked of what grows.
+    /// Returns whether appends alone can turn the first read's value into the second read's. Used for
+    /// grow-only models.
     fn sees_before(&self, _first: usize, _second: usize) -> bool {
         true
     }
 
-    /// Operations that it takes at least from a state to what `look` saw: what is nearer is tried first.
-    /// Asked where operations commute.
+    /// Returns a lower bound on the operations needed to get from a state to the value that a read returned.
+    /// For commuting models, the search tries nearer states first.
     fn distance(&self, _state: State, _look: usize) -> u64 {
         0
     }
 
-    /// An operation that can't have ended as it did, whatever came before it: the one that ended first, if
-    /// there is one and it can be told without a search.
+    /// Returns the earliest-completing operation whose result is impossible in any order, if one can be found
+    /// without a search.
     fn impossible(&self) -> Option<u32> {
         None
     }
 
-    /// Whether it refuses what would only later be found impossible: then a search that finds no order does
-    /// not say which answer is to blame.
+    /// Returns whether the model rejects steps that would only fail later. If so, a failed search does not
+    /// identify the first violating response.
     fn looks_ahead(&self) -> bool {
         false
     }
 
-    /// Memory that the states take, in bytes.
+    /// Returns the memory used by the model's states, in bytes.
     fn bytes(&self) -> usize {
         0
     }

@@ -1,33 +1,37 @@
-//! Whether those who look can still see what they saw.
+//! Look-ahead pruning: checks whether the pending reads can still return their recorded values.
 //!
-//! What was put in place of a state is gone. Whoever saw it and has not looked yet can only have seen it later: when
-//! something is put again from which it grows. And of two who wait for the same state to grow, one has to see what
-//! the other one's grew from. A search that does not ask goes on for long before it finds out.
+//! An overwrite destroys the previous state. A pending read of that state then needs a later overwrite from
+//! which its value can grow. And of two pending reads that extend the same state, one value must be a prefix
+//! of the other. Without this check, the search runs for a long time before it finds such dead ends.
 //!
 //! ```text
 //! put 3      ├───┤
-//! append 1        ├────────────┤     3, then 1: nothing makes 34 of 31, and 5 is no beginning of it.
+//! append 1        ├────────────┤     3, then 1: a dead end, as neither 31 nor 5 is a prefix of 34.
 //! append 4          ├────┤           3, then 4: 34 is read.
 //! read: 34            ├─────────┤
 //! put 5                   ├──────┤
 //! ```
 //!
-//! No part of Wing and Gong's algorithm or of Lowe's: it only leaves out what leads nowhere. Whether there are appends
-//! enough for what was seen is not asked.
+//! This is not part of Wing and Gong's or Lowe's algorithm, and it only prunes dead ends. It does not check
+//! whether enough appends exist to produce a value.
 
 use super::configurations::Configuration;
 use super::model::{Model, Role};
 use super::timeline::Timeline;
 
-/// What may still be put before each look is over, from which grows what it saw.
+/// A table for pruning the linearizability search. For each read, it lists the overwrites that later appends
+/// could extend to the value read.
 pub struct Outlook {
-    /// By operation; none if it is no look, or if there are too many to ask.
+    /// For each read, the overwrites that could be the start of the value read. `None` for other operations,
+    /// and for reads with too many.
     resets: Vec<Option<Vec<u32>>>,
 }
 
-/// A look for which there are more is not asked about: one of so many will be left.
+/// If more overwrites than this could explain a read's value, the search does not use that read for pruning,
+/// since one of them will probably remain possible.
 const RESETS_MAX: usize = 16;
-/// Nor is one that comes after so many resets without an answer, for each of them can still come.
+/// If more never-completed overwrites than this precede a read, the search does not use that read for
+/// pruning, since each can still take effect.
 const OPEN_MAX: usize = 256;
 
 impl Outlook {
@@ -62,8 +66,8 @@ impl Outlook {
         Outlook { resets }
     }
 
-    /// Whether all who are looking can still see what they saw, as far as this can be told without a search. Adds the
-    /// operations that it looks at to `work`.
+    /// Returns whether every in-flight read can still return its recorded value, as far as look-ahead can
+    /// tell. Adds the number of operations examined to `work`.
     pub fn is_open<M: Model>(
         &self,
         model: &M,
@@ -77,11 +81,11 @@ impl Outlook {
         *work += timeline.places(at.front).len() as u64;
         let is_to_come = |reset: &u32| {
             let reset = *reset as usize;
-            // A bit is another operation's until its own has begun.
+            // Until an operation begins, its bit belongs to another operation.
             let is_done = timeline.begun[reset] <= at.front && at.has(timeline.bit[reset]);
             timeline.front[reset] >= at.front && !is_done
         };
-        // The one that sees most of what grows from here.
+        // The read with the longest value that extends the current state.
         let mut last: Option<usize> = None;
         for look in timeline.places(at.front).map(|place| timeline.under_way(place) as usize) {
             let Some(resets) = self.resets[look].as_ref().filter(|_| !at.has(timeline.bit[look])) else {

@@ -1,9 +1,10 @@
-//! A register: it holds one value, which is read, written, or compared and set.
+//! The sequential model of a register, which supports read, write and compare-and-set.
 //!
-//! Nothing is in it at first. A compare-and-set that was refused saw another value than the one that it
-//! expected. Values that nobody ever asks about are all the same to the search.
+//! The register starts empty. A refused compare-and-set saw a value other than the expected one. The search
+//! treats all values that no call observes as equal.
 //!
-//! A value that nobody had written, or that was surely replaced before a read began, needs no search:
+//! Reading a value that was never written, or that was definitely overwritten before the read began, is a
+//! violation that needs no search:
 //!
 //! ```text
 //! write 5 ├────┤   write 7 ├────┤   read ├────┤ 5
@@ -14,10 +15,10 @@ use super::model::{Model, Role, State};
 use crate::calls::{Call, Function, Outcome, Value};
 use std::collections::BTreeMap;
 
-/// A value that nobody asks about.
+/// The id shared by all register values that no read or compare-and-set refers to.
 const UNASKED: u32 = u32::MAX;
 
-/// What a call is to a register.
+/// A call's effect on a register, with values replaced by numeric ids.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Act {
     Nothing,
@@ -27,7 +28,7 @@ enum Act {
     Sets { from: u32, to: u32 },
 }
 
-/// A register and its calls.
+/// The sequential model of a register, with the calls of one history.
 pub struct Register {
     acts: Vec<Act>,
     alike: Vec<u32>,
@@ -35,7 +36,7 @@ pub struct Register {
 }
 
 impl Register {
-    /// `compares`: whether it can compare and set.
+    /// Builds the register model of a history. `compares` allows compare-and-set calls.
     pub fn new(calls: &[&Call], compares: bool) -> Result<Register, Misfit> {
         let mut asked: BTreeMap<&Value, u32> = BTreeMap::from([(&Value::Nil, 0)]);
         for call in calls {
@@ -50,20 +51,21 @@ impl Register {
             asked.entry(value).or_insert(next);
         }
         let number = |value: &Value| asked.get(value).copied().unwrap_or(UNASKED);
-        // Who is refused has seen some other value, whichever that was.
+        // A refused compare-and-set may have observed any other value.
         let is_seen = calls.iter().any(|call| call.outcome == Outcome::Refused);
         let acts: Vec<Act> = calls.iter().map(|call| act(call, number, is_seen)).collect();
         Ok(Register { alike: super::alike(&acts), impossible: unexplained(calls, &acts), acts })
     }
 }
 
-/// The first call to end that saw a value which nobody had written, or which was surely gone.
+/// Returns the earliest-completing call that observed a value which was never written or was definitely
+/// overwritten.
 fn unexplained(calls: &[&Call], acts: &[Act]) -> Option<u32> {
     const OPEN: u64 = u64::MAX;
-    // Writers of each value: when they began, and the latest end of any that began by then. Nothing was there
-    // from the start.
+    // For each value, its writers' start times, each with the latest end of any writer started by then. Nil
+    // is present from the start.
     let mut writers: BTreeMap<u32, Vec<(u64, u64)>> = BTreeMap::from([(0, vec![(0, 0)])]);
-    // Changes that surely took place: when they ended, and the latest beginning of any that had ended by then.
+    // The end times of definite writes, each with the latest start of any write ended by then.
     let mut changes: Vec<(u64, u64)> = Vec::new();
     for (call, act) in calls.iter().zip(acts) {
         if let Act::Writes(value) | Act::Sets { to: value, .. } = act {
@@ -81,10 +83,10 @@ fn unexplained(calls: &[&Call], acts: &[Act]) -> Option<u32> {
     };
     latest_so_far(&mut changes);
     writers.values_mut().for_each(latest_so_far);
-    let is_unexplained = |place: &usize| {
-        let call = calls[*place];
+    let is_unexplained = |index: &usize| {
+        let call = calls[*index];
         let (Act::Sees(value) | Act::Sets { from: value, .. }, Some(returned)) =
-            (acts[*place], call.returned)
+            (acts[*index], call.returned)
         else {
             return false;
         };
@@ -94,11 +96,11 @@ fn unexplained(calls: &[&Call], acts: &[Act]) -> Option<u32> {
         let changed = changes.partition_point(|(returned, _)| *returned < call.invoked);
         changed.checked_sub(1).is_some_and(|change| changes[change].1 > writers[last].1)
     };
-    let found = (0..calls.len()).filter(is_unexplained).min_by_key(|place| calls[*place].returned);
-    found.map(|place| place as u32)
+    let found = (0..calls.len()).filter(is_unexplained).min_by_key(|index| calls[*index].returned);
+    found.map(|index| index as u32)
 }
 
-/// What is expected, and what is written.
+/// Returns the `[expected, new]` pair of a compare-and-set.
 fn pair(call: &Call) -> Result<&[Value], Misfit> {
     match &call.value {
         Value::Many(values) if values.len() == 2 => Ok(values),
@@ -126,7 +128,7 @@ fn act(call: &Call, number: impl Fn(&Value) -> u32, is_seen: bool) -> Act {
                 _ => Act::Sets { from, to },
             }
         }
-        // What may have been written, and was never seen, need not have been.
+        // An unobserved write with an unknown outcome can be assumed not to have happened.
         (_, value) if number(value) == UNASKED && !is_ok && !is_seen => Act::Nothing,
         (_, value) => Act::Writes(number(value)),
     }

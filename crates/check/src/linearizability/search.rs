@@ -1,20 +1,20 @@
-//! The search for an order in which the operations can have taken place.
+//! The search for a linearization.
 //!
-//! It goes from configuration to configuration: what is done, and the state that this left. Wing and Gong try
-//! every operation that can come next; Lowe keeps the configurations that were tried, so that each is tried
-//! once. What follows keeps their number small. None of it loses an order without leaving another one that is
-//! as good, which `crates/check/tests/suite/linearizability.rs` holds against trying everything.
+//! The search moves between *configurations*: a set of linearized operations and the resulting state. Wing
+//! and Gong try every operation that can come next, and Lowe memoizes configurations so that each is expanded
+//! once. The rules below keep the number of configurations small. Each discards an order only if an
+//! equivalent one remains, which `crates/check/tests/suite/linearizability.rs` verifies against brute force.
 //!
-//! - **What only looks** takes place as soon as it fits: it hinders nothing.
-//! - **Of operations that do the same**, the one that ended first is taken: the others can still take its
-//!   place, unless only that one could go into the hole (below).
-//! - **Nothing is reset before it has to be.** The *front* is the operation not yet done that ended first.
-//!   Only for its sake is a value written; what is written without being seen is put in later, for free,
-//!   right before a write that is there already: the *hole*.
+//! - **Reads are linearized as soon as they are valid**, because they rule nothing out.
+//! - **Among equivalent operations, the one that completes first is chosen.** The others remain available,
+//!   unless only the first would fit into the hole (below).
+//! - **Overwrites are delayed.** The *front* is the earliest-completing operation not yet linearized, and a
+//!   value is written only when the front needs it. An unobserved write is inserted later, at no cost, just
+//!   before the latest overwrite. That position is the *hole*.
 //!
 //! ```text
-//! w1 ├───────┤                        front: w1. It takes place, for it has to.
-//! w2   ├─────────────┤                front: r2 saw 2. w2 takes place, then r2.
+//! w1 ├───────┤                        front: w1. It has to be linearized now.
+//! w2   ├─────────────┤                front: r2 saw 2. Linearize w2, then r2.
 //! r2      ├─────┤
 //! w3    ├──────────────┤              front: w3. Nobody saw 3: it goes into the hole before w2, and the state
 //! r2'                     ├────┤      is still 2 for r2'.
@@ -22,8 +22,8 @@
 //! w1  w3  w2  r2  r2'
 //! ```
 //!
-//! A whole stretch can go into the hole: a write, what builds upon it, and who saw it. While it is put in,
-//! its state stands in the configuration beside the one that is left after the hole.
+//! A whole sequence can go into the hole: a write, the updates on top of it, and the reads that saw it.
+//! During the insertion, the configuration holds both the state inside the hole and the state after it.
 
 use super::agenda::Agenda;
 use super::configurations::{Configuration, Configurations, Kept, Origin};
@@ -31,67 +31,68 @@ use super::model::{Model, Role, State, UNSEEN};
 use super::outlook::Outlook;
 use super::timeline::{Interval, Timeline};
 
-/// How far a search may go.
+/// Resource limits of a linearizability search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Operations that are tried, and configurations that are compared.
+    /// Maximum search steps, which count operations tried and search states compared.
     pub steps: u64,
-    /// Memory for the configurations.
+    /// Maximum memory for visited search states, in bytes.
     pub bytes: usize,
 }
 
-/// What leads from one configuration to the next.
+/// A transition from one state of the linearizability search to the next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
     Start,
-    /// An operation takes place.
+    /// Linearizes an operation.
     Take(u32),
-    /// An operation resets the state, and opens a hole before itself.
+    /// Linearizes an overwrite. Operations whose effect nobody observed can later be inserted just before it.
     Reset(u32),
-    /// An operation resets the state within the hole.
+    /// Linearizes an overwrite retroactively, just before the latest overwrite.
     Insert(u32),
-    /// The hole is closed.
+    /// Stops inserting operations before the latest overwrite, and restores the state after it.
     Leave,
-    /// An operation goes into the hole where nobody sees what it does.
+    /// Linearizes an update just before the latest overwrite, where no read observes its effect.
     Drop(u32),
 }
 
 /// How a search ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
-    /// There is an order.
+    /// The search found a linearization.
     Found,
-    /// There is none.
+    /// The search proved that no linearization exists.
     Exhausted,
-    /// Nobody knows: a limit was reached.
+    /// The search reached a limit without an answer.
     GivenUp,
 }
 
-/// What a search found.
+/// The result of a search for a linearization.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
     pub end: End,
-    /// Operations in an order in which they can have taken place: all, or as many as could be put in order.
+    /// A valid linearization of all operations, or the longest valid prefix found.
     pub order: Vec<u32>,
-    /// What could not be placed after these.
+    /// The operation that could not be linearized after the prefix in `order`.
     pub stuck: Option<u32>,
     pub steps: u64,
-    /// Memory at the end.
+    /// Memory in use when the search ended, in bytes.
     pub bytes: usize,
 }
 
-/// Configurations that are compared in the time of one try.
+/// Number of comparisons between search states that count as one step towards the search's limit.
 const COMPARED_PER_STEP: u32 = 16;
 
-/// Operations that are looked at in this time; numbers are looked at sooner than texts.
+/// Returns how many examined operations count as one search step. Numbers are cheaper to examine than
+/// strings.
 const fn looked_at_per_step(commutes: bool) -> u64 {
     if commutes { 256 } else { 64 }
 }
 
-/// The order that steps come to.
+/// The linearization built by replaying search steps.
 struct Order {
     operations: Vec<u32>,
-    /// Where the latest reset stands.
+    /// The index of the latest overwrite, before which unobserved operations are inserted.
     hole: usize,
 }
 
@@ -109,20 +110,21 @@ impl Order {
 struct Search<'a, M> {
     model: &'a mut M,
     timeline: &'a Timeline,
-    /// Those that settle among the open ones.
+    /// The never-completed operations that change the state but are safe to linearize as soon as they are
+    /// valid ([`Role::Settles`]).
     settling: Vec<u32>,
     outlook: Outlook,
-    /// By what operations do: the latest look through the candidates that met one, and one that can't go into
-    /// the hole.
+    /// For each class of equivalent operations, the last scan for next steps that met any member, and the
+    /// last that met a member which cannot be inserted before the latest overwrite.
     met: Vec<[u32; 2]>,
     looks: u32,
-    /// Operations that were looked at.
+    /// Number of operations examined and not yet charged as search steps.
     work: u64,
-    /// Kept only while steps are taken again, to tell it.
+    /// The linearization under construction; `Some` only while the steps are replayed.
     order: Option<Order>,
 }
 
-/// Looks for an order of all operations that ended, with as many of the open ones as it takes.
+/// Searches for a linearization of all completed operations, using never-completed ones as needed.
 pub fn search<M: Model>(model: &mut M, timeline: &Timeline, limits: Limits) -> Found {
     let kinds = timeline.ended.iter().chain(&timeline.open).map(|operation| model.alike(*operation as usize));
     let met = vec![[0; 2]; kinds.max().map_or(0, |most| most as usize + 1)];
@@ -141,7 +143,7 @@ impl<M: Model> Search<'_, M> {
         self.settle(&mut now);
         let origin = Origin { parent: 0, step: Step::Start };
         let mut agenda = Agenda::new(self.timeline.ended.len() + 1);
-        // Numbers can be added up in so many ways that a wrong turn shows late.
+        // Numbers can be summed in so many ways that a wrong choice fails late.
         agenda.is_deep = !M::COMMUTES;
         if let Some(number) = seen.keep(&now, origin).number {
             let spent = self.spent(&now);
@@ -158,10 +160,10 @@ impl<M: Model> Search<'_, M> {
                 steps += 1;
                 next.clone_from(&now);
                 self.take(&mut next, *step);
-                if !self.can_go_on(&next) {
+                if !self.is_viable(&next) {
                     continue;
                 }
-                self.tidy(&mut next);
+                self.normalize(&mut next);
                 let origin = Origin { parent: number, step: *step };
                 let Kept { number, compared } = seen.keep(&next, origin);
                 steps +=
@@ -190,11 +192,12 @@ impl<M: Model> Search<'_, M> {
         Found { end, order, stuck, steps, bytes: seen.bytes() + self.model.bytes() }
     }
 
-    /// How unlikely a configuration is to lead to the end; the least is tried first. What was taken early can't
-    /// be of use later, and what was seen need not be seen any more.
+    /// Returns a configuration's heuristic cost; the cheapest is expanded first. Writes linearized early
+    /// raise the cost, and linearized reads lower it.
     ///
-    /// Where operations commute, what counts is how far each is from the middle of its time: there it most likely
-    /// took place. The weights were found by trying, on histories of `crates/check/tests/suite/real_object.rs`.
+    /// For commuting operations, the cost is each operation's distance from the middle of its interval, where
+    /// it most likely took effect. The weights were tuned on histories from
+    /// `crates/check/tests/suite/real_object.rs`.
     fn spent(&mut self, at: &Configuration) -> i32 {
         let Timeline { words: [others, looks, resets, _], bit, front, begun, .. } = self.timeline;
         let count = |from: usize, to: usize| {
@@ -231,7 +234,7 @@ impl<M: Model> Search<'_, M> {
         at.front as usize == self.timeline.ended.len()
     }
 
-    /// The steps from the start to a configuration, once more, with the order that they come to.
+    /// Replays the steps that lead to a search state. Returns the linearization and that state.
     fn replay(&mut self, seen: &Configurations, last: u32) -> (Vec<u32>, Configuration) {
         let mut steps = Vec::new();
         let mut number = last;
@@ -249,8 +252,9 @@ impl<M: Model> Search<'_, M> {
         (order, at)
     }
 
-    /// Says in one way what can still go into the hole.
-    fn tidy(&self, at: &mut Configuration) {
+    /// Puts a search state's `hole` and `free` fields in canonical form, so that equivalent states compare
+    /// equal.
+    fn normalize(&self, at: &mut Configuration) {
         at.free.fill(0);
         if at.hole == 0 || self.is_over(at) {
             return;
@@ -279,8 +283,9 @@ impl<M: Model> Search<'_, M> {
         at.hole = latest;
     }
 
-    /// Operations that are under way and could come next, the first to end first, then open ones: of each kind
-    /// the first, and the first that can't go into the hole.
+    /// Returns the operations that could be linearized next: in-flight ones in completion order, then
+    /// never-completed ones. Of equivalent never-completed operations it takes only the first, and the first
+    /// that cannot be inserted before the latest overwrite.
     fn candidates(&mut self, at: &Configuration, limit: u32) -> Vec<u32> {
         let Timeline { invoked, bit, kinds, .. } = self.timeline;
         let is_here =
@@ -305,7 +310,7 @@ impl<M: Model> Search<'_, M> {
         candidates
     }
 
-    /// Every step worth trying from a configuration, the most promising first.
+    /// Collects every step worth trying from a search state, most promising first.
     fn tries(&mut self, at: &Configuration, tries: &mut Vec<Step>) {
         let front = self.timeline.ended[at.front as usize];
         let role = self.model.role(front as usize);
@@ -332,7 +337,8 @@ impl<M: Model> Search<'_, M> {
         }
     }
 
-    /// Whatever resets, one of each kind.
+    /// Adds a step to try for each overwrite that could be linearized next, skipping those with identical
+    /// effects.
     fn resets(&mut self, at: &Configuration, limit: u32, step: fn(u32) -> Step, tries: &mut Vec<Step>) {
         self.looks += 1;
         for operation in self.candidates(at, limit) {
@@ -342,12 +348,13 @@ impl<M: Model> Search<'_, M> {
         }
     }
 
-    /// Whatever builds upon the state, one of each kind.
+    /// Adds a step to try for each update that could be linearized next, skipping those with identical
+    /// effects.
     fn changes(&mut self, at: &Configuration, front: u32, tries: &mut Vec<Step>) {
         self.looks += 1;
         let candidates = self.candidates(at, self.limit(at));
         if M::COMMUTES && self.model.role(front as usize) == Role::Builds {
-            // What comes for the sake of a look is something else than the front, or that look can come later.
+            // An update chosen to satisfy a read must differ from the front. Otherwise that read can wait.
             self.is_new_outside(at, front);
             if !at.owes && self.model.apply(at.state, front as usize).is_some() {
                 tries.push(Step::Take(front));
@@ -373,14 +380,15 @@ impl<M: Model> Search<'_, M> {
         }
     }
 
-    /// Whether an operation does what none did that was met in this look through the candidates.
+    /// Returns whether the current scan for next steps has not yet met an operation with the same effect as
+    /// this one.
     fn is_new(&mut self, operation: u32) -> bool {
         let met = &mut self.met[self.model.alike(operation as usize) as usize][0];
         std::mem::replace(met, self.looks) != self.looks
     }
 
-    /// The same for what builds upon the state: one that could also go into the hole is no match for one that
-    /// can't.
+    /// Returns whether the current scan for next steps has not yet met an update equivalent to this one. An
+    /// update that can be inserted before the latest overwrite does not stand in for one that cannot.
     fn is_new_outside(&mut self, at: &Configuration, operation: u32) -> bool {
         let fits = at.outer.is_none() && self.timeline.invoked[operation as usize] < at.hole;
         let [all, outside] = &mut self.met[self.model.alike(operation as usize) as usize];
@@ -392,12 +400,12 @@ impl<M: Model> Search<'_, M> {
         is_new
     }
 
-    /// What can come next was asked for before so many others.
+    /// Returns the exclusive upper bound on the invocation index of operations that can be linearized next.
     fn limit(&self, at: &Configuration) -> u32 {
         if at.outer.is_some() { at.hole } else { self.timeline.horizon[at.front as usize] }
     }
 
-    /// Takes a step, and whatever may as well take place right after it.
+    /// Applies a search step, then linearizes every operation that is safe to linearize at once.
     fn take(&mut self, at: &mut Configuration, step: Step) {
         let (Step::Take(operation)
         | Step::Reset(operation)
@@ -426,19 +434,20 @@ impl<M: Model> Search<'_, M> {
             let next = self.model.apply(at.state, operation as usize);
             at.state = next.expect("only what is possible is tried");
         }
-        self.tell(operation, at.outer.is_some() || matches!(step, Step::Drop(_)));
+        self.record_in_order(operation, at.outer.is_some() || matches!(step, Step::Drop(_)));
         at.set(self.timeline.bit[operation as usize]);
         at.owes |= M::COMMUTES && !is_front;
         self.settle(at);
     }
 
-    fn tell(&mut self, operation: u32, in_hole: bool) {
+    fn record_in_order(&mut self, operation: u32, in_hole: bool) {
         if let Some(order) = &mut self.order {
             order.put(operation, in_hole);
         }
     }
 
-    /// Lets everything take place that may as well, and moves the front on.
+    /// Linearizes every operation that is safe to linearize at once, and moves on to the earliest-completing
+    /// operation that remains.
     fn settle(&mut self, at: &mut Configuration) {
         self.advance(at);
         while !self.is_over(at) {
@@ -457,7 +466,7 @@ impl<M: Model> Search<'_, M> {
         }
     }
 
-    /// Returns whether the state has changed.
+    /// Linearizes one operation if that is safe to do at once. Returns whether the state changed.
     fn settle_one(&mut self, at: &mut Configuration, operation: u32, limit: u32) -> bool {
         let bit = self.timeline.bit[operation as usize];
         let role = self.model.role(operation as usize);
@@ -469,7 +478,7 @@ impl<M: Model> Search<'_, M> {
         }
         let Some(next) = self.model.apply(at.state, operation as usize) else { return false };
         at.set(bit);
-        self.tell(operation, at.outer.is_some());
+        self.record_in_order(operation, at.outer.is_some());
         let has_changed = next != at.state;
         at.state = next;
         at.owes &= !M::COMMUTES;
@@ -486,8 +495,9 @@ impl<M: Model> Search<'_, M> {
         }
     }
 
-    /// Whether nobody has missed what they saw, and a configuration that still has to do its front can.
-    fn can_go_on(&mut self, at: &Configuration) -> bool {
+    /// Returns whether a search state can still succeed: its pending reads remain possible, and so does any
+    /// operation that must precede the next overwrite.
+    fn is_viable(&mut self, at: &Configuration) -> bool {
         if !self.outlook.is_open(self.model, self.timeline, at, &mut self.work) {
             return false;
         }
@@ -506,13 +516,14 @@ fn is_look(role: Role) -> bool {
     matches!(role, Role::Looks | Role::Settles)
 }
 
-/// How much is done: first of what ended early.
+/// Returns a search state's progress: the completion index of its first unlinearized operation, then the
+/// number of other linearized operations.
 fn reach(at: &Configuration) -> (u32, u32) {
     (at.front, at.done.iter().map(|word| word.count_ones()).sum())
 }
 
-/// Whether an order is one in which operations can have taken place: each possible when it comes, none before
-/// one that had ended before it was asked for.
+/// Returns whether `order` is a valid linearization: each operation is legal in its turn, and real-time order
+/// is respected.
 pub fn holds<M: Model>(model: &mut M, intervals: &[Interval], order: &[u32]) -> bool {
     let mut state: State = model.start();
     is_in_time(intervals, order)
@@ -523,7 +534,8 @@ pub fn holds<M: Model>(model: &mut M, intervals: &[Interval], order: &[u32]) -> 
         })
 }
 
-/// Whether no operation comes before one that had ended before it was asked for.
+/// Returns whether `order` respects real time: no operation precedes one that completed before it was
+/// invoked.
 pub fn is_in_time(intervals: &[Interval], order: &[u32]) -> bool {
     let mut latest = 0;
     order.iter().all(|operation| {

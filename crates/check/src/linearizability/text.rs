@@ -1,11 +1,11 @@
-//! A text under a key: it is put, appended to, and read whole. It is empty at first.
+//! The sequential model of a string that supports put, append and read, and starts empty.
 //!
-//! The search would drown in texts that nobody ever saw. So a state is not a text but a place among those
-//! that were read: all that begin with it. A text that none of them begins with is [`UNSEEN`], until
-//! something is put.
+//! Tracking every possible string would swamp the search with values that no read saw. So a state is a
+//! prefix, represented by the range of read results that start with it. A string that is no prefix of any
+//! read result is [`UNSEEN`] until the next put.
 //!
 //! ```text
-//! read were:  "ab"  "abc"  "xy"          state "a"  is  the first two, 1 letter long
+//! reads:      "ab"  "abc"  "xy"          state "a"  is  the first two, 1 letter long
 //! append b to "a"   → still the first two, 2 letters long
 //! append d to "ab"  → UNSEEN: nobody read anything that begins with "abd"
 //! ```
@@ -20,29 +20,29 @@ use std::rc::Rc;
 enum Act {
     Nothing,
     Sees(State),
-    /// What follows, or is put, by its place in `texts`.
+    /// Appends the string with this index in `texts`.
     Appends(u32),
     Puts(State),
 }
 
-/// A text that others begin with.
+/// A prefix of one or more strings that reads returned.
 #[derive(Clone, Copy)]
 struct Beginning {
-    /// Those, by their places in `read`.
+    /// The range of indexes into `read` whose strings start with this prefix.
     first: u32,
     last: u32,
     length: u32,
 }
 
-/// A text and its calls.
+/// The sequential model of a string, with the calls of one history.
 pub struct Text {
     acts: Vec<Act>,
     alike: Vec<u32>,
     texts: Vec<Rc<str>>,
-    /// All that were read, in order.
+    /// The distinct strings that reads returned, sorted.
     read: Vec<Rc<str>>,
     beginnings: Vec<Beginning>,
-    /// By first and length.
+    /// The state of each known prefix, keyed by its first matching read and its length.
     known: BTreeMap<(u32, u32), State>,
 }
 
@@ -63,7 +63,7 @@ impl Text {
         read.dedup();
         let all = Beginning { first: 0, last: read.len() as u32, length: 0 };
         let mut of_texts = vec![Rc::from(""); texts.len()];
-        texts.iter().for_each(|(text, place)| of_texts[*place as usize] = Rc::clone(text));
+        texts.iter().for_each(|(text, index)| of_texts[*index as usize] = Rc::clone(text));
         let mut model = Text {
             acts: Vec::new(),
             alike: Vec::new(),
@@ -96,7 +96,7 @@ impl Text {
         })
     }
 
-    /// The state after something was appended.
+    /// Returns the state after appending `text`.
     fn followed_by(&mut self, state: State, text: &str) -> State {
         let Beginning { first, last, length } = self.beginnings[state as usize];
         let (range, length_now) = (&self.read[first as usize..last as usize], length as usize);

@@ -1,68 +1,73 @@
-//! When operations were under way: who can come before whom.
+//! The real-time order of a history's operations: which are in flight at each response.
+//!
+//! Responses are numbered in time order. Such a completion index is called a *front*.
 //!
 //! ```text
-//! a  ├──────────┤            ends first: front 0. Whatever was asked for before that can come next: a, b, c.
+//! a  ├──────────┤            ends first: front 0. Anything invoked by then can come next: a, b, c.
 //! b    ├─────────────┤       front 1: of b, c and d one comes next, if c has not been taken already.
 //! c       ├──────────────┤
 //! d              ├───────────┤
-//! e        ├───────────────── …  open: nobody knows whether it was done; it can come at any time, or never.
+//! e        ├───────────────── …  open: its outcome is unknown, so it can come at any time, or never.
 //! ```
 
 use std::collections::BTreeMap;
 
-/// When an operation was asked for and when its answer came, on any clock that all of a history share.
-/// Operations that touch in a single moment count as concurrent.
+/// An operation's invocation and response times, on a clock shared by the whole history. Intervals that touch
+/// count as concurrent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Interval {
     pub invoked: u64,
-    /// None if nobody knows what came of it: it is open to the end.
+    /// The response time, or `None` if the outcome is unknown and the operation stays open forever.
     pub returned: Option<u64>,
 }
 
-/// Operations whose bits stand together in a set.
+/// A class of operations whose bits are adjacent in the search's bit set of linearized operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
     Others,
     Looks,
     Resets,
-    /// Those that stay open, whatever they do.
+    /// Operations that never complete, whatever their effect.
     Open,
 }
 
-/// The operations of one history, by the moments at which answers came.
+/// The operations of one history, indexed by the order of their responses.
 pub struct Timeline {
-    /// Those that were answered, by when; the place is the *front* at which each has to be done.
+    /// The completed operations in completion order. An index into this list is called a *front*.
     pub ended: Vec<u32>,
-    /// By front: how many operations had been asked for by then.
+    /// For each completion, the number of operations invoked by then.
     pub horizon: Vec<u32>,
-    /// By operation: the first front at which it is under way.
+    /// For each operation, the index of the first completion at which it is in flight.
     pub begun: Vec<u32>,
-    /// By operation: how many had been asked for before.
+    /// For each operation, its index in invocation order.
     pub invoked: Vec<u32>,
-    /// By operation: its bit in a set. Bits of operations that are over are used again.
+    /// For each operation, its bit in the search's bit set of linearized operations. Bits of completed
+    /// operations are reused.
     pub bit: Vec<u32>,
-    /// Words of a set for each [`Group`], in their order.
+    /// Number of bit-set words for each [`Group`], in variant order.
     pub words: [usize; 4],
-    /// Those that stay open, by when they were asked for.
+    /// The never-completed operations, in invocation order.
     pub open: Vec<u32>,
-    /// The same by what they do, and in each kind by when they were asked for; their bits follow each other.
+    /// The never-completed operations grouped by equivalence class, each class in invocation order and with
+    /// consecutive bits.
     pub kinds: Vec<Vec<u32>>,
-    /// By operation: the front at which it ends; [`NEVER`] if it stays open.
+    /// For each operation, its index in completion order, or [`NEVER`] if it never completes.
     pub front: Vec<u32>,
-    /// Operations under way at each front, by when they end; those of a front begin here.
+    /// The operations in flight at each completion, concatenated. `under_way_from` has the start offset for
+    /// each completion.
     under_way: Vec<u32>,
     under_way_from: Vec<u32>,
 }
 
-/// The front of what stays open.
+/// The completion index of an operation that never completes.
 pub const NEVER: u32 = u32::MAX;
 
-/// Entries of [`Timeline::under_way`] at most: 128 MB.
+/// Maximum number of entries in [`Timeline::under_way`], which is 128 MB.
 const UNDER_WAY_MAX: usize = 1 << 25;
 
 impl Timeline {
-    /// Of these operations, which are places in `intervals`; those do the same that are `alike`. None if too much
-    /// was under way at once.
+    /// Builds the timeline of `operations`, which are indexes into `intervals`. `alike` gives their
+    /// equivalence classes. Returns `None` if too many operations are concurrent.
     pub fn new(
         intervals: &[Interval],
         operations: &[u32],
@@ -111,8 +116,8 @@ impl Timeline {
         Some(timeline)
     }
 
-    /// Goes through the history once, with what is under way at each moment. Returns how many bits each group
-    /// takes.
+    /// Scans the history once, recording the in-flight operations at each completion. Returns the number of
+    /// bits that each group needs.
     fn sweep(
         &mut self,
         intervals: &[Interval],
@@ -158,8 +163,8 @@ impl Timeline {
         Some(bits)
     }
 
-    /// Places in [`Timeline::under_way`] of what is under way when the operation of a front ends, itself
-    /// first.
+    /// Returns the index range in [`Timeline::under_way`] of the operations in flight at a completion. The
+    /// completing operation comes first.
     #[inline]
     pub fn places(&self, front: u32) -> std::ops::Range<usize> {
         self.under_way_from[front as usize] as usize..self.under_way_from[front as usize + 1] as usize

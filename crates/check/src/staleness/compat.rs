@@ -1,11 +1,12 @@
-//! Questions that only the former audits of lost writes asked. They stay for programs that use the library.
+//! Deprecated queries on acknowledged writes, kept for library compatibility.
 
 use super::{Acknowledged, AcknowledgedWrites, newest_of};
 use crate::violation::Witness;
 use faultline_workload::operation::{KeyId, Versioned};
 
 impl AcknowledgedWrites {
-    /// Whether the newest acknowledged write of a key was a delete: then nothing need be left of it.
+    /// Returns whether the newest acknowledged write of a key is a delete, so that no copy of the row needs
+    /// to survive.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn is_deleted(&self, key: KeyId) -> bool {
         let writes = self.keys.get(key as usize).and_then(|writes| writes.as_deref());
@@ -13,7 +14,8 @@ impl AcknowledgedWrites {
         newest.is_some_and(|newest| newest.is_delete)
     }
 
-    /// Acknowledged versions of a key that are newer, in the cluster's order, than this one.
+    /// Returns the acknowledged versions of a key that are newer than `survivor` in the cluster's version
+    /// order.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn newer_than(&self, key: KeyId, survivor: &Versioned) -> impl Iterator<Item = Versioned> + '_ {
         let survivor = *survivor;
@@ -25,8 +27,8 @@ impl AcknowledgedWrites {
             .filter(move |content| content.is_newer_than(&survivor))
     }
 
-    /// Acknowledged writes of a key that come after each of these copies of it. A log that has lost its end gives the same
-    /// versions again, so real time goes before versions.
+    /// Returns the acknowledged writes of a key that are newer than all the given copies. Real time takes
+    /// precedence over versions, because a truncated log reuses versions.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn missed_by<const N: usize>(
         &self,
@@ -43,14 +45,14 @@ impl AcknowledgedWrites {
         writes.iter().filter(is_missed).map(Acknowledged::witness)
     }
 
-    /// Whether a value is that of an acknowledged write of a key that is remembered.
+    /// Returns whether a value belongs to one of a key's tracked acknowledged writes.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn has(&self, key: KeyId, value: u64) -> bool {
         let writes = self.keys.get(key as usize).and_then(|writes| writes.as_deref());
         writes.into_iter().flatten().any(|write| write.content.value == value)
     }
 
-    /// An acknowledged write of a key that is remembered.
+    /// Returns the first tracked acknowledged write of a key that matches a predicate.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn find(&self, key: KeyId, is_it: impl Fn(&Versioned) -> bool) -> Option<Witness> {
         let writes = self.keys.get(key as usize)?.as_ref()?;

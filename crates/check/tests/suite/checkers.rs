@@ -1,4 +1,4 @@
-//! Each checker by itself: histories of a few operations that break its rule, and ones that don't.
+//! Unit tests of each checker, on short histories that do and do not violate its rule.
 
 #![expect(deprecated, reason = "released checkers keep their tests")]
 
@@ -7,7 +7,7 @@ use faultline_check::calls::{self, Call, Function, Value};
 use faultline_check::history::Operation;
 use faultline_check::ledger::{Ledger, Lost};
 use faultline_check::sessions::{Broken, Sessions, Versions};
-use faultline_check::split::{self, Fate, Store};
+use faultline_check::split::{self, Store, WriteOutcome};
 use faultline_check::staleness::{AcknowledgedWrites, WRITES_REMEMBERED};
 use faultline_check::views::{Compared, ViewLedger};
 use faultline_check::violation::{self, Violation, Witness};
@@ -88,8 +88,8 @@ fn an_operation_of_a_run_is_a_call_with_the_same_outcome() {
     }
 }
 
-/// Operations one after the other: client, kind, row, and the number of the write that is read or made, which
-/// is also its version. Write 3 of client 1 is read as 13.
+/// Runs the session checker on sequential operations, given as (client, kind, key, write number). The write
+/// number is also the version; client 1's write 3 is number 13.
 fn judge(operations: &[(u32, OperationKind, KeyId, u64)]) -> Broken {
     let mut sessions = Sessions::new(Versions::Order);
     for (place, (client, kind, key, write)) in operations.iter().enumerate() {
@@ -341,7 +341,7 @@ fn views_are_missing_overdue_or_too_many_by_video_and_window() {
     assert_eq!(views.compare(SimTime(35), SimTime(0), |_, _| 0).dead, 2);
 }
 
-/// A write that was accepted, as long as 1.
+/// Builds an acknowledged write that lasts one nanosecond.
 fn accepted(number: u64, key: u32, version: u64) -> Operation {
     Operation {
         id: OperationId(number),
@@ -371,10 +371,10 @@ fn the_next_write_in_the_order_of_the_store_decides() {
     ];
     let no = |_: &Operation| false;
     let store = Store { is_lost: &no, siblings: &|_| None, counts: false };
-    let fates = |store: &Store| -> Vec<Fate> {
+    let fates = |store: &Store| -> Vec<WriteOutcome> {
         split::judge(writes.clone(), store).iter().map(|accepted| accepted.fate).collect()
     };
-    use Fate::{Conflicted, Displaced, Kept, Lost, Overwritten};
+    use WriteOutcome::{Conflicted, Displaced, Kept, Lost, Overwritten};
     assert_eq!(fates(&store), [Displaced, Displaced, Kept, Kept, Displaced, Kept, Displaced]);
     // What is lost displaces nobody.
     let seventh = |operation: &Operation| operation.id.0 == 7;

@@ -1,7 +1,9 @@
 //! Histories with versions, as the simulator records them.
 
-use faultline_check::dependencies::Fate::{Aborted, Committed, Unknown};
-use faultline_check::dependencies::{Access, Fate, Findings, Level, Transaction, check_versioned};
+use faultline_check::dependencies::TransactionOutcome::{Aborted, Committed, Unknown};
+use faultline_check::dependencies::{
+    Access, Findings, Level, Transaction, TransactionOutcome, check_versioned,
+};
 
 fn read(key: u32, write: u64) -> Access {
     Access::Read { key, write, version: write }
@@ -11,7 +13,7 @@ fn write(key: u32, write: u64) -> Access {
     Access::Write { key, write, version: write, overwrote: None }
 }
 
-fn check(history: Vec<(Fate, Vec<Access>)>) -> Findings {
+fn check(history: Vec<(TransactionOutcome, Vec<Access>)>) -> Findings {
     let transactions: Vec<_> =
         (10..).zip(history).map(|(id, (fate, accesses))| Transaction { id, fate, accesses }).collect();
     check_versioned(&transactions)

@@ -1,13 +1,14 @@
-//! Histories of Elle's workloads: their anomalies, their spellings, and what is refused.
+//! Tests of the Elle-style checker: anomalies, accepted syntax, and rejected input.
 
 use faultline_check::dependencies::Level;
 use faultline_check::elle::Workload::{ListAppend, RwRegister};
 use faultline_check::elle::{IsolationCheck, Workload};
-use faultline_check::linearizability::Verdict;
+use faultline_check::linearizability::HistoryVerdict;
 use serde_json::{Value, json};
 use std::io::Write;
 
-/// The steps of `ax1ry12wz3` in EDN: append 1 to x, read y as `[1 2]`, write 3 to z.
+/// Expands a shorthand to EDN transaction steps: `ax1ry12wz3` appends 1 to x, reads y as `[1 2]`, and writes
+/// 3 to z.
 fn steps(short: &str, workload: Workload) -> String {
     let (mut letters, mut steps) = (short.chars().peekable(), String::new());
     while let (Some(function), Some(key)) = (letters.next(), letters.next()) {
@@ -24,7 +25,7 @@ fn steps(short: &str, workload: Workload) -> String {
     steps
 }
 
-/// One process runs the transactions one after the other.
+/// Checks a history in which one process runs the given transactions in sequence.
 fn check(transactions: &[&str], workload: Workload, level: Level) -> IsolationCheck {
     let mut text = String::new();
     for transaction in transactions {
@@ -97,9 +98,9 @@ fn each_anomaly_is_found_at_the_levels_that_forbid_it() {
         let checked =
             check(&history.split(' ').collect::<Vec<_>>(), workload, level.parse().expect("a level"));
         assert_eq!(checked.anomaly_types.join(" "), expected, "{history} at {level}\n{checked}");
-        assert_eq!(checked.verdict == Verdict::Ok, expected.is_empty(), "{history} at {level}");
+        assert_eq!(checked.verdict == HistoryVerdict::Ok, expected.is_empty(), "{history} at {level}");
     }
-    assert_eq!(check(&["ax1"], ListAppend, Level::Serializable).verdict, Verdict::Unknown);
+    assert_eq!(check(&["ax1"], ListAppend, Level::Serializable).verdict, HistoryVerdict::Unknown);
 }
 
 #[test]
@@ -181,7 +182,8 @@ fn a_history_that_cannot_be_checked_is_refused_with_its_line() {
     }
 }
 
-/// Transactions that each read a list and append to another. A read misses up to `lag` of the latest appends.
+/// Generates a history whose transactions each read one list and append to another. A read misses up to `lag`
+/// recent appends.
 fn long_history(transactions: u64, lag: u64) -> String {
     let mut draw = crate::every_order::draws(1);
     let (mut lists, mut text) = (vec![Vec::new(); transactions as usize / 10 + 8], String::new());
@@ -197,18 +199,18 @@ fn long_history(transactions: u64, lag: u64) -> String {
     text
 }
 
-fn verdict_of_long(transactions: u64, lag: u64) -> Verdict {
+fn verdict_of_long(transactions: u64, lag: u64) -> HistoryVerdict {
     let text = long_history(transactions, lag);
     IsolationCheck::new(&text, None, ListAppend, Level::StrictSerializable).expect("it can be read").verdict
 }
 
 #[test]
 fn a_serial_history_is_strictly_serializable_and_one_with_stale_reads_is_not() {
-    assert_eq!([0, 3].map(|lag| verdict_of_long(1_000, lag)), [Verdict::Ok, Verdict::Violated]);
+    assert_eq!([0, 3].map(|lag| verdict_of_long(1_000, lag)), [HistoryVerdict::Ok, HistoryVerdict::Violated]);
 }
 
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn a_hundred_thousand_transactions_full_of_anomalies_are_checked() {
-    assert_eq!(verdict_of_long(100_000, 3), Verdict::Violated);
+    assert_eq!(verdict_of_long(100_000, 3), HistoryVerdict::Violated);
 }

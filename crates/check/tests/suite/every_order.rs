@@ -1,12 +1,14 @@
-//! The checkers of transactions against trying every order, on small drawn histories.
+//! Compares the transaction checkers with a brute-force search, on small random histories.
 
-use faultline_check::dependencies::{Access, Fate, Kind, Level, Transaction, check_versioned};
+use faultline_check::dependencies::{
+    Access, AnomalyKind, Level, Transaction, TransactionOutcome, check_versioned,
+};
 use faultline_check::elle::{IsolationCheck, Workload};
-use faultline_check::linearizability::Verdict;
+use faultline_check::linearizability::HistoryVerdict;
 
 const KEYS: usize = 3;
 
-/// Draws numbers below a bound.
+/// Returns a seeded generator of random numbers below a given bound.
 pub fn draws(mut state: u64) -> impl FnMut(u64) -> u64 {
     move |bound| {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -22,7 +24,8 @@ enum Step {
 
 type Lists = [Vec<u64>; KEYS];
 
-/// Transactions that commit in order and read each key from some earlier state, and the lists at the end.
+/// Generates transactions that commit in order and read each key from some earlier state. Also returns the
+/// final lists.
 fn drawn(seed: u64) -> (Vec<Vec<Step>>, Lists) {
     let mut draw = draws(seed);
     let (mut states, mut history, mut element) = (vec![Lists::default()], Vec::new(), 0);
@@ -46,8 +49,8 @@ fn drawn(seed: u64) -> (Vec<Vec<Step>>, Lists) {
     (history, states.pop().expect("there is a first state"))
 }
 
-/// Tries every order of commits. With snapshots, a transaction may read from any earlier state that has
-/// all earlier writes of the keys that it writes.
+/// Returns whether any commit order explains a history, by brute force. With snapshots, a transaction may
+/// read any earlier state that includes all prior writes to the keys that it writes.
 fn has_order(left: &[&Vec<Step>], states: &[Lists], end: &Lists, has_snapshots: bool) -> bool {
     let now = &states[states.len() - 1];
     if left.is_empty() {
@@ -72,7 +75,7 @@ fn has_order(left: &[&Vec<Step>], states: &[Lists], end: &Lists, has_snapshots: 
     })
 }
 
-/// The history in EDN, with a last transaction that reads everything.
+/// Formats a history as EDN, adding a final transaction that reads every key.
 fn edn(history: &[Vec<Step>], end: &Lists, workload: Workload) -> String {
     let last: Vec<Step> = (0..KEYS).map(|key| Step::Read(key, end[key].clone())).collect();
     let step = |step: &Step| match (step, workload) {
@@ -102,7 +105,7 @@ fn versioned(history: &[Vec<Step>]) -> Vec<Transaction> {
         .zip(history)
         .map(|(id, steps)| Transaction {
             id,
-            fate: Fate::Committed,
+            fate: TransactionOutcome::Committed,
             accesses: steps.iter().map(access).collect(),
         })
         .collect()
@@ -114,7 +117,9 @@ fn verdicts_are_those_of_trying_every_order() {
     for seed in 0..1_500 {
         let (history, end) = drawn(seed);
         let findings = check_versioned(&versioned(&history));
-        for anomaly in findings.anomalies.iter().filter(|anomaly| matches!(anomaly.kind, Kind::Cycle(..))) {
+        for anomaly in
+            findings.anomalies.iter().filter(|anomaly| matches!(anomaly.kind, AnomalyKind::Cycle(..)))
+        {
             let cycle = &anomaly.cycle;
             for (place, edge) in cycle.iter().enumerate() {
                 assert_eq!(edge.to, cycle[(place + 1) % cycle.len()].from, "seed {seed}: the cycle is open");
@@ -129,7 +134,7 @@ fn verdicts_are_those_of_trying_every_order() {
             violations[place] += u32::from(!holds);
             let passes = |workload| {
                 let checked = IsolationCheck::new(&edn(&history, &end, workload), None, workload, level);
-                checked.expect("it can be read").verdict == Verdict::Ok
+                checked.expect("it can be read").verdict == HistoryVerdict::Ok
             };
             let case = format!("seed {seed} at {level:?}: {history:?}");
             assert_eq!(findings.violating(level).next().is_none(), holds, "versions, {case}");

@@ -1,4 +1,4 @@
-//! Histories from files: what is read of them, and what is refused.
+//! Tests of history import: accepted formats and rejected input.
 
 use faultline_check::calls::{Call, Function, Outcome, Value};
 use faultline_check::import::edn::check_nesting;
@@ -194,7 +194,7 @@ fn everything_that_could_grow_is_bounded() {
     assert_eq!(read(&long, None), Err(ImportError::LongLine { line: 1, bytes: LINE_BYTES_MAX + 1 }));
 }
 
-/// What a history says, without where it stands.
+/// Parses a history, and returns its calls without times or line numbers.
 fn said(text: &str) -> Vec<(i64, Option<String>, Function, Value, Outcome)> {
     let said = |call: Call| {
         (call.client, call.key.map(|key| key.to_string()), call.function, call.value, call.outcome)

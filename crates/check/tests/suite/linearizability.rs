@@ -1,4 +1,4 @@
-//! The search for an order of operations, against objects that have one, and against trying every order.
+//! Tests the linearizability search on histories of correct objects, and against a brute-force search.
 
 use crate::real_object::{Clients, LIES, Lie, OBJECTS, Real, falsify, reads};
 use faultline_check::calls::{Call, Function, Outcome, Value};
@@ -6,13 +6,13 @@ use faultline_check::linearizability::counter::NUMBER_MAX;
 use faultline_check::linearizability::register::Register;
 use faultline_check::linearizability::search::{Limits, holds};
 use faultline_check::linearizability::timeline::Interval;
-use faultline_check::linearizability::{Checked, Object, Verdict, check, verdict};
+use faultline_check::linearizability::{Checked, HistoryVerdict, Object, check, verdict};
 use faultline_engine::random::{Purpose, Stream};
 use faultline_test_worlds::seeds::seeds_asked_for;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
 
-/// Tries every order.
+/// Returns whether a history is linearizable, by brute force.
 fn has_order(object: Object, calls: &[Call]) -> bool {
     fn go(calls: &[Call], done: u32, real: &Real, seen: &mut BTreeSet<(u32, Real)>) -> bool {
         let is_open = |place: &usize| done >> place & 1 == 0;
@@ -44,7 +44,7 @@ fn judged(object: Object, calls: &[Call]) -> Checked {
     check(calls, object, Limits::DEFAULT).expect("the object has these calls").remove(0)
 }
 
-/// A few clients that call one object now and then, and how many answers are false ones.
+/// Generates a small client workload, and a number of responses to corrupt.
 fn few() -> impl Strategy<Value = (Clients, u32)> {
     let many = (1..=8_u32, 4..=14_u32, 20..=80_u32, 0..=40_u32);
     let more = (0..=20_u32, 0..=4_u32, 0..=150_u32, any::<u64>());
@@ -56,7 +56,7 @@ fn few() -> impl Strategy<Value = (Clients, u32)> {
     )
 }
 
-/// The history of these clients, with so many false answers.
+/// Returns the clients' history with `lies` responses corrupted.
 fn with_lies(clients: &Clients, lies: u32) -> Vec<Call> {
     let mut random = Stream::new(clients.seed, Purpose::Swarm, 4);
     let mut calls = clients.history();
@@ -67,7 +67,8 @@ fn with_lies(clients: &Clients, lies: u32) -> Vec<Call> {
     calls
 }
 
-/// What was known when the last of these answers had just come. That a compare-and-set will be refused is known.
+/// Returns a history as it stood at time `last`. Compare-and-sets that will be refused are already known to
+/// fail.
 fn known_by(calls: &[Call], is_known: impl Fn(u64) -> bool, last: u64) -> Vec<Call> {
     let mut calls: Vec<Call> = calls.iter().filter(|call| call.invoked <= last).cloned().collect();
     for call in &mut calls {
@@ -80,18 +81,18 @@ fn known_by(calls: &[Call], is_known: impl Fn(u64) -> bool, last: u64) -> Vec<Ca
     calls
 }
 
-/// A verdict has to be that of trying every order, and the answer to blame the first that leaves none.
-fn is_judged_rightly(clients: &Clients, lies: u32) -> Verdict {
+/// Asserts that the checker's verdict matches brute force, and that it blames the first violating response.
+fn is_judged_rightly(clients: &Clients, lies: u32) -> HistoryVerdict {
     let (object, calls) = (clients.object, with_lies(clients, lies));
     let checked = judged(object, &calls);
-    let expected = if has_order(object, &calls) { Verdict::Ok } else { Verdict::Violated };
+    let expected = if has_order(object, &calls) { HistoryVerdict::Ok } else { HistoryVerdict::Violated };
     assert_eq!(checked.verdict, expected, "{clients:?}, {lies} false answers");
-    assert!(lies > 0 || expected == Verdict::Ok, "a real object has an order: {clients:?}");
+    assert!(lies > 0 || expected == HistoryVerdict::Ok, "a real object has an order: {clients:?}");
     let in_order: BTreeSet<u32> = checked.order.iter().copied().collect();
     assert_eq!(in_order.len(), checked.order.len(), "each call takes place once: {clients:?}");
     let took_place = |place: &usize| calls[*place].outcome == Outcome::Ok;
     let mut done = (0..calls.len()).filter(took_place).map(|place| place as u32);
-    assert!(expected != Verdict::Ok || done.all(|place| in_order.contains(&place)), "{clients:?}");
+    assert!(expected != HistoryVerdict::Ok || done.all(|place| in_order.contains(&place)), "{clients:?}");
     if let Some(stuck) = checked.stuck {
         let last = calls[stuck as usize].returned.expect("only an answer can be false");
         let before = known_by(&calls, |returned| returned < last, last);
@@ -119,13 +120,14 @@ proptest! {
         let verdict = judged(clients.object, &calls).verdict;
         for (steps, bytes) in [(1, 1 << 20), (6, 1 << 20), (30, 1 << 20), (1_000, 1 << 10), (1_000, 1 << 13)] {
             let less = check(&calls, clients.object, Limits { steps, bytes }).expect("it has these calls").remove(0);
-            assert!([verdict, Verdict::Unknown].contains(&less.verdict), "{clients:?}, {lies} false answers: {less:?}");
-            assert!(less.verdict != Verdict::Violated || less.stuck.is_some(), "{clients:?}: who is to blame?");
+            assert!([verdict, HistoryVerdict::Unknown].contains(&less.verdict), "{clients:?}, {lies} false answers: {less:?}");
+            assert!(less.verdict != HistoryVerdict::Violated || less.stuck.is_some(), "{clients:?}: who is to blame?");
         }
     }
 }
 
-/// Operations by client, function, value, and when they were asked for and answered; 0: never.
+/// Builds calls from (client, function, value, invoked, returned) tuples. A return time of 0 means no
+/// response.
 fn calls(operations: &[(i64, Function, i64, u64, u64)]) -> Vec<Call> {
     let call =
         |(line, (client, function, value, invoked, returned)): (usize, &(i64, Function, i64, u64, u64))| {
@@ -150,7 +152,7 @@ fn a_violation_comes_with_the_order_that_there_is_and_with_what_does_not_fit() {
     let calls =
         calls(&[(1, Write, 5, 0, 10), (2, Write, 7, 5, 20), (3, Read, 7, 12, 18), (1, Read, 5, 30, 40)]);
     let checked = judged(Object::Register, &calls);
-    assert_eq!(checked.verdict, Verdict::Violated);
+    assert_eq!(checked.verdict, HistoryVerdict::Violated);
     assert_eq!((checked.order, checked.stuck), (vec![0, 1, 2], Some(3)));
 }
 
@@ -158,11 +160,11 @@ fn a_violation_comes_with_the_order_that_there_is_and_with_what_does_not_fit() {
 fn what_nobody_answered_may_have_been_done_later_or_never() {
     use Function::{Read, Write};
     let late = calls(&[(1, Write, 1, 0, 1), (2, Write, 2, 2, 0), (3, Read, 1, 3, 4), (3, Read, 2, 5, 6)]);
-    assert_eq!(judged(Object::Register, &late).verdict, Verdict::Ok);
+    assert_eq!(judged(Object::Register, &late).verdict, HistoryVerdict::Ok);
     let never = calls(&[(1, Write, 1, 0, 1), (2, Write, 2, 2, 0), (3, Read, 1, 3, 4)]);
-    assert_eq!(judged(Object::Register, &never).verdict, Verdict::Ok);
+    assert_eq!(judged(Object::Register, &never).verdict, HistoryVerdict::Ok);
     let and_back = [&late[..], &calls(&[(3, Read, 1, 7, 8)])].concat();
-    assert_eq!(judged(Object::Register, &and_back).verdict, Verdict::Violated);
+    assert_eq!(judged(Object::Register, &and_back).verdict, HistoryVerdict::Violated);
 }
 
 #[test]
@@ -170,13 +172,13 @@ fn what_touches_is_concurrent() {
     use Function::{Read, Write};
     let change_ends_as_read_begins =
         calls(&[(1, Write, 5, 0, 5), (2, Write, 7, 6, 10), (3, Read, 5, 10, 20)]);
-    assert_eq!(judged(Object::Register, &change_ends_as_read_begins).verdict, Verdict::Ok);
+    assert_eq!(judged(Object::Register, &change_ends_as_read_begins).verdict, HistoryVerdict::Ok);
     let writes_touch = calls(&[(1, Write, 5, 0, 6), (2, Write, 7, 6, 9), (3, Read, 5, 10, 20)]);
-    assert_eq!(judged(Object::Register, &writes_touch).verdict, Verdict::Ok);
+    assert_eq!(judged(Object::Register, &writes_touch).verdict, HistoryVerdict::Ok);
     let addition_ends_as_read_begins = calls(&[(1, Function::Add, 1, 0, 10), (2, Read, 0, 10, 20)]);
-    assert_eq!(judged(Object::Counter, &addition_ends_as_read_begins).verdict, Verdict::Ok);
+    assert_eq!(judged(Object::Counter, &addition_ends_as_read_begins).verdict, HistoryVerdict::Ok);
     let nothing_touches = calls(&[(1, Write, 5, 0, 5), (2, Write, 7, 6, 9), (3, Read, 5, 10, 20)]);
-    assert_eq!(judged(Object::Register, &nothing_touches).verdict, Verdict::Violated);
+    assert_eq!(judged(Object::Register, &nothing_touches).verdict, HistoryVerdict::Violated);
 }
 
 #[test]
@@ -190,7 +192,7 @@ fn the_same_text_is_not_as_good_if_something_is_still_to_be_appended() {
         (4, Append, 3, 25, 50),
         (5, Read, 123, 70, 80),
     ]);
-    assert_eq!(judged(Object::Text, &calls).verdict, Verdict::Ok);
+    assert_eq!(judged(Object::Text, &calls).verdict, HistoryVerdict::Ok);
 }
 
 #[test]
@@ -209,7 +211,7 @@ fn a_search_ends_when_its_memory_is_full() {
         };
         let limits = Limits { bytes: 1 << 20, ..Limits::DEFAULT };
         let checked = check(&clients.history(), object, limits).expect("it has these calls").remove(0);
-        assert_eq!(checked.verdict, Verdict::Unknown, "{clients:?}");
+        assert_eq!(checked.verdict, HistoryVerdict::Unknown, "{clients:?}");
         assert!((1 << 19..1 << 20).contains(&checked.bytes), "{object:?}: {} bytes", checked.bytes);
     }
 }
@@ -243,15 +245,18 @@ fn keys_are_judged_apart_and_share_the_steps() {
         call.key = Some(key.into());
     }
     let checked = check(&two, Object::Register, Limits::DEFAULT).expect("a register has these calls");
-    assert_eq!(checked.iter().map(|key| key.verdict).collect::<Vec<_>>(), [Verdict::Ok, Verdict::Ok]);
+    assert_eq!(
+        checked.iter().map(|key| key.verdict).collect::<Vec<_>>(),
+        [HistoryVerdict::Ok, HistoryVerdict::Ok]
+    );
     let few = Limits { steps: 1, ..Limits::DEFAULT };
     let verdicts = check(&two, Object::Register, few).expect("a register has these calls");
-    assert_eq!(verdicts[1].verdict, Verdict::Unknown);
-    let worst = |verdicts: &[Verdict]| {
+    assert_eq!(verdicts[1].verdict, HistoryVerdict::Unknown);
+    let worst = |verdicts: &[HistoryVerdict]| {
         let keys = verdicts.iter().map(|verdict| Checked { verdict: *verdict, ..checked[0].clone() });
         verdict(&keys.collect::<Vec<_>>())
     };
-    let (ok, violated, unknown) = (Verdict::Ok, Verdict::Violated, Verdict::Unknown);
+    let (ok, violated, unknown) = (HistoryVerdict::Ok, HistoryVerdict::Violated, HistoryVerdict::Unknown);
     let worst =
         [worst(&[ok, ok]), worst(&[ok, unknown]), worst(&[ok, unknown, violated]), worst(&[violated, ok])];
     assert_eq!(worst, [ok, unknown, violated, violated]);
@@ -269,21 +274,21 @@ fn a_counter_counts_by_one_or_by_what_it_is_told() {
             (1, Read, sum, 8, 9),
         ])
     };
-    assert_eq!(judged(Object::Counter, &read(5)).verdict, Verdict::Ok);
-    assert_eq!(judged(Object::Counter, &read(12)).verdict, Verdict::Violated);
+    assert_eq!(judged(Object::Counter, &read(5)).verdict, HistoryVerdict::Ok);
+    assert_eq!(judged(Object::Counter, &read(12)).verdict, HistoryVerdict::Violated);
     let mut first = calls(&[(1, Read, 0, 0, 1)]);
     let mut verdict = |value: Value, outcome: Outcome| {
         (first[0].value, first[0].outcome) = (value, outcome);
         check(&first, Object::Counter, Limits::DEFAULT).map(|checked| checked[0].verdict).ok()
     };
-    assert_eq!(verdict(Value::Nil, Outcome::Ok), Some(Verdict::Ok), "nothing was counted yet");
+    assert_eq!(verdict(Value::Nil, Outcome::Ok), Some(HistoryVerdict::Ok), "nothing was counted yet");
     assert_eq!(verdict(Value::Text("1".into()), Outcome::Ok), None);
     assert_eq!(
         verdict(Value::Text("1".into()), Outcome::Unknown),
-        Some(Verdict::Ok),
+        Some(HistoryVerdict::Ok),
         "nobody knows what it saw"
     );
-    assert_eq!(verdict(Value::Number(NUMBER_MAX), Outcome::Ok), Some(Verdict::Violated));
+    assert_eq!(verdict(Value::Number(NUMBER_MAX), Outcome::Ok), Some(HistoryVerdict::Violated));
     assert_eq!(verdict(Value::Number(NUMBER_MAX + 1), Outcome::Ok), None, "a sum would have no room");
 }
 
@@ -295,19 +300,19 @@ fn an_object_refuses_what_it_does_not_have_and_names_the_line() {
     let mut texts =
         calls(&[(1, Function::Write, 1, 0, 1), (1, Function::Append, 1, 2, 3), (2, Function::Read, 1, 4, 5)]);
     (texts[0].value, texts[1].value, texts[2].value) = (Value::Nil, Value::Text("".into()), Value::Nil);
-    assert_eq!(judged(Object::Text, &texts).verdict, Verdict::Ok, "nothing is an empty text");
+    assert_eq!(judged(Object::Text, &texts).verdict, HistoryVerdict::Ok, "nothing is an empty text");
     texts[2].value = Value::Many([].into());
     let error = check(&texts, Object::Text, Limits::DEFAULT).expect_err("a list is no text");
     assert!(error.to_string().ends_with("expected get, put or append, with a text"), "{error}");
     texts[2].outcome = Outcome::Unknown;
-    assert_eq!(judged(Object::Text, &texts).verdict, Verdict::Ok, "nobody knows what it saw");
+    assert_eq!(judged(Object::Text, &texts).verdict, HistoryVerdict::Ok, "nobody knows what it saw");
     let mut compared = calls(&[(1, Function::CompareAndSet, 1, 0, 1)]);
     compared[0].value = Value::Many([1, 2, 3].map(Value::Number).into());
     let error = check(&compared, Object::CasRegister, Limits::DEFAULT).expect_err("it takes two values");
     assert!(error.to_string().ends_with("expected cas with two values, [expected new]"), "{error}");
 }
 
-/// Clients of every kind, as many as a store may have.
+/// Generates a random workload with a realistic number of clients and operations.
 fn many(object: Object, seed: u64) -> Clients {
     let mut random = Stream::new(seed, Purpose::Swarm, 5);
     let mut one_of = |from: &[u32]| from[random.below(from.len() as u32) as usize];
@@ -342,7 +347,7 @@ fn fifty_clients_at_once_get_their_verdict() {
                 seed: 1,
             };
             let mut calls = clients.history();
-            assert_eq!(judged(object, &calls).verdict, Verdict::Ok, "{clients:?}");
+            assert_eq!(judged(object, &calls).verdict, HistoryVerdict::Ok, "{clients:?}");
             // The last read of all sees what the first one saw.
             let by_end = |place: &usize| calls[*place].returned;
             let (first, last) =
@@ -353,13 +358,13 @@ fn fifty_clients_at_once_get_their_verdict() {
             } else {
                 calls[first].value.clone()
             };
-            assert_ne!(judged(object, &calls).verdict, Verdict::Unknown, "{clients:?}");
+            assert_ne!(judged(object, &calls).verdict, HistoryVerdict::Unknown, "{clients:?}");
         }
     }
 }
 
-/// Steps for eighty histories of each kind of object, with unique values and with few. They are the same on every
-/// machine, for a limit is one of steps. A change of the search changes them: more of them want a reason.
+/// Expected search steps for eighty histories per data type, with unique and with few values. Step counts are
+/// machine-independent; a change that raises them needs a reason.
 const STEPS: [(Object, u32, u64); 12] = [
     (Object::Register, 0, 48_288),
     (Object::Register, 5, 44_674),
@@ -402,7 +407,7 @@ fn what_cannot_help_is_not_tried() {
     }
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored small_histories_many`.
+/// Run with `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored small_histories_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn small_histories_many() {
@@ -420,13 +425,13 @@ fn small_histories_many() {
             pause: random.below(150),
             seed,
         };
-        linearizable += u64::from(is_judged_rightly(&clients, random.below(3)) == Verdict::Ok);
+        linearizable += u64::from(is_judged_rightly(&clients, random.below(3)) == HistoryVerdict::Ok);
     }
     println!("{linearizable} of them are linearizable, {:?}", seeds_asked_for());
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored large_histories_many --nocapture`: how many
-/// get no verdict, and how long the longest takes.
+/// Reports how many large histories get no verdict, and the longest check time. Run with
+/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored large_histories_many --nocapture`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn large_histories_many() {
@@ -446,8 +451,11 @@ fn large_histories_many() {
             let took = began.elapsed().as_secs_f64();
             longest = longest.max(took);
             counts[verdict as usize] += 1;
-            assert!(lie.is_some() || verdict != Verdict::Violated, "a real object has an order: {clients:?}");
-            if verdict == Verdict::Unknown || took > 5.0 {
+            assert!(
+                lie.is_some() || verdict != HistoryVerdict::Violated,
+                "a real object has an order: {clients:?}"
+            );
+            if verdict == HistoryVerdict::Unknown || took > 5.0 {
                 println!("{verdict:?} after {took:.1} s: {lie:?} {clients:?}");
             }
         }

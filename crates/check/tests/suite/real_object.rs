@@ -1,15 +1,15 @@
-//! Histories of a real object: as simple as it can be, with clients that call it, wait, fail and go away.
+//! Generates histories from minimal reference objects, with clients that call, wait, fail and disappear.
 
 use faultline_check::calls::{Call, Function, Outcome, Value};
 use faultline_check::linearizability::Object;
 use faultline_engine::random::{Purpose, Stream};
 use std::collections::BTreeSet;
 
-/// Every kind of object.
+/// All data types that the linearizability checker supports.
 pub const OBJECTS: [Object; 5] =
     [Object::Register, Object::CasRegister, Object::Counter, Object::Set, Object::Text];
 
-/// A real object.
+/// A sequential reference implementation of each supported data type.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Real {
     Register(Value),
@@ -28,7 +28,7 @@ impl Real {
         }
     }
 
-    /// Carries out a call; what a read of it answers, or whether a compare-and-set was not refused.
+    /// Applies a call to the object. Returns a read's result, and `false` if a compare-and-set was refused.
     pub fn call(&mut self, function: Function, value: &Value) -> (Value, bool) {
         match (&mut *self, function, value) {
             (Real::Register(held), Function::Read, _) => return (held.clone(), true),
@@ -60,28 +60,29 @@ impl Real {
     }
 }
 
-/// Clients that call one object, as those of a test against a real store do.
+/// The parameters of a simulated client workload against one object.
 #[derive(Clone, Copy, Debug)]
 pub struct Clients {
     pub object: Object,
     pub clients: u32,
     pub operations: u32,
-    /// In a hundred operations: reads, those without an answer, and those that fail.
+    /// Percentages of operations that are reads, that get no response, and that fail.
     pub reads: u32,
     pub lost: u32,
     pub failed: u32,
-    /// Values are drawn from so many; 0: each is used once; 1: so too, and nothing is taken away again.
+    /// Number of distinct values to draw from. 0 makes every value unique; 1 does too, and also disables
+    /// removals.
     pub values: u32,
-    /// How long a client waits before it asks again, in hundredths of the time that an operation takes.
+    /// A client's pause between operations, as a percentage of an operation's duration.
     pub pause: u32,
     pub seed: u64,
 }
 
-/// Time that an operation takes on average.
+/// Mean duration of an operation, in history time units.
 const TAKES: u32 = 1_000;
 
 impl Clients {
-    /// The history, in the order in which operations were asked for.
+    /// Generates the workload's history, in invocation order.
     pub fn history(&self) -> Vec<Call> {
         let mut random = Stream::new(self.seed, Purpose::Swarm, 3);
         // When each client asks next, and as whom.
@@ -186,18 +187,18 @@ impl Clients {
     }
 }
 
-/// Where something was read.
+/// Returns the indexes of a history's successful reads.
 pub fn reads(calls: &[Call]) -> Vec<usize> {
     let is_read = |call: &Call| call.function == Function::Read && call.outcome == Outcome::Ok;
     (0..calls.len()).filter(|place| is_read(&calls[*place])).collect()
 }
 
-/// How an answer is made a false one.
+/// A way to corrupt the result of a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lie {
-    /// A read is given what another one saw, at any other time.
+    /// The read gets the result of any other read.
     Elsewhere,
-    /// A read is given what another one saw shortly before or after.
+    /// The read gets the result of a read that is close in time.
     Nearby,
     /// A sum is off by one, or a set lacks an element.
     Slightly,
@@ -205,7 +206,7 @@ pub enum Lie {
 
 pub const LIES: [Lie; 3] = [Lie::Elsewhere, Lie::Nearby, Lie::Slightly];
 
-/// Makes the answer of one read a false one; it may be possible all the same.
+/// Corrupts the result of one read. The history may still be linearizable.
 pub fn falsify(calls: &mut [Call], lie: Lie, random: &mut Stream) {
     let reads = reads(calls);
     if reads.len() < 2 {

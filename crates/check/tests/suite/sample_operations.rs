@@ -1,11 +1,11 @@
-//! Finished operations, as checkers are given them.
+//! Builders for completed operations, as input for the checkers.
 
 use faultline_check::staleness::AcknowledgedWrites;
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, ServedBy, Versioned};
 
-/// An operation from one moment to the next.
+/// Builds a successful operation that was invoked at time `at`.
 pub fn done(client: u32, at: u64, kind: OperationKind, key: KeyId, value: u64, version: u64) -> Completed {
     Completed {
         id: OperationId::new(client, at),
@@ -22,7 +22,8 @@ pub fn done(client: u32, at: u64, kind: OperationKind, key: KeyId, value: u64, v
     }
 }
 
-/// Writes of row 7, each by client 1 and as long as 5: when it was asked for, and its version. Values are names.
+/// Builds acknowledged writes to key 7 by client 1 from (invocation time, version) pairs. Each lasts 5 ns,
+/// and its value is its operation id.
 pub fn acknowledged(writes: &[(u64, u64)]) -> AcknowledgedWrites {
     let mut all = AcknowledgedWrites::new(8, false);
     for (at, version) in writes {

@@ -1,6 +1,7 @@
-//! Computes the settings of workers that add events up, and what their publishers and readers have to know.
+//! Computes the settings of aggregators (workers that sum events), and of the parts that publish their events
+//! or read their sums.
 
-use super::routes::takers;
+use super::routes::request_nodes;
 use super::service_settings::{log_of, log_with, settings_with};
 use super::world::Plan;
 use faultline_engine::NodeId;
@@ -8,7 +9,7 @@ use faultline_front::counted::CountedChannel;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{AppSection, LogSection, Scenario, ServiceSection, Stored, VersionsMode};
 use faultline_service::settings::{Intake, Nodes, ServiceSettings};
 use faultline_service::tables::Tables;
@@ -17,21 +18,22 @@ use faultline_workload::generator::Traffic;
 use faultline_workload::sums::{SumReads, SumTable};
 use std::rc::Rc;
 
-/// A part of workers that adds events up.
+/// The settings of an aggregator: a part whose workers sum events.
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct Aggregation {
     pub workers: usize,
-    /// The log or queue that it reads.
+    /// Part index of the log or queue that the aggregator consumes.
     pub source: usize,
-    /// The main store of its sums, if these are audited.
+    /// Index in the design of the main store for the aggregator's sums. `None` unless those sums are checked
+    /// against the published events.
     pub store: Option<usize>,
-    /// All stores that get its sums, the main one first.
+    /// Indexes in the design of all stores that receive the aggregator's sums, main store first.
     pub stores: Vec<usize>,
     pub settings: Rc<ServiceSettings>,
 }
 
-/// The traffic of a run, with the rows of sums that one of its designs has.
+/// Returns the run's traffic, extended by the keys of the rows in which `design` stores sums.
 pub(super) fn with_sums(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>) -> Rc<Traffic> {
     let sums = design.sum_tables(scenario.windows_span_ms(), traffic.keys.len() as u32);
     if sums.is_empty() {
@@ -41,12 +43,12 @@ pub(super) fn with_sums(scenario: &Scenario, design: &Design, traffic: &Rc<Traff
     Rc::new(Traffic { keys, data, ..Traffic::clone(traffic) })
 }
 
-/// Each aggregator with its rows.
+/// Returns each aggregator's part index with its table of sums.
 fn tables<'p>(plan: &'p Plan) -> impl Iterator<Item = (usize, SumTable)> + 'p {
     plan.design.aggregators().zip(plan.traffic.keys.sums().iter().copied())
 }
 
-/// The partitions that an aggregator checkpoints.
+/// Returns the number of partitions that an aggregator checkpoints.
 fn partitions_of(design: &Design, workers: usize) -> u16 {
     match design.source_of(workers).map(|source| &design.parts[source].content) {
         Some(Content::EventLog(log)) => log.partitions as u16,
@@ -54,12 +56,14 @@ fn partitions_of(design: &Design, workers: usize) -> u16 {
     }
 }
 
-/// The partitions of all aggregators before a part. An object store has room for those of all.
+/// Returns the index of an aggregator's first checkpoint slot in an object store. Each partition of each
+/// aggregator has one slot, in the order of the design's parts.
 pub(super) fn slots_before(design: &Design, part: usize) -> u16 {
     design.aggregators().filter(|workers| *workers < part).map(|workers| partitions_of(design, workers)).sum()
 }
 
-/// The design has to be valid, and the part an aggregator.
+/// Returns the aggregator settings of `part`, or `None` if the part is not an aggregator. The design must be
+/// valid.
 pub(super) fn aggregation(plan: &Plan, part: usize) -> Option<Aggregation> {
     let design = plan.design;
     let (workers, source, archive) =
@@ -70,14 +74,14 @@ pub(super) fn aggregation(plan: &Plan, part: usize) -> Option<Aggregation> {
         Content::EventLog(log) => (Intake::Log, log_of(plan, source, log)),
         _ => (
             Intake::Queue,
-            log_with(&LogSection { partitions, ..LogSection::default() }, takers(plan, source)),
+            log_with(&LogSection { partitions, ..LogSection::default() }, request_nodes(plan, source)),
         ),
     };
     let nodes = Nodes {
         collectors: Vec::new(),
-        workers: plan.nodes(part, |post| matches!(post, Post::Worker(_))),
+        workers: plan.nodes(part, |post| matches!(post, NodeRole::Worker(_))),
         readers: Vec::new(),
-        object_store: plan.nodes(archive.unwrap_or(part), |post| post == Post::ObjectStore)[0],
+        object_store: plan.nodes(archive.unwrap_or(part), |post| post == NodeRole::ObjectStore)[0],
         database: Vec::new(),
         metadata: Vec::new(),
     };
@@ -95,14 +99,15 @@ pub(super) fn aggregation(plan: &Plan, part: usize) -> Option<Aggregation> {
     })
 }
 
-/// The logs and queues that a part publishes to, and whose events are added up. A log stands for its own HTTP proxies.
+/// Returns the logs and queues that a part publishes to and an aggregator consumes. For a log's own HTTP
+/// proxies, `part` is the log.
 pub(super) fn counted_channels(plan: &Plan, part: usize) -> Vec<CountedChannel> {
     let design = plan.design;
     let targets = design.called_by(part).filter(|wire| wire.meaning != Meaning::Reads).map(|wire| wire.to);
     let channel = |channel: usize| {
         let is_read_there = |workers: usize| design.source_of(workers) == Some(channel);
         design.aggregators().any(is_read_there).then(|| CountedChannel {
-            node: takers(plan, channel)[0],
+            node: request_nodes(plan, channel)[0],
             of_users: plan.kinds_where(|data| design.aggregator_of(data).is_some_and(is_read_there)),
             sub_counts: design.spread(part, channel),
             hot_share: service_of(design, part).hot_share,
@@ -111,7 +116,7 @@ pub(super) fn counted_channels(plan: &Plan, part: usize) -> Vec<CountedChannel> 
     targets.chain([part]).filter_map(channel).collect()
 }
 
-/// Other parts publish and read as a service does by default.
+/// Returns a part's service settings, or the default service settings if the part is not a service.
 fn service_of(design: &Design, part: usize) -> AppSection {
     match &design.parts[part].content {
         Content::Service(service) => AppSection::clone(service),
@@ -119,7 +124,8 @@ fn service_of(design: &Design, part: usize) -> AppSection {
     }
 }
 
-/// The reads of a part that are queries of sums, because they go to a store that has sums in place of those rows.
+/// Returns the reads of `caller` that must become queries for aggregated counts, because the target store
+/// holds counts instead of the requested rows.
 pub(super) fn sum_reads(plan: &Plan, caller: usize) -> Vec<SumReads> {
     let design = plan.design;
     let mut reads = Vec::new();
@@ -148,7 +154,7 @@ pub(super) fn sum_reads(plan: &Plan, caller: usize) -> Vec<SumReads> {
     reads
 }
 
-/// The writes of some users that are events, if any are.
+/// Describes which writes of a *Users* part are events to aggregate. `None` if the design has no aggregator.
 pub(super) fn counted_writes(plan: &Plan, users: usize) -> Option<CountedWrites> {
     let design = plan.design;
     let audited = design.audited_aggregator().or(design.aggregators().next())?;
@@ -174,7 +180,7 @@ pub(super) fn counted_writes(plan: &Plan, users: usize) -> Option<CountedWrites>
 }
 
 impl Aggregation {
-    /// The nodes of the log or the queue that it reads.
+    /// Returns the nodes of the log or queue that the aggregator consumes.
     pub(super) fn source_nodes(&self) -> &[NodeId] {
         &self.settings.log.brokers
     }

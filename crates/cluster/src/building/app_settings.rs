@@ -20,7 +20,8 @@ use std::rc::Rc;
 
 /// How long a batch of events waits for more (Kafka's `linger.ms`).
 const LINGER: SimDuration = SimDuration::from_ms(5);
-/// Requests at once in a process that needs no thread for each: a read-through cache, or the HTTP proxy of a log.
+/// Concurrency limit of a process that needs no thread per request: a read-through cache, or the HTTP proxy
+/// of a log.
 const ASYNCHRONOUS_IN_FLIGHT_MAX: u32 = 4_096;
 
 pub(super) fn app_settings(
@@ -37,7 +38,7 @@ pub(super) fn app_settings(
     };
     let caches: Vec<CacheWay> =
         design.called_by(part).filter(|wire| wire.meaning == Meaning::Caches).map(cache).collect();
-    let mut callees = asked(plan, part, &caches, stores);
+    let mut callees = primary_callees(plan, part, &caches, stores);
     let parts = callees.iter().map(|callee| usize::from(plan.seats[callee.way.endpoints[0].index()].part));
     let split = split_of(design, part, parts);
     let (sides, searches) = add_sides(plan, part, &mut callees, stores);
@@ -89,7 +90,7 @@ pub(super) fn app_settings(
     }
 }
 
-/// How a read-through cache calls its store.
+/// Returns the settings with which a read-through cache calls its store.
 pub(super) fn store_client_settings(plan: &Plan, cache: usize, stores: &[Option<Setup>]) -> AppSettings {
     app_settings(
         plan,
@@ -99,7 +100,8 @@ pub(super) fn store_client_settings(plan: &Plan, cache: usize, stores: &[Option<
     )
 }
 
-/// An HTTP proxy of an event log, such as Confluent's REST Proxy. It publishes every write that it gets.
+/// Returns the settings of an event log's HTTP proxy, such as Confluent's REST Proxy, which publishes every
+/// write that it receives.
 pub(super) fn ingest_settings(plan: &Plan, log: usize) -> AppSettings {
     let design = plan.design;
     let section = AppSection { in_flight_max: ASYNCHRONOUS_IN_FLIGHT_MAX, ..AppSection::default() };
@@ -117,8 +119,9 @@ fn is_to_log(plan: &Plan, wire: &Wire) -> bool {
     plan.design.kind_of(wire.to) == Kind::EventLog
 }
 
-/// The stores and services that answer requests, and the caches and queues that take writes in their place.
-fn asked(plan: &Plan, part: usize, caches: &[CacheWay], stores: &[Option<Setup>]) -> Vec<Callee> {
+/// Returns a service's primary callees: the stores and services that answer its requests, and the caches and
+/// queues that accept writes on their behalf.
+fn primary_callees(plan: &Plan, part: usize, caches: &[CacheWay], stores: &[Option<Setup>]) -> Vec<Callee> {
     let design = plan.design;
     let mut wires: Vec<&Wire> = design.called_by(part).filter(|wire| wire.meaning.asks()).collect();
     // The first store's answer to a write has the version by which reads are judged, so it has to be a store that is read.
@@ -127,7 +130,7 @@ fn asked(plan: &Plan, part: usize, caches: &[CacheWay], stores: &[Option<Setup>]
     if let Some(cache) =
         caches.iter().find(|cache| cache.caching == Caching::WriteBehind && !callees.is_empty())
     {
-        // It takes writes in place of the first store.
+        // The write-behind cache accepts writes instead of the first store.
         callees[0].written = callees[0].written.without(cache.carried);
         let own = Callee {
             way: Rc::new(cache.nodes.way()),
@@ -157,8 +160,8 @@ fn asked(plan: &Plan, part: usize, caches: &[CacheWay], stores: &[Option<Setup>]
     callees
 }
 
-/// Appends the parts that are called beside the stores. Returns what each is called for, and the indexes among all callees with
-/// their shares of the reads.
+/// Appends the secondary callees, which a service calls in addition to its stores. Returns the purpose of
+/// each, and for each search index its position in `callees` and its share of the reads.
 fn add_sides(
     plan: &Plan,
     part: usize,

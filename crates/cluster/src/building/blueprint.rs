@@ -10,7 +10,7 @@ use faultline_measure::cost::Tariff;
 use faultline_measure::stored_data::StoredCost;
 use faultline_ring::token_ring::TokenRing;
 use faultline_scenario::design::{Content, Design};
-use faultline_scenario::names::{Post, Seat};
+use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_scenario::prices::PriceSheet;
 use faultline_scenario::schema::{ClusterSection, DiskSection, MachineSection, Scenario, VersionsMode};
 use faultline_service::settings::ServiceSettings;
@@ -19,27 +19,29 @@ use faultline_workload::generator::Traffic;
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
-/// What does not change while a cluster runs.
+/// The properties of a cluster that do not change during a run.
 pub struct Blueprint {
     pub design: Design,
     /// The source of truth of each row.
     pub records: Records,
-    /// The main database and the main ring, which `map` and `ring` describe.
+    /// Indexes in the design of the main SQL database and the main Dynamo-style ring. The fields `map` and
+    /// `ring` describe these two.
     pub database: Option<usize>,
     pub ring_part: Option<usize>,
     pub directory: Directory,
-    /// A ring as it is at the start; [`ClusterRun::ring`](crate::run::ClusterRun::ring) as it is now.
+    /// The initial token ring. [`ClusterRun::ring`](crate::run::ClusterRun::ring) returns the current ring.
     pub ring: Option<Rc<TokenRing>>,
     pub neighbours: Vec<Vec<u16>>,
     pub map: Option<Rc<ShardMap>>,
-    /// By part: the first map of a database.
+    /// The initial shard map of each database, indexed by part.
     pub maps: Vec<Option<Rc<ShardMap>>>,
-    /// The settings of the counting service, if the design has one.
+    /// The settings of the service that counts video views, if the design has one.
     pub service: Option<Rc<ServiceSettings>>,
-    /// The other workers that add events up. The one whose sums are audited comes first.
+    /// The event aggregators, other than those of the view-counting service. The one whose sums are checked
+    /// comes first.
     pub aggregations: Vec<Aggregation>,
     pub traffic: Rc<Traffic>,
-    /// The names of the kinds of data.
+    /// The names of the workload's kinds of data, such as photos or accounts.
     pub kinds: Vec<String>,
     /// Whether generated rows have a value at the start.
     pub has_initial_rows: bool,
@@ -88,22 +90,23 @@ impl Blueprint {
         (blueprint, world)
     }
 
-    /// The aggregator whose sums are compared with its events.
+    /// Returns the audited aggregator, whose stored sums are checked against the events that were published.
     pub fn audited(&self) -> Option<&Aggregation> {
         self.aggregations.first().filter(|aggregation| aggregation.store.is_some())
     }
 
-    /// The settings of those workers, or of the counting service.
+    /// Returns the settings of the view-counting service, or else of the aggregator whose sums are checked.
     pub fn counting(&self) -> Option<&ServiceSettings> {
         self.service.as_deref().or(self.audited().map(|aggregation| &*aggregation.settings))
     }
 
-    /// Whether the events that are audited are users' writes, and do not only report those or reads.
+    /// Whether the events whose sums are checked are the users' writes themselves, rather than notifications
+    /// about writes or reads.
     pub fn counts_writes(&self) -> bool {
         self.service.is_some() || self.audited().is_some_and(|audited| self.design.is_writer(audited.workers))
     }
 
-    /// The ring that a row belongs to, if it belongs to one.
+    /// Returns the part index of a row's source of truth if that is a ring, and `None` otherwise.
     pub fn ring_of(&self, key: KeyId) -> Option<usize> {
         self.records.of(key).filter(|part| matches!(self.design.parts[*part].content, Content::Ring(_)))
     }
@@ -114,46 +117,47 @@ impl Blueprint {
             .is_some_and(|part| matches!(self.design.parts[part].content, Content::Database(_)))
     }
 
-    /// The kind of data that a row is of; empty where all rows are alike.
+    /// Returns the name of a row's kind of data, or an empty string if the workload names no kinds.
     pub fn kind_of(&self, key: KeyId) -> &str {
         self.kinds.get(self.traffic.data.of(key)).map_or("", String::as_str)
     }
 
-    /// Whether a row is a counter of a ring.
+    /// Whether a row is a replicated counter (G-counter or PN-counter) in a ring.
     pub fn has_counters(&self, key: KeyId) -> bool {
         let store = self.records.of(key).map(|part| &self.design.parts[part].content);
         matches!(store, Some(Content::Ring(ring)) if matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter))
     }
 
-    /// The part of the design that a node belongs to.
+    /// Returns the index of the part that a node belongs to.
     pub fn part_of(&self, node: NodeId) -> usize {
         usize::from(self.directory.seats[node.index()].part)
     }
 
-    /// The machine of a node; clients, the backup store and the object store have none that is paid for.
-    pub fn machine(&self, seat: Seat) -> Option<&MachineSection> {
+    /// Returns a node's machine. `None` for clients, the backup store and the object store, which have no
+    /// billed machine.
+    pub fn machine(&self, seat: NodeSlot) -> Option<&MachineSection> {
         machine_of(&self.design, seat).map(|(machine, _)| machine)
     }
 }
 
-/// What a node runs on, and its disk where it has one of its own.
-pub fn machine_of(design: &Design, seat: Seat) -> Option<(&MachineSection, Option<&DiskSection>)> {
+/// Returns a node's machine, and its disk if it has a dedicated disk.
+pub fn machine_of(design: &Design, seat: NodeSlot) -> Option<(&MachineSection, Option<&DiskSection>)> {
     design.machine_of(seat)
 }
 
 /// How long the process of a node needs to start.
-pub fn start_ms_of(design: &Design, seat: Seat) -> f64 {
+pub fn start_ms_of(design: &Design, seat: NodeSlot) -> f64 {
     design.start_ms_of(seat)
 }
 
 /// Whether a node is a process that runs only when an autoscaler has started it.
-pub fn stands_by(design: &Design, seat: Seat) -> bool {
-    matches!((&design.parts[usize::from(seat.part)].content, seat.post), (Content::Service(service), Post::Service(number)) if number > service.nodes)
+pub fn stands_by(design: &Design, seat: NodeSlot) -> bool {
+    matches!((&design.parts[usize::from(seat.part)].content, seat.post), (Content::Service(service), NodeRole::Service(number)) if number > service.nodes)
 }
 
-/// What a cluster costs whether or not it is used, and what its use costs.
-pub fn tariff(design: &Design, seats: &[Seat], prices: &PriceSheet) -> Tariff {
-    let machine = |seat: &Seat| {
+/// Returns a cluster's fixed costs and its prices for usage.
+pub fn tariff(design: &Design, seats: &[NodeSlot], prices: &PriceSheet) -> Tariff {
+    let machine = |seat: &NodeSlot| {
         machine_of(design, *seat).filter(|_| !stands_by(design, *seat)).map(|(machine, _)| machine)
     };
     Tariff::of(prices, seats.iter().map(|seat| (seat.role(), machine(seat))))

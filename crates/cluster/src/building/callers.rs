@@ -24,7 +24,7 @@ use faultline_front::queue::Queue;
 use faultline_front::search_index::IndexNode;
 use faultline_front::third_party::ThirdParty;
 use faultline_scenario::design::Content;
-use faultline_scenario::names::{Post, Seat};
+use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_service::collector::Collector;
 use faultline_service::object_store::ObjectStore;
 use faultline_service::reader::Reader;
@@ -32,7 +32,7 @@ use faultline_service::settings::{Intake, ServiceSettings};
 use faultline_service::worker::Worker;
 use std::rc::Rc;
 
-/// The settings of a part that is neither a database nor a ring.
+/// Returns the settings of a part that is neither a database nor a ring.
 pub(super) fn set_up(plan: &Plan, part: usize, stores: &[Option<Setup>]) -> Option<Setup> {
     match &plan.design.parts[part].content {
         Content::LoadBalancer(balancer) => {
@@ -70,16 +70,16 @@ fn alike<N, S>(role: fn(Box<N>) -> Role, new: fn(Rc<S>) -> N, settings: S) -> Op
     Some(Setup::Alike(role(Box::new(new(Rc::new(settings))))))
 }
 
-/// The role of a node in such a part.
-pub(super) fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> Role {
+/// Creates the role of a node in a part that is neither a database nor a ring.
+pub(super) fn role(plan: &Plan, (node, seat): (NodeId, NodeSlot), setup: &Setup) -> Role {
     let name = plan.design.node_name(seat);
     let region = || plan.scenario.region_of(plan.design, seat);
     let slots = || slots_before(plan.design, plan.design.parts.len());
     match setup {
         Setup::LoadBalancer(settings) => Role::LoadBalancer(Box::new(Balancer::new(Rc::clone(settings)))),
-        Setup::Service(_) if seat.post == Post::Autoscaler => Role::Autoscaler(Box::new(Autoscaler::new(
-            Rc::new(autoscaler_settings(plan, usize::from(seat.part))),
-        ))),
+        Setup::Service(_) if seat.post == NodeRole::Autoscaler => Role::Autoscaler(Box::new(
+            Autoscaler::new(Rc::new(autoscaler_settings(plan, usize::from(seat.part)))),
+        )),
         Setup::Service(settings) => {
             let node = (node, name.as_str());
             Role::Service(Box::new(Application::new(Rc::clone(settings), plan.seed, node, region())))
@@ -87,7 +87,7 @@ pub(super) fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> 
         Setup::Cache(settings) => {
             Role::Cache(Box::new(CacheNode::new(Rc::clone(settings), plan.seed, &name, region())))
         }
-        Setup::EventLog(_) if matches!(seat.post, Post::Service(_)) => {
+        Setup::EventLog(_) if matches!(seat.post, NodeRole::Service(_)) => {
             let settings = Rc::new(ingest_settings(plan, usize::from(seat.part)));
             Role::Service(Box::new(Application::new(settings, plan.seed, (node, &name), region())))
         }
@@ -97,9 +97,9 @@ pub(super) fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> 
         Setup::Workers(settings) => {
             Role::Consumer(Box::new(Consumer::new(Rc::clone(settings), plan.seed, (node, &name), region())))
         }
-        Setup::Aggregator(aggregation, _) if seat.post == Post::ObjectStore => Role::ObjectStore(Box::new(
-            ObjectStore::new(Rc::clone(&aggregation.settings.object_store), slots(), 0),
-        )),
+        Setup::Aggregator(aggregation, _) if seat.post == NodeRole::ObjectStore => Role::ObjectStore(
+            Box::new(ObjectStore::new(Rc::clone(&aggregation.settings.object_store), slots(), 0)),
+        ),
         Setup::Aggregator(aggregation, writer) => {
             let worker = Worker::new(Rc::clone(&aggregation.settings), seat.post.numbers().1 as usize - 1);
             let writer = Consumer::new(Rc::clone(writer), plan.seed, (node, &name), region());
@@ -137,23 +137,25 @@ pub(super) fn role(plan: &Plan, (node, seat): (NodeId, Seat), setup: &Setup) -> 
     }
 }
 
-/// The connector of a database.
-pub(super) fn connector(plan: &Plan, (node, seat): (NodeId, Seat), setups: &[Setup]) -> Role {
+/// Creates the connector that reads a database's binlog (change data capture).
+pub(super) fn connector(plan: &Plan, (node, seat): (NodeId, NodeSlot), setups: &[Setup]) -> Role {
     let stores: Vec<Option<Setup>> = setups.iter().cloned().map(Some).collect();
     let settings = Rc::new(connector_settings(plan, usize::from(seat.part), &stores));
     let (name, region) = (plan.design.node_name(seat), plan.scenario.region_of(plan.design, seat));
     Role::Consumer(Box::new(Consumer::new(settings, plan.seed, (node, &name), region)))
 }
 
-fn counting_role(post: Post, settings: Rc<ServiceSettings>) -> Role {
+fn counting_role(post: NodeRole, settings: Rc<ServiceSettings>) -> Role {
     match post {
-        Post::Collector(number) => Role::Collector(Box::new(Collector::new(settings, number as usize - 1))),
-        Post::Broker(number) => {
+        NodeRole::Collector(number) => {
+            Role::Collector(Box::new(Collector::new(settings, number as usize - 1)))
+        }
+        NodeRole::Broker(number) => {
             Role::Broker(Box::new(Broker::new(Rc::clone(&settings.log), number as usize - 1)))
         }
-        Post::Worker(number) => Role::Worker(Box::new(Worker::new(settings, number as usize - 1))),
-        Post::Reader(number) => Role::Reader(Box::new(Reader::new(settings, number as usize - 1))),
-        Post::ObjectStore => {
+        NodeRole::Worker(number) => Role::Worker(Box::new(Worker::new(settings, number as usize - 1))),
+        NodeRole::Reader(number) => Role::Reader(Box::new(Reader::new(settings, number as usize - 1))),
+        NodeRole::ObjectStore => {
             let speed = Rc::clone(&settings.object_store);
             Role::ObjectStore(Box::new(ObjectStore::new(speed, settings.log.partitions, 0)))
         }

@@ -3,16 +3,16 @@
 use super::aggregation::counted_channels;
 use super::front_settings::{callee, ms, publishing};
 use super::part_settings::connection;
-use super::routes::takers;
+use super::routes::request_nodes;
 use super::service_settings::log_of;
 use super::world::{Plan, Setup};
 use faultline_engine::{Distribution, SimDuration};
 use faultline_event_log::settings::Acks;
-use faultline_front::settings::{ConsumerSettings, Delivery, Source, Telling};
+use faultline_front::settings::{CommitPolicy, ConsumerSettings, Delivery, Source};
 use faultline_scenario::design::{Content, Wire};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::requests::rows_by_kind;
 use faultline_scenario::schema::{self, WorkersSection};
 use std::rc::Rc;
@@ -24,7 +24,7 @@ pub(super) fn consumer_settings(
     stores: &[Option<Setup>],
 ) -> ConsumerSettings {
     if plan.design.adds_up(part) {
-        // Its sums have had their core time as events, and it tells no log how far it is.
+        // An aggregator's writer needs no CPU time, which was charged for the events, and commits no offsets.
         let service = Distribution::constant_ms(0.0);
         let writer = WorkersSection { service, delivery: schema::Delivery::AtLeastOnce, ..workers.clone() };
         return settings(plan, part, Source::Sums, &writer, stores);
@@ -32,15 +32,16 @@ pub(super) fn consumer_settings(
     let channel = plan.design.source_of(part).expect("valid workers read a log or a queue");
     let source = match &plan.design.parts[channel].content {
         Content::EventLog(log) => Source::Log(Rc::new(log_of(plan, channel, log))),
-        _ => Source::Queue { node: takers(plan, channel)[0], threads: workers.threads as u16 },
+        _ => Source::Queue { node: request_nodes(plan, channel)[0], threads: workers.threads as u16 },
     };
     settings(plan, part, source, workers, stores)
 }
 
-/// A connector uses the default timeouts and retries of workers.
+/// Returns the settings of a database's binlog connector, which uses the default timeouts and retries of
+/// workers.
 pub(super) fn connector_settings(plan: &Plan, database: usize, stores: &[Option<Setup>]) -> ConsumerSettings {
     let servers = |shard: u32| {
-        plan.nodes(database, |post| matches!(post, Post::Mysql { shard: own, .. } if own == shard))
+        plan.nodes(database, |post| matches!(post, NodeRole::Mysql { shard: own, .. } if own == shard))
     };
     let source = Source::Binlog((1..).map(servers).take_while(|servers| !servers.is_empty()).collect());
     settings(plan, database, source, &WorkersSection::default(), stores)
@@ -58,7 +59,7 @@ fn settings(
     let (read, mut written): (Vec<&Wire>, Vec<&Wire>) =
         wires.partition(|wire| wire.meaning == Meaning::Reads);
     if design.adds_up(part) {
-        // The main store comes first, and a cache is told only when that has the sum.
+        // The main store comes first, and a cache is invalidated only after that store has the sum.
         let main = design.sum_stores(part).first().copied();
         written.sort_by_key(|wire| (Some(wire.to) != main, wire.meaning == Meaning::Invalidates));
     }
@@ -82,12 +83,12 @@ fn settings(
     let logs = written.iter().filter(|wire| design.kind_of(wire.to) == Kind::EventLog);
     let mut logs = logs.map(|wire| publishing(plan, wire, (Acks::All, SimDuration::ZERO), timeout));
     let connected = |wire: &&Wire| match &design.parts[wire.to].content {
-        Content::Queue(queue) => Some((takers(plan, wire.to)[0], connection(plan, queue)?)),
+        Content::Queue(queue) => Some((request_nodes(plan, wire.to)[0], connection(plan, queue)?)),
         _ => None,
     };
     ConsumerSettings {
         connections: read.iter().filter_map(connected).collect(),
-        further_queues: read.iter().skip(1).map(|wire| takers(plan, wire.to)[0]).collect(),
+        further_queues: read.iter().skip(1).map(|wire| request_nodes(plan, wire.to)[0]).collect(),
         stores: calls.iter().map(store).collect(),
         deliveries: calls.into_iter().map(|(_, delivery)| delivery).collect(),
         publishing: logs.next(),
@@ -100,9 +101,9 @@ fn settings(
             && written.iter().all(|wire| wire.meaning == Meaning::Writes && design.is_store(wire.to)),
         data: plan.data.clone(),
         telling: match workers.delivery {
-            schema::Delivery::AtMostOnce => Telling::First,
-            schema::Delivery::EffectivelyOnce if is_of_log => Telling::Each,
-            _ => Telling::Every(ms(workers.checkpoint_ms)),
+            schema::Delivery::AtMostOnce => CommitPolicy::First,
+            schema::Delivery::EffectivelyOnce if is_of_log => CommitPolicy::Each,
+            _ => CommitPolicy::Every(ms(workers.checkpoint_ms)),
         },
         fetch_events: workers.fetch_views,
         timeout,
@@ -116,7 +117,8 @@ fn settings(
     }
 }
 
-/// What is done with an event, in its order: the check for duplicates, the questions, the writes, and the note that it is done.
+/// Returns a consumer's calls for each event, in order: the duplicate check, the lookups, the writes, and the
+/// record that the event was processed.
 fn calls<'w>(plan: &Plan, wires: &[&'w Wire]) -> Vec<(&'w Wire, Delivery)> {
     let mut calls: Vec<(&Wire, Delivery)> = wires.iter().map(|wire| (*wire, delivery(plan, wire))).collect();
     calls.sort_by_key(|(wire, _)| (wire.meaning != Meaning::Deduplicates, wire.meaning != Meaning::Consults));

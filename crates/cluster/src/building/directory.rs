@@ -5,11 +5,11 @@ use crate::message::Control;
 use faultline_describe::faults::Fault;
 use faultline_engine::fault::GROUP_NONE;
 use faultline_engine::{FaultKind, NodeId, NodeSet, SimDuration};
-use faultline_ring::place::RingAdmin;
+use faultline_ring::ring_status::RingAdmin;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::names::{
-    BROKER, CONFIG, MYSQL, Post, READER, RING_NODE, Seat, WORKER, ring_node_number, role_can_be_down,
+    BROKER, CONFIG, MYSQL, NodeRole, NodeSlot, READER, RING_NODE, WORKER, ring_node_number, role_can_be_down,
 };
 use faultline_scenario::schema::{RegionSection, Scenario};
 use faultline_service::reader::ReaderControl;
@@ -18,27 +18,28 @@ use faultline_sql::event::Admin;
 use faultline_sql::shard_map::{hash_point, name_point};
 use faultline_workload::client_event::ClientControl;
 
-/// The nodes of one cluster, as selectors name them.
+/// Maps the node names and selectors of a scenario to the nodes of one cluster.
 #[derive(Clone)]
 pub struct Directory {
-    pub seats: Vec<Seat>,
+    pub seats: Vec<NodeSlot>,
     /// The name of each node.
     pub names: Vec<String>,
     /// The key of each part of the design.
     parts: Vec<String>,
-    /// Whether callers stamp the writes of a ring, so that the clocks of clients can matter.
+    /// Whether callers assign the timestamps of writes to a ring store, so that clock skew at clients can
+    /// matter.
     clients_have_clocks: bool,
-    /// The parts that are databases with Raft.
+    /// Indexes of the parts that are Raft-replicated databases.
     raft_parts: Vec<u8>,
-    /// Zone of each node, as an index.
+    /// The zone of each node, as an index into `zone_names`.
     pub zones_of: Vec<u8>,
     pub zone_names: Vec<String>,
     regions: Vec<RegionSection>,
 }
 
 impl Directory {
-    /// The nodes of a design that is about to be built.
-    pub fn new(scenario: &Scenario, design: &Design, seats: Vec<Seat>) -> Directory {
+    /// Creates the directory for the nodes of a design.
+    pub fn new(scenario: &Scenario, design: &Design, seats: Vec<NodeSlot>) -> Directory {
         Directory {
             clients_have_clocks: design
                 .parts
@@ -63,9 +64,8 @@ impl Directory {
         self.names.iter().position(|own| own == name).map(|at| NodeId(at as u16))
     }
 
-    /// The nodes that a selector names. Clients stand outside of what is broken:
-    /// a role or a node names them, a zone does too (they lose its network), but
-    /// machine faults leave them alone, see [`Directory::machines`].
+    /// Returns the nodes that a selector matches. Clients match by role, name or zone, so network faults
+    /// affect them, but machine faults do not: see [`Directory::machines`].
     pub fn select(&self, selector: &Selector) -> NodeSet {
         let chosen = self.seats.iter().enumerate().filter(|(at, seat)| {
             let zone = &self.zone_names[self.zones_of[*at] as usize];
@@ -82,14 +82,15 @@ impl Directory {
         NodeSet::new(self.seats.len(), chosen.map(|(at, _)| NodeId(at as u16)))
     }
 
-    /// The same without those that have no machine that could crash or be slow.
+    /// Returns the selected nodes that have a machine, and so can crash or be slowed.
     pub fn machines(&self, selector: &Selector) -> NodeSet {
         let nodes = self.select(selector);
         let machines = nodes.iter().filter(|node| self.seats[node.index()].post.has_machine());
         NodeSet::new(self.seats.len(), machines)
     }
 
-    /// The named nodes that can be down or frozen. A provider can too, but not as a part of a zone or a region: it is outside of them.
+    /// Returns the selected nodes that can be stopped or paused. A third-party provider is outside all zones
+    /// and regions, so it has to be selected by name, role or part.
     fn stoppable(&self, selector: &Selector) -> NodeSet {
         let machines = self.machines(selector);
         let named =
@@ -99,7 +100,7 @@ impl Directory {
         })
     }
 
-    /// The named nodes that can answer with errors.
+    /// Returns the selected nodes that support injected error responses.
     fn answering(&self, selector: &Selector) -> NodeSet {
         let named = self.select(selector);
         self.nodes_where(|node, seat| named.contains(node) && faults_of(seat.post).contains(&Fault::Errors))
@@ -111,18 +112,18 @@ impl Directory {
         seat.role() == MYSQL && self.raft_parts.contains(&seat.part)
     }
 
-    /// Whether a fault is an order of an operator that no node here can carry out.
+    /// Whether a fault is an operator command that no node of this cluster can execute.
     pub fn is_order_to_nobody(&self, fault: &FaultSpec) -> bool {
         matches!(self.resolve(fault), FaultKind::Control { nodes, begin, .. } if nodes.iter().next().is_none()
             && (matches!(begin, Control::Admin(_)) || matches!(fault, FaultSpec::RemoveVoter { .. })))
     }
 
-    fn nodes_where(&self, is_meant: impl Fn(NodeId, Seat) -> bool) -> NodeSet {
+    fn nodes_where(&self, is_meant: impl Fn(NodeId, NodeSlot) -> bool) -> NodeSet {
         let nodes = (0..).map(NodeId).zip(&self.seats).filter(|(node, seat)| is_meant(*node, **seat));
         NodeSet::new(self.seats.len(), nodes.map(|(node, _)| node))
     }
 
-    /// The named nodes that stand for election when a timer runs out.
+    /// Returns the selected nodes that have an election timer.
     fn candidates(&self, selector: &Selector) -> NodeSet {
         let named = self.select(selector);
         self.nodes_where(|node, seat| {
@@ -133,12 +134,12 @@ impl Directory {
         })
     }
 
-    /// The named nodes whose clock can be wrong.
+    /// Returns the selected nodes whose clock can be skewed.
     fn clocks(&self, selector: &Selector) -> NodeSet {
         if self.clients_have_clocks { self.select(selector) } else { self.machines(selector) }
     }
 
-    /// The group of each node, as a partition has it; the first group that names a node counts.
+    /// Returns each node's group in a network partition. A node belongs to the first group that selects it.
     pub fn groups(&self, groups: &[Selector]) -> Vec<u8> {
         let sets: Vec<NodeSet> = groups.iter().map(|group| self.select(group)).collect();
         (0..self.seats.len())
@@ -153,7 +154,8 @@ impl Directory {
         self.nodes_where(|_, seat| faults_of(seat.post).contains(&Fault::Traffic))
     }
 
-    /// An operator's command to the configuration service, and the command that cancels it.
+    /// Returns a fault that sends the configuration service the operator command `begin`, and `lift` to
+    /// cancel it.
     fn admin(&self, begin: Admin, lift: Admin) -> FaultKind<Control> {
         let configs = self.seats.iter().enumerate().filter(|(_, seat)| seat.role() == CONFIG);
         FaultKind::Control {
@@ -163,14 +165,15 @@ impl Directory {
         }
     }
 
-    /// A fault that sends one control to all nodes of some roles when it begins, and another when it is lifted.
-    fn told(&self, roles: &[&str], begin: Control, lift: Control) -> FaultKind<Control> {
-        let told = self.seats.iter().enumerate().filter(|(_, seat)| roles.contains(&seat.role()));
-        let nodes = NodeSet::new(self.seats.len(), told.map(|(at, _)| NodeId(at as u16)));
+    /// Returns a fault that sends `begin` to all nodes with one of `roles` when it starts, and `lift` when it
+    /// ends.
+    fn broadcast(&self, roles: &[&str], begin: Control, lift: Control) -> FaultKind<Control> {
+        let receivers = self.seats.iter().enumerate().filter(|(_, seat)| roles.contains(&seat.role()));
+        let nodes = NodeSet::new(self.seats.len(), receivers.map(|(at, _)| NodeId(at as u16)));
         FaultKind::Control { nodes, begin, lift }
     }
 
-    /// An operator's command to a node of a ring.
+    /// Returns a fault that sends an operator command to the named ring node.
     fn ring_admin(&self, name: &str, begin: RingAdmin) -> FaultKind<Control> {
         let named = self.find(name).filter(|node| self.seats[node.index()].role() == RING_NODE);
         FaultKind::Control {
@@ -180,8 +183,8 @@ impl Directory {
         }
     }
 
-    /// A manual promotion, of which every node is notified.
-    fn arranged(&self, name: &str) -> FaultKind<Control> {
+    /// Returns a fault that manually promotes the named server to primary, and notifies every node.
+    fn manual_promotion(&self, name: &str) -> FaultKind<Control> {
         let all = self.seats.len();
         let nothing = FaultKind::Control {
             nodes: NodeSet::new(all, std::iter::empty()),
@@ -190,7 +193,7 @@ impl Directory {
         };
         let Some(primary) = self.find(name) else { return nothing };
         let own = self.seats[primary.index()];
-        let Post::Mysql { shard, .. } = own.post else { return nothing };
+        let NodeRole::Mysql { shard, .. } = own.post else { return nothing };
         if self.is_raft_server(primary) {
             let begin = Control::Admin(Admin::HandOver { shard: shard as u16 - 1, to: primary });
             return FaultKind::Control {
@@ -199,12 +202,13 @@ impl Directory {
                 lift: Control::Nothing,
             };
         }
-        // Where there is a configuration service, only that promotes.
+        // With a configuration service, only that service may promote.
         if self.seats.iter().any(|seat| seat.part == own.part && seat.role() == CONFIG) {
             return nothing;
         }
-        let is_of_shard = |seat: &Seat| {
-            seat.part == own.part && matches!(seat.post, Post::Mysql { shard: other, .. } if other == shard)
+        let is_of_shard = |seat: &NodeSlot| {
+            seat.part == own.part
+                && matches!(seat.post, NodeRole::Mysql { shard: other, .. } if other == shard)
         };
         let mut servers = (0..all).filter(|at| is_of_shard(&self.seats[*at])).map(|at| NodeId(at as u16));
         let first = servers.next().unwrap_or(primary);
@@ -216,7 +220,8 @@ impl Directory {
         }
     }
 
-    /// Translates a fault for this cluster. A restart is a kill that is lifted at once.
+    /// Translates a scenario's fault into an engine fault on this cluster's nodes. A restart is a kill that
+    /// is lifted at once.
     pub fn resolve(&self, fault: &FaultSpec) -> FaultKind<Control> {
         match fault {
             FaultSpec::Crash { nodes, disk_lost } => {
@@ -290,7 +295,7 @@ impl Directory {
             }
             FaultSpec::Switchover { shard } => {
                 let begin = Admin::SwitchOver { shard: shard.saturating_sub(1) };
-                let is_of_shard = |seat: Seat| matches!(seat.post, Post::Mysql { shard: own, .. } if own == u32::from(*shard));
+                let is_of_shard = |seat: NodeSlot| matches!(seat.post, NodeRole::Mysql { shard: own, .. } if own == u32::from(*shard));
                 let nodes = self.nodes_where(|node, seat| {
                     seat.role() == CONFIG || self.is_raft_server(node) && is_of_shard(seat)
                 });
@@ -298,12 +303,12 @@ impl Directory {
             }
             FaultSpec::Rebuild { shard } => {
                 let begin = Admin::Rebuild { shard: shard.saturating_sub(1) };
-                self.told(&[MYSQL], Control::Admin(begin), Control::Nothing)
+                self.broadcast(&[MYSQL], Control::Admin(begin), Control::Nothing)
             }
             FaultSpec::LongTransaction { shard } => {
                 let shard = shard.saturating_sub(1);
                 let transaction = |is_open| Control::Admin(Admin::LongTransaction { shard, is_open });
-                self.told(&[MYSQL], transaction(true), transaction(false))
+                self.broadcast(&[MYSQL], transaction(true), transaction(false))
             }
             FaultSpec::Restore { shard, back_ms } => {
                 let shard = shard.saturating_sub(1);
@@ -316,27 +321,27 @@ impl Directory {
                 lift: Control::Client(ClientControl::PoisonEnds(*share)),
             },
             FaultSpec::CountingBug { device } => {
-                self.told(&[WORKER, READER], Control::Bug(Some(*device)), Control::Bug(None))
+                self.broadcast(&[WORKER, READER], Control::Bug(Some(*device)), Control::Bug(None))
             }
             FaultSpec::Recount {} => {
-                self.told(&[WORKER], Control::Workers(WorkerControl::Recount), Control::Nothing)
+                self.broadcast(&[WORKER], Control::Workers(WorkerControl::Recount), Control::Nothing)
             }
-            FaultSpec::Rebalance {} => self.told(&[BROKER], Control::Rebalance, Control::Nothing),
+            FaultSpec::Rebalance {} => self.broadcast(&[BROKER], Control::Rebalance, Control::Nothing),
             FaultSpec::ScaleWorkers { workers } => {
                 let scale = |workers| Control::Workers(WorkerControl::Scale { workers });
-                self.told(&[WORKER], scale(Some(*workers as usize)), scale(None))
+                self.broadcast(&[WORKER], scale(Some(*workers as usize)), scale(None))
             }
             FaultSpec::AddField { readers_after_ms } => {
                 let after = SimDuration::from_ms_f64(*readers_after_ms);
-                self.told(&[WORKER, READER], Control::AddField { after }, Control::Nothing)
+                self.broadcast(&[WORKER, READER], Control::AddField { after }, Control::Nothing)
             }
             FaultSpec::Rename { channel } => {
                 let begin = Control::Readers(ReaderControl::Rename { channel: *channel });
-                self.told(&[READER], begin, Control::Nothing)
+                self.broadcast(&[READER], begin, Control::Nothing)
             }
             FaultSpec::Join { node } => self.ring_admin(node, RingAdmin::Join),
             FaultSpec::Leave { node } => self.ring_admin(node, RingAdmin::Leave),
-            FaultSpec::Promote { node } => self.arranged(node),
+            FaultSpec::Promote { node } => self.manual_promotion(node),
             FaultSpec::Replace { node, by } => {
                 let dead = ring_node_number(node).map_or(u16::MAX, |number| (number - 1) as u16);
                 self.ring_admin(by, RingAdmin::Replace { dead })
@@ -349,7 +354,7 @@ impl Directory {
         }
     }
 
-    /// The nodes that a fault acts on, for the picture.
+    /// Returns the ids of the nodes that a fault affects, for display.
     pub fn acts_on(&self, fault: &FaultSpec) -> Vec<u16> {
         let set = |selector: &&Selector| match fault {
             FaultSpec::Crash { .. }

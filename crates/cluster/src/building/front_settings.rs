@@ -3,14 +3,14 @@
 use super::aggregation::sum_reads;
 use super::app_settings::store_client_settings;
 use super::blueprint::stands_by;
-use super::routes::{sample_of, shards, split_of, takers, way_to};
+use super::routes::{request_nodes, sample_of, shards, split_of, way_to};
 use super::service_settings::log_of;
 use super::world::{Plan, Setup};
 use faultline_call::breaker::Breaker;
 use faultline_call::limiter::{Algorithm, Limit};
 use faultline_call::pool::Pool;
 use faultline_call::retry::Retries;
-use faultline_call::row_cache::Room;
+use faultline_call::row_cache::CacheLimits;
 use faultline_engine::{NodeId, SimDuration};
 use faultline_event_log::settings::{Acks, Producing};
 use faultline_front::gate::Limiting;
@@ -28,13 +28,13 @@ use std::rc::Rc;
 
 /// Maximum number of requests in flight at a load balancer (nginx's `worker_connections`, half of them to backends).
 const BALANCER_IN_FLIGHT_MAX: usize = 16_384;
-/// Connections of a cache that writes behind to each server of a database, and how long it waits for an answer: those of a
-/// service where nothing is said (HikariCP's pool).
+/// A write-behind cache's connections to each database server, and its call timeout. Both are a service's
+/// defaults (from HikariCP's pool).
 const CACHE_CONNECTIONS: u32 = 10;
 const CACHE_CALL_TIMEOUT: SimDuration = SimDuration::from_ms(5_000);
 
-/// Events in a batch of a service at most: of 100 bytes each they would fill Kafka's `batch.size`. And the time until a batch is
-/// sent to another broker.
+/// Maximum number of events in a service's producer batch (at 100 bytes each they fill Kafka's `batch.size`),
+/// and the timeout after which a batch is sent to another broker.
 const BATCH_EVENTS: usize = 160;
 const REQUEST_TIMEOUT: SimDuration = SimDuration::from_ms(1_000);
 
@@ -47,7 +47,7 @@ pub(super) fn balancer_settings(plan: &Plan, part: usize, balancer: &BalancerSec
     let nodes = |wire: &Wire| {
         let carried = [false, true]
             .map(|is_write| plan.kinds_where(|data| design.routes(part, data, is_write).contains(&wire.to)));
-        takers(plan, wire.to).into_iter().map(move |node| (node, carried))
+        request_nodes(plan, wire.to).into_iter().map(move |node| (node, carried))
     };
     let (backends, carried): (Vec<NodeId>, _) =
         design.called_by(part).filter(|wire| wire.meaning.asks()).flat_map(nodes).unzip();
@@ -137,7 +137,8 @@ fn notified_of_reads(plan: &Plan, wire: &Wire) -> Carried {
     }
 }
 
-/// A service in between passes a call on to the store of the first kind of data on its wire.
+/// Returns the write semantics of the store behind a wire. If the wire leads to a service, that is the store
+/// of the first kind of data that the wire carries.
 fn semantics(plan: &Plan, wire: &Wire) -> Semantics {
     let design = plan.design;
     let mut carried = design.kinds(&plan.scenario.workload).filter(|data| design.carries(wire, data));
@@ -158,8 +159,8 @@ fn semantics(plan: &Plan, wire: &Wire) -> Semantics {
     }
 }
 
-/// How a service writes to a log, which it gives up waiting for after a while. Otherwise as Kafka's producers do by default:
-/// batches wait 5 ms for more, and with `acks=all` they are sent again without doubles.
+/// Returns the producer settings for publishing to a log, with `timeout` as the delivery timeout. The rest
+/// are Kafka's defaults: batches linger for 5 ms, and with `acks=all` retries are idempotent.
 pub(super) fn publishing(
     plan: &Plan,
     wire: &Wire,
@@ -200,7 +201,7 @@ pub(super) fn cache_settings(
 ) -> CacheSettings {
     let for_ever = cache.ttl_ms == 0.0;
     CacheSettings {
-        room: Room {
+        room: CacheLimits {
             entries: cache.entries,
             bytes: None,
             ttl: if for_ever { FOR_EVER } else { ms(cache.ttl_ms) },
@@ -229,7 +230,7 @@ fn behind(cache: &CachePartSection, store: Callee) -> Behind {
     }
 }
 
-/// Longer than any run.
+/// A time to live that outlasts any run.
 const FOR_EVER: SimDuration = SimDuration(u64::MAX / 2);
 
 pub(super) fn retries(retries: &RetriesSection) -> Retries {

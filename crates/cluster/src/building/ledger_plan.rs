@@ -1,5 +1,5 @@
-//! Tells the write ledger what a design means: which stores are the sources of truth, which holders lead there, and which
-//! derived copies are owed a write.
+//! Derives the write ledger's plan from a design: which stores are the sources of truth, which holders
+//! forward writes to them, and which derived copies must receive each write.
 
 use super::blueprint::Blueprint;
 use super::routes::sample_of;
@@ -7,12 +7,13 @@ use super::world::data_of;
 use crate::role::Role;
 use faultline_engine::{NodeId, SimDuration, World};
 use faultline_ledger::plan::{
-    Copies, Copying, DerivedCopy, Feed, Home, Order, Owed, Places, Plan, Seat, place_of_feed, place_of_part,
+    Copies, Copying, DerivedCopy, Feed, HolderSet, Home, NodeLocation, Order, Owed, Plan, place_of_feed,
+    place_of_part,
 };
 use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{Scenario, VersionsMode, WorkloadSection};
 use faultline_scenario::script::Script;
 use faultline_workload::data::Carried;
@@ -27,14 +28,18 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
     let nodes: Vec<Vec<NodeId>> = (0..design.parts.len()).map(|part| nodes_of(part).collect()).collect();
     let seat = |node: NodeId| {
         let part = blueprint.part_of(node);
-        Seat {
+        NodeLocation {
             part,
-            place: if post_of(&node) == Post::Connector { place_of_feed(part) } else { place_of_part(part) },
+            place: if post_of(&node) == NodeRole::Connector {
+                place_of_feed(part)
+            } else {
+                place_of_part(part)
+            },
         }
     };
     let feed = |reader: usize| {
         if design.has_connector(reader) {
-            let members = nodes_of(reader).filter(|node| post_of(node) == Post::Connector).collect();
+            let members = nodes_of(reader).filter(|node| post_of(node) == NodeRole::Connector).collect();
             return Some(Feed { log: reader, reader, members, group: None });
         }
         let log = design.source_of(reader).filter(|_| !design.adds_up(reader))?;
@@ -73,7 +78,7 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
     }
 }
 
-fn home(design: &Design, stores: Vec<usize>, route: Places, reads_before_writing: bool) -> Home {
+fn home(design: &Design, stores: Vec<usize>, route: HolderSet, reads_before_writing: bool) -> Home {
     let content = stores.first().map(|store| &design.parts[*store].content);
     let order = match content {
         Some(Content::Ring(ring)) => match ring.versions {
@@ -88,7 +93,8 @@ fn home(design: &Design, stores: Vec<usize>, route: Places, reads_before_writing
     Home { stores, route, order, expiry: expiry.map(SimDuration::from_ms_f64) }
 }
 
-/// The copies in the order of their parts, and then the stores that only get dual writes.
+/// Returns the design's derived copies (parts that must receive the source of truth's writes) in part order,
+/// followed by the stores that only receive dual writes.
 fn derived_copies(flows: &[Flow]) -> Vec<DerivedCopy> {
     let mut copies: Vec<DerivedCopy> = Vec::new();
     for (kind, flow) in flows.iter().enumerate() {
@@ -144,14 +150,14 @@ fn derived_copies(flows: &[Flow]) -> Vec<DerivedCopy> {
     copies
 }
 
-/// The ways that writes of one kind of data take.
+/// The paths along which writes of one kind of data travel through a design.
 struct Flow<'d> {
     design: &'d Design,
     data: &'d str,
 }
 
 impl<'d> Flow<'d> {
-    /// The sources of truth. Events that are added up have none.
+    /// Returns the sources of truth for this kind of data. Aggregated events have none.
     fn sources(&self) -> Vec<usize> {
         match self.design.aggregator_of(self.data) {
             Some(_) => Vec::new(),
@@ -159,7 +165,7 @@ impl<'d> Flow<'d> {
         }
     }
 
-    /// The wires along which a part sends a write on.
+    /// Returns the wires along which a part forwards a write.
     fn wires_from(&self, part: usize) -> Vec<&'d Wire> {
         let Flow { design, data } = *self;
         let routes = design.kind_of(part).is_router().then(|| design.routes(part, data, true));
@@ -174,7 +180,7 @@ impl<'d> Flow<'d> {
         design.called_by(part).filter(sends).collect()
     }
 
-    /// The parts that a write can get to from some parts.
+    /// Returns the parts that a write can reach from `parts`, including `parts`.
     fn reached_from(&self, parts: impl Iterator<Item = usize>) -> BTreeSet<usize> {
         let (mut reached, mut next) = (BTreeSet::new(), Vec::from_iter(parts));
         while let Some(part) = next.pop() {
@@ -187,7 +193,7 @@ impl<'d> Flow<'d> {
         reached
     }
 
-    /// The workers that get a write from a log or a queue.
+    /// Returns the worker parts that consume a write from a log or queue.
     fn readers(&self, channel: usize) -> impl Iterator<Item = usize> + '_ {
         let Flow { design, data } = *self;
         let reads = move |wire: &&Wire| {
@@ -200,15 +206,17 @@ impl<'d> Flow<'d> {
             .filter(move |workers| !design.adds_up(*workers))
     }
 
-    /// The place from which writes go along a wire: the part, or the connector of a database.
-    fn sender(&self, wire: &Wire) -> Places {
+    /// Returns the sender of a wire's writes, as the write ledger identifies it: the calling part, or its
+    /// change-data-capture connector if the part is a database.
+    fn sender(&self, wire: &Wire) -> HolderSet {
         if self.design.has_connector(wire.from) { place_of_feed(wire.from) } else { place_of_part(wire.from) }
     }
 
-    /// Some places, and all from which a write would get there as it is.
-    fn route_to(&self, ends: Places) -> Places {
+    /// Returns the places `ends`, plus every place in the design from which a write would reach them
+    /// unchanged.
+    fn route_to(&self, ends: HolderSet) -> HolderSet {
         let design = self.design;
-        let mut steps: Vec<(Places, Places)> = Vec::new();
+        let mut steps: Vec<(HolderSet, HolderSet)> = Vec::new();
         for part in 0..design.parts.len() {
             let (own, feed) = (place_of_part(part), place_of_feed(part));
             let unchanged = self.wires_from(part).into_iter().filter(|wire| wire.meaning != Meaning::Derives);
@@ -231,7 +239,7 @@ impl<'d> Flow<'d> {
         route
     }
 
-    /// The copies that a write has to reach once a part has it.
+    /// Returns the derived copies that a write must reach once `part` holds it.
     fn owed_from(&self, part: usize, kind: usize, copies: &[DerivedCopy]) -> Owed {
         let sources = self.sources();
         self.owed_beyond(
@@ -241,10 +249,12 @@ impl<'d> Flow<'d> {
         )
     }
 
-    /// `known` has the result for each part that was visited.
+    /// Computes the derived copies that must receive a write downstream of `part`. `known` memoizes the
+    /// result for each visited part.
     fn owed_beyond(&self, part: usize, walk: &Walk, known: &mut [Option<Owed>]) -> Owed {
         let design = self.design;
-        // What a source of truth sends on is owed when it stores the write. A buffer before it may merge the write into a later one.
+        // Copies behind a source of truth are owed a write only once the source stores it, because an earlier
+        // buffer may merge the write into a later one.
         let is_source = part != walk.start && walk.sources.contains(&part);
         if let Some(owed) = known[part].clone().or(is_source.then(Owed::default)) {
             return owed;
@@ -272,7 +282,7 @@ impl<'d> Flow<'d> {
             if design.chooses(part) && design.is_route(wire) { &mut alternatives } else { &mut branches }
                 .push(owed);
         }
-        // What only some alternatives lead to is owed once the write has taken one of them.
+        // A copy that only some alternatives reach is owed the write only after it has taken one of them.
         branches.extend(
             alternatives
                 .into_iter()
@@ -287,10 +297,12 @@ impl<'d> Flow<'d> {
     }
 }
 
-/// Paths with sampled wires that are followed from one part. Copies behind further ones are owed a write when it is nearer to them.
+/// Maximum number of paths tracked from one part over wires that carry only a sample of the writes. A derived
+/// copy on a further path is expected to get a write only once the write has reached a part nearer to that
+/// copy.
 const SAMPLED_PATHS_MAX: usize = 256;
 
-/// What stays the same while the wires are followed from one part.
+/// The inputs that stay constant during one traversal of the wires.
 struct Walk<'w> {
     kind: usize,
     copies: &'w [DerivedCopy],
@@ -298,18 +310,19 @@ struct Walk<'w> {
     start: usize,
 }
 
-/// A copy that some writes never get to, because no wire leads there from where they go.
+/// A derived copy that some writes never reach, because no wire leads from their entry point to the copy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Bypass {
     pub copy: usize,
-    /// The parts that take these writes from users or from a load balancer.
+    /// The parts at which the writes that miss the derived copy enter, from users or from a load balancer.
     pub takers: Vec<usize>,
-    /// Whether the copy gets no write at all.
+    /// Whether the derived copy receives no writes at all.
     pub is_complete: bool,
 }
 
-/// Finds the providers and indexes that get no write, and the copies of rows that miss some.
+/// Finds the providers and search indexes that receive no writes, and the copies of rows that miss some
+/// writes.
 pub(crate) fn bypasses(design: &Design, workload: &WorkloadSection, plan: &Plan) -> Vec<Bypass> {
     let takers = |data: &str| -> BTreeSet<usize> {
         let passed = design.passed(design.parts_of(Kind::Users), data, true);

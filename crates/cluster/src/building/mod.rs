@@ -1,8 +1,9 @@
 //! Builds a world from a design.
 //!
-//! [`world`] creates a process and a machine for every node. It takes each part's settings from the `*_settings` modules, and its
-//! endpoints from [`routes`]. What stays fixed during the run is the [`blueprint`], which includes the [`directory`] of nodes and
-//! the source of truth of each row ([`records`]). The other modules of this crate read the result through a [`view`].
+//! [`world`] creates a process and a machine for every node. It takes each part's settings from the
+//! `*_settings` modules, and its endpoints from [`routes`]. The [`blueprint`] holds everything that stays
+//! fixed during the run, including the [`directory`] of nodes and the source of truth of each row
+//! ([`records`]). The other modules of this crate read the result through a [`view`].
 
 pub mod aggregation;
 mod app_settings;

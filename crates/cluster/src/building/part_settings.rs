@@ -1,7 +1,7 @@
 //! Computes the settings of CDNs, queues, search indexes, providers, memory stores and autoscalers.
 
 use super::front_settings::ms;
-use super::routes::{callers, shards, takers, to_any, to_nearest};
+use super::routes::{callers, request_nodes, shards, to_any, to_nearest};
 use super::world::Plan;
 use faultline_call::limiter::{Algorithm, Limit};
 use faultline_event_log::settings::Sync;
@@ -12,7 +12,7 @@ use faultline_front::queue::{Connection, QueueSettings};
 use faultline_front::search_index::IndexSettings;
 use faultline_front::third_party::ThirdPartySettings;
 use faultline_scenario::design::Content;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{
     AppSection, CachePartSection, CdnSection, QueueSection, Redelivery, ScalingMetric, SearchIndexSection,
     SyncPolicy, ThirdPartySection,
@@ -20,7 +20,7 @@ use faultline_scenario::schema::{
 use std::rc::Rc;
 
 pub(super) fn edge_settings(plan: &Plan, part: usize, cdn: &CdnSection) -> EdgeSettings {
-    let readers = plan.all(|post| matches!(post, Post::Reader(_)));
+    let readers = plan.all(|post| matches!(post, NodeRole::Reader(_)));
     EdgeSettings {
         queries_from: (!readers.is_empty()).then(|| plan.traffic.keys.len() as u32),
         origin: Rc::new(if readers.is_empty() { to_nearest(plan, part) } else { to_any(readers) }),
@@ -30,7 +30,7 @@ pub(super) fn edge_settings(plan: &Plan, part: usize, cdn: &CdnSection) -> EdgeS
         stale_if_error: ms(cdn.stale_if_error_ms),
         purges_fetches: cdn.purge_in_flight,
         joins: cdn.join_requests,
-        purged: if cdn.purge { takers(plan, part) } else { Vec::new() },
+        purged: if cdn.purge { request_nodes(plan, part) } else { Vec::new() },
         timeout: ms(cdn.timeout_ms),
     }
 }
@@ -106,14 +106,14 @@ pub(super) fn autoscaler_settings(plan: &Plan, part: usize) -> AutoscalerSetting
         unreachable!("only autoscaling brings an autoscaler")
     };
     AutoscalerSettings {
-        processes: takers(plan, part),
+        processes: request_nodes(plan, part),
         least: *nodes as usize,
         most: scaling.nodes_max as usize,
         target_cores: (scaling.metric == ScalingMetric::Cpu)
             .then(|| scaling.target_cpu * f64::from(service.machine.cores)),
         rounds_out: scaling.scale_out_rounds,
         rounds_in: scaling.scale_in_rounds,
-        balancers: plan.design.callers_of(part).flat_map(|caller| takers(plan, caller)).collect(),
+        balancers: plan.design.callers_of(part).flat_map(|caller| request_nodes(plan, caller)).collect(),
         target_per_s: scaling.target_per_s,
         interval: ms(scaling.interval_ms),
         boot: ms(scaling.boot_ms),

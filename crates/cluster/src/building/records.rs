@@ -1,7 +1,7 @@
-//! Which store has the last word on what is in a row.
+//! Maps each row to its source of truth.
 //!
-//! Usually one has it for all rows. Where rows are of several kinds, each kind can have a store of its own: then checkers
-//! hold a row against the store that it belongs to.
+//! Usually one store is the source of truth for all rows. If there are several kinds of data, each kind can
+//! have its own store, and checkers judge a row against the store of its kind.
 
 use faultline_check::writes_behind::WritesBehind;
 use faultline_scenario::design::{Content, Design};
@@ -14,29 +14,32 @@ use std::rc::Rc;
 
 pub struct Records {
     data: Kinds,
-    /// By kind of data: the part.
+    /// Part index of the source of truth, for each kind of data.
     of_kind: Vec<Option<usize>>,
-    /// By kind of data: further stores that are to have the same.
+    /// For each kind of data, the other stores that should hold the same rows as the source of truth.
     copies: Vec<Vec<usize>>,
-    /// By part, if it has the last word on something: where its shards begin among those of all of them.
+    /// Shards are numbered consecutively across all sources of truth. This holds the first shard number of
+    /// each such part.
     first_shard: Vec<Option<u16>>,
     shards: usize,
-    /// Kinds of data whose writes are taken before their store has them.
+    /// Kinds of data whose writes are acknowledged before their source of truth stores them.
     later: Carried,
-    /// Kinds of data that users can read in a store that a connector fills, and those that workers write rows into.
+    /// Two sets of data kinds: those that users can read from a store filled by change data capture, and
+    /// those into which workers write derived rows.
     replicated: Carried,
     derived_into: Carried,
     /// Kinds of data that no store keeps, and no checker judges.
     unjudged: Carried,
-    /// Kinds of data that have sums in place of rows, and those of them whose sums are audited.
+    /// Kinds of data that are stored as aggregated sums instead of rows, and the subset whose sums are
+    /// checked for correctness.
     counted: Carried,
     audited: Carried,
-    /// By kind of data: the workers that add it up.
+    /// Part index of the aggregator that sums each kind of data, if any.
     aggregators: Vec<Option<usize>>,
 }
 
 impl Records {
-    /// Of a design, whose kinds of data have these names.
+    /// Finds the source of truth for each of a design's kinds of data, which `names` lists.
     pub fn new<'d>(
         design: &Design,
         names: impl Iterator<Item = &'d str> + Clone,
@@ -47,7 +50,7 @@ impl Records {
         let kinds_where = |is_meant: &dyn Fn(&str) -> bool| {
             Carried::of(kinds.clone().filter(|(_, name)| is_meant(name)).map(|(kind, _)| kind))
         };
-        // A store in memory can lose a write after its answer, as a cache that writes behind can.
+        // An in-memory store can lose an acknowledged write, as a write-behind cache can.
         let is_in_memory =
             |name: &str| design.record_of(name).is_some_and(|store| design.kind_of(store) == Kind::Cache);
         let counted = kinds_where(&|name| design.aggregator_of(name).is_some());
@@ -94,39 +97,39 @@ impl Records {
         }
     }
 
-    /// Whether a key is a sum, or has sums in place of a row. The checkers of rows do not see it.
+    /// Whether a key is a sum, or is stored as sums instead of a row. Row checkers ignore such keys.
     #[inline]
     pub(crate) fn is_counted(&self, key: KeyId) -> bool {
         self.data.subject_of(key).is_some() || !self.counted.is_empty() && self.counted.has(self.data.of(key))
     }
 
-    /// The workers that add up the writes of a key.
+    /// Returns the part index of the aggregator that sums a key's writes, if any.
     pub(crate) fn aggregator_of(&self, key: KeyId) -> Option<usize> {
         self.aggregators.get(self.data.of(key)).copied().flatten()
     }
 
-    /// Whether the writes of a key are events for the aggregator that is audited.
+    /// Whether a key's writes are input events of the aggregator whose sums are checked.
     pub(crate) fn is_audited(&self, key: KeyId) -> bool {
         self.audited.has(self.data.of(key))
     }
 
-    /// Whether checkers judge a row.
+    /// Whether the consistency checkers cover a row.
     #[inline]
     pub fn is_judged(&self, key: KeyId) -> bool {
         self.unjudged.is_empty() || !self.unjudged.has(self.data.of(key))
     }
 
-    /// Whether they judge all rows.
+    /// Whether the consistency checkers cover all rows.
     pub fn is_all_judged(&self) -> bool {
         self.unjudged.is_empty()
     }
 
-    /// Whether they judge some rows.
+    /// Whether the consistency checkers cover at least one kind of data.
     pub fn is_any_judged(&self) -> bool {
         (0..self.of_kind.len()).any(|kind| !self.unjudged.has(kind))
     }
 
-    /// Further stores that are to have the same in a row.
+    /// Returns the other stores that should hold the same value for a row as its source of truth.
     pub fn copies(&self, key: KeyId) -> &[usize] {
         self.copies
             .get(self.data.of(key))
@@ -135,12 +138,12 @@ impl Records {
             .unwrap_or_default()
     }
 
-    /// Whether there are any.
+    /// Whether any row is written to another store besides its source of truth.
     pub fn has_copies(&self) -> bool {
         self.copies.iter().any(|copies| !copies.is_empty())
     }
 
-    /// The part that has the last word on a row.
+    /// Returns the part index of a row's source of truth. `None` if the row has none, or is stored as sums.
     pub fn of(&self, key: KeyId) -> Option<usize> {
         // All views of a counting service are in one store.
         self.of_kind
@@ -151,23 +154,24 @@ impl Records {
             .filter(|_| !self.is_counted(key))
     }
 
-    /// Every part that has it on some rows, once, in their order.
+    /// Returns the index of every part that is the source of truth for some rows, in ascending order.
     pub fn parts(&self) -> impl Iterator<Item = usize> + '_ {
         self.first_shard.iter().enumerate().filter(|(_, first)| first.is_some()).map(|(part, _)| part)
     }
 
-    /// Where a part's shards begin among those of all databases that have the last word on something; none if it has it
-    /// on nothing.
+    /// Returns a part's first shard number, with shards numbered consecutively across all sources of truth.
+    /// `None` if the part is not a source of truth.
     pub fn first_shard(&self, part: usize) -> Option<u16> {
         self.first_shard.get(part).copied().flatten()
     }
 
-    /// Shards of all these databases together.
+    /// Returns the total number of shards of all sources of truth.
     pub fn shards(&self) -> usize {
         self.shards
     }
 
-    /// What is taken before its store has it: by a cache that writes behind, or by an event log.
+    /// Returns a tracker for writes that a write-behind cache or an event log acknowledges before the store
+    /// has them. `None` if the design has no such writes and no replicated rows.
     pub fn written_later(&self, keys: usize) -> Option<WritesBehind> {
         let kinds = self.later.with(self.replicated);
         (!kinds.is_empty()).then(|| WritesBehind::new(keys, self.data.clone(), kinds))
@@ -177,42 +181,44 @@ impl Records {
         !self.replicated.is_empty()
     }
 
-    /// Whether the writes of a row have no common order but the time at which a source of truth stored them.
+    /// Whether the writes of a row can only be ordered by the time at which a source of truth stored them.
     pub(crate) fn is_ordered_by_time(&self, key: KeyId) -> bool {
         self.replicated.without(self.later).has(self.data.of(key))
     }
 
-    /// Whether workers write values into a row that they have made of other writes.
+    /// Whether workers write values into this row that they derived from other writes.
     pub(crate) fn is_derived_into(&self, key: KeyId) -> bool {
         self.derived_into.has(self.data.of(key))
     }
 
-    /// Whether writes to a row are taken before its store has them.
+    /// Whether writes to a row are acknowledged before its source of truth stores them.
     pub fn is_taken_before(&self, key: KeyId) -> bool {
         self.later.has(self.data.of(key))
     }
 
-    /// Whether a part is a store of a row: it has the last word on it, or is to have the same.
+    /// Whether a part stores a row, as its source of truth or as a copy.
     pub fn stores(&self, part: usize, key: KeyId) -> bool {
         self.of(key) == Some(part) || self.copies(key).contains(&part)
     }
 
-    /// Whether all that a part has the last word on is taken before.
+    /// Whether all writes for which `part` is the source of truth are acknowledged before the part stores
+    /// them.
     pub fn is_written_later(&self, part: usize) -> bool {
         let mut own = self.of_kind.iter().enumerate().filter(|(_, record)| **record == Some(part));
         own.all(|(kind, _)| self.later.has(kind))
     }
 
-    /// Whether rings have it on some rows.
+    /// Whether a ring is the source of truth for any rows.
     pub fn has_rings(&self, design: &Design) -> bool {
         self.parts().any(|part| matches!(design.parts[part].content, Content::Ring(_)))
     }
 }
 
-/// Stores that a kind of data is written to besides the one that has the last word: whoever calls that writes there too.
+/// Returns the stores that receive a kind of data in addition to its source of truth, through dual writes or
+/// replication.
 fn copies(design: &Design, data: &str) -> Vec<usize> {
     let Some(record) = design.record_of(data) else { return Vec::new() };
-    // Who writes to an event log writes to no store.
+    // A caller that publishes the data to an event log writes it to no store.
     let writes = |caller: &usize| {
         design.published_to(*caller, data).is_none() && design.asked_for(*caller, data).any(|to| to == record)
     };

@@ -9,13 +9,15 @@ use faultline_ring::failure_detector::FailureDetection;
 use faultline_ring::failure_detector::swim::SwimSettings;
 use faultline_ring::membership::MembershipSettings;
 use faultline_ring::overlay::joined;
-use faultline_ring::place::{Place, Places, Step};
-use faultline_ring::settings::{AntiEntropy, Asked, CommitLogSync, HintedHandoff, RingSettings, Versions};
+use faultline_ring::ring_status::{RingStatus, RingStatuses, Step};
+use faultline_ring::settings::{
+    AntiEntropy, CommitLogSync, HintedHandoff, ReplicaSelection, RingSettings, Versions,
+};
 use faultline_ring::storage::compaction::Strategy;
 use faultline_ring::storage::{BLOCK_BYTES, StorageSettings};
 use faultline_ring::token_ring::Partitioning;
 use faultline_ring::view::Atlas;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{
     CompactionSection, FailureDetectionSection, GossipPeers, LevelName, PartitioningMode, ProbeOrder,
     ReadReplicas, RingSection, StorageSection, SyncPolicy, VersionsMode, WriteReplicas,
@@ -23,19 +25,19 @@ use faultline_scenario::schema::{
 use faultline_workload::keys::KeySpace;
 use std::rc::Rc;
 
-/// Names the random stream of every ring's overlay, so that equal rings with different names get equal overlays.
-/// It is the stream that unnamed rings have used since behaviour 1.
+/// Name of the random stream for every ring's gossip overlay. It is constant so that rings which differ only
+/// in name get the same overlay. Changing it changes trace hashes.
 const OVERLAY: &str = "Gossip ring";
 
 /// Bytes of a node's state apart from its tokens: status, zone, version, schema, addresses. Illustrative.
 const STATE_BYTES: u32 = 300;
 const TOKEN_BYTES: u32 = 8;
 
-/// The settings of one part of a valid design.
+/// Computes the settings of a ring part. The design must be valid.
 pub(super) fn ring_settings(plan: &Plan, part: usize, ring: &RingSection, keys: KeySpace) -> RingSettings {
     let Plan { scenario, design, seats, seed, .. } = *plan;
     let members: Vec<(usize, String, u8)> = plan
-        .nodes(part, |post| matches!(post, Post::RingNode(_)))
+        .nodes(part, |post| matches!(post, NodeRole::RingNode(_)))
         .into_iter()
         .map(|node| {
             let seat = seats[node.index()];
@@ -44,16 +46,16 @@ pub(super) fn ring_settings(plan: &Plan, part: usize, ring: &RingSection, keys: 
         .collect();
     // Viewers of a counting service are notified too, although they do not call the ring directly.
     let clients = match design.service() {
-        Some(_) => plan.all(|post| matches!(post, Post::Client(_))),
+        Some(_) => plan.all(|post| matches!(post, NodeRole::Client(_))),
         None => callers(plan, part),
     };
     let named: Vec<(&str, u8)> = members.iter().map(|(_, name, zone)| (name.as_str(), *zone)).collect();
-    let first: Places = named
+    let first: RingStatuses = named
         .iter()
         .enumerate()
         .map(|(node, (name, _))| {
             let step = if node < ring.nodes as usize { Step::In } else { Step::Out };
-            Place::first(step, name_hash(name))
+            RingStatus::first(step, name_hash(name))
         })
         .collect();
     let zones: Vec<u8> = members.iter().map(|(_, _, zone)| *zone).collect();
@@ -92,13 +94,13 @@ pub(super) fn ring_settings(plan: &Plan, part: usize, ring: &RingSection, keys: 
         token_aware: ring.token_aware,
         sloppy_quorum: ring.sloppy_quorum,
         read_from: match ring.read_from {
-            ReadReplicas::All => Asked::All,
-            ReadReplicas::Needed => Asked::Nearest,
-            ReadReplicas::Drawn => Asked::Drawn,
+            ReadReplicas::All => ReplicaSelection::All,
+            ReadReplicas::Needed => ReplicaSelection::Nearest,
+            ReadReplicas::Drawn => ReplicaSelection::Drawn,
         },
         write_to: match ring.write_to {
-            WriteReplicas::All => Asked::All,
-            WriteReplicas::Drawn => Asked::Drawn,
+            WriteReplicas::All => ReplicaSelection::All,
+            WriteReplicas::Drawn => ReplicaSelection::Drawn,
         },
         digest_reads: ring.digest_reads,
         speculative_retry: ring.speculative_retry_percentile,
@@ -133,7 +135,7 @@ pub(super) fn ring_settings(plan: &Plan, part: usize, ring: &RingSection, keys: 
     }
 }
 
-/// How the ring is divided.
+/// Returns the scheme that divides the token ring among its nodes.
 fn partitioning(ring: &RingSection) -> Partitioning {
     let (tokens, partitions) = (ring.virtual_nodes, ring.partitions);
     match ring.partitioning {
@@ -143,7 +145,7 @@ fn partitioning(ring: &RingSection) -> Partitioning {
     }
 }
 
-/// A named consistency level takes precedence over a number.
+/// Returns the consistency level. A named level takes precedence over a replica count.
 fn level(name: Option<LevelName>, count: u32) -> ConsistencyLevel {
     match name {
         None => ConsistencyLevel::Count(count as u8),
@@ -157,7 +159,7 @@ fn level(name: Option<LevelName>, count: u32) -> ConsistencyLevel {
     }
 }
 
-/// The settings of the members of a ring.
+/// Returns a ring's gossip and failure detection settings.
 fn membership_settings(ring: &RingSection, seed: u64) -> MembershipSettings {
     let gossip = &ring.gossip;
     let mut stream = Stream::named(seed, Purpose::Overlay, OVERLAY);
@@ -196,7 +198,7 @@ fn detection(section: &FailureDetectionSection) -> FailureDetection {
     }
 }
 
-/// The size of the state that is gossiped once for each start of a node.
+/// Returns the size in bytes of the node state that is gossiped once after each start of the node.
 fn state_bytes(ring: &RingSection) -> u32 {
     let tokens = match ring.partitioning {
         PartitioningMode::EqualShares => ring.partitions / ring.nodes,
@@ -209,7 +211,7 @@ fn bytes(megabytes: f64) -> u64 {
     (megabytes * 1e6) as u64
 }
 
-/// The scenario has to be valid.
+/// Converts a valid storage section into the settings of a ring node's LSM tree.
 fn storage_settings(storage: &StorageSection) -> StorageSettings {
     StorageSettings {
         memtable_bytes: bytes(storage.memtable_mb),

@@ -7,7 +7,7 @@ use faultline_front::settings::CacheNodes;
 use faultline_ring::settings::RingSettings;
 use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{ReadFrom, RingSection, SqlSection, VersionsMode};
 use faultline_service::settings::ServiceSettings;
 use faultline_sql::driver;
@@ -20,7 +20,7 @@ use faultline_workload::route::{Topology, Way};
 use faultline_workload::sampling::{Sample, Split};
 use std::rc::Rc;
 
-/// The endpoints and the routing of one part's clients.
+/// Returns the endpoints and the routing for the clients of a *Users* part.
 pub(super) fn client_settings(
     plan: &Plan,
     part: usize,
@@ -37,7 +37,7 @@ pub(super) fn client_settings(
     let way = match has_choice || !plan.design.regions.is_empty() && !plan.design.is_store(called) {
         true => to_nearest(plan, part),
         false if plan.design.kind_of(called).is_channel() => to_any(entries(plan, called)),
-        // Browsers find them by DNS: one name resolves to all of them.
+        // Browsers find load balancers by DNS: one name resolves to all of them.
         false => Way {
             tries_one_first: plan.design.kind_of(called) == Kind::LoadBalancer,
             ..way_to(plan, called, stores)
@@ -62,12 +62,13 @@ pub(super) fn client_settings(
     })
 }
 
-/// The kinds of data that a part of users reads, and those that it writes.
+/// Returns the kinds of data that a *Users* part reads, and the kinds that it writes.
 pub(super) fn sent_by(plan: &Plan, users: usize) -> [Carried; 2] {
     [false, true].map(|is_write| plan.kinds_where(|data| plan.design.sends(users, data, is_write)))
 }
 
-/// The share of requests or events that takes a wire which is not one of several routes.
+/// Returns the sampling rule for a wire that carries only a share of the requests or events. A wire that is
+/// one of several alternative routes is not sampled.
 pub(super) fn sample_of(design: &Design, wire: &Wire) -> Sample {
     match design.chooses(wire.from) && design.is_route(wire) {
         true => Sample::ALL,
@@ -75,24 +76,25 @@ pub(super) fn sample_of(design: &Design, wire: &Wire) -> Sample {
     }
 }
 
-/// How a part divides its requests among targets, each of which is given by the part that it belongs to.
+/// Returns the weights by which a part divides its requests among endpoints. `targets` gives each endpoint's
+/// part index.
 pub(super) fn split_of(design: &Design, part: usize, targets: impl Iterator<Item = usize>) -> Split {
     let share = |to: usize| design.called_by(part).find(|wire| wire.to == to && design.is_route(wire))?.share;
     Split::new(targets.map(|to| Some((to as u16, share(to)?))).collect(), part as u64)
 }
 
-/// The nodes of a part that a caller without a driver can ask for any row.
+/// Returns the nodes of a part that accept a request for any row, for callers without a shard-aware driver.
 fn entries(plan: &Plan, part: usize) -> Vec<NodeId> {
     match &plan.design.parts[part].content {
-        Content::EventLog(_) => plan.nodes(part, |post| matches!(post, Post::Service(_))),
+        Content::EventLog(_) => plan.nodes(part, |post| matches!(post, NodeRole::Service(_))),
         Content::Database(sql) if sql.query_proxies > 0 => {
-            plan.nodes(part, |post| matches!(post, Post::QueryProxy(_)))
+            plan.nodes(part, |post| matches!(post, NodeRole::QueryProxy(_)))
         }
-        Content::Database(_) => plan.nodes(part, |post| matches!(post, Post::Mysql { .. })),
+        Content::Database(_) => plan.nodes(part, |post| matches!(post, NodeRole::Mysql { .. })),
         Content::Ring(ring) => {
-            plan.nodes(part, |post| matches!(post, Post::RingNode(number) if number <= ring.nodes))
+            plan.nodes(part, |post| matches!(post, NodeRole::RingNode(number) if number <= ring.nodes))
         }
-        _ => takers(plan, part),
+        _ => request_nodes(plan, part),
     }
 }
 
@@ -105,7 +107,7 @@ fn updates(ring: &RingSection) -> Updates {
     }
 }
 
-/// The route from users or a CDN to all parts that they are wired to.
+/// Returns the route from users or a CDN to the nearest of the parts that they are wired to.
 pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
     let Plan { scenario, design, seats, .. } = *plan;
     let endpoints: Vec<NodeId> = design.called_by(router).flat_map(|wire| entries(plan, wire.to)).collect();
@@ -121,7 +123,7 @@ pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
         _ => (0.0, false),
     };
     let place = |node: &NodeId| {
-        (scenario.zone_of(design, seats[node.index()]), matches!(seats[node.index()].post, Post::Edge(_)))
+        (scenario.zone_of(design, seats[node.index()]), matches!(seats[node.index()].post, NodeRole::Edge(_)))
     };
     let nearest = Nearest {
         data: plan.data.clone(),
@@ -138,33 +140,33 @@ pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
     Way { sends_heartbeats: true, nearest: Some(nearest), ..to_any(endpoints) }
 }
 
-/// The nodes of a part that take requests.
-pub(super) fn takers(plan: &Plan, part: usize) -> Vec<NodeId> {
-    plan.nodes(part, |post| post != Post::Autoscaler)
+/// Returns the nodes of a part that accept requests: all except an autoscaler.
+pub(super) fn request_nodes(plan: &Plan, part: usize) -> Vec<NodeId> {
+    plan.nodes(part, |post| post != NodeRole::Autoscaler)
 }
 
-/// The shards of a cache or an index. For a replicated cache, these are the initial primaries.
+/// Returns the shards of a cache or a search index. For a replicated cache, these are the initial primaries.
 pub(super) fn shards(plan: &Plan, part: usize) -> CacheNodes {
     let has_replicas = matches!(&plan.design.parts[part].content, Content::Cache(cache) if cache.replica && plan.design.is_store(part));
     CacheNodes::new(
-        takers(plan, part).into_iter().step_by(1 + usize::from(has_replicas)).collect(),
+        request_nodes(plan, part).into_iter().step_by(1 + usize::from(has_replicas)).collect(),
         plan.traffic.keys.clone(),
     )
 }
 
-/// The route to a part, as its callers know it.
+/// Returns the endpoints and the initial topology with which callers reach a part.
 pub(super) fn way_to(plan: &Plan, called: usize, stores: &[Option<Setup>]) -> Way {
     match (&plan.design.parts[called].content, &stores[called]) {
         (Content::Ring(ring), Some(Setup::Ring(settings))) => to_ring(ring, settings),
         (Content::Database(sql), Some(Setup::Database(settings))) => to_database(plan, called, sql, settings),
         (content, _) if content.kind().spec().is_sharded => {
-            shards(plan, called).way_among(takers(plan, called))
+            shards(plan, called).way_among(request_nodes(plan, called))
         }
-        _ => to_any(takers(plan, called)),
+        _ => to_any(request_nodes(plan, called)),
     }
 }
 
-/// A route on which any of the nodes can serve any request.
+/// Returns a route on which any endpoint can serve any request.
 pub(super) fn to_any(endpoints: Vec<NodeId>) -> Way {
     Way { topology: Rc::new(Topology::any_of(endpoints.len())), endpoints, ..Way::default() }
 }
@@ -181,21 +183,22 @@ fn to_ring(ring: &RingSection, settings: &RingSettings) -> Way {
     }
 }
 
-/// The route to a database: its query proxies, or without them the shard that owns the key.
+/// Returns the route to a database: its query proxies, or without them the shard that owns the key.
 fn to_database(plan: &Plan, called: usize, sql: &SqlSection, settings: &SqlSettings) -> Way {
     if sql.query_proxies > 0 {
-        let proxies = plan.nodes(called, |post| matches!(post, Post::QueryProxy(_)));
+        let proxies = plan.nodes(called, |post| matches!(post, NodeRole::QueryProxy(_)));
         return Way { sends_heartbeats: true, ..to_any(proxies) };
     }
     let topology = driver::topology(settings, &settings.first_map, &[]);
     Way { endpoints: driver::endpoints(settings), topology: Rc::new(topology), ..Way::default() }
 }
 
-/// The route of viewers: views go to collectors, and queries to readers or to a CDN in front of them.
+/// Returns the routes for the users of a view-counting service: video views go to the collectors, and queries
+/// to the read service or to a CDN in front of it.
 fn viewers(plan: &Plan, part: usize, service: &ServiceSettings) -> Rc<ClientSettings> {
     let writers = service.nodes.collectors.len() as u16;
     let cdn = plan.design.called_by(part).find(|wire| plan.design.kind_of(wire.to) == Kind::Cdn);
-    let asked = cdn.map_or_else(|| service.nodes.readers.clone(), |wire| takers(plan, wire.to));
+    let asked = cdn.map_or_else(|| service.nodes.readers.clone(), |wire| request_nodes(plan, wire.to));
     let endpoints = [service.nodes.collectors.clone(), asked].concat();
     let settings = settings(plan, to_any(endpoints), false, Updates::Direct);
     let sizes = service.tables.sizes;
@@ -227,17 +230,21 @@ fn settings(plan: &Plan, way: Way, sends_session: bool, updates: Updates) -> Rc<
     })
 }
 
-/// The nodes that call a part directly, and are notified when its topology changes.
+/// Returns the nodes that call a part directly, and are notified when its topology changes.
 pub(super) fn callers(plan: &Plan, called: usize) -> Vec<NodeId> {
     let asks = |post| {
         matches!(
             post,
-            Post::Client(_) | Post::Service(_) | Post::Cache(_) | Post::Worker(_) | Post::Connector
+            NodeRole::Client(_)
+                | NodeRole::Service(_)
+                | NodeRole::Cache(_)
+                | NodeRole::Worker(_)
+                | NodeRole::Connector
         )
     };
     let direct = |part: usize| match plan.design.parts[part].content {
         Content::Users(_) | Content::Service(_) | Content::Cache(_) | Content::Database(_) => true,
-        // Those of a counting service ask a proxy.
+        // The workers of a counting service call through a proxy.
         Content::Workers(_) => plan.design.service().is_none(),
         _ => false,
     };

@@ -3,7 +3,7 @@
 use super::world::Plan;
 use faultline_engine::{NodeId, SimDuration};
 use faultline_event_log::settings::{InSync, Log, Producing, Sync};
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{
     LogSection, ModelMode, ObjectStoreSection, ServiceSection, Stored, SyncPolicy, TriggerMode,
 };
@@ -14,13 +14,13 @@ use faultline_service::settings::{
 use faultline_service::tables::Tables;
 use std::rc::Rc;
 
-/// The design has to be valid.
+/// Computes the settings of the counting service. The design must be valid.
 pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> ServiceSettings {
-    let nodes = |wanted: fn(Post) -> bool| -> Vec<NodeId> { plan.all(wanted) };
+    let nodes = |wanted: fn(NodeRole) -> bool| -> Vec<NodeId> { plan.all(wanted) };
     let (counts, metadata) = sizes(plan.scenario, plan.design, service);
-    let query_proxies = nodes(|post| matches!(post, Post::QueryProxy(_)));
+    let query_proxies = nodes(|post| matches!(post, NodeRole::QueryProxy(_)));
     let ring_nodes: Vec<NodeId> = match plan.design.ring() {
-        Some(ring) => plan.all(|post| matches!(post, Post::RingNode(number) if number <= ring.nodes)),
+        Some(ring) => plan.all(|post| matches!(post, NodeRole::RingNode(number) if number <= ring.nodes)),
         None => Vec::new(),
     };
     let database = if ring_nodes.is_empty() { query_proxies.clone() } else { ring_nodes };
@@ -29,19 +29,20 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
         None => Tables::new(sizes),
     };
     let is_apart = service.metadata.is_some();
-    let brokers = nodes(|post| matches!(post, Post::Broker(_)));
+    let brokers = nodes(|post| matches!(post, NodeRole::Broker(_)));
     let nodes = Nodes {
-        collectors: nodes(|post| matches!(post, Post::Collector(_))),
-        workers: nodes(|post| matches!(post, Post::Worker(_))),
-        readers: nodes(|post| matches!(post, Post::Reader(_))),
-        object_store: nodes(|post| matches!(post, Post::ObjectStore))[0],
+        collectors: nodes(|post| matches!(post, NodeRole::Collector(_))),
+        workers: nodes(|post| matches!(post, NodeRole::Worker(_))),
+        readers: nodes(|post| matches!(post, NodeRole::Reader(_))),
+        object_store: nodes(|post| matches!(post, NodeRole::ObjectStore))[0],
         metadata: if is_apart { query_proxies } else { database.clone() },
         database,
     };
     settings_with(service, nodes, log_with(&service.log, brokers), [counts, metadata].map(tables))
 }
 
-/// The tables are those of the counts, and those of titles and names.
+/// Assembles the settings of a counting service from its nodes, its log, its count tables and its metadata
+/// tables (titles and names).
 pub(super) fn settings_with(
     service: &ServiceSection,
     nodes: Nodes,
@@ -111,14 +112,14 @@ pub(super) fn settings_with(
     }
 }
 
-/// The same for a log that belongs to no counting service.
+/// Returns the settings of an event log that is not part of a counting service.
 pub(super) fn log_of(plan: &Plan, part: usize, section: &LogSection) -> Log {
     let further_groups =
         plan.design.readers(part).skip(1).map(|workers| plan.nodes(workers, |_| true)).collect();
-    Log { further_groups, ..log_with(section, plan.nodes(part, |post| matches!(post, Post::Broker(_)))) }
+    Log { further_groups, ..log_with(section, plan.nodes(part, |post| matches!(post, NodeRole::Broker(_)))) }
 }
 
-/// The settings of an event log with these brokers.
+/// Returns the settings of an event log that runs on `brokers`.
 pub(super) fn log_with(log: &LogSection, brokers: Vec<NodeId>) -> Log {
     let ms = SimDuration::from_ms_f64;
     Log {

@@ -3,9 +3,9 @@
 use super::front_settings::{breaker, retries};
 use super::routes::callers;
 use super::world::Plan;
-use faultline_call::row_cache::Room;
+use faultline_call::row_cache::CacheLimits;
 use faultline_engine::{NodeId, SimDuration};
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{
     AcrossShardsMode, DatabaseEngine, FencingMode, IsolationLevel, LogSyncPolicy, PredicateLocks,
     RaftSection, ReadFrom, ReplicationMode, ShardRange, SqlSection,
@@ -19,30 +19,30 @@ use faultline_sql::shard_map::{KeyRange, ShardEntry, ShardMap, Sharding, name_po
 use faultline_workload::keys::KeySpace;
 use std::rc::Rc;
 
-/// The value with which the interleavings of transactions were recorded on PostgreSQL.
+/// The `deadlock_timeout` with which the reference interleavings of transactions were recorded on PostgreSQL.
 const SCRIPTED_DEADLOCK_TIMEOUT_MS: f64 = 20.0;
 
 /// Maximum number of queries in flight at a query proxy.
 const QUERY_PROXY_IN_FLIGHT_MAX: usize = 16_384;
 
-/// The settings of one part of a valid design.
+/// Computes the settings of a database part. The design must be valid.
 pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: KeySpace) -> SqlSettings {
     let ms = SimDuration::from_ms_f64;
-    let nodes = |wanted: fn(Post) -> bool| -> Vec<NodeId> { plan.nodes(part, wanted) };
+    let nodes = |wanted: fn(NodeRole) -> bool| -> Vec<NodeId> { plan.nodes(part, wanted) };
     let first_map = Rc::new(first_map(sql, plan, part));
-    let mut proxies = nodes(|post| matches!(post, Post::QueryProxy(_)));
-    proxies.extend(nodes(|post| matches!(post, Post::ShardProxy { .. })));
+    let mut proxies = nodes(|post| matches!(post, NodeRole::QueryProxy(_)));
+    proxies.extend(nodes(|post| matches!(post, NodeRole::ShardProxy { .. })));
     let callers = if sql.query_proxies == 0 { callers(plan, part) } else { Vec::new() };
     SqlSettings {
         keys,
         sharding: first_map.sharding,
         first_map,
-        config: nodes(|post| matches!(post, Post::Config(_))),
+        config: nodes(|post| matches!(post, NodeRole::Config(_))),
         proxies,
         callers,
         tablets: sql.has_tablets(),
         regions: plan.seats.iter().map(|seat| plan.scenario.region_of(plan.design, *seat)).collect(),
-        backup_store: nodes(|post| matches!(post, Post::BackupStore)).first().copied(),
+        backup_store: nodes(|post| matches!(post, NodeRole::BackupStore)).first().copied(),
         backups: sql.backups.as_ref().map(|backups| Backups {
             snapshot_every: ms(backups.snapshot_every_ms),
             snapshots: backups.snapshots as usize,
@@ -84,7 +84,11 @@ pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: Key
             ReadFrom::ReadYourWritesWaitMs(wait) => ReadRouting::ReadYourWrites { wait: ms(wait) },
         },
         cache: Cache {
-            room: Room { entries: sql.cache.entries, bytes: sql.cache.bytes, ttl: ms(sql.cache.ttl_ms) },
+            room: CacheLimits {
+                entries: sql.cache.entries,
+                bytes: sql.cache.bytes,
+                ttl: ms(sql.cache.ttl_ms),
+            },
             coalescing: sql.cache.coalescing,
             ignores_writes: sql.cache.ignores_writes,
         },
@@ -150,7 +154,8 @@ pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: Key
     }
 }
 
-/// None if the run has only single reads and writes, and nobody has chosen an engine or a level.
+/// Returns a database's transaction settings. `None` if the run has only single reads and writes, and the
+/// design chooses no engine or isolation level.
 fn transactions(plan: &Plan, sql: &SqlSection) -> Option<Transactions> {
     let isolation = match sql.isolation_in_effect() {
         IsolationLevel::ReadUncommitted => Isolation::ReadUncommitted,
@@ -207,7 +212,7 @@ fn log_sync(policy: LogSyncPolicy) -> LogSync {
     }
 }
 
-/// The initial shard map.
+/// Builds a database's initial shard map.
 fn first_map(sql: &SqlSection, plan: &Plan, part: usize) -> ShardMap {
     let (sharding, ranges) = match sql.hash_shards {
         Some(count) => (Sharding::ByHash, hash_ranges(count)),
@@ -216,9 +221,9 @@ fn first_map(sql: &SqlSection, plan: &Plan, part: usize) -> ShardMap {
     let spares = (0..sql.spare_shards).map(|_| None);
     let ranges = ranges.into_iter().map(Some).chain(spares);
     let entries = ranges.zip(1..).map(|(range, shard)| {
-        let servers = |post| matches!(post, Post::Mysql { shard: own, .. } if own == shard);
+        let servers = |post| matches!(post, NodeRole::Mysql { shard: own, .. } if own == shard);
         let nodes = plan.nodes(part, servers);
-        let proxies = |post| matches!(post, Post::ShardProxy { shard: own, .. } if own == shard);
+        let proxies = |post| matches!(post, NodeRole::ShardProxy { shard: own, .. } if own == shard);
         let proxies = plan.nodes(part, proxies);
         ShardEntry {
             range,
@@ -241,7 +246,8 @@ fn hash_ranges(count: u32) -> Vec<KeyRange> {
     (0..count).map(|part| KeyRange { from: start(part), to: end(part) }).collect()
 }
 
-/// Keys that sort before A belong to the first range, and keys after Z to the last.
+/// Converts a shard's range of names to a key range. Keys that sort before A belong to the first range, and
+/// keys after Z to the last.
 fn name_range(range: &ShardRange) -> KeyRange {
     let from = if range.from == "A" { 0 } else { name_point(&range.from, 0) };
     let to = if range.to == "Z" { u32::MAX } else { name_point(&range.to, u8::MAX) };

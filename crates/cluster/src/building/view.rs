@@ -36,7 +36,7 @@ impl<'a> ClusterView<'a> {
         describe::node(self.world.process(node))
     }
 
-    /// Every node, including those that are down.
+    /// Returns every node, including nodes that are down.
     pub fn nodes(self) -> impl Iterator<Item = (NodeId, &'a dyn Describe)> {
         (0..self.world.node_count() as u16).map(NodeId).map(move |node| (node, self.node(node)))
     }
@@ -71,7 +71,8 @@ impl<'a> ClusterView<'a> {
         Time { now: self.now(), clock: self.clock(node) }
     }
 
-    /// The machines that autoscalers have stopped or not yet started. What happens to them concerns no request.
+    /// Returns the nodes that autoscalers have stopped or not yet started. Faults on these nodes affect no
+    /// request.
     pub fn stopped_nodes(self) -> Vec<NodeId> {
         self.nodes().flat_map(|(_, node)| node.stopped_nodes(self.now())).collect()
     }
@@ -80,7 +81,7 @@ impl<'a> ClusterView<'a> {
         !self.world.body(node).is_down()
     }
 
-    /// Whether a node is up, is not paused, and does not still replay its commit log.
+    /// Whether a node is up, is not paused, and has finished replaying its commit log.
     pub fn could_answer(self, node: NodeId) -> bool {
         self.is_up(node) && !self.world.body(node).is_paused() && !self.node(node).is_replaying()
     }

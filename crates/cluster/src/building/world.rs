@@ -27,7 +27,7 @@ use faultline_ring::token_ring::TokenRing;
 use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
-use faultline_scenario::names::{Post, Seat, seats};
+use faultline_scenario::names::{NodeRole, NodeSlot, seats};
 use faultline_scenario::requests;
 use faultline_scenario::schema::{
     DiskSection, LegDelays, MachineSection, PayloadBytes, RequestSection, Scenario, WorkloadSection,
@@ -55,7 +55,7 @@ use std::rc::Rc;
 /// Number of keys for rows that workers derive without a named kind of data. New rows overwrite old ones.
 const DERIVED_ROWS: u32 = 1_024;
 
-/// The traffic that all clusters of a run share.
+/// Builds the traffic that all clusters of a run share.
 pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traffic> {
     let workload = &scenario.workload;
     let (keys, source) = match recording {
@@ -116,7 +116,8 @@ pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traf
     })
 }
 
-/// Extends the keys and kinds of data of a workload by the keys that only the script uses, and by `further`.
+/// Extends a workload's keys and kinds of data with the keys that only the script uses, and with the keys
+/// named in `further`.
 fn with_keys_of(
     scenario: &Scenario,
     keys: KeySpace,
@@ -133,7 +134,7 @@ fn with_keys_of(
     (keys.with_scripted(own.iter().map(ToString::to_string).chain(further).collect()), kinds)
 }
 
-/// Gives rows the values of the workload's shard key. A row has the same value in every run.
+/// Assigns each row a value of the workload's shard key. A row has the same value in every run.
 fn with_shard_key(keys: KeySpace, workload: &WorkloadSection, kinds: &Kinds) -> KeySpace {
     let Some(shard_key) = &workload.shard_key else { return keys };
     let has_it = |data: &str| shard_key.data.is_empty() || shard_key.data.iter().any(|named| named == data);
@@ -143,8 +144,8 @@ fn with_shard_key(keys: KeySpace, workload: &WorkloadSection, kinds: &Kinds) -> 
     keys.with_shard_key(|key| by_kind[kinds.of(key)].then(|| sizes.sample(&mut stream) - 1))
 }
 
-/// The traffic of one client: the shared traffic, with the rate and the mix of the client's group. Users whose wires take only
-/// writes, or only reads, send as many requests, all of that kind.
+/// Returns one client's traffic: the shared traffic, with the rate and the request mix of the client's group.
+/// Users whose wires carry only writes, or only reads, send the same number of requests, all of that kind.
 fn traffic_of(plan: &Plan, users: usize, client: u32) -> Rc<Traffic> {
     let workload = &plan.scenario.workload;
     let group = workload.clients_of_groups().find(|(.., clients)| clients.contains(&client));
@@ -187,25 +188,25 @@ fn queries(workload: &WorkloadSection) -> QueryShares {
     QueryShares { scans, tops, joins, rows }
 }
 
-/// A cluster that is about to start: its seats in the order of its nodes, and its world.
+/// A cluster that has been built and not yet started: its world, and each node's position in the design.
 pub struct Built {
-    pub seats: Vec<Seat>,
+    pub seats: Vec<NodeSlot>,
     pub world: World<Role>,
-    /// A ring's tokens when it starts.
+    /// The initial token ring of the main ring, if the design has one.
     pub ring: Option<Rc<TokenRing>>,
     pub neighbours: Vec<Vec<u16>>,
-    /// By part: the first map of a database.
+    /// The initial shard map of each database, indexed by part.
     pub maps: Vec<Option<Rc<ShardMap>>>,
     /// The settings of the counting service, if the design has one.
     pub service: Option<Rc<ServiceSettings>>,
     pub aggregations: Vec<Aggregation>,
 }
 
-/// A design whose parts are being set up.
+/// The inputs from which the settings of a design's parts are computed.
 pub(super) struct Plan<'a> {
     pub scenario: &'a Scenario,
     pub design: &'a Design,
-    pub seats: &'a [Seat],
+    pub seats: &'a [NodeSlot],
     pub traffic: &'a Rc<Traffic>,
     /// The kind of data of each row.
     pub data: Kinds,
@@ -213,26 +214,26 @@ pub(super) struct Plan<'a> {
 }
 
 impl Plan<'_> {
-    /// The nodes of one part whose post matches `wanted`.
-    pub fn nodes(&self, part: usize, wanted: impl Fn(Post) -> bool) -> Vec<NodeId> {
-        let of_part = |seat: &Seat| usize::from(seat.part) == part && wanted(seat.post);
+    /// Returns the nodes of one part whose role matches `wanted`.
+    pub fn nodes(&self, part: usize, wanted: impl Fn(NodeRole) -> bool) -> Vec<NodeId> {
+        let of_part = |seat: &NodeSlot| usize::from(seat.part) == part && wanted(seat.post);
         let found = self.seats.iter().enumerate().filter(|(_, seat)| of_part(seat));
         found.map(|(at, _)| NodeId(at as u16)).collect()
     }
 
-    /// The kinds of data that go along a wire.
+    /// Returns the kinds of data that a wire carries.
     pub fn carried(&self, wire: &Wire) -> Carried {
         self.kinds_where(|data| self.design.carries(wire, data))
     }
 
-    /// The kinds of data whose name matches `is_meant`.
+    /// Returns the kinds of data whose name matches `is_meant`.
     pub fn kinds_where(&self, is_meant: impl Fn(&str) -> bool) -> Carried {
         let kinds = self.design.kinds(&self.scenario.workload).enumerate();
         Carried::of(kinds.filter(|(_, name)| is_meant(name)).map(|(kind, _)| kind))
     }
 
-    /// The nodes of all parts whose post matches `wanted`.
-    pub fn all(&self, wanted: impl Fn(Post) -> bool) -> Vec<NodeId> {
+    /// Returns all nodes of the design whose role matches `wanted`.
+    pub fn all(&self, wanted: impl Fn(NodeRole) -> bool) -> Vec<NodeId> {
         (0..self.design.parts.len()).flat_map(|part| self.nodes(part, &wanted)).collect()
     }
 }
@@ -249,16 +250,16 @@ pub(super) enum Setup {
     Cache(Rc<CacheSettings>),
     EventLog(Rc<Log>),
     Workers(Rc<ConsumerSettings>),
-    /// With the settings by which its sums are written.
+    /// An aggregator, with the settings of the consumer that writes its sums.
     Aggregator(Aggregation, Rc<ConsumerSettings>),
     ObjectStore(Rc<ObjectStoreSpeed>),
     MemoryStore(Rc<MemorySettings>),
     Cdn(Rc<EdgeSettings>),
-    /// All nodes of the part start as copies of this role.
+    /// All nodes of the part start as clones of this state machine.
     Alike(Role),
 }
 
-/// The kind of data of each row.
+/// Builds the mapping from each row to its kind of data.
 pub(crate) fn data_of(design: &Design, traffic: &Traffic) -> Kinds {
     match design.has_own_kinds() {
         true => Kinds::new(design.own_shares()).with_sums(traffic.keys.sums()),
@@ -266,7 +267,7 @@ pub(crate) fn data_of(design: &Design, traffic: &Traffic) -> Kinds {
     }
 }
 
-/// Builds one cluster.
+/// Builds the world of one cluster from its design.
 pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: u64) -> Built {
     let seats = seats(design, &scenario.workload);
     let plan = Plan { scenario, design, seats: &seats, traffic, data: data_of(design, traffic), seed };
@@ -317,7 +318,7 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
     let store = |(part, content): (usize, &Content)| match content {
         Content::Database(sql) => {
             let keys = match &counting {
-                // Counts are in the ring, if there is one, and titles here.
+                // With a ring, the counts are stored there and only the titles in this database.
                 Some(service) if plan.design.ring().is_some() => service.metadata_tables.keys().clone(),
                 Some(service) => service.tables.keys().clone(),
                 None => plan.traffic.keys.clone(),
@@ -351,11 +352,11 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
     setups.map(|setup| setup.expect("every part has settings")).collect()
 }
 
-/// The role of a node.
-fn role(plan: &Plan, (node, seat): (NodeId, Seat), setups: &[Setup]) -> Role {
+/// Creates the state machine that a node runs.
+fn role(plan: &Plan, (node, seat): (NodeId, NodeSlot), setups: &[Setup]) -> Role {
     let (region, setup) = (|| plan.scenario.region_of(plan.design, seat), &setups[usize::from(seat.part)]);
     match (seat.post, setup) {
-        (Post::Client(number), Setup::Users(settings)) => {
+        (NodeRole::Client(number), Setup::Users(settings)) => {
             // Every design of a run gets the same requests, whatever its users are named.
             let name = seat.post.name();
             let region = match () {
@@ -371,24 +372,24 @@ fn role(plan: &Plan, (node, seat): (NodeId, Seat), setups: &[Setup]) -> Role {
             );
             Role::Client(Box::new(Client::new(Rc::clone(settings), generator, plan.seed, (&name, region))))
         }
-        (Post::RingNode(number), Setup::Ring(settings)) => {
+        (NodeRole::RingNode(number), Setup::Ring(settings)) => {
             Role::Ring(Box::new(RingNode::new(Rc::clone(settings), number as u16 - 1)))
         }
-        (Post::Connector, _) => callers::connector(plan, (node, seat), setups),
+        (NodeRole::Connector, _) => callers::connector(plan, (node, seat), setups),
         (post, Setup::Database(settings)) => sql_role(post, Rc::clone(settings)),
         _ => callers::role(plan, (node, seat), setup),
     }
 }
 
-fn sql_role(post: Post, settings: Rc<SqlSettings>) -> Role {
+fn sql_role(post: NodeRole, settings: Rc<SqlSettings>) -> Role {
     match post {
-        Post::QueryProxy(_) => Role::QueryProxy(Box::new(QueryProxy::new(settings))),
-        Post::Config(number) => Role::Config(Box::new(ConfigService::new(settings, number as usize - 1))),
-        Post::ShardProxy { shard, .. } => {
+        NodeRole::QueryProxy(_) => Role::QueryProxy(Box::new(QueryProxy::new(settings))),
+        NodeRole::Config(number) => Role::Config(Box::new(ConfigService::new(settings, number as usize - 1))),
+        NodeRole::ShardProxy { shard, .. } => {
             Role::ShardProxy(Box::new(ShardProxy::new(settings, shard as usize - 1)))
         }
-        Post::Mysql { shard, .. } => Role::MySql(Box::new(MySql::new(settings, shard as usize - 1))),
-        Post::BackupStore => {
+        NodeRole::Mysql { shard, .. } => Role::MySql(Box::new(MySql::new(settings, shard as usize - 1))),
+        NodeRole::BackupStore => {
             let backups = settings.backups.expect("only with backups is there a store");
             Role::BackupStore(Box::new(BackupStore::new(settings, backups)))
         }
@@ -396,7 +397,7 @@ fn sql_role(post: Post, settings: Rc<SqlSettings>) -> Role {
     }
 }
 
-fn node_spec(scenario: &Scenario, design: &Design, seat: Seat, clock_offset_ns: i64) -> NodeSpec {
+fn node_spec(scenario: &Scenario, design: &Design, seat: NodeSlot, clock_offset_ns: i64) -> NodeSpec {
     let found = machine_of(design, seat);
     let is_paid = found.is_some();
     let (machine, disk) = match found {
@@ -423,7 +424,8 @@ fn node_spec(scenario: &Scenario, design: &Design, seat: Seat, clock_offset_ns: 
     }
 }
 
-/// The machine of a client or a managed store: unlimited cores, with the queue and the disk of the store's machines.
+/// Returns the machine of a client or a managed store: unlimited cores, with the queue limit and the disk of
+/// the design's store machines.
 fn free_machine(design: &Design) -> (MachineSection, DiskSection) {
     let (machine, disk) = match (design.ring(), design.sql()) {
         (Some(ring), _) => (ring.machine.clone(), ring.disk.clone()),
@@ -433,7 +435,8 @@ fn free_machine(design: &Design) -> (MachineSection, DiskSection) {
     (MachineSection { cores: CORES_UNLIMITED, ..machine }, disk)
 }
 
-/// The clock error of a part. A ring configures it for its own nodes, and for callers that timestamp its writes.
+/// Returns the distribution of a part's clock offsets. A ring configures it for its own nodes, and for
+/// callers that timestamp its writes.
 fn clocks(design: &Design, part: usize) -> Option<&Distribution> {
     if let Content::Ring(ring) = &design.parts[part].content {
         return Some(&ring.clock_offset);
@@ -474,7 +477,7 @@ fn network(scenario: &Scenario) -> NetworkSpec {
     }
 }
 
-/// A network on which the legs of a quorum operation have delays of their own.
+/// Gives each leg of a quorum operation (read or write, request or response) its own network delay.
 fn with_legs(network: NetworkSpec, legs: &LegDelays) -> NetworkSpec {
     let mut class_delays = vec![None; usize::from(LAST_CLASS) + 1];
     let mut class_zone_extras = class_delays.clone();

@@ -1,9 +1,9 @@
 //! Attributes failed requests to [root causes](super::root_cause).
 //!
-//! A request fails some time after it began to wait, and the fault may be over by then. So a diagnosis is made in every bucket in which
-//! something is wrong, and failures are attributed to the last cause that was seen while they waited.
-//! Failures that go on without a pause after a fault, as during an election, belong to that fault. Any others get a cause from their
-//! [symptoms](super::symptoms).
+//! A request fails some time after it began to wait, and the fault may be over by then. So every time bucket
+//! in which something is wrong gets a diagnosis, and failures are attributed to the last cause that was seen
+//! while they waited. Failures that continue without a pause after a fault, as during an election, belong to
+//! that fault. Other failures get a cause from their [symptoms](super::symptoms).
 
 use super::root_cause::Diagnosis;
 use crate::building::view::ClusterView;
@@ -12,25 +12,25 @@ use faultline_engine::{SimDuration, SimTime};
 use faultline_measure::recorder::Counts;
 use faultline_workload::operation::Cause;
 
-/// Maximum number of causes that are kept for one run.
+/// Maximum number of root causes of failure that are kept for one run.
 const CAUSES_MAX: usize = 64;
-/// Retries per request from which there is a retry storm.
+/// Number of retries per request at or above which retries count as a retry storm.
 const STORM_RETRIES: f64 = 0.5;
 
-/// A cause, and what it has cost.
+/// A root cause, with the number of failed requests that are attributed to it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Blamed {
     pub cause: RootCause,
-    /// When it was first and last seen.
+    /// When the cause was first and last seen.
     pub since: SimTime,
     pub until: SimTime,
-    /// Requests that failed or got no answer because of it.
+    /// Number of requests that failed or got no answer because of this cause.
     pub failures: u64,
 }
 
 #[derive(Clone, Default)]
 pub(crate) struct Blame {
-    /// In the order in which they were first seen.
+    /// All root causes, in the order in which they were first seen.
     all: Vec<Blamed>,
     latest: usize,
     /// When failures were last attributed to the latest cause.
@@ -40,7 +40,8 @@ pub(crate) struct Blame {
 }
 
 impl Blamed {
-    /// A node that starts after a crash or a kill is still away because of that.
+    /// Whether `cause` is the same problem as this cause. A node's start-up after a crash or a kill belongs
+    /// to that crash or kill.
     fn covers(&self, cause: &RootCause) -> bool {
         let (own, other) = (self.cause.trouble, cause.trouble);
         let is_aftermath = other == Trouble::Starting && matches!(own, Trouble::Dead | Trouble::Killed);
@@ -54,7 +55,7 @@ impl Blame {
         &self.all
     }
 
-    /// The cause of the most failures, if there were any.
+    /// Returns the root cause with the most failed requests. `None` if no request has failed.
     pub fn most_blamed(&self) -> Option<&Blamed> {
         self.all
             .iter()
@@ -62,13 +63,14 @@ impl Blame {
             .min_by_key(|blamed| std::cmp::Reverse(blamed.failures))
     }
 
-    /// The cause of the requests that failed within the last `span`, if any did.
+    /// Returns the root cause of the requests that failed within the last `span`, if any did.
     pub fn cause_within(&self, now: SimTime, span: SimDuration) -> Option<&RootCause> {
         let is_recent = self.failed_at.is_some_and(|at| now.since(at) <= span);
         self.all.get(self.latest).filter(|_| is_recent).map(|blamed| &blamed.cause)
     }
 
-    /// Attributes the failures of the last bucket to a cause, and returns its index in [`all`](Self::all).
+    /// Attributes the failed requests of the last time bucket to a root cause, and returns its index in
+    /// [`all`](Self::all).
     pub fn observe(
         &mut self,
         view: ClusterView,
@@ -88,10 +90,10 @@ impl Blame {
         let now = view.world.now();
         let Blame { all, latest, failed_at, .. } = self;
         let is_recent = |blamed: &Blamed| now.since(blamed.until) <= patience;
-        // What piled up during a fault fills nodes for a moment afterwards.
+        // The backlog of a fault saturates nodes for a moment afterwards.
         let has_fault =
             all.get(*latest).is_some_and(|blamed| is_recent(blamed) && !blamed.cause.trouble.is_of_load());
-        // A retry storm outlasts its fault, and is a cause of its own from the moment when that is over.
+        // A retry storm outlasts its fault, and becomes a separate cause once the fault is over.
         let is_aftermath = |cause: &RootCause| {
             let is_storm = cause.trouble == Trouble::RetryStorm && view.world.active_faults().is_empty();
             has_fault && cause.trouble.is_of_load() && !is_storm
@@ -109,13 +111,13 @@ impl Blame {
             };
         }
         if let Some(cause) = cause {
-            // One cut parts many nodes, and is one cause.
+            // One cut separates many nodes, and is one cause.
             let is_same_cut = |blamed: &Blamed| {
                 let is_of_links = matches!(cause.trouble, Trouble::CutOff { .. } | Trouble::BadLink { .. });
                 is_of_links && is_recent(blamed) && blamed.cause.trouble.name() == cause.trouble.name()
             };
             let known = all.iter().position(|blamed| blamed.covers(&cause) || is_same_cut(blamed));
-            // A full list keeps a cause of the same kind, or else the latest.
+            // When the list is full, reuse a cause of the same kind, or else the latest.
             let similar =
                 || all.iter().position(|blamed| blamed.cause.trouble.name() == cause.trouble.name());
             let known = known.or_else(|| (all.len() == CAUSES_MAX).then(|| similar().unwrap_or(*latest)));
@@ -125,7 +127,8 @@ impl Blame {
             }
             let blamed = &mut all[*latest];
             blamed.until = now;
-            // Users soon ask other nodes. What a cut does between servers lasts, and so describes it better.
+            // Users soon switch to other nodes. A cut between servers lasts, and so describes the cause
+            // better.
             let is_of_users = |cause: &RootCause| matches!(cause.trouble, Trouble::CutOff { from } if view.node(from).profile().is_client);
             if is_of_users(&blamed.cause) && !is_of_users(&cause) {
                 blamed.cause = cause.clone();

@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 /// A transaction that has sent nothing for this long counts as abandoned.
 const IDLE_MIN: SimDuration = SimDuration::from_ms(200);
 
-/// Why transactions wait for locks that will not be given back soon.
+/// The reason why transactions wait for locks that will not be released soon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StuckLocks {
-    /// They wait for each other on different shards.
+    /// Transactions wait for each other across shards, so no single server can detect the deadlock.
     DeadlockAcrossShards,
-    /// At this server, they wait for one whose caller has gone silent.
+    /// Transactions at this server wait for a lock holder whose client has gone silent.
     Idle(NodeId),
 }
 

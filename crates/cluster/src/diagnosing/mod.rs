@@ -22,7 +22,7 @@ use root_cause::Diagnosis;
 use saturation::Saturation;
 use unattended::Unattended;
 
-/// The diagnosing observers of one cluster.
+/// The observers that diagnose the failures of one cluster.
 #[derive(Clone)]
 pub(crate) struct Diagnostics {
     pub blame: Blame,
@@ -48,7 +48,8 @@ impl Diagnostics {
         Diagnosis { view, loads, is_retry_storm: self.blame.is_retry_storm }
     }
 
-    /// Called at the end of each bucket, with the CPU utilization and the counts of that bucket.
+    /// Runs the diagnosing observers at the end of a time bucket, with that bucket's CPU utilization and
+    /// request counts.
     pub fn observe(
         &mut self,
         view: ClusterView,

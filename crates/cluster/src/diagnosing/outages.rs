@@ -7,11 +7,12 @@ use faultline_workload::operation::Cause;
 
 /// An outage ends after this time without a failure.
 const QUIET: SimDuration = SimDuration::from_ms(2_000);
-/// An outage is reported once its failures reach both this number and this share of the requests.
+/// An outage is reported once its failed requests reach both a minimum count and a minimum share of all
+/// requests.
 const ERRORS_MIN: u64 = 5;
 const SHARE_MIN: f64 = 0.01;
 
-/// Requests that failed or got no answer, by cause.
+/// Numbers of requests that failed or got no answer, indexed by cause.
 type Causes = [u64; Cause::ALL.len()];
 
 /// An ongoing outage.
@@ -23,8 +24,8 @@ struct Outage {
     last: SimTime,
     causes_before: Causes,
     ok: u64,
-    is_told: bool,
-    /// The indexes of the causes that were reported for it.
+    is_reported: bool,
+    /// Indexes of the root causes that were already reported for this outage.
     blamed: Vec<usize>,
 }
 
@@ -68,7 +69,7 @@ impl Outages {
                 last: now,
                 causes_before: before,
                 ok: 0,
-                is_told: false,
+                is_reported: false,
                 blamed: Vec::new(),
             });
         }
@@ -78,30 +79,30 @@ impl Outages {
         if has_failed {
             outage.last = now;
             let is_much = errors as f64 >= SHARE_MIN * (errors + outage.ok) as f64;
-            outage.is_told |= errors >= ERRORS_MIN && is_much;
-            if outage.is_told {
+            outage.is_reported |= errors >= ERRORS_MIN && is_much;
+            if outage.is_reported {
                 let is_news = |(place, blamed): &(usize, &Blamed)| {
                     !outage.blamed.contains(place)
                         && (outage.blamed.is_empty() || blamed.failures >= ERRORS_MIN)
                 };
                 if let Some((place, blamed)) = blamed.filter(is_news) {
                     outage.blamed.push(place);
-                    watcher.tell(now, Notable::Cause(blamed.cause.clone()));
+                    watcher.report(now, Notable::Cause(blamed.cause.clone()));
                 }
-                watcher.tell_newest(now, Notable::Failing { outage: outage.number, errors, cause });
+                watcher.report_count(now, Notable::Failing { outage: outage.number, errors, cause });
             }
         } else if now.since(outage.last) >= QUIET {
             let after = outage.last.since(outage.began);
-            if outage.is_told {
-                watcher.tell(now, Notable::Succeeding { errors, after });
+            if outage.is_reported {
+                watcher.report(now, Notable::Succeeding { errors, after });
             }
             self.current = None;
         }
     }
 }
 
-/// The most frequent cause of what failed between two moments, and how much failed in all. A request that was rejected has had its
-/// right answer.
+/// Returns the most frequent cause of failure between two snapshots of the counts, and the total number of
+/// failures. A rejected request was answered correctly, and is not counted.
 fn worst_since(before: &Causes, now: &Causes) -> Option<(Cause, u64)> {
     let since = Cause::ALL.map(|cause| (cause, now[cause as usize] - before[cause as usize]));
     let failed = since.iter().filter(|(cause, _)| !cause.is_rejection());

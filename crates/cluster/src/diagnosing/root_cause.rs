@@ -17,14 +17,14 @@ use faultline_workload::generator::Source;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Queue length that a short burst does not explain.
+/// Minimum queue length at which a node counts as saturated. A short burst stays below it.
 const QUEUE_MIN: usize = 5;
 /// Saturation within this time after a node's restart is attributed to the restart.
 const CATCHING_UP: SimDuration = SimDuration::from_ms(3_000);
 /// Saturation of a store within this time after a cache's restart is attributed to the cache.
 const WARMING_UP: SimDuration = SimDuration::from_ms(60_000);
 
-/// A cache with this share of the rows that it can have is warm.
+/// A cache counts as warm once it holds this share of the rows that it could hold.
 const FILLED: f64 = 0.9;
 
 /// One search for the root cause, in the current state of a cluster.
@@ -37,7 +37,7 @@ pub(crate) struct Diagnosis<'a> {
 }
 
 impl Diagnosis<'_> {
-    /// Why requests wait or fail now; none if no node is in trouble.
+    /// Returns the reason why requests wait or fail now. `None` if no node is in trouble.
     pub fn root_cause(&self) -> Option<RootCause> {
         let users: Vec<NodeId> = self.view.clients().collect();
         let awaited = self.follow_waiting(&users, &mut BTreeSet::new());
@@ -45,7 +45,8 @@ impl Diagnosis<'_> {
             Some(cause) if !cause.trouble.is_of_load() => Some(cause),
             full => {
                 let overloads = full.as_ref().map(|full| full.node);
-                // The other nodes of a part do the work of one that is away, and a store does that of its cache.
+                // A missing node's work falls to the other nodes of its part, and a missing cache's work to
+                // its store.
                 let shares_work = |node: NodeId| {
                     overloads.is_none_or(|full| {
                         self.view.part_of(full) == self.view.part_of(node) || self.profile(node).is_cache
@@ -100,7 +101,8 @@ impl Diagnosis<'_> {
         })
     }
 
-    /// A node that is down or cut off, and that requests may need. One without a stand-in goes first.
+    /// Finds a node that is down or cut off, and that requests may need. Prefers a node that no other node
+    /// can replace.
     fn missing_node(&self, is_meant: &impl Fn(NodeId) -> bool) -> Option<(NodeId, Trouble)> {
         let has_cuts = self.view.world.active_faults().iter().any(|fault| fault.kind.is_on_links());
         let trouble_of = |node: NodeId| {
@@ -135,8 +137,8 @@ impl Diagnosis<'_> {
         missing.iter().min_by_key(|one| (has_stand_in(one), is_of_link(one.1))).copied()
     }
 
-    /// Whether both are servers of one Raft shard, and only the first reaches a majority of its voters: a cut between them is
-    /// then the trouble of the second.
+    /// Whether `node` and `peer` are servers of one Raft shard, and only `node` reaches a majority of the
+    /// voters. A network partition between them is then blamed on `peer`.
     fn does_without(&self, node: NodeId, peer: NodeId) -> bool {
         let Some(server) = self.view.server(node) else { return false };
         let Some(voters) = server.raft.map(|raft| raft.voters) else { return false };
@@ -149,7 +151,8 @@ impl Diagnosis<'_> {
         servers.contains(&peer) && has_majority(node) && !has_majority(peer)
     }
 
-    /// A cache that has recently restarted, or is still filling since the run began, if the saturated node is a store behind the same service.
+    /// Finds a cold cache in front of a saturated store: a cache behind the same service that has recently
+    /// restarted, or is still filling since the run began.
     fn cold_cache(&self, full: &RootCause) -> Option<(NodeId, Trouble)> {
         let design = &self.view.blueprint.design;
         let is_store = self.profile(full.node).is_database;
@@ -170,7 +173,8 @@ impl Diagnosis<'_> {
         self.view.world.node_ids().filter(|_| is_of_reads).find(is_cold).map(|cache| (cache, Trouble::Cold))
     }
 
-    /// An edge of a CDN that has recently restarted, if requests wait there for the saturated node.
+    /// Finds a recently restarted CDN edge, whose empty cache may explain why the node behind it is
+    /// saturated.
     fn cold_edge(&self, full: &RootCause) -> Option<(NodeId, Trouble)> {
         let is_cold = |edge: &NodeId| {
             self.view.blueprint.design.kind_of(self.view.part_of(*edge)) == Kind::Cdn
@@ -180,7 +184,8 @@ impl Diagnosis<'_> {
         parts.flat_map(|part| self.view.nodes_of(part)).find(is_cold).map(|edge| (edge, Trouble::Cold))
     }
 
-    /// The autoscaler of the saturated node, if it has recently stopped a process and no spike explains the load.
+    /// Finds the saturated node's autoscaler, if it has recently stopped a process and no traffic spike
+    /// explains the load.
     fn scaled_in(&self, full: &RootCause) -> Option<(NodeId, Trouble)> {
         let has_scaled_in = |node: &NodeId| {
             self.view
@@ -225,8 +230,8 @@ impl Diagnosis<'_> {
         }
     }
 
-    /// A load balancer that has ejected all its backends, including a healthy one. While a node behind the backends is
-    /// missing, the ejections are justified.
+    /// Finds a load balancer that has ejected all its backends, including a healthy backend. While a node
+    /// behind the backends is missing, the ejections are justified.
     fn balancer_without_backend(&self, missing: Option<(NodeId, Trouble)>) -> Option<(NodeId, Trouble)> {
         self.view.nodes().find_map(|(node, balancer)| {
             let Belief::Backends { left_out, are_all_left_out, .. } =
@@ -247,7 +252,7 @@ impl Diagnosis<'_> {
         })
     }
 
-    /// Why a node cannot answer, whoever asks it.
+    /// Returns why a node cannot answer any caller, or `None` if it can answer.
     pub fn outage_of(&self, node: NodeId) -> Option<Trouble> {
         let body = self.view.world.body(node);
         let is_recovering = self.view.server(node).is_some_and(|server| server.is_recovering);
@@ -260,12 +265,12 @@ impl Diagnosis<'_> {
         })
     }
 
-    /// Why a node that runs answers at once that it cannot help.
+    /// Returns why a running node refuses requests immediately, or `None` if it does not.
     pub fn refusals_of(&self, node: NodeId) -> Option<Trouble> {
         self.view.node(node).refusal(self.view.now()).map(trouble_of)
     }
 
-    /// Whether a cut parts a node from one that it works with.
+    /// Whether a network cut separates a node from a caller or a peer.
     pub fn is_cut_off(&self, node: NodeId) -> bool {
         // Users ask the nearest region, and do not need the others.
         let has_regions = self.view.blueprint.design.regions.len() > 1;
@@ -290,7 +295,8 @@ impl Diagnosis<'_> {
         is_bad.then_some(Trouble::BadLink { to: caller })
     }
 
-    /// Trouble with a node's CPU. It takes precedence over the trouble of the nodes that it calls.
+    /// Returns a node's CPU trouble, such as slowness or saturation. This takes precedence over trouble at
+    /// the node's callees.
     fn core_trouble(&self, node: NodeId) -> Option<Trouble> {
         let body = self.view.world.body(node);
         let is_full = f64::from(self.loads[node.index()]) >= FULL || body.machine().queue_len() >= QUEUE_MIN;
@@ -302,7 +308,7 @@ impl Diagnosis<'_> {
         }
     }
 
-    /// Why requests queue at a node whose callees are healthy.
+    /// Returns why requests queue at a node whose callees are healthy.
     fn queue_trouble(&self, node: NodeId) -> Option<Trouble> {
         if self.view.world.body(node).disk_slow_factor() > 1.0 {
             return Some(Trouble::Slow);

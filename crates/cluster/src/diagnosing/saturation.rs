@@ -6,7 +6,8 @@ use faultline_describe::status::Obstacle;
 use faultline_engine::SimDuration;
 use std::collections::BTreeSet;
 
-/// A node becomes saturated at a CPU utilization of `FULL` and recovers below `FREE`, each after it has lasted for `FOR`.
+/// A node becomes saturated at a CPU utilization of `FULL`, and recovers below `FREE`. Either condition must
+/// last for `FOR`.
 const FULL: f32 = 0.97;
 const FREE: f32 = 0.8;
 const FOR: SimDuration = SimDuration::from_ms(2_000);
@@ -14,11 +15,11 @@ const FOR: SimDuration = SimDuration::from_ms(2_000);
 #[derive(Clone, Default)]
 struct Hysteresis {
     is_full: bool,
-    /// How long the samples have contradicted `is_full`.
+    /// How long the CPU samples have disagreed with the node's current saturation flag, `is_full`.
     contradicted: SimDuration,
 }
 
-/// Indexed by node.
+/// The saturation state of each node, indexed by node.
 #[derive(Clone, Default)]
 pub(super) struct Saturation(Vec<Hysteresis>);
 
@@ -43,9 +44,9 @@ impl Saturation {
             }
             // An exhausted pool without a callee in trouble is reported as a root cause, once requests fail.
             if load >= FULL {
-                watcher.tell(view.now(), Notable::Full { node });
+                watcher.report(view.now(), Notable::Full { node });
             } else if let Some(cause) = diagnosis.follow_waiting(&[node], &mut BTreeSet::from([node])) {
-                watcher.tell(view.now(), Notable::Crowded { node, by: cause.node });
+                watcher.report(view.now(), Notable::Crowded { node, by: cause.node });
             }
         }
     }

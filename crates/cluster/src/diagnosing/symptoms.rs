@@ -9,7 +9,8 @@ use faultline_workload::operation::Cause;
 use std::cmp::Reverse;
 
 impl Diagnosis<'_> {
-    /// A node that requests need, and whose process has restarted within `span`. Its outage can fit between two diagnoses.
+    /// Finds a node on the request path whose process has restarted within `span`. Such an outage can fall
+    /// between two diagnoses.
     pub fn restarted_within(&self, span: SimDuration) -> Option<RootCause> {
         let node = self
             .view
@@ -19,7 +20,8 @@ impl Diagnosis<'_> {
         Some(RootCause { node, trouble: Trouble::Killed, through: Vec::new(), overloads: None })
     }
 
-    /// A service that has answered with errors within `span`. That fault can fit between two diagnoses too.
+    /// Finds a service that has answered with injected errors within `span`. Such a fault can fall between
+    /// two diagnoses.
     pub fn erred_within(&self, span: SimDuration) -> Option<RootCause> {
         let (node, _) = self
             .view
@@ -28,7 +30,7 @@ impl Diagnosis<'_> {
         Some(RootCause { node, trouble: Trouble::Errors, through: Vec::new(), overloads: None })
     }
 
-    /// The node that is most likely behind an error.
+    /// Returns the node that most likely caused an error, and its trouble.
     pub fn cause_of(&self, error: Cause) -> Option<RootCause> {
         use Cause::*;
         let is_of = |kinds: &'static [Kind]| {
@@ -97,7 +99,7 @@ impl Diagnosis<'_> {
         }
     }
 
-    /// A server of a shard in which none is the primary.
+    /// Finds a server of a shard that has no primary.
     fn without_primary(&self) -> Option<NodeId> {
         let leaderless = self.view.nodes().find_map(|(node, role)| {
             let servers = role.server()?.servers;

@@ -7,22 +7,25 @@ use faultline_describe::status::{Belief, ServerStatus};
 use faultline_engine::{NodeId, SimDuration};
 use faultline_scenario::schema::ReplicationMode;
 
-/// A condition is reported once it has lasted this long.
+/// A problem that nothing repairs, such as a shard without a primary, is reported once it has lasted this
+/// long.
 const AFTER: SimDuration = SimDuration::from_ms(1_000);
 /// A Raft shard without a leader is reported after this many minimum election timeouts.
 const ELECTIONS_AWAITED: f64 = 4.0;
 
-/// How long each condition has lasted.
+/// Tracks how long each shard has lacked a primary, and how long each dead service has kept receiving
+/// requests.
 #[derive(Clone, Default)]
 pub(super) struct Unattended {
-    /// By part and shard: without a primary.
+    /// How long each shard has had no usable primary, ordered by part and shard.
     shards: Vec<SimDuration>,
-    /// By node: down, and asked all the same.
+    /// How long each node has been dead while a load balancer still sends it requests.
     asked: Vec<SimDuration>,
 }
 
 impl Unattended {
-    /// Reports shards that stay without a primary, or whose primary waits for copies that are all down, once each time.
+    /// Reports shards that stay without a primary, or whose primary waits for replicas that are all down.
+    /// Each episode is reported once.
     pub fn observe_primaries(&mut self, view: ClusterView, watcher: &mut Watcher, bucket: SimDuration) {
         let blueprint = view.blueprint;
         let mut all = std::mem::take(&mut self.shards).into_iter();
@@ -36,7 +39,7 @@ impl Unattended {
                     let leads = view.is_primary(server);
                     let since = if leads { SimDuration::ZERO } else { before + bucket };
                     if before < patience && since >= patience {
-                        watcher.tell(view.world.now(), Notable::NoLeader { node: server });
+                        watcher.report(view.world.now(), Notable::NoLeader { node: server });
                     }
                     now.push(since);
                 }
@@ -74,7 +77,7 @@ impl Unattended {
                         true => Notable::WaitsAlone { node: copies[0] },
                         false => Notable::Unattended { node: *node, copies: copies.len() },
                     };
-                    watcher.tell(view.world.now(), notable);
+                    watcher.report(view.world.now(), notable);
                 }
                 now.push(since);
             }
@@ -82,7 +85,8 @@ impl Unattended {
         self.shards = now;
     }
 
-    /// Reports dead services that get requests from a load balancer which has no health checks, once each time.
+    /// Reports dead services that receive requests from a load balancer without health checks. Each episode
+    /// is reported once.
     pub fn observe_balancers(&mut self, view: ClusterView, watcher: &mut Watcher, bucket: SimDuration) {
         let now = view.world.now();
         let mut asked_by = vec![None; view.world.node_count()];
@@ -103,7 +107,7 @@ impl Unattended {
                 && *since >= AFTER
                 && let Some(by) = by
             {
-                watcher.tell(now, Notable::StillAsked { node, by });
+                watcher.report(now, Notable::StillAsked { node, by });
             }
         }
         self.asked = all;

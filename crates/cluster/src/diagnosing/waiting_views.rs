@@ -1,12 +1,13 @@
-//! Finds what the overdue views of a counting service wait for.
+//! Finds the obstacle that keeps a counting service from storing its overdue view events.
 
 use super::root_cause::Diagnosis;
 use crate::measuring::view_counts::Obstacle;
 use faultline_engine::NodeId;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 
 impl Diagnosis<'_> {
-    /// If workers cannot get rid of their rows, the obstacle is on the way to the database. Otherwise it is on the way from the log.
+    /// Returns what keeps overdue video views from being counted. If workers cannot flush their rows,
+    /// searches the path to the database, and otherwise the path from the log.
     pub fn obstacle_to_views(&self) -> Obstacle {
         let (view, world) = (self.view, self.view.world);
         let workers = || world.node_ids().filter_map(|node| Some((node, world.process(node).as_worker()?)));
@@ -23,15 +24,20 @@ impl Diagnosis<'_> {
             .audited()
             .map(|audited| view.blueprint.design.behind_sums(audited.workers))
             .unwrap_or_default();
-        // The lower the rank, the surer it is that the views need the node.
+        // The lower the rank, the more certain it is that the views need the node.
         let rank = |node: NodeId| {
             let post = view.blueprint.directory.seats[node.index()].post;
             let is_of_store = matches!(
                 post,
-                Post::QueryProxy(_) | Post::ShardProxy { .. } | Post::Mysql { .. } | Post::RingNode(_)
+                NodeRole::QueryProxy(_)
+                    | NodeRole::ShardProxy { .. }
+                    | NodeRole::Mysql { .. }
+                    | NodeRole::RingNode(_)
             ) || behind.contains(&view.part_of(node));
-            let is_of_log =
-                matches!(post, Post::Broker(_) | Post::Worker(_) | Post::ObjectStore | Post::Queue);
+            let is_of_log = matches!(
+                post,
+                NodeRole::Broker(_) | NodeRole::Worker(_) | NodeRole::ObjectStore | NodeRole::Queue
+            );
             let is_on_path = if cannot_store { is_of_store } else { is_of_log };
             (is_on_path || is_primary(node)).then_some((!is_on_path, !is_primary(node)))
         };

@@ -8,7 +8,7 @@ use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::cost::{Cost, ObjectRequests, PaidUse, RoleCost, RoleUse};
 use faultline_measure::effort::Part;
 use faultline_measure::recorder::Recorder;
-use faultline_scenario::names::{CLIENT, Seat, WORKER};
+use faultline_scenario::names::{CLIENT, NodeSlot, WORKER};
 
 #[derive(Clone, Copy)]
 pub(crate) struct Bill<'a> {
@@ -19,14 +19,14 @@ pub(crate) struct Bill<'a> {
 }
 
 impl Bill<'_> {
-    /// The index of a node's role in the tariff.
+    /// Returns the index of a node's role in the cluster's price list.
     pub(super) fn role_of(&self, node: NodeId) -> usize {
         let blueprint = self.view.blueprint;
         let role = blueprint.directory.seats[node.index()].role();
         blueprint.tariff.place_of(role).expect("the tariff has the role of every node")
     }
 
-    /// The requests to all object stores.
+    /// Returns the total numbers of PUT and GET requests to all object stores.
     fn object_requests(&self) -> ObjectRequests {
         let mut sum = ObjectRequests::default();
         for (_, node) in self.view.nodes() {
@@ -37,12 +37,12 @@ impl Bill<'_> {
         sum
     }
 
-    /// Bytes of all backups, and of all that an object store keeps.
+    /// Returns the bytes stored in backups and object stores.
     pub fn backup_bytes(&self) -> u64 {
         self.view.world.node_ids().map(|node| self.view.node(node).billed_bytes()).sum()
     }
 
-    /// What the design costs at its stated load.
+    /// Returns the design's cost at its stated load, measured before the first fault if possible.
     pub fn cost(&self, now: SimTime) -> Cost {
         self.baseline.map_or_else(|| self.cost_of_run(now), |baseline| baseline.cost)
     }
@@ -56,12 +56,13 @@ impl Bill<'_> {
         )
     }
 
-    /// What the run has cost beyond that, in USD. It is negative if faults have kept paid work from being done.
+    /// Returns the run's cost above the fault-free baseline, in USD. The result is negative if faults
+    /// prevented billable work.
     pub fn added_by_faults(&self, now: SimTime) -> f64 {
         (self.cost_of_run(now).usd_per_hour - self.cost(now).usd_per_hour) * now.0 as f64 / 3.6e12
     }
 
-    /// The same as [`cost`](Self::cost), for each role.
+    /// Returns the [`cost`](Self::cost) at the stated load, broken down by role.
     pub fn split(&self, now: SimTime) -> Vec<RoleCost> {
         if let Some(baseline) = self.baseline {
             return baseline.split.clone();
@@ -86,12 +87,12 @@ impl Bill<'_> {
         tariff.split(now.0, &used)
     }
 
-    /// The processes of each role. A node without a billed machine, other than a client, counts as a vendor's service
-    /// unless the price sheet describes owned hardware.
+    /// Returns the processes of each role, for the estimate of operational effort. A node without a billed
+    /// machine, other than a client, counts as vendor-run unless the price sheet describes owned hardware.
     pub fn parts(&self) -> Vec<Part> {
         let blueprint = self.view.blueprint;
         let is_rented = blueprint.prices.ownership.is_none();
-        let run_by_vendor = |seat: Seat| match blueprint.machine(seat) {
+        let run_by_vendor = |seat: NodeSlot| match blueprint.machine(seat) {
             Some(machine) => blueprint.prices.is_run_by_vendor(&machine.machine_type),
             None => is_rented && seat.role() != CLIENT,
         };
@@ -106,7 +107,7 @@ impl Bill<'_> {
         parts
     }
 
-    /// Usage that is paid for, since the start.
+    /// Returns the billable usage since the start of the run.
     pub fn paid_use(&self, now: SimTime) -> PaidUse {
         let mut used =
             PaidUse::of(self.view.world.network().traffic(), self.off_time(now), self.object_requests());

@@ -11,14 +11,16 @@ use faultline_measure::load::{FULL, NodeLoad, Resource, Spare};
 use faultline_scenario::kind::Kind;
 use faultline_workload::generator::Source;
 
-/// A queue or a pool is full if it turned this share of its work away, however empty it was between bursts.
+/// A queue or a connection pool counts as full if it rejected this share of its work, even if it was empty
+/// between bursts.
 const TURNED_AWAY: f64 = 0.01;
 
 /// The mean load of each billed node.
 #[derive(Clone)]
 pub(crate) struct Loads {
     nodes: Vec<NodeLoad>,
-    /// The seconds that were measured, and the operations that began and that succeeded in them.
+    /// The measured time in seconds, and the numbers of operations that began and that succeeded in that
+    /// time.
     run: (f64, u64, u64),
 }
 
@@ -28,7 +30,7 @@ pub(crate) struct Capacity<'a> {
 }
 
 impl Capacity<'_> {
-    /// The resources that the cluster would need under more than its stated load.
+    /// Forecasts the resources that the cluster would need under more load than the scenario configures.
     pub fn forecast(&self, now: SimTime) -> Forecast {
         let blueprint = self.bill.view.blueprint;
         let Loads { nodes: mut loads, run } =
@@ -59,7 +61,7 @@ impl Capacity<'_> {
         Loads { nodes, run: (loaded.0 as f64 / 1e9, counts.invoked, counts.ok) }
     }
 
-    /// Whether a replica or a worker is too slow for its source.
+    /// Whether a replica or a worker cannot keep up with the writes that it has to apply.
     pub fn falls_behind(&self, now: SimTime) -> bool {
         let follows = |resource| matches!(resource, Resource::Appliers | Resource::LogPartition);
         let is_replica = |load: &NodeLoad| load.following_share > 0.0;
@@ -74,10 +76,10 @@ impl Capacity<'_> {
         Spare::of(&self.loads_until(now).0)
     }
 
-    /// The load of every billed node, and the time at which the traffic ended.
+    /// Returns the load of every billed node, and the time at which the traffic ended.
     fn loads_until(&self, now: SimTime) -> (Vec<NodeLoad>, SimTime) {
         let blueprint = self.bill.view.blueprint;
-        // A run goes on after the end of recorded traffic, and that is no spare time.
+        // A run continues after its recorded traffic ends, and that time is not spare capacity.
         let loaded = match &blueprint.traffic.source {
             Source::Recorded(recording) => SimTime(recording.end_ns()).max(SimTime::from_ms(1_000)).min(now),
             Source::Generated(_) => now,
@@ -89,7 +91,7 @@ impl Capacity<'_> {
         (loads, loaded)
     }
 
-    /// The load of one node, averaged up to `loaded`.
+    /// Returns one node's resource usage, averaged from the start of the run to the time `loaded`.
     fn load_of(&self, node: NodeId, on_wire: SimDuration, loaded: SimTime) -> NodeLoad {
         let body = self.bill.view.world.body(node);
         let (machine, disk) = (body.machine(), body.disk());

@@ -1,11 +1,13 @@
-//! How many requests of each client have ended and failed lately, so that the users of a zone can say what they get.
+//! Counts each client's recently completed and failed requests, so that the page can show availability for
+//! the users of each zone.
 //!
-//! The counts cover the same buckets as the design's share of answered requests, so the two figures agree.
+//! The counts cover the same time buckets as the design's share of answered requests, so the two figures
+//! agree.
 
 use faultline_engine::NodeId;
 use std::collections::VecDeque;
 
-/// The requests that ended and those of them that failed, by node.
+/// The numbers of completed requests and of failed requests, indexed by client node.
 type Tally = Vec<(u32, u32)>;
 
 #[derive(Clone, Default)]
@@ -25,13 +27,14 @@ impl ClientAnswers {
         *failed += u32::from(has_failed);
     }
 
-    /// Closes the open bucket, and keeps the latest `kept` ones.
+    /// Closes the current time bucket, and retains only the latest `kept` buckets.
     pub fn close_bucket(&mut self, kept: usize) {
         self.closed.push_front(std::mem::take(&mut self.open));
         self.closed.truncate(kept);
     }
 
-    /// The counts of the closed buckets that are kept, or of the open one while none is closed.
+    /// Returns a client's completed and failed requests in the retained time buckets, or in the current
+    /// bucket if none has closed yet.
     pub fn recent(&self, client: NodeId) -> (u32, u32) {
         let tallies = self.closed.iter().chain(self.closed.is_empty().then_some(&self.open));
         let counts = tallies.filter_map(|tally| tally.get(client.index()));

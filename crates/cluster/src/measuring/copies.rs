@@ -1,24 +1,27 @@
-//! How the derived copies of a design stand, by the write ledger.
+//! Reports the state of a design's derived copies, from the write ledger.
 
 use super::writes::Writes;
 use faultline_engine::SimTime;
 
-/// How a derived copy stands.
+/// The current state of a derived copy: how many writes it has applied, awaits and lacks.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CopyNow {
     pub part: usize,
-    /// The database whose connector writes there, or the workers that do. None for a search index, a provider, or dual writes.
+    /// Index in the design of what feeds this derived copy: a database with change data capture, or workers.
+    /// `None` for a search index, a third-party provider, or dual writes.
     pub via: Option<usize>,
-    /// Writes that have taken effect, that are on their way, and that never will or that the copy has lost again.
+    /// Numbers of writes that the copy has applied, that are in transit, and that will never arrive or were
+    /// lost by the copy.
     pub applied: u64,
     pub waiting: u64,
     pub missing: u64,
-    /// Effects after the first one of each write, and how many writes had such.
+    /// Number of duplicate applications of writes, and number of writes that were applied more than once.
     pub twice: u64,
     pub repeated: u64,
-    /// Writes that have taken effect here, and that the source of truth has lost.
+    /// Number of writes that the copy has applied and the source of truth has lost.
     pub orphaned: u64,
-    /// From a write until it took effect; the longest includes those that still wait.
+    /// Delay from a write until the copy applied it, in milliseconds. The maximum includes writes that are
+    /// still in transit.
     pub age_ms_p50: Option<f64>,
     pub age_ms_p99: Option<f64>,
     pub age_ms_max: Option<f64>,

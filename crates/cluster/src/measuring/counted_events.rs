@@ -1,5 +1,5 @@
-//! Tells the recorder and the [trail](faultline_ledger::views) of the events that the audited aggregator has to add up, and of what
-//! its workers and its store report.
+//! Feeds the recorder and the [view trail](faultline_ledger::views) with the events that the audited
+//! aggregator must sum, and with the reports of its workers and its store.
 
 use super::view_counts::{counting_rows, store_of_sums};
 use super::watcher::Watcher;
@@ -15,19 +15,20 @@ use faultline_workload::client_event::Completed;
 use faultline_workload::operation::{KeyId, OperationId, Outcome};
 use faultline_workload::tally::Tally;
 
-/// The views of the audited aggregator, and the rows of its store.
+/// Tracks the input events (such as video views) and the stored sums of the aggregator whose results are
+/// checked.
 #[derive(Clone)]
 pub(crate) struct Views {
     pub trail: ViewTrail,
     pub rows: SumRows,
     pub counters: CounterRows,
     sizes: TableSizes,
-    /// The workers' part, unless they belong to a counting service, and the part of the store.
+    /// Part indexes of the aggregator's workers (`None` in a counting service) and of its store.
     workers: Option<usize>,
     store: Option<usize>,
-    /// Whether something has happened by which the store can lose a row.
+    /// Whether the store has had an event that can lose a row, such as a crash or a change of leader.
     pub is_store_disturbed: bool,
-    /// The acknowledged events that are malformed, and so no views.
+    /// Number of acknowledged events that are malformed, and so are not counted as video views.
     pub malformed: u64,
 }
 
@@ -57,12 +58,12 @@ impl Views {
             let is_of = |part: usize| view.blueprint.part_of(node) == part;
             match report {
                 Report::Summing(summing) if self.workers.is_none_or(is_of) => {
-                    self.hear_worker(node, summing, view)
+                    self.on_worker_report(node, summing, view)
                 }
                 Report::Added { key, count, is_applied }
                     if self.store.is_some_and(is_of) && self.rows.contains(key) =>
                 {
-                    self.hear_addition(node, (key, count), is_applied, view);
+                    self.on_addition(node, (key, count), is_applied, view);
                 }
                 Report::Counted { write, actor, count: share } if self.store.is_some_and(is_of) => {
                     let count = Tally(write.id).count() as u32;
@@ -79,7 +80,7 @@ impl Views {
         }
     }
 
-    fn hear_worker(&mut self, node: NodeId, summing: Summing, view: ClusterView<'_>) {
+    fn on_worker_report(&mut self, node: NodeId, summing: Summing, view: ClusterView<'_>) {
         match summing {
             Summing::Sending { key } => {
                 if let Some((video, window)) =
@@ -104,7 +105,7 @@ impl Views {
         }
     }
 
-    fn hear_addition(
+    fn on_addition(
         &mut self,
         node: NodeId,
         (key, count): (KeyId, u32),
@@ -125,8 +126,9 @@ impl Views {
 }
 
 impl Watcher {
-    /// A service or a worker publishes an event to the log or the queue of a node. It has an outcome once that is known.
-    pub(super) fn hear_of_event(
+    /// Records an event that a service or a worker publishes to the log or queue at node `channel`. `outcome`
+    /// is `None` when the event is sent, and set when the result is known.
+    pub(super) fn on_published_event(
         &mut self,
         channel: NodeId,
         (id, key, at): (OperationId, KeyId, SimTime),
@@ -149,7 +151,7 @@ impl Watcher {
         }
     }
 
-    /// A user sends an event.
+    /// Records that a user has sent an event to the aggregator whose sums are checked.
     pub(super) fn user_offers(&mut self, id: OperationId, key: KeyId, now: SimTime) {
         if self.blueprint.records.is_audited(key)
             && let (Some(views), Some(service)) = (&mut self.views, &mut self.recorder.service)
@@ -159,7 +161,8 @@ impl Watcher {
         }
     }
 
-    /// An operation on a key that has sums in place of a row has ended. It is all of its request, or a step of it.
+    /// Records the end of an operation on a key that is stored as sums. `is_whole` is true for a whole
+    /// request, and false for one step of a request.
     pub(super) fn counted_operation_ended(&mut self, done: &Completed, is_whole: bool, now: SimTime) {
         if done.kind.is_write()
             && let (Some(views), Some(service)) = (&self.views, &mut self.recorder.service)
@@ -174,7 +177,7 @@ impl Watcher {
         }
     }
 
-    /// A user's view has ended.
+    /// Records the result of a user's request that reports a video view.
     pub(super) fn view_ended(&mut self, done: &Completed) {
         match self.views.as_mut().filter(|_| done.outcome.is_ok()) {
             Some(views) if done.is_malformed => views.malformed += 1,
@@ -183,8 +186,9 @@ impl Watcher {
         }
     }
 
-    /// Other aggregators, and other logs, stay out of the figures of counting.
-    pub(super) fn hear_of_counting(&mut self, node: NodeId, event: &ServiceEvent, now: SimTime) {
+    /// Records an event from a worker or a log of the aggregator whose sums are checked. For other
+    /// aggregators, records only how long their workers were switched off.
+    pub(super) fn on_counting_event(&mut self, node: NodeId, event: &ServiceEvent, now: SimTime) {
         let part = self.blueprint.part_of(node);
         let is_audited =
             self.blueprint.audited().is_none_or(|audited| [audited.workers, audited.source].contains(&part));

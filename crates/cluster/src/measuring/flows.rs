@@ -4,7 +4,8 @@ use crate::building::view::ClusterView;
 use faultline_engine::{SimDuration, SimTime, Tally};
 use std::rc::Rc;
 
-/// The counters are read this often. A rate spans two such intervals.
+/// Interval at which the traffic counters of network links are read. Each rate is averaged over two
+/// intervals.
 const INTERVAL: SimDuration = SimDuration::from_ms(500);
 
 /// The counters of all links at one moment, summed for each sending and each receiving part.
@@ -14,16 +15,16 @@ struct Reading {
     tallies: Rc<Vec<Tally>>,
 }
 
-/// The last three readings, the newest one last.
+/// The last three readings of the link counters, oldest first.
 #[derive(Clone, Default)]
 pub(crate) struct Flows([Reading; 3]);
 
-/// What one part sends another in a second.
+/// The traffic per second from one part to another.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Flow {
-    /// Requests, and events of a log.
+    /// Requests and log events per second.
     pub requests: f32,
-    /// Answers that say that a request has failed.
+    /// Error responses per second.
     pub failures: f32,
 }
 
@@ -43,7 +44,8 @@ impl Flows {
         self.0[2] = Reading { at: now, tallies: Rc::new(tallies) };
     }
 
-    /// For each part, the requests or events that it received from other parts. If it received none, those that it sent.
+    /// Counts, for each part, the requests or events that it received from other parts. For a part that
+    /// received none, counts those that it sent.
     pub fn handled(view: ClusterView) -> Vec<u64> {
         let mut counts = vec![[0, 0]; view.blueprint.design.parts.len()];
         for (from, to, tally) in view.world.network().tallies() {
@@ -56,7 +58,7 @@ impl Flows {
         counts.into_iter().map(|[got, sent]| if got > 0 { got } else { sent }).collect()
     }
 
-    /// The average over the last second, between two parts by their places in the design.
+    /// Returns the traffic from part `from` to part `to`, averaged over the last second.
     pub fn flow(&self, view: ClusterView, from: usize, to: usize) -> Flow {
         let [oldest, _, newest] = &self.0;
         let place = from * view.blueprint.design.parts.len() + to;

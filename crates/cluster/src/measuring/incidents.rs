@@ -13,20 +13,22 @@ const LEADERLESS_MAX: SimDuration = SimDuration::from_ms(5_000);
 /// Dead letters within this interval of each other are one incident.
 const TOGETHER: SimDuration = SimDuration::from_ms(60_000);
 
-/// Counts incidents, each of them once.
+/// Counts the incidents that need a human operator, without counting any incident twice.
 #[derive(Clone, Default)]
 pub struct IncidentWatch {
     counts: Incidents,
     /// For each shard, whether its failover is stuck.
     stuck: Vec<bool>,
-    /// Servers with errant transactions that wait for a person.
+    /// Servers with errant transactions that wait for an operator.
     diverged: Table<()>,
-    /// Servers that are being copied anew: the errant transactions that they have reported, and whether they repeat them.
+    /// For each server that is being rebuilt from a snapshot: the number of errant transactions that it has
+    /// reported, and whether its latest report is a repeat.
     copying: Table<(u64, bool)>,
     /// How long the configuration service has had no leader.
     leaderless: SimDuration,
     is_gone: bool,
-    /// For a counting service: the time of the last dead letter, and the partitions that were stuck at a malformed view.
+    /// For a view-counting service: the time of the last dead letter, and the log partitions that were stuck
+    /// at a malformed event.
     dead_letter: Option<SimTime>,
     stuck_partitions: Table<()>,
 }
@@ -40,13 +42,14 @@ impl IncidentWatch {
         self.counts.count(incident, 1);
     }
 
-    /// Whether a server's errant transactions are counted already: it reports them again after a restart.
+    /// Whether a server's errant transactions were already counted. A server reports them again after a
+    /// restart.
     pub fn knows_diverged(&self, node: NodeId) -> bool {
         self.diverged.contains(node.0.into())
     }
 
-    /// Removes errant transactions from an event if an interrupted snapshot has reported them before. Returns
-    /// whether anything is left of it.
+    /// Removes from an event the errant transactions that a server already reported before its rebuild was
+    /// interrupted. Returns `false` if the whole event is a repeat.
     pub fn keep_news(&mut self, event: &mut SqlEvent) -> bool {
         match event {
             SqlEvent::SnapshotBegins { node, errant, .. } => {
@@ -65,7 +68,7 @@ impl IncidentWatch {
         true
     }
 
-    /// Processes an event of a SQL cluster.
+    /// Counts the incident that an event of a SQL cluster implies, if any.
     pub fn hear(&mut self, event: &SqlEvent) {
         match *event {
             SqlEvent::NobodyToPromote { shard }
@@ -91,7 +94,7 @@ impl IncidentWatch {
         }
     }
 
-    /// Processes an event of a counting service.
+    /// Counts the incident that an event of a counting service implies, if any.
     pub fn hear_service(&mut self, event: &ServiceEvent, now: SimTime) {
         match *event {
             ServiceEvent::DeadLetter { .. } => {

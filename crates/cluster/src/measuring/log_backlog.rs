@@ -8,20 +8,21 @@ use faultline_scenario::kind::Kind;
 /// The progress of an event log or a queue, summed over its partitions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LogNow {
-    /// Committed events, and how many of them workers have processed.
+    /// Number of committed events, and number of events that workers have processed.
     pub written: u64,
     pub done: u64,
 }
 
 impl LogNow {
-    /// Whether more events wait than arrived in an average second of a run that has lasted `seconds`.
+    /// Whether the backlog exceeds one second's worth of events, at the average arrival rate of a run that
+    /// has lasted `seconds`.
     pub fn is_backlog(&self, seconds: f64) -> bool {
         const EVENTS_MIN: f64 = 20.0;
         (self.written - self.done) as f64 > (self.written as f64 / seconds.max(1.0)).max(EVENTS_MIN)
     }
 }
 
-/// Acknowledged writes that wait in event logs for a worker; none without a log.
+/// Returns the number of acknowledged writes that wait in event logs for a worker. `None` without such a log.
 pub(crate) fn writes_waiting(view: ClusterView<'_>) -> Option<u64> {
     let design = &view.blueprint.design;
     let taking = logs_now(view)
@@ -30,7 +31,7 @@ pub(crate) fn writes_waiting(view: ClusterView<'_>) -> Option<u64> {
     taking.map(|(_, log)| log.written - log.done).reduce(|sum, waiting| sum + waiting)
 }
 
-/// The event logs that have a backlog, by their parts.
+/// Returns the part indexes of the event logs and queues that have a backlog.
 pub(crate) fn backlogs(view: ClusterView<'_>, now: SimTime) -> Vec<usize> {
     let logs = logs_now(view).into_iter();
     let of_log = |log: usize| {
@@ -40,8 +41,8 @@ pub(crate) fn backlogs(view: ClusterView<'_>, now: SimTime) -> Vec<usize> {
     logs.filter(|(part, log)| log.is_backlog(of_log(*part))).map(|(part, _)| part).collect()
 }
 
-/// The length of the run, in intervals whose events may wait for these workers without being a backlog. An interval is a second,
-/// or three flushes for workers that read sums, because those arrive in bursts.
+/// Returns the run's elapsed time divided by these workers' normal delay. That delay is one second, or three
+/// flush intervals for workers that consume aggregated sums, which arrive in bursts.
 pub(crate) fn intervals(view: ClusterView<'_>, workers: usize, now: SimTime) -> f64 {
     let blueprint = view.blueprint;
     let senders = blueprint
@@ -53,13 +54,14 @@ pub(crate) fn intervals(view: ClusterView<'_>, workers: usize, now: SimTime) -> 
     now.0 as f64 / 1e9 / seconds
 }
 
-/// The parts that are event logs, except a counting service's.
+/// Returns the part indexes of the event logs, excluding the log of a counting service.
 pub(crate) fn logs(view: ClusterView<'_>) -> impl Iterator<Item = usize> + '_ {
     let design = &view.blueprint.design;
     design.parts_of(Kind::EventLog).filter(move |_| design.service().is_none())
 }
 
-/// The progress of each event log and queue, with its part. The slowest consumer group counts.
+/// Returns the part index and the progress of each event log and queue, measured at its slowest consumer
+/// group.
 pub(crate) fn logs_now(view: ClusterView<'_>) -> Vec<(usize, LogNow)> {
     let design = &view.blueprint.design;
     let now = |channel: usize| {
@@ -74,7 +76,7 @@ pub(crate) fn logs_now(view: ClusterView<'_>) -> Vec<(usize, LogNow)> {
         .collect()
 }
 
-/// The progress of a part of workers in its log or queue. `None` for other parts.
+/// Returns the progress of a *Workers* part in its log or queue. `None` for other parts.
 pub(crate) fn progress_of(view: ClusterView<'_>, workers: usize) -> Option<LogNow> {
     progress_in(view, workers, view.blueprint.design.source_of(workers)?)
 }

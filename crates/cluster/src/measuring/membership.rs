@@ -11,9 +11,9 @@ use std::rc::Rc;
 
 #[derive(Clone)]
 pub(crate) struct Membership {
-    /// Connected components of the overlay at the last observation.
+    /// Number of connected components of the gossip overlay at the last observation.
     overlay_parts: u16,
-    /// How often a ring node convicted a peer that was able to answer.
+    /// Number of times that a ring node's failure detector declared a responsive peer dead.
     pub false_convictions: u64,
 }
 
@@ -22,7 +22,8 @@ impl Membership {
         Membership { overlay_parts: 1, false_convictions: 0 }
     }
 
-    /// Called at the end of each bucket.
+    /// At the end of a time bucket, checks the gossip overlay, the configuration service's leadership, and
+    /// the nodes that were recently declared dead.
     pub fn observe(&mut self, view: ClusterView, watcher: &mut Watcher, bucket: SimDuration) {
         self.observe_overlay(view, watcher);
         observe_config_leader(view, watcher, bucket);
@@ -31,7 +32,7 @@ impl Membership {
         self.false_convictions += convicted.iter().filter(|node| view.could_answer(**node)).count() as u64;
     }
 
-    /// Reports when the overlay splits or heals.
+    /// Reports when the gossip overlay splits or heals.
     fn observe_overlay(&mut self, view: ClusterView, watcher: &mut Watcher) {
         let Some(ring) = view.blueprint.design.ring() else { return };
         if ring.gossip.peers == GossipPeers::Everybody {
@@ -46,7 +47,7 @@ impl Membership {
             }
             self.overlay_parts = count;
             let now = view.world.now();
-            watcher.tell(now, Notable::Overlay { parts: count, part_of: Rc::new(part_of) });
+            watcher.report(now, Notable::Overlay { parts: count, part_of: Rc::new(part_of) });
         }
     }
 }
@@ -63,7 +64,7 @@ pub(crate) fn overlay(view: ClusterView) -> (u16, Vec<Option<u16>>) {
     parts(&there, links)
 }
 
-/// Feeds the incident "the configuration service has no leader".
+/// Records whether the configuration service has a leader, so that a long gap counts as an incident.
 fn observe_config_leader(view: ClusterView, watcher: &mut Watcher, bucket: SimDuration) {
     let mut members = view.nodes().filter(|(_, node)| node.profile().is_controller).peekable();
     if members.peek().is_some() {

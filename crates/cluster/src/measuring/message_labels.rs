@@ -5,7 +5,7 @@ use faultline_describe::DescribeMessage;
 use faultline_describe::message::Label;
 use faultline_texts::text;
 
-/// `None` for a message that is only about users' operations.
+/// Returns the label of a control message. `None` for a message that only carries users' operations.
 pub fn words(message: &Message) -> Option<&'static str> {
     Some(match message.label()? {
         Label::Ping => text!("errand.ping"),

@@ -7,7 +7,8 @@ use faultline_measure::cost::{CostKinds, machine_usd_per_hour};
 use faultline_scenario::design::Content;
 use std::collections::BTreeMap;
 
-/// For each CDN edge, the sum of its earlier incarnations and its last reading. An edge resets its counters when it crashes.
+/// The usage counters of each CDN edge: the total from before its last restart, and the latest reading. An
+/// edge resets its counters when it crashes.
 #[derive(Clone, Default)]
 pub(crate) struct Meter(BTreeMap<NodeId, [EdgeCounts; 2]>);
 
@@ -26,14 +27,14 @@ impl Meter {
         }
     }
 
-    /// What a node has done since the run began, if it is an edge.
+    /// Returns a CDN edge's counters since the start of the run, across restarts. `None` for other nodes.
     pub fn edge_counts(&self, view: ClusterView, node: NodeId) -> Option<EdgeCounts> {
         let Usage::Edge(counts) = view.node(node).usage(view.now()) else { return None };
         let [earlier, now] = self.reading(node, counts);
         Some(earlier.plus(now))
     }
 
-    /// USD since the start.
+    /// Returns a node's usage-based charges since the start of the run, in USD.
     pub fn metered(&self, view: ClusterView, node: NodeId, now: SimTime) -> CostKinds {
         let (prices, nothing) = (&view.blueprint.prices, CostKinds::default());
         match (view.node(node).usage(now), &view.blueprint.design.parts[view.part_of(node)].content) {

@@ -36,7 +36,7 @@ pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
     recorder
 }
 
-/// How the stores of a cluster order the writes of a row.
+/// Returns the rule by which a cluster's stores order the writes of a row.
 fn rows(scenario: &Scenario, blueprint: &Blueprint) -> Rows {
     let Blueprint { records, design, .. } = blueprint;
     match design.record_ring() {
@@ -56,7 +56,7 @@ fn rows(scenario: &Scenario, blueprint: &Blueprint) -> Rows {
     }
 }
 
-/// A ledger for each part that has a rate limit.
+/// Creates a rate limit checker for each part that has a rate limit.
 fn limits(design: &Design) -> Vec<LimitLedger> {
     let ledger = |part| {
         design

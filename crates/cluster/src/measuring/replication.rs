@@ -10,7 +10,7 @@ use faultline_sql::binlog::Position;
 use faultline_workload::holding::{Holder, Medium};
 use faultline_workload::operation::KeyId;
 
-/// The largest lag of a replica behind the primary of its shard. None without
+/// Returns the largest lag of any replica behind its shard's primary, in milliseconds. `None` without
 /// replicas, or while no primary is up.
 pub(crate) fn replication_lag_ms(view: ClusterView<'_>) -> Option<f64> {
     let Blueprint { maps, database, records, .. } = view.blueprint;
@@ -20,13 +20,14 @@ pub(crate) fn replication_lag_ms(view: ClusterView<'_>) -> Option<f64> {
     replicas.filter_map(|node| part::replication_lag_ms(view.world, *node)).max_by(f64::total_cmp)
 }
 
-/// The state that each replica has to reach after a fault is lifted.
+/// Returns the state that each replica must reach to count as converged after a fault ends.
 pub(crate) fn goals(view: ClusterView<'_>, recorder: &Recorder) -> Vec<Goal> {
     let of_part = |part: usize| [goals_of_ring(view, recorder, part), goals_of_shards(view, part)].concat();
     view.blueprint.records.parts().flat_map(of_part).collect()
 }
 
-/// The newest acknowledged version of some rows, at each replica.
+/// Returns a ring's convergence goals: for a sample of rows, each replica must hold the newest acknowledged
+/// version.
 fn goals_of_ring(view: ClusterView<'_>, recorder: &Recorder, part: usize) -> Vec<Goal> {
     let (Some(ring), acknowledged) = (view.part(part).ring_view(), recorder.acknowledged()) else {
         return Vec::new();
@@ -49,7 +50,8 @@ fn goals_of_ring(view: ClusterView<'_>, recorder: &Recorder, part: usize) -> Vec
     goals.map(|(replica, mark)| Goal { replica: *replica, mark }).collect()
 }
 
-/// What the primary of each shard has logged, at each of its replicas.
+/// Returns a database's convergence goals: each replica must reach the current log position of its shard's
+/// primary.
 fn goals_of_shards(view: ClusterView<'_>, part: usize) -> Vec<Goal> {
     let Some(map) = view.part(part).shard_map() else { return Vec::new() };
 
@@ -63,7 +65,8 @@ fn goals_of_shards(view: ClusterView<'_>, part: usize) -> Vec<Goal> {
     map.shards.iter().map(|shard| &shard.nodes).zip(view.part(part).leaders()).flat_map(of_shard).collect()
 }
 
-/// Whether a replica has reached a goal. A replica that a fault keeps down is excused: it gets new goals when that fault is lifted.
+/// Whether a replica has reached a convergence goal. A replica that a fault keeps down is exempt: it gets new
+/// goals when that fault is lifted.
 pub(crate) fn is_reached(view: ClusterView<'_>, goal: &Goal) -> bool {
     let body = view.world.body(goal.replica);
     if body.is_down() {

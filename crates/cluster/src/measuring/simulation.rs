@@ -20,10 +20,11 @@ use faultline_workload::client_event::ClientControl;
 use faultline_workload::operation::{KeyId, Number};
 use std::rc::Rc;
 
-/// Receives each output after the watcher: the node, its output, and whether the checkers found a stale read in it.
+/// Callback that receives each node output after the watcher: the node, its output, and whether the checkers
+/// found a stale read in it.
 pub(crate) type Listener<'a> = &'a mut dyn FnMut(NodeId, Output, bool);
 
-/// Receives the outputs of a change of the world.
+/// Callback that receives the node outputs caused by one change of the world.
 type Outputs<'a> = &'a mut dyn FnMut(SimTime, NodeId, Output);
 
 #[derive(Clone)]
@@ -31,7 +32,7 @@ pub(crate) struct Simulation {
     pub(super) world: World<Role>,
     blueprint: Rc<Blueprint>,
     pub watcher: Watcher,
-    /// Present while messages are being captured.
+    /// The message capture. `None` unless messages are being captured.
     pub tap: Option<OpenTap>,
     /// The messages that a script holds back, each with its receiver.
     pub held_back: Vec<(NodeId, Message)>,
@@ -78,12 +79,14 @@ impl Simulation {
         ClusterView { world: &self.world, blueprint: &self.blueprint }
     }
 
-    /// The view for an observer, and the watcher to which it reports.
+    /// Returns a read-only view of the cluster for an observer, and the watcher to which the observer
+    /// reports.
     pub fn view_and_watcher(&mut self) -> (ClusterView<'_>, &mut Watcher) {
         (ClusterView { world: &self.world, blueprint: &self.blueprint }, &mut self.watcher)
     }
 
-    /// The write ledger, with what it may look at. A counting service has none.
+    /// Returns the write ledger, and the nodes and messages that it may inspect. `None` for a counting
+    /// service.
     pub fn ledger(&self) -> Option<(&WriteLedger, Observed<'_>)> {
         Some((
             &self.watcher.writes.as_ref()?.ledger,
@@ -104,11 +107,12 @@ impl Simulation {
         world.run_until(until, &mut |_, _, _| {});
     }
 
-    /// Lets the ledger decide its doubts without waiting for its next survey.
+    /// Makes the checker for lost writes confirm or dismiss its suspected losses now, instead of at its next
+    /// periodic scan.
     pub fn settle_writes(&mut self) {
         self.watcher.writes.iter_mut().for_each(|writes| writes.ledger.hurry());
         self.watcher.follow_writes(&mut self.world, &self.held_back);
-        self.watcher.tell_writes(self.world.now());
+        self.watcher.report_ledger_counts(self.world.now());
     }
 
     /// Makes one change to the world: a single event, a control, a fault, or an edit of the messages in flight.
@@ -139,7 +143,7 @@ impl Simulation {
         self.tap = tap;
     }
 
-    /// Hands a control to a node.
+    /// Delivers a control command to a node.
     pub fn control(&mut self, node: NodeId, control: Control, listener: Option<Listener>) {
         self.apply(listener, |world, mut outputs| world.control(node, control, &mut outputs));
     }
@@ -175,7 +179,8 @@ impl Simulation {
         self.convergence.look(view.now(), |goal| replication::is_reached(view, goal));
     }
 
-    /// Stops the generated requests of all clients. It is a fault, so that it also holds after a client's restart.
+    /// Stops the generated requests of all clients. The stop is modelled as a fault, so that it survives a
+    /// client's restart.
     pub fn stop_traffic(&mut self) -> FaultId {
         let nodes = NodeSet::new(self.world.node_count(), self.view().clients());
         let begin = Control::Client(ClientControl::LoadFactorBegins(0.0));

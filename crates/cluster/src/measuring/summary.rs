@@ -1,4 +1,4 @@
-//! All figures of a cluster since its run began.
+//! Summarizes a cluster's figures since the start of its run.
 
 use super::bill::Bill;
 use crate::building::view::ClusterView;
@@ -6,12 +6,12 @@ use faultline_engine::SimTime;
 use faultline_measure::summary::Summary;
 use faultline_workload::operation::Cause;
 
-/// The retries of all query proxies. A crash resets a proxy's count.
+/// Returns the total number of retries by all query proxies. A crash resets a proxy's count.
 fn retries(view: ClusterView<'_>) -> u64 {
     view.nodes().filter_map(|(_, node)| node.gauges().query_retries).sum()
 }
 
-/// All figures since the start.
+/// Returns a cluster's request counts, latencies, data anomalies and cost since the start of the run.
 pub(crate) fn summary(
     bill: Bill,
     lost_acknowledged_writes: u64,
@@ -58,7 +58,7 @@ pub(crate) fn summary(
     }
 }
 
-/// Operations that were invoked and have not completed.
+/// Counts the operations that were invoked and have not completed.
 pub(crate) fn open_operations(view: ClusterView) -> u64 {
     view.clients().filter_map(|client| view.node(client).gauges().in_flight).sum::<usize>() as u64
 }

@@ -17,56 +17,57 @@ use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::ClientEvent;
 use faultline_workload::operation::{OperationId, Outcome};
 
-/// Maximum numbers of messages and of operations that a tap keeps. It counts the rest.
+/// Maximum numbers of messages and of operations that a message capture stores. Further ones are only
+/// counted.
 pub const JOURNEYS_MAX: usize = 20_000;
 pub const OPERATIONS_MAX: usize = 5_000;
-/// Maximum number of writes that it keeps for [`Wanted::Writes`].
+/// Maximum number of writes that a capture keeps with the filter [`Wanted::Writes`].
 pub const WRITES_MAX: usize = 100_000;
 
-/// One message, from its sender to wherever it got.
+/// A captured message, from its sending until it arrived or was stopped.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Journey {
     pub from: NodeId,
     pub to: NodeId,
     pub class: u8,
     pub sent: SimTime,
-    /// When it arrived, or was stopped.
+    /// When the message arrived or was stopped.
     pub ended: SimTime,
-    /// A cut, a loss or a crash stopped it.
+    /// Whether a network cut, a packet loss or a crash stopped the message.
     pub is_stopped: bool,
     pub about: Vec<OperationId>,
-    /// Its label, if it is a control message.
+    /// The label of a control message. `None` for other messages.
     pub errand: Option<&'static str>,
 }
 
-/// What a tap keeps.
+/// Selects the messages and operations that a capture keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Wanted {
     #[default]
     Everything,
-    /// Operations, and the messages that are about them.
+    /// Captures the given operations, and the messages that concern them.
     About(Vec<OperationId>),
-    /// Control messages from and to these nodes.
+    /// Captures the control messages from and to these nodes.
     Around(Vec<NodeId>),
-    /// Acknowledged writes, without messages.
+    /// Captures acknowledged writes, and no messages.
     Writes,
 }
 
-/// What was kept.
+/// The messages and operations that were captured.
 #[derive(Clone, Debug, Default)]
 pub struct Tap {
     wanted: Wanted,
     tracer: Tracer,
-    /// In the order in which they ended.
+    /// The captured messages, in the order in which they arrived or were stopped.
     pub journeys: Vec<Journey>,
     /// The operations that completed during the capture, then those that were still open at its end.
     pub operations: Vec<Operation>,
-    /// Who became primary, and when.
+    /// The time and the new primary of each promotion.
     pub promoted: Vec<(SimTime, NodeId)>,
     pub left_out: u64,
 }
 
-/// A tap that is on.
+/// A message capture that is in progress.
 #[derive(Clone)]
 pub struct OpenTap {
     tap: Box<Tap>,
@@ -77,7 +78,7 @@ impl OpenTap {
         OpenTap { tap: Box::new(Tap { wanted, ..Tap::default() }) }
     }
 
-    /// Processes everything up to and including `until`.
+    /// Processes and captures all events up to and including `until`.
     pub fn run_until(
         &mut self,
         world: &mut World<Role>,
@@ -87,12 +88,12 @@ impl OpenTap {
         self.tap.run_until(world, until, &mut observe);
     }
 
-    /// Processes one event.
+    /// Processes and captures one event.
     pub fn step(&mut self, world: &mut World<Role>, observe: &mut dyn FnMut(SimTime, NodeId, Output)) {
         self.tap.step(world, observe);
     }
 
-    /// What was kept.
+    /// Ends the capture, and returns the captured messages and operations.
     pub fn close(mut self, world: &World<Role>) -> Tap {
         self.tap.close(world);
         *self.tap
@@ -100,7 +101,7 @@ impl OpenTap {
 }
 
 impl Tap {
-    /// Processes everything up to and including `until`.
+    /// Processes and captures all events up to and including `until`.
     fn run_until(
         &mut self,
         world: &mut World<Role>,
@@ -119,7 +120,7 @@ impl Tap {
         arrival.into_iter().for_each(|journey| self.keep(journey));
         let stopped = world.network().traffic().stopped;
         world.step(&mut |now, node, output| {
-            self.hear(now, &output);
+            self.on_output(now, &output);
             observe(now, node, output);
         });
         if !is_stopped {
@@ -127,7 +128,7 @@ impl Tap {
         }
     }
 
-    /// Adds the operations and messages that are still under way.
+    /// Adds the operations and messages that are still in flight to the capture.
     fn close(&mut self, world: &World<Role>) {
         let open = world.node_ids().flat_map(|node| describe::node(world.process(node)).open_operations());
         let open = open.map(|done| operation(&done, None));
@@ -145,7 +146,7 @@ impl Tap {
         Some(Journey { is_stopped: is_cut || world.body(way.to).is_down(), ..journey })
     }
 
-    /// `None` for a message that a node sends to itself.
+    /// Builds the capture record of a message. `None` for a message that a node sends to itself.
     fn journey(&mut self, world: &World<Role>, way: InFlight, message: &Message) -> Option<Journey> {
         let (from, to, class) = (way.from, way.to, way.class);
         let about = self.about(world, from, to, message);
@@ -154,7 +155,7 @@ impl Tap {
         (from != to).then_some(Journey { from, to, class, sent, ended, is_stopped: false, about, errand })
     }
 
-    /// Keeps the last `stopped` messages that were stopped at their sender.
+    /// Captures the last `stopped` messages that the network blocked or dropped as they were sent.
     fn keep_stopped(&mut self, world: &World<Role>, stopped: u64) {
         let stops: Vec<_> = world.network().stops().copied().collect();
         for stop in &stops[stops.len().saturating_sub(stopped as usize)..] {
@@ -192,7 +193,7 @@ impl Tap {
         }
     }
 
-    fn hear(&mut self, now: SimTime, output: &Output) {
+    fn on_output(&mut self, now: SimTime, output: &Output) {
         match output {
             Output::Client(ClientEvent::Completed(done) | ClientEvent::Step(done)) => {
                 self.keep_operation(operation(done, Some(now)));
@@ -219,7 +220,7 @@ impl Tap {
         }
     }
 
-    /// The operations that a message is about.
+    /// Returns the client operations that a message concerns.
     fn about(
         &mut self,
         world: &World<Role>,

@@ -21,24 +21,24 @@ use faultline_workload::operation::{DERIVED, KeyId, Number, OperationId};
 use faultline_workload::transaction::{Access, TransactionEvent};
 use std::rc::Rc;
 
-/// How often a run is audited.
+/// Interval between two audits of a run's transactions.
 const AUDIT_EVERY: SimDuration = SimDuration::from_ms(1_000);
-/// The step in which a copy is run until it has settled, and the time limit.
+/// A clone of the run is simulated until no row can change. These are its time step and its time limit.
 const SETTLING_STEP: SimDuration = SimDuration::from_ms(20);
 const SETTLING_MAX: SimDuration = SimDuration::from_ms(120_000);
 
-/// What the last audit has found.
+/// The results of the latest audit of transactions.
 #[derive(Clone, Default)]
 pub struct Audit {
-    /// The rows whose sum has to stay, and that sum.
+    /// The rows whose sum must stay constant, such as account balances, and their initial sum.
     conserved: Rc<Vec<KeyId>>,
     pub total_at_start: i64,
     pub total_change: i64,
     pub findings: Rc<Findings>,
     pub repeated_effects: u64,
     at: SimTime,
-    has_told_negative: bool,
-    /// Turns the periodic update off.
+    has_reported_negative: bool,
+    /// Whether transactions are checked for anomalies only on request, instead of periodically.
     pub(crate) is_only_on_request: bool,
 }
 
@@ -47,7 +47,7 @@ impl Audit {
         !self.conserved.is_empty()
     }
 
-    /// Transactions that take part in an anomaly, at least.
+    /// Returns a lower bound on the number of transactions that take part in an anomaly.
     pub fn anomalies(&self) -> u64 {
         self.findings.anomalies.iter().map(|anomaly| anomaly.count).sum()
     }
@@ -55,7 +55,7 @@ impl Audit {
 
 impl Watcher {
     /// Passes an output to the ledger of transactions. Returns true if the output needs no further handling.
-    pub(super) fn hear_of_transactions(&mut self, node: NodeId, output: &Output) -> bool {
+    pub(super) fn on_transaction_output(&mut self, node: NodeId, output: &Output) -> bool {
         let Watcher { recorder, blueprint, .. } = self;
         let Some(ledger) = recorder.transactions.as_deref_mut() else { return false };
         match *output {
@@ -143,13 +143,14 @@ impl Audit {
         }
     }
 
-    /// The difference between the total of the conserved rows, as `value` reads them, and their initial total.
+    /// Returns how far the sum of the rows that must keep their total has drifted from its initial value.
+    /// `value` reads a row.
     pub(crate) fn change(&self, value: impl Fn(KeyId) -> Option<Number>) -> i64 {
         self.conserved.iter().map(|key| i64::from(value(*key).unwrap_or(0))).sum::<i64>()
             - self.total_at_start
     }
 
-    /// A copy that covers the whole history up to now.
+    /// Returns a copy of this audit that covers the whole history up to now.
     pub(crate) fn completed(&self, recorder: &Recorder, total_change: i64) -> Audit {
         let findings = recorder.transactions.as_ref().map(|ledger| ledger.findings()).unwrap_or_default();
         Audit {
@@ -165,19 +166,20 @@ impl Audit {
         recorder.transactions.is_some() && now.since(self.at) >= AUDIT_EVERY && !self.is_only_on_request
     }
 
-    /// Reports what has gone wrong since the last update.
+    /// Updates the audit, and reports new anomalies, repeated effects, negative balances and changes of the
+    /// conserved total.
     pub(crate) fn update(&mut self, watcher: &mut Watcher, now: SimTime, total_change: i64) {
         let Some(ledger) = watcher.recorder.transactions.as_deref() else { return };
         let mut audit = Audit { at: now, total_change, ..self.clone() };
-        // Checks that are spaced like this take linear time together.
+        // This spacing keeps the total cost of the checks linear in the history.
         if (ledger.recorded() - audit.findings.transactions) * 8 > ledger.in_window() {
             (audit.findings, audit.repeated_effects) =
                 (Rc::new(ledger.findings()), watcher.recorder.repeated_effects());
         }
         let negative = ledger.lowest.filter(|(number, _)| {
-            *number < 0 && !audit.has_told_negative && watcher.blueprint.has_initial_rows
+            *number < 0 && !audit.has_reported_negative && watcher.blueprint.has_initial_rows
         });
-        audit.has_told_negative |= negative.is_some();
+        audit.has_reported_negative |= negative.is_some();
         let news = [
             (audit.anomalies() > self.anomalies()).then(|| Notable::Anomalies(Rc::clone(&audit.findings))),
             (audit.total_change != self.total_change).then_some(Notable::TotalChanged {
@@ -188,7 +190,7 @@ impl Audit {
                 .then_some(Notable::EffectsRepeated { effects: audit.repeated_effects }),
             negative.map(|(number, key)| Notable::Negative { key, number }),
         ];
-        news.into_iter().flatten().for_each(|notable| watcher.tell(now, notable));
+        news.into_iter().flatten().for_each(|notable| watcher.report(now, notable));
         *self = audit;
     }
 }
@@ -227,7 +229,8 @@ pub(crate) fn longest_in_doubt(view: ClusterView<'_>, recorder: &Recorder) -> Si
     oldest.filter(|_| has_any).map(|since| view.world.now().since(since)).unwrap_or_default()
 }
 
-/// The sagas in the logs of services that are down. They stay half done until those run again.
+/// Returns the number of unfinished sagas in the logs of services that are down. These sagas resume only when
+/// their service does.
 pub(crate) fn stranded_sagas(view: ClusterView<'_>) -> u64 {
     let down = view.world.node_ids().filter(|node| !view.is_up(*node));
     down.map(|node| view.disk(node).unfinished_sagas as u64).sum()

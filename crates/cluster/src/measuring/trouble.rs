@@ -6,59 +6,60 @@ use faultline_workload::operation::Cause;
 /// What is wrong with a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trouble {
-    /// Its machine is dead.
+    /// The node's machine is dead.
     Dead,
-    /// Its process was killed.
+    /// The node's process was killed.
     Killed,
-    /// Its process starts, or goes through its logs.
+    /// The node's process is starting, or replaying its logs.
     Starting,
     Paused,
-    /// Nothing passes between it and another node.
+    /// A network cut separates the node from another node.
     CutOff {
         from: NodeId,
     },
-    /// Messages between it and another node are lost or late.
+    /// Messages between the node and another node are lost or delayed.
     BadLink {
         to: NodeId,
     },
-    /// A fault slows its machine or its disk.
+    /// A fault slows the node's machine or disk.
     Slow,
-    /// It has more work than its cores do.
+    /// The node's CPU cores are saturated.
     Full,
-    /// It has just come back, and is full with the work that has piled up for it.
+    /// The node has just restarted, and is saturated by its backlog.
     CatchingUp,
-    /// It is full, and much of its work is second attempts.
+    /// The node is saturated, and much of its work is retries.
     RetryStorm,
-    /// Its threads or its connections are all taken.
+    /// All threads or connections of the node are in use.
     NoRoom,
     /// Writes queue for the lock of a row.
     HotRow,
     /// Queries queue behind a schema change.
     TableLock,
-    /// It answers a share of its requests with errors.
+    /// The node answers a share of its requests with errors.
     Errors,
-    /// It is a cache that has come back empty.
+    /// The node is a cache that started empty and has not warmed up.
     Cold,
-    /// It is a load balancer without a backend, though one that it leaves out is well.
+    /// The node is a load balancer that has ejected all backends, although `backend` is healthy.
     LeavesOut {
         backend: NodeId,
     },
-    /// It restores its shard from a backup.
+    /// The node is restoring its shard from a backup.
     Restoring,
-    /// It is an autoscaler that has stopped processes which are needed now.
+    /// The node is an autoscaler that has stopped processes which are needed now.
     ScaledIn,
-    /// Its shard has no primary that callers can use, although none of its nodes is in trouble now.
+    /// The node's shard has no primary that callers can use, although none of the shard's nodes is in trouble
+    /// now.
     NoPrimary,
-    /// It answers later than its callers wait, without a fault and without being full.
+    /// The node answers after its callers' timeout, although it has no fault and is not saturated.
     TooSlow,
-    /// Transactions collide there, and are rolled back.
+    /// Transactions conflict at the node, and are rolled back.
     Conflicts,
-    /// It refuses requests for a reason of its own, such as an open circuit breaker.
+    /// The node refuses requests for a local reason, such as an open circuit breaker.
     Refuses(Cause),
 }
 
 impl Trouble {
-    /// Its name in reports.
+    /// Returns the identifier that reports use for this kind of trouble.
     pub fn name(self) -> &'static str {
         match self {
             Trouble::Dead => "dead",
@@ -86,7 +87,7 @@ impl Trouble {
         }
     }
 
-    /// Whether it comes from the amount of work, which another node's trouble can cause.
+    /// Whether this trouble is a form of overload, which another node's trouble can cause.
     pub fn is_of_load(self) -> bool {
         matches!(
             self,
@@ -95,13 +96,13 @@ impl Trouble {
     }
 }
 
-/// The node at which the waiting ends.
+/// The root cause of waiting or failing requests: the node at the end of the wait-for chain, and its trouble.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RootCause {
     pub node: NodeId,
     pub trouble: Trouble,
-    /// The nodes through which requests wait for it, from the users' side on.
+    /// The intermediate nodes of the wait-for chain, from the users towards the root cause.
     pub through: Vec<NodeId>,
-    /// A node that cannot carry the work which this one has left to it.
+    /// A node that is overloaded because it took over work from `node`, the root cause.
     pub overloads: Option<NodeId>,
 }

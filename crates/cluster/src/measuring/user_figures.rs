@@ -1,20 +1,20 @@
-//! The requests of each *Users* part, where a design has several.
+//! Request counts and latencies for each *Users* part, in a design that has several.
 
 use faultline_engine::{SimDuration, SimTime};
 use faultline_measure::latency::Latencies;
 use faultline_workload::client_event::Completed;
 
-/// Recent figures are those of the last whole window.
+/// Length of the time window for recent request statistics, which describe the last complete window.
 const WINDOW: SimDuration = SimDuration::from_ms(1_000);
 
-/// What became of the requests of one part that have ended.
+/// Counts and latencies of the completed requests of one *Users* part.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct UserFigures {
     pub requests: u64,
-    /// Those that failed or got no answer. A rejection is an answer.
+    /// Number of requests that failed or got no answer. A rejection counts as an answer.
     pub failures: u64,
-    /// Of those that succeeded.
+    /// Latency percentiles of the successful requests, in milliseconds.
     pub p50_ms: Option<f64>,
     pub p99_ms: Option<f64>,
 }
@@ -53,7 +53,7 @@ impl Tally {
 #[derive(Clone)]
 pub(crate) struct UserTally {
     whole_run: Tally,
-    /// The number of the present window, its requests, and the figures of the window before it.
+    /// The index of the current time window, its requests, and the statistics of the previous window.
     window: u64,
     present: Tally,
     previous: UserFigures,

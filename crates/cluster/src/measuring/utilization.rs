@@ -5,22 +5,22 @@ use faultline_describe::status::Pool;
 use faultline_engine::{Heaviest, NodeId, SimDuration};
 use std::rc::Rc;
 
-/// The samples of one node's threads or connections.
+/// Accumulated samples of how many of a node's threads or connections were in use.
 #[derive(Clone, Default)]
 pub(crate) struct PoolSamples {
     pub samples: u32,
-    /// The sum over all samples of the share that was in use.
+    /// The sum, over all samples, of the share of the pool that was in use.
     pub shares: f32,
     /// For a consumer of a log: in how many samples it was working on each partition.
     pub partitions: Heaviest,
 }
 
-/// All vectors are indexed by node.
+/// The CPU and pool utilization of all nodes. Each vector is indexed by node.
 #[derive(Clone)]
 pub(crate) struct Utilization {
     /// CPU utilization over the last bucket, from 0 to 1.
     pub loads: Rc<Vec<f32>>,
-    /// Core time in nanoseconds up to the end of the last bucket.
+    /// Each node's cumulative busy core time at the end of the last bucket, in nanoseconds.
     busy_ns: Rc<Vec<u64>>,
     pub pools: Vec<PoolSamples>,
 }

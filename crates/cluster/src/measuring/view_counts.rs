@@ -1,4 +1,5 @@
-//! Observes a counting service, or the aggregator that is audited: the events in its log, in its workers and in its store.
+//! Observes a counting service, or the audited aggregator: the events in its log, in its workers and in its
+//! store.
 //!
 //! The events are called views here, and their keys videos.
 
@@ -17,65 +18,70 @@ use faultline_service::worker::counting::raw_views;
 use faultline_workload::operation::KeyId;
 use faultline_workload::tally::Tally;
 
-/// A view that is not counted so long after its window has ended is overdue; where workers work in jobs, one job later.
+/// A video view is overdue if it is still uncounted this long after its time window ended. Batch workers get
+/// one more job interval.
 const OVERDUE_AFTER: SimDuration = SimDuration::from_ms(10_000);
 
-/// What the database of a service stores.
+/// Statistics on the data that a counting service has stored.
 #[derive(Clone, Debug, Default)]
 pub struct StoredOfService {
-    /// The size of all rows, without replicas.
+    /// The size of all rows in bytes, excluding replicas.
     pub database_bytes: u64,
-    /// Views by kind of device, wherever they are; none where only counts are stored.
+    /// Number of video views for each kind of device, from the database or the archive. `None` if only counts
+    /// are stored.
     pub by_device: Option<Vec<u64>>,
 }
 
-/// A partition of the log of a service.
+/// The current state of one partition of a counting service's log.
 #[derive(Clone, Copy, Debug)]
 pub struct PartitionNow {
     pub leader: Option<NodeId>,
     pub worker: Option<NodeId>,
-    /// The high watermark, and the offset up to which views are counted.
+    /// The log partition's high watermark, and the offset up to which workers have counted its events.
     pub end: u64,
     pub counted: u64,
-    /// The checkpointed offset, at which the next owner resumes.
+    /// The log partition's checkpointed offset, at which the next worker to own it resumes.
     pub put_aside: u64,
 }
 
-/// What became of the acknowledged views that are not counted exactly once.
+/// Classifies the acknowledged video views that are not counted exactly once: lost, waiting or counted twice.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ViewOutcome {
-    /// Views that neither the database, nor a worker, nor the log holds. They need not be overdue.
+    /// Number of video views that are in neither the database, nor a worker, nor the log. They need not be
+    /// overdue yet.
     pub lost: u64,
-    /// Further views that may be lost. They were in sums that have lost something, and that also had duplicates or unacknowledged views.
+    /// Number of further video views that may be lost. It is uncertain because their stored counts also
+    /// include duplicates or unacknowledged views.
     pub maybe_lost: u64,
-    /// Overdue views that are still held.
+    /// Number of video views that should have been counted by now, and are still in a worker or the log.
     pub waiting: u64,
-    /// What those wait for. `None` if none wait.
+    /// What keeps the overdue video views from reaching the database. `None` if none is waiting.
     pub obstacle: Option<Obstacle>,
     pub counted_twice: u64,
-    /// Whether workers have yet to add views to sums that seem to have them already, as after a crash.
+    /// Whether video views may yet be counted twice, because workers will replay events that the stored
+    /// counts seem to include, as after a crash.
     pub may_repeat: bool,
-    /// Whether it is unknown if any view is lost: the holders could not be determined, or only `maybe_lost` is above zero.
-    /// `lost` and `waiting` are then zero, and mean nothing.
+    /// Whether it is unknown if any video view is lost: some node's contents could not be determined, or only
+    /// `maybe_lost` is above zero. `lost` and `waiting` are then zero, and mean nothing.
     pub is_undecided: bool,
 }
 
-/// What keeps overdue views from the database.
+/// What keeps overdue video views from reaching the database.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Obstacle {
     /// A node is down, paused, cut off or slowed.
     Node(NodeId),
-    /// A malformed view blocks a partition of this worker.
+    /// A malformed event blocks a log partition that this worker consumes.
     MalformedView(NodeId),
-    /// No node is in trouble, and the database does not take the workers' rows fast enough.
+    /// No node is in trouble, but the database does not accept the workers' rows fast enough.
     Database,
-    /// No node is in trouble, and the workers are behind the log.
+    /// No node is in trouble, but the workers lag behind the log.
     Workers,
 }
 
-/// The new value of a figure of [`ViewOutcome`].
+/// A changed count of lost, waiting or twice counted video views in [`ViewOutcome`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ViewFinding {
@@ -84,13 +90,14 @@ pub enum ViewFinding {
     Waiting(u64, Option<Obstacle>),
 }
 
-/// Compares the counts in the store with the views that were accepted. `None` without a counting service.
+/// Compares the stored counts with the video views that were acknowledged. `None` without a counting service.
 pub(crate) fn compared_views(simulation: &Simulation) -> Option<Compared> {
     let (view, views) = (simulation.view(), &simulation.recorder().service.as_ref()?.views);
     Some(views.compare_followed(view.now(), due(view), stored_views(simulation)?))
 }
 
-/// The acknowledged views that should be in the store by now and are not, including dead letters.
+/// Returns the number of acknowledged video views that should be in the store by now and are not, including
+/// dead letters.
 pub(crate) fn overdue_or_dead(simulation: &Simulation) -> u64 {
     let (Some(recorded), Some(stored)) = (&simulation.recorder().service, stored_views(simulation)) else {
         return 0;
@@ -98,7 +105,8 @@ pub(crate) fn overdue_or_dead(simulation: &Simulation) -> u64 {
     recorded.views.overdue_or_dead(due(simulation.view()), stored)
 }
 
-/// Whether the store lacks something of what workers have counted in a window that is due. It need not be an acknowledged view.
+/// Whether the stored count for a time window that should be complete is lower than the workers' count. The
+/// missing events need not be acknowledged.
 pub(crate) fn has_short_sums(simulation: &Simulation) -> bool {
     let (view, views) = (simulation.view(), &simulation.watcher.views);
     let (Some(service), Some(views), Some(stored)) =
@@ -111,7 +119,8 @@ pub(crate) fn has_short_sums(simulation: &Simulation) -> bool {
     })
 }
 
-/// The stored count of a video in a window, and what the trail knows of its views.
+/// Returns a function that gives, for a video and a time window, the view count in the store and the
+/// checker's own counts.
 fn stored_views(simulation: &Simulation) -> Option<impl Fn(KeyId, u32) -> (u64, Followed)> {
     let (view, trail) = (simulation.view(), &simulation.watcher.views.as_ref()?.trail);
     let rows = counting_rows(view);
@@ -122,7 +131,8 @@ fn stored_views(simulation: &Simulation) -> Option<impl Fn(KeyId, u32) -> (u64, 
     })
 }
 
-/// An uncounted view is overdue if its window ended before this time.
+/// Returns the cutoff time for overdue video views: an uncounted view is overdue if its time window ended
+/// earlier.
 pub(crate) fn due(view: ClusterView<'_>) -> SimTime {
     let between_jobs = match view.blueprint.counting().map(|service| service.processing.trigger) {
         Some(Trigger::Every(every)) => every,
@@ -131,7 +141,8 @@ pub(crate) fn due(view: ClusterView<'_>) -> SimTime {
     SimTime(view.now().0.saturating_sub((OVERDUE_AFTER + between_jobs).0))
 }
 
-/// Counts the views of a video and a window in the rows that `value` reads, and in cold storage.
+/// Returns a function that counts a video's views in a window, from the rows that `value` reads and from cold
+/// storage.
 pub(super) fn views_in<'a>(
     view: ClusterView<'a>,
     service: &'a ServiceSettings,
@@ -161,12 +172,13 @@ fn archive(view: ClusterView<'_>) -> Option<&dyn ViewArchive> {
     view.node(view.blueprint.counting()?.nodes.object_store).archive()
 }
 
-/// The part whose sums are audited.
+/// Returns the part index of the store whose sums are audited.
 pub(super) fn store_of_sums(blueprint: &Blueprint) -> Option<usize> {
     blueprint.audited().map_or(blueprint.ring_part.or(blueprint.database), |audited| audited.store)
 }
 
-/// Reads the value and the size of a row in the service's store: at the primary, or merged over a ring's replicas.
+/// Returns a function that reads a row's value and size in the counting service's store: at the primary, or
+/// merged over a ring's replicas.
 pub(super) fn counting_rows(view: ClusterView<'_>) -> impl Fn(KeyId) -> (u64, u32) + '_ {
     let rows = store_of_sums(view.blueprint).and_then(|part| view.part(part).rows());
     move |key| {
@@ -176,7 +188,7 @@ pub(super) fn counting_rows(view: ClusterView<'_>) -> impl Fn(KeyId) -> (u64, u3
     }
 }
 
-/// What the database of a service stores.
+/// Returns statistics on the data that a counting service has stored.
 pub(crate) fn stored_of_service(view: ClusterView<'_>) -> StoredOfService {
     let Some(service) = view.blueprint.counting() else { return StoredOfService::default() };
     let tables = &service.tables;
@@ -198,7 +210,7 @@ pub(crate) fn stored_of_service(view: ClusterView<'_>) -> StoredOfService {
     stored
 }
 
-/// Views in the log that no worker has counted yet.
+/// Returns the consumer lag: the number of video views in the log that no worker has counted yet.
 pub(crate) fn log_lag(view: ClusterView<'_>) -> u64 {
     if let Some(progress) = view.blueprint.audited().and_then(|audited| progress_of(view, audited.workers)) {
         return progress.written - progress.done;
@@ -206,7 +218,7 @@ pub(crate) fn log_lag(view: ClusterView<'_>) -> u64 {
     partitions(view).iter().map(|partition| partition.end.saturating_sub(partition.counted)).sum()
 }
 
-/// The partitions of the log of a service, as its brokers and workers have them.
+/// Returns the state of each partition of a counting service's log, collected from its brokers and workers.
 pub(crate) fn partitions(view: ClusterView<'_>) -> Vec<PartitionNow> {
     let Some(service) = &view.blueprint.service else { return Vec::new() };
     let empty = PartitionNow { leader: None, worker: None, end: 0, counted: 0, put_aside: 0 };

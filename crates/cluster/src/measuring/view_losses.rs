@@ -30,33 +30,39 @@ use faultline_workload::operation::{KeyId, Request};
 use faultline_workload::tally::Tally;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Bounds of the step in which the copy runs. The step grows with the time that the copy has run.
+/// Minimum and maximum time step for the clone of the run that is simulated to find lost video views. The
+/// step grows as the clone runs.
 const STEP_MIN: SimDuration = SimDuration::from_ms(20);
 const STEP_MAX: SimDuration = SimDuration::from_ms(1_000);
-/// A loss has to last this long in a healthy cluster, because a view can be in a message.
+/// In a healthy cluster, a video view counts as lost only after it has been missing this long, because it may
+/// be in a message in flight.
 const CONFIRM_HEALTHY: SimDuration = SimDuration::from_ms(3_000);
-/// Any result has to last this long in a cluster that does not recover, such as a log that cannot elect a leader.
+/// In a cluster that does not recover, such as a log that cannot elect a leader, the number of lost video
+/// views is accepted once it has been stable this long.
 const CONFIRM_UNHEALTHY: SimDuration = SimDuration::from_ms(60_000);
-/// After this time without a result the question is undecided.
+/// Time limit for simulating a clone of the run to find lost video views. Without a result by then, their
+/// number is unknown.
 const SETTLING_MAX: SimDuration = SimDuration::from_ms(120_000);
 
-/// A number for each video and window.
+/// The number of video views for each video and time window.
 type BySum = BTreeMap<(KeyId, u32), u64>;
 
-/// Acknowledged views that nothing holds.
+/// Counts of the acknowledged video views that are in neither the database, nor a worker, nor the log.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct LostViews {
     pub all: u64,
-    /// Those of them that are overdue.
+    /// Number of lost video views that should have been counted by now.
     pub overdue: u64,
-    /// Further ones that may be lost.
+    /// Number of further video views that may or may not be lost.
     pub maybe: u64,
-    /// Whether workers have yet to add views to sums that seem to have them already.
+    /// Whether video views may yet be counted twice, because workers will replay events that the stored
+    /// counts seem to include.
     pub may_repeat: bool,
 }
 
-/// Counts the lost views in a copy of a run, and returns the time for which the copy ran. The count is `None` if the holders stayed
-/// unknown. Views of windows that ended before `due` are overdue.
+/// Simulates a clone of the run to count the lost video views, and also returns how long the clone ran. The
+/// count is `None` if some node's contents stayed unknown. Views in time windows that ended before `due` are
+/// overdue.
 pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostViews>, SimDuration) {
     let mut copy = simulation.clone();
     let Some(views) = &mut copy.watcher.views else { return (None, SimDuration::ZERO) };
@@ -78,7 +84,7 @@ pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostV
         copy.run_until(began + elapsed);
         let Some(lost) = unheld_views(&copy, due) else { continue };
         let is_healthy = is_healthy(copy.view());
-        // What the copy loses later, as to retention, is not lost yet in the run itself.
+        // Later losses in the copy, such as by retention, have not happened in the run itself.
         let earlier = latest
             .map(|(found, _)| found)
             .filter(|(found, was_healthy)| *was_healthy && found.all + found.maybe <= lost.all + lost.maybe);
@@ -97,7 +103,8 @@ pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostV
     (None, elapsed)
 }
 
-/// The acknowledged views that nothing holds now. `None` if that depends on a holder whose state is unknown.
+/// Counts the acknowledged video views that no node holds now. `None` if the count depends on a node whose
+/// contents are unknown.
 fn unheld_views(simulation: &Simulation, due: SimTime) -> Option<LostViews> {
     let view = simulation.view();
     let service = view.blueprint.counting()?;
@@ -161,7 +168,7 @@ fn unheld_views(simulation: &Simulation, due: SimTime) -> Option<LostViews> {
     (losses == LostViews::default() || is_known && unheld(true) == losses).then_some(at_most)
 }
 
-/// What the store has acknowledged and dropped, if its rows have these values.
+/// Counts the video views that the store lost after acknowledging them. `value` reads a stored row.
 fn dropped_by_store(
     view: ClusterView<'_>,
     views: &Views,
@@ -187,7 +194,8 @@ fn dropped_by_store(
     dropped
 }
 
-/// Whether no events wait before the aggregator's own log or queue, and no sums behind it.
+/// Whether the other stages of the pipeline have no backlog: no events wait upstream of the aggregator's log
+/// or queue, and no sums downstream.
 fn are_other_stages_empty(view: ClusterView<'_>) -> bool {
     let (Some(audited), design) = (view.blueprint.audited(), &view.blueprint.design) else { return true };
     let behind = design.behind_sums(audited.workers);
@@ -199,7 +207,7 @@ fn are_other_stages_empty(view: ClusterView<'_>) -> bool {
     stages.all(|progress| progress.done == progress.written)
 }
 
-/// The messages in the aggregator's queue that no worker has counted.
+/// Returns the messages in the aggregator's queue that no worker has counted.
 fn queued<'a>(view: ClusterView<'a>, service: &ServiceSettings) -> impl Iterator<Item = Request> + 'a {
     let workers = service.nodes.workers.iter().filter_map(|node| view.world.process(*node).as_worker());
     let counted: BTreeSet<u64> = workers.flat_map(Worker::counted_messages).collect();
@@ -208,7 +216,8 @@ fn queued<'a>(view: ClusterView<'a>, service: &ServiceSettings) -> impl Iterator
     messages.filter(move |(number, _)| !counted.contains(number)).map(|(_, event)| *event)
 }
 
-/// `None` unless exactly one worker has the partition, and has loaded its checkpoint.
+/// Returns the progress of the worker that owns a partition. `None` unless there is exactly one owner, and it
+/// has loaded its checkpoint.
 fn progress_of_owner(view: ClusterView<'_>, service: &ServiceSettings, partition: u16) -> Option<Progress> {
     let workers = service.nodes.workers.iter().filter_map(|node| view.world.process(*node).as_worker());
     let mut owners = workers.filter(|worker| worker.partitions().any(|(owned, ..)| owned == partition));
@@ -221,7 +230,8 @@ fn brokers(view: ClusterView<'_>) -> impl Iterator<Item = &Broker> {
     nodes.filter_map(move |node| view.world.process(*node).as_broker())
 }
 
-/// The views of a partition from an offset on, as its leader has them. Without a leader, the most advanced replica counts.
+/// Returns the video views in a log partition from `offset` onwards. Reads the leader, or without one the
+/// most advanced replica.
 fn logged_from(view: ClusterView<'_>, partition: u16, offset: u64) -> impl Iterator<Item = Request> {
     let broker = brokers(view).max_by_key(|broker| {
         (broker.role(partition) == BrokerRole::Leader, broker.term(partition), broker.end_offset(partition))

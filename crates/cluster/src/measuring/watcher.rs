@@ -17,10 +17,10 @@ use faultline_ledger::loss::{Loss, LossCause};
 use faultline_measure::recorder::{Finding, Recorder};
 use faultline_measure::restores::Restore;
 use faultline_ring::event::RingEvent;
-use faultline_ring::place::Move;
-use faultline_scenario::fault::Undertaking;
+use faultline_ring::ring_status::Move;
+use faultline_scenario::fault::AdminOperation;
 use faultline_scenario::kind::Kind;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_service::message::ServiceEvent;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::{ClientEvent, Completed};
@@ -28,23 +28,24 @@ use faultline_workload::operation::{Cause, DERIVED, KeyId, Number, OperationId, 
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Things worth telling that wait to be told, at most; beyond, the oldest go untold.
+/// Capacity of the queue of notable events. When the queue is full, the oldest event is dropped.
 const NOTABLE_MAX: usize = 1_024;
-/// Evidence of stale reads and of lost writes is kept at most this often.
+/// Minimum interval between two recorded examples of a stale read or a lost write.
 const FINDINGS_EVERY: SimDuration = SimDuration::from_ms(1_000);
 
-/// What is found of single operations.
+/// The kinds of violation that a checker can find in a single operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Findings {
     StaleReads,
-    /// Acknowledged by a primary in whose place another one was.
+    /// Writes acknowledged by a primary that had already been replaced.
     LateWrites,
-    /// Acknowledged with an earlier time stamp than one that was there.
+    /// Writes acknowledged with an older timestamp than the stored value, and so discarded by
+    /// last-write-wins.
     OvertakenWrites,
 }
 
 impl Findings {
-    /// The kind of a write that is lost when it is acknowledged.
+    /// Returns the kind of finding for a write that is already lost when it is acknowledged.
     pub(super) fn of_loss(cause: LossCause) -> Findings {
         if cause == LossCause::ReplacedPrimary { Findings::LateWrites } else { Findings::OvertakenWrites }
     }
@@ -54,15 +55,15 @@ impl Findings {
         [Findings::StaleReads, Findings::LateWrites, Findings::OvertakenWrites];
 }
 
-/// Something worth telling.
+/// An event of a run that the narrator should report to the user.
 #[derive(Clone, Debug)]
 pub enum Notable {
-    /// A primary waits for a copy, and all of them are down.
+    /// A primary waits for a replica's acknowledgement, and all its replicas are down.
     WaitsAlone {
         node: NodeId,
     },
     Sql(SqlEvent),
-    /// A promotion, with the acknowledged writes that it lost.
+    /// A replica was promoted, and the failover lost `lost` acknowledged writes.
     PromotionLost {
         shard: u8,
         lost: u64,
@@ -72,54 +73,57 @@ pub enum Notable {
         shard: u8,
         restore: Restore,
     },
-    /// What an operator had asked for of a shard or a ring node (its number, from 1) is over; operations had
-    /// failed so often by then.
+    /// An operator's procedure on a shard or a ring node has ended. `shard` is the number of that shard or
+    /// node, from 1, and `errors` counts the run's failed operations so far.
     OperationOver {
-        what: Undertaking,
+        what: AdminOperation,
         shard: u16,
         errors: u64,
     },
     Ring(RingEvent),
     Service(ServiceEvent),
-    /// The number of lost, waiting or twice counted views has changed.
+    /// The number of lost, waiting or twice counted video views has changed.
     Views(super::view_counts::ViewFinding),
     Front(FrontEvent),
-    /// The overlay of a ring broke into parts, or is whole again (one part); the part of each node that is up.
+    /// A ring's gossip overlay split into `parts` components, or healed (one component). `part_of` gives the
+    /// component of each node that is up.
     Overlay {
         parts: u16,
         part_of: Rc<Vec<Option<u16>>>,
     },
-    /// So many acknowledged updates are in nothing that is left any more.
+    /// `lost` acknowledged updates were overwritten, and no surviving value includes them.
     UpdatesLost {
         lost: u64,
         acknowledged: u64,
     },
-    /// More transactions than before fit no serial order.
+    /// The number of transactions that fit no serial order has grown.
     Anomalies(Rc<dependencies::Findings>),
-    /// The rows that have to keep their sum differ from it by another amount than before.
+    /// A sum of rows that must stay constant, such as account balances, now differs from its initial value by
+    /// `change`.
     TotalChanged {
         at_start: i64,
         change: i64,
     },
-    /// So many writes have taken effect a second time.
+    /// The number of writes that took effect twice has grown to `effects`.
     EffectsRepeated {
         effects: u64,
     },
-    /// The first row that went below zero.
+    /// A row's value has gone below zero, for the first time in the run.
     Negative {
         key: KeyId,
         number: Number,
     },
-    /// A node has worked without a pause for a while.
+    /// A node's CPU has been saturated for a while.
     Full {
         node: NodeId,
     },
-    /// A service has as many requests under way as it takes, for a while; the waiting of most of them ends at one node.
+    /// A service has been at its concurrency limit for a while, and most of its requests ultimately wait for
+    /// the node `by`.
     Crowded {
         node: NodeId,
         by: NodeId,
     },
-    /// A shard has no primary any more, and nobody who would promote one of the servers that are left.
+    /// A shard has lost its primary, and has no automatic failover to promote one of the remaining replicas.
     Unattended {
         node: NodeId,
         copies: usize,
@@ -128,12 +132,12 @@ pub enum Notable {
     NoLeader {
         node: NodeId,
     },
-    /// A service is down, and a load balancer without health checks goes on passing requests to it.
+    /// A service is down, and a load balancer without health checks keeps sending it requests.
     StillAsked {
         node: NodeId,
         by: NodeId,
     },
-    /// Acknowledged writes are lost, and so many have been lost for that cause by now.
+    /// Acknowledged writes were lost. `so_far` is the run's total for the same cause of loss.
     Lost {
         loss: Loss,
         so_far: u64,
@@ -148,81 +152,88 @@ pub enum Notable {
         shard: u8,
         lost: u64,
     },
-    /// A derived copy lacks so many writes for good.
+    /// A derived copy permanently lacks `writes` writes.
     CopyLacks {
         part: usize,
         writes: u64,
     },
-    /// So many writes have taken effect there a second time.
+    /// A derived copy has applied `writes` writes more than once.
     CopyRepeats {
         part: usize,
         writes: u64,
     },
-    /// So many writes have taken effect there that the source of truth has lost.
+    /// A derived copy has applied `writes` writes that the source of truth has lost.
     CopyOrphans {
         part: usize,
         writes: u64,
     },
-    /// So often two primaries have written one row, each without knowing of the other's write.
+    /// The running count of write conflicts, in which two primaries wrote the same row without seeing each
+    /// other's write.
     Conflicts {
         conflicts: u64,
     },
-    /// Something promised was broken, and these operations show it.
+    /// A guarantee, such as linearizability, was violated. The violation lists the operations that prove it.
     Violated(Violation),
-    /// So many requests have failed or got no answer since they began to, most of them for this reason; the outages of a
-    /// cluster have numbers.
+    /// An outage is in progress: `errors` requests have failed or got no answer since it began, most often
+    /// with `cause`. `outage` numbers the outages of a cluster.
     Failing {
         outage: u32,
         errors: u64,
         cause: Cause,
     },
-    /// Why they fail.
+    /// The root cause of the current outage.
     Cause(RootCause),
-    /// Requests succeed again, after some had failed for a while.
+    /// An outage has ended, and requests succeed again.
     Succeeding {
         errors: u64,
         after: SimDuration,
     },
-    /// A finding, and how many of its kind there have been.
+    /// A stale read or a lost write was found in `operation`. `so_far` counts the findings of that kind.
     Found {
         what: Findings,
         operation: Completed,
         finding: Finding,
         so_far: u64,
     },
-    /// How many there are by now.
+    /// The count of one kind of violation, such as stale reads, has grown. No example operation is attached.
     FoundMore {
         what: Findings,
         so_far: u64,
     },
 }
 
-/// What listens to the nodes of one cluster.
+/// Receives the outputs of a cluster's nodes, feeds the recorder and the ledgers, and queues notable events.
 #[derive(Clone)]
 pub(crate) struct Watcher {
-    /// By part: when a request of its users failed last.
+    /// The time of the latest failed request of each *Users* part, indexed by part.
     pub failed_at: Vec<Option<SimTime>>,
-    /// By part of users, which stand first. Empty if there is only one.
+    /// Request statistics for each *Users* part. These parts come first in a design. Empty if there is only
+    /// one.
     pub users: Vec<UserTally>,
     pub blueprint: Rc<Blueprint>,
     pub recorder: Recorder,
     pub incidents: IncidentWatch,
-    /// Ring nodes that were believed dead since the last bucket, once for each that came to believe it.
+    /// The ring nodes that were declared dead since the last bucket, with one entry for each peer that
+    /// declared it.
     convicted: Vec<NodeId>,
     notable: VecDeque<(SimTime, Notable)>,
     pub answers: ClientAnswers,
-    /// None with a counting service, whose views have a checker of their own.
+    /// The ledger that tracks acknowledged writes to detect losses. `None` with a view-counting service,
+    /// which has its own checker.
     pub writes: Option<Box<Writes>>,
-    /// None unless workers add events up.
+    /// The checker for aggregated event counts. `None` unless the design has a counting service, or an
+    /// aggregator whose sums are checked.
     pub views: Option<Box<Views>>,
-    /// The reports of the event that is being observed.
+    /// Buffer for the current event's reports that a node began or ceased to hold a write.
     pub(super) reports: Vec<(NodeId, Report)>,
-    /// Reads that returned a value which workers had made. No client has written it, so no history explains it.
+    /// Number of reads that returned a value derived by workers. No client wrote such a value, so the history
+    /// cannot explain it.
     pub derived_reads: u64,
-    /// By kind of finding: when evidence of one was last kept, how many there are, and how many are told.
+    /// For each kind of violation: when an example was last recorded, the total count, and the count last
+    /// reported.
     last_kept: [Option<SimTime>; Findings::KINDS],
     pub(super) found: [u64; Findings::KINDS],
-    told: [u64; Findings::KINDS],
+    reported: [u64; Findings::KINDS],
 }
 
 impl Watcher {
@@ -243,7 +254,7 @@ impl Watcher {
             derived_reads: 0,
             last_kept: [None; Findings::KINDS],
             found: [0; Findings::KINDS],
-            told: [0; Findings::KINDS],
+            reported: [0; Findings::KINDS],
         }
     }
 
@@ -251,18 +262,19 @@ impl Watcher {
         self.blueprint.part_of(node)
     }
 
-    /// Whether a node is one of a database that has the last word on nothing.
-    fn is_beside(&self, node: NodeId) -> bool {
+    /// Whether a node belongs to a database that is not a source of truth.
+    fn is_secondary_database(&self, node: NodeId) -> bool {
         self.blueprint.design.service().is_none() && self.first_shard(node).is_none()
     }
 
-    /// Where the shards of a node's database begin among all that the recorder knows.
+    /// Returns the recorder's index for the first shard of a node's database. `None` if the database is not a
+    /// source of truth.
     pub(super) fn first_shard(&self, node: NodeId) -> Option<u16> {
         self.blueprint.records.first_shard(self.part_of(node))
     }
 
     pub fn output(&mut self, now: SimTime, node: NodeId, mut output: Output) {
-        if self.recorder.transactions.is_some() && self.hear_of_transactions(node, &output) {
+        if self.recorder.transactions.is_some() && self.on_transaction_output(node, &output) {
             return;
         }
         if let Output::Sql(event) = &mut output
@@ -272,27 +284,27 @@ impl Watcher {
         }
         match output {
             Output::Sql(SqlEvent::LockWaited { .. } | SqlEvent::Logged { .. }) => {}
-            // What was acknowledged, another store answers for.
-            Output::Sql(event) if self.is_beside(node) => {
+            // Another store is responsible for the acknowledged writes.
+            Output::Sql(event) if self.is_secondary_database(node) => {
                 self.incidents.hear(&event);
                 if !matches!(event, SqlEvent::Errant { .. }) {
-                    self.tell(now, Notable::Sql(event));
+                    self.report(now, Notable::Sql(event));
                 }
             }
             Output::Front(FrontEvent::Taken { key, content }) => self.recorder.taken(key, content),
             Output::Front(FrontEvent::Logged { key, .. }) if self.blueprint.records.is_counted(key) => {}
             Output::Front(FrontEvent::Offered { channel, id, key, at }) => {
-                self.hear_of_event(channel, (OperationId(id), key, at), None);
+                self.on_published_event(channel, (OperationId(id), key, at), None);
             }
             Output::Front(FrontEvent::Published { channel, id, key, at, outcome }) => {
-                self.hear_of_event(channel, (OperationId(id), key, at), Some(outcome));
+                self.on_published_event(channel, (OperationId(id), key, at), Some(outcome));
             }
             Output::Client(ClientEvent::Offered { id, key }) => self.user_offers(id, key, now),
             Output::Front(FrontEvent::Logged { key, content }) => self.recorder.logged(key, content),
             Output::Front(FrontEvent::BuildsUpon { id, key, seen }) => {
                 self.writes.iter_mut().for_each(|writes| writes.ledger.has_seen(key, id.0, seen, now));
             }
-            // The ledger hears of these by reports.
+            // The ledger learns of these through custody reports.
             Output::Front(FrontEvent::Stored { .. } | FrontEvent::Captured { .. }) => {}
             Output::Front(FrontEvent::Applied { node: at, key, write }) => {
                 let parts = (self.part_of(at), self.part_of(node));
@@ -306,7 +318,7 @@ impl Watcher {
                     .filter(|ledger| ledger.part == part)
                     .for_each(|ledger| ledger.admitted(client, now));
             }
-            Output::Front(event) => self.tell(now, Notable::Front(event)),
+            Output::Front(event) => self.report(now, Notable::Front(event)),
             Output::Client(ClientEvent::Invoked { kind, key, .. }) => self.recorder.invoked(kind, key, now),
             Output::Client(ClientEvent::Shown { after }) => {
                 if let Some(service) = &mut self.recorder.service {
@@ -314,10 +326,10 @@ impl Watcher {
                 }
             }
             Output::Service(event) => {
-                self.hear_of_counting(node, &event, now);
+                self.on_counting_event(node, &event, now);
                 self.incidents.hear_service(&event, now);
                 if event.is_worth_telling() {
-                    self.tell(now, Notable::Service(event));
+                    self.report(now, Notable::Service(event));
                 }
             }
             Output::Client(ClientEvent::Basis { id, key, value, is_first }) => {
@@ -346,11 +358,11 @@ impl Watcher {
                 }
                 self.incidents.hear(&event);
                 if !matches!(event, SqlEvent::Errant { .. }) {
-                    self.tell(now, Notable::Sql(event));
+                    self.report(now, Notable::Sql(event));
                 }
                 if let Some((what, shard)) = over(&event) {
                     let errors = self.recorder.counts.errors();
-                    self.tell(now, Notable::OperationOver { what, shard: u16::from(shard) + 1, errors });
+                    self.report(now, Notable::OperationOver { what, shard: u16::from(shard) + 1, errors });
                 }
                 let first = self.first_shard(node).unwrap_or(0);
                 let counted = |shard: u8| usize::from(first) + usize::from(shard);
@@ -367,7 +379,7 @@ impl Watcher {
                     }
                     SqlEvent::ShardRestored { shard, asked, .. } => {
                         let restore = self.recorder.restores.done(counted(shard), asked, now);
-                        self.tell(now, Notable::Restored { shard, restore });
+                        self.report(now, Notable::Restored { shard, restore });
                     }
                     SqlEvent::RangeMoved { source, range, .. } => {
                         if let Some(map) = &self.blueprint.maps[self.part_of(node)] {
@@ -388,17 +400,17 @@ impl Watcher {
                 if let RingEvent::Convicted { peer, .. } = event {
                     self.convicted.push(peer);
                 }
-                self.tell(now, Notable::Ring(event));
+                self.report(now, Notable::Ring(event));
                 if let RingEvent::MoveOver { node, what, .. } = event {
                     let what = match what {
-                        Move::Join => Undertaking::Join,
-                        Move::Leave => Undertaking::Leave,
-                        Move::Replace => Undertaking::Replace,
+                        Move::Join => AdminOperation::Join,
+                        Move::Leave => AdminOperation::Leave,
+                        Move::Replace => AdminOperation::Replace,
                     };
                     let seat = self.blueprint.directory.seats[node.index()];
-                    let shard = if let Post::RingNode(number) = seat.post { number as u16 } else { 0 };
+                    let shard = if let NodeRole::RingNode(number) = seat.post { number as u16 } else { 0 };
                     let errors = self.recorder.counts.errors();
-                    self.tell(now, Notable::OperationOver { what, shard, errors });
+                    self.report(now, Notable::OperationOver { what, shard, errors });
                 }
             }
         }
@@ -417,7 +429,8 @@ impl Watcher {
         }
     }
 
-    /// An operation has ended, and the recorder takes it in. It is all of its request, or a step of it.
+    /// Records a completed operation. `is_whole` is true for a whole request, and false for one step of a
+    /// request.
     fn ended(&mut self, now: SimTime, mut done: Completed, is_whole: bool) {
         let is_ok = done.outcome.is_ok();
         let lost = (is_ok && done.kind.is_write()).then(|| self.acknowledge(&done, now)).flatten();
@@ -460,12 +473,12 @@ impl Watcher {
         }
     }
 
-    /// Takes who was believed dead since this was last called.
+    /// Takes the ring nodes that were declared dead since the last call.
     pub fn take_convicted(&mut self) -> Vec<NodeId> {
         std::mem::take(&mut self.convicted)
     }
 
-    /// Takes what is worth telling and was not yet told.
+    /// Takes the queued notable events.
     pub fn take_notable(&mut self) -> Vec<(SimTime, Notable)> {
         self.notable.drain(..).collect()
     }
@@ -475,29 +488,31 @@ impl Watcher {
         self.found[kind] += 1;
         if self.last_kept[kind].is_none_or(|last| now.since(last) >= FINDINGS_EVERY) {
             self.last_kept[kind] = Some(now);
-            self.told[kind] = self.found[kind];
+            self.reported[kind] = self.found[kind];
             let mut violation = self.recorder.violation(&operation, &finding, now);
             if what == Findings::LateWrites {
                 violation.broken = Broken::SplitBrain;
             }
-            self.tell(now, Notable::Found { what, operation, finding, so_far: self.found[kind] });
-            self.tell(now, Notable::Violated(violation));
+            self.report(now, Notable::Found { what, operation, finding, so_far: self.found[kind] });
+            self.report(now, Notable::Violated(violation));
         }
     }
 
-    /// Tells how many findings there are that were not told one by one.
-    pub fn tell_rest(&mut self, now: SimTime) {
-        self.tell_writes(now);
+    /// Reports the current totals of the violations, such as stale reads, that were not reported
+    /// individually.
+    pub fn report_totals(&mut self, now: SimTime) {
+        self.report_ledger_counts(now);
         for what in Findings::ALL {
             let so_far = self.found[what as usize];
-            if std::mem::replace(&mut self.told[what as usize], so_far) < so_far {
-                self.tell_newest(now, Notable::FoundMore { what, so_far });
+            if std::mem::replace(&mut self.reported[what as usize], so_far) < so_far {
+                self.report_count(now, Notable::FoundMore { what, so_far });
             }
         }
     }
 
-    /// Tells how far something has come, in place of how far it was, if nothing else was told since.
-    pub fn tell_newest(&mut self, now: SimTime, notable: Notable) {
+    /// Queues an updated count. It replaces the queued count of the same kind, unless another kind of event
+    /// was queued since.
+    pub fn report_count(&mut self, now: SimTime, notable: Notable) {
         let of_this_kind = |other: &Notable| match (other, &notable) {
             (Notable::FoundMore { what, .. }, Notable::FoundMore { what: own, .. }) => what == own,
             (Notable::Failing { outage, .. }, Notable::Failing { outage: own, .. }) => outage == own,
@@ -507,11 +522,11 @@ impl Watcher {
         let counts = self.notable.iter_mut().rev().take_while(|(_, other)| is_count(other));
         match counts.into_iter().find(|(_, other)| of_this_kind(other)) {
             Some((_, other)) => *other = notable,
-            None => self.tell(now, notable),
+            None => self.report(now, notable),
         }
     }
 
-    pub fn tell(&mut self, now: SimTime, notable: Notable) {
+    pub fn report(&mut self, now: SimTime, notable: Notable) {
         if self.notable.len() == NOTABLE_MAX {
             self.notable.pop_front();
         }
@@ -519,17 +534,17 @@ impl Watcher {
     }
 }
 
-/// What is over with an event, and of which shard.
-fn over(event: &SqlEvent) -> Option<(Undertaking, u8)> {
+/// If an event ends an administrative operation, such as a shard split, returns that operation and its shard.
+fn over(event: &SqlEvent) -> Option<(AdminOperation, u8)> {
     match *event {
         SqlEvent::RangeMoved { source, .. } | SqlEvent::MoveRefused { source } => {
-            Some((Undertaking::Move, source))
+            Some((AdminOperation::Move, source))
         }
-        SqlEvent::SchemaChanged { shard, .. } => Some((Undertaking::SchemaChange, shard)),
+        SqlEvent::SchemaChanged { shard, .. } => Some((AdminOperation::SchemaChange, shard)),
         SqlEvent::ShardRestored { shard, .. } | SqlEvent::NothingToRestore { shard } => {
-            Some((Undertaking::Restore, shard))
+            Some((AdminOperation::Restore, shard))
         }
-        SqlEvent::NoSuchShard { shard } => Some((Undertaking::SchemaChange, shard)),
+        SqlEvent::NoSuchShard { shard } => Some((AdminOperation::SchemaChange, shard)),
         _ => None,
     }
 }

@@ -1,4 +1,5 @@
-//! Connects the write ledger to a run: feeds it, keeps the recorder's counts equal to its own, and tells what it finds.
+//! Connects the write ledger to a run: feeds the ledger, copies its counts to the recorder, and reports the
+//! losses that it finds.
 
 use super::watcher::{Findings, Notable, Watcher};
 use crate::building::blueprint::Blueprint;
@@ -18,40 +19,42 @@ use faultline_workload::client_event::Completed;
 use faultline_workload::holding::Holder;
 use faultline_workload::operation::{DERIVED, KeyId, OperationId, OperationKind, Versioned};
 
-/// Losses of one cause are told at once if the last were told so long ago, and otherwise at the end of the bucket.
-const TOLD_EVERY: SimDuration = SimDuration::from_ms(1_000);
+/// Minimum interval between immediate reports of lost writes with the same cause. Losses in between are
+/// reported at the end of the time bucket.
+const REPORT_EVERY: SimDuration = SimDuration::from_ms(1_000);
 
-/// How far the losses of one cause have been told.
+/// Tracks which lost writes of one cause have been reported.
 #[derive(Clone, Copy, Default)]
-struct Told {
+struct LossReports {
     at: Option<SimTime>,
-    /// The writes that the story has to count, and the latest loss among them that it has not yet.
+    /// The total number of writes lost to this cause, and the latest loss that has not been reported yet.
     writes: u64,
-    untold: Option<Loss>,
+    unreported: Option<Loss>,
 }
 
-/// A promotion of the event that is being observed.
+/// A promotion of a replica that happened during the current event.
 #[derive(Clone, Copy)]
 pub(super) struct Promotion {
     pub node: NodeId,
     pub shard: u8,
 }
 
-/// The ledger of a run, and what has been told of it.
+/// A run's write ledger, with a record of which of its findings have been reported.
 #[derive(Clone)]
 pub(crate) struct Writes {
     pub ledger: WriteLedger,
-    /// The ledger has nothing to follow.
+    /// Whether the design has no store or derived copy for the ledger to track.
     is_idle: bool,
     pub(super) promotions: Vec<Promotion>,
-    /// The shards, by part, that have lost writes since their last promotion.
-    bereaved: Vec<(usize, Option<u16>)>,
-    told: [Told; LossCause::COUNT],
-    /// By copy: from a write until it took effect, and the counts that were told last.
+    /// The part and shard of each database shard that has lost writes since its last promotion.
+    shards_with_losses: Vec<(usize, Option<u16>)>,
+    reported: [LossReports; LossCause::COUNT],
+    /// For each derived copy: the delays from a write until the copy applied it, and the counts that were
+    /// last reported.
     pub ages: Vec<Latencies>,
-    copies_told: Vec<CopyCounts>,
-    conflicts_told: u64,
-    /// Writes that were sent after a promotion, and that an earlier primary acknowledged.
+    copies_reported: Vec<CopyCounts>,
+    conflicts_reported: u64,
+    /// Number of writes that were sent after a promotion, and acknowledged by a deposed primary.
     pub of_deposed: u64,
 }
 
@@ -62,16 +65,16 @@ impl Writes {
             is_idle: !plan.has_destinations(),
             ledger: WriteLedger::new(plan),
             promotions: Vec::new(),
-            bereaved: Vec::new(),
-            told: Default::default(),
+            shards_with_losses: Vec::new(),
+            reported: Default::default(),
             ages: vec![Latencies::of_delays(); copies],
-            copies_told: vec![CopyCounts::default(); copies],
-            conflicts_told: 0,
+            copies_reported: vec![CopyCounts::default(); copies],
+            conflicts_reported: 0,
             of_deposed: 0,
         }
     }
 
-    /// A write has taken effect in a part, as that part or the one that wrote it says.
+    /// Records that a write has taken effect in a part, as reported by that part or by its writer.
     pub fn applied(&mut self, parts: (usize, usize), key: KeyId, write: u64, now: SimTime) {
         self.ledger.applied(parts, key, write, now);
         self.record_ages();
@@ -82,7 +85,8 @@ impl Writes {
     }
 }
 
-/// The ledger's losses under the four headings of the report.
+/// Groups the ledger's lost writes into the report's four categories: last-write-wins, tombstone, failover
+/// and replicas.
 pub(crate) fn by_rule(ledger: &WriteLedger, blueprint: &Blueprint) -> Lost {
     let mut lost = Lost::default();
     for loss in ledger.losses() {
@@ -90,7 +94,7 @@ pub(crate) fn by_rule(ledger: &WriteLedger, blueprint: &Blueprint) -> Lost {
             LossCause::Overtaken | LossCause::Overwritten => &mut lost.last_write_wins,
             LossCause::Tombstone => &mut lost.tombstone,
             LossCause::Failover | LossCause::Restore | LossCause::ReplacedPrimary => &mut lost.failover,
-            // What a database server loses with its disk, the next primary begins without.
+            // Writes that a database server loses with its disk are missing from the next primary.
             _ if blueprint.design.kind_of(blueprint.part_of(loss.node)) == Kind::Database => {
                 &mut lost.failover
             }
@@ -101,7 +105,7 @@ pub(crate) fn by_rule(ledger: &WriteLedger, blueprint: &Blueprint) -> Lost {
 }
 
 impl Watcher {
-    /// Lets the ledger see what the latest event, fault or control has done.
+    /// Passes the write ledger the latest reports that a node began or ceased to hold a write.
     #[inline]
     pub(super) fn follow_writes(&mut self, world: &mut World<Role>, held_back: &[(NodeId, Message)]) {
         if world.has_reports() || self.writes.as_ref().is_some_and(|writes| writes.ledger.is_due(world.now()))
@@ -131,11 +135,12 @@ impl Watcher {
             }
         }
         if writes.ledger.has_news() || !writes.promotions.is_empty() {
-            self.tell_losses(world.now(), &|node| world.process(node).shard());
+            self.report_losses(world.now(), &|node| world.process(node).shard());
         }
     }
 
-    /// Takes in an acknowledged write. Says so if it is lost already; the caller tells that.
+    /// Records an acknowledged write. Returns the loss if the write is already lost; the caller must report
+    /// it.
     #[inline]
     pub(super) fn acknowledge(&mut self, done: &Completed, now: SimTime) -> Option<LostAtOnce> {
         let writes = self.writes.as_mut().filter(|writes| !writes.is_idle)?;
@@ -145,13 +150,13 @@ impl Watcher {
             _ => Effect::Set,
         };
         let write = Write { key: done.key, id: done.id.0, effect };
-        let told = Acknowledgement {
+        let acknowledgement = Acknowledgement {
             write,
             version: done.result.version,
             invoked: done.invoked,
             node: done.endpoint,
         };
-        let lost = writes.ledger.acknowledge(told, now);
+        let lost = writes.ledger.acknowledge(acknowledgement, now);
         if !writes.ledger.has_news() {
             return None;
         }
@@ -167,7 +172,7 @@ impl Watcher {
                 self.found[Findings::of_loss(cause) as usize] += all.saturating_sub(1);
                 self.count_losses();
             }
-            None => self.tell_losses(now, &|_| None),
+            None => self.report_losses(now, &|_| None),
         }
         finding
     }
@@ -180,7 +185,7 @@ impl Watcher {
     }
 
     #[cold]
-    fn tell_losses(&mut self, now: SimTime, shard_of: &dyn Fn(NodeId) -> Option<u16>) {
+    fn report_losses(&mut self, now: SimTime, shard_of: &dyn Fn(NodeId) -> Option<u16>) {
         self.count_losses();
         let Some(writes) = &mut self.writes else { return };
         let (mut losses, mut notables) = (writes.ledger.take_news(), Vec::new());
@@ -190,10 +195,12 @@ impl Watcher {
                 loss.node == node && matches!(loss.cause, LossCause::Failover | LossCause::Restore)
             };
             let own = losses.extract_if(.., is_own).reduce(Loss::joined);
-            let was_bereaved = writes.bereaved.extract_if(.., |place| *place == place_of(node)).count() > 0;
-            // That nothing is lost is said only if nothing was lost before either, and nothing can still turn out to be.
+            let had_losses =
+                writes.shards_with_losses.extract_if(.., |place| *place == place_of(node)).count() > 0;
+            // Report "nothing lost" only if the shard lost nothing before, and no write can still turn out to
+            // be lost.
             if own.is_some()
-                || !was_bereaved
+                || !had_losses
                     && writes.ledger.waiting() == 0
                     && !self.blueprint.records.is_written_later(place_of(node).0)
             {
@@ -205,32 +212,35 @@ impl Watcher {
             let is_of_database = self.blueprint.design.kind_of(place_of(loss.node).0) == Kind::Database;
             if is_of_database
                 && loss.cause != LossCause::ReplacedPrimary
-                && !writes.bereaved.contains(&place_of(loss.node))
+                && !writes.shards_with_losses.contains(&place_of(loss.node))
             {
-                writes.bereaved.push(place_of(loss.node));
+                writes.shards_with_losses.push(place_of(loss.node));
             }
-            let told = &mut writes.told[loss.cause as usize];
-            (told.writes, told.untold) = (told.writes + loss.writes, Some(loss));
-            if told.at.is_none_or(|at| now.since(at) >= TOLD_EVERY || at == now) {
-                told.at = Some(now);
-                notables.extend(told.tell(writes.ledger.acknowledged()));
+            let reported = &mut writes.reported[loss.cause as usize];
+            (reported.writes, reported.unreported) = (reported.writes + loss.writes, Some(loss));
+            if reported.at.is_none_or(|at| now.since(at) >= REPORT_EVERY || at == now) {
+                reported.at = Some(now);
+                notables.extend(reported.take_unreported(writes.ledger.acknowledged()));
                 let broken = match loss.cause {
-                    LossCause::Overwritten => Broken::LostUpdate { updates: told.writes },
+                    LossCause::Overwritten => Broken::LostUpdate { updates: reported.writes },
                     _ => Broken::Gone { writes: loss.writes },
                 };
                 notables.extend(violation(&loss, broken));
             }
         }
-        notables.into_iter().for_each(|notable| self.tell(now, notable));
+        notables.into_iter().for_each(|notable| self.report(now, notable));
     }
 
-    /// Brings the story up to the ledger's counts.
-    pub(super) fn tell_writes(&mut self, now: SimTime) {
+    /// Queues notable events for the losses, duplicates and conflicts that the ledger has counted and that
+    /// were not yet reported.
+    pub(super) fn report_ledger_counts(&mut self, now: SimTime) {
         let Some(writes) = &mut self.writes else { return };
-        let Writes { ledger, told, copies_told, conflicts_told, .. } = &mut **writes;
-        let mut notables: Vec<Notable> =
-            told.iter_mut().filter_map(|told| told.tell(ledger.acknowledged())).collect();
-        for (index, before) in copies_told.iter_mut().enumerate() {
+        let Writes { ledger, reported, copies_reported, conflicts_reported, .. } = &mut **writes;
+        let mut notables: Vec<Notable> = reported
+            .iter_mut()
+            .filter_map(|reported| reported.take_unreported(ledger.acknowledged()))
+            .collect();
+        for (index, before) in copies_reported.iter_mut().enumerate() {
             let (part, counts) = (ledger.plan().copies[index].part, ledger.copy(index));
             let news = [
                 (counts.missing > before.missing)
@@ -243,16 +253,16 @@ impl Watcher {
             notables.extend(news.into_iter().flatten());
             *before = counts;
         }
-        if std::mem::replace(conflicts_told, ledger.conflicts()) < *conflicts_told {
-            notables.push(Notable::Conflicts { conflicts: *conflicts_told });
+        if std::mem::replace(conflicts_reported, ledger.conflicts()) < *conflicts_reported {
+            notables.push(Notable::Conflicts { conflicts: *conflicts_reported });
         }
-        notables.into_iter().for_each(|notable| self.tell(now, notable));
+        notables.into_iter().for_each(|notable| self.report(now, notable));
     }
 }
 
-impl Told {
-    fn tell(&mut self, acknowledged: u64) -> Option<Notable> {
-        let loss = self.untold.take()?;
+impl LossReports {
+    fn take_unreported(&mut self, acknowledged: u64) -> Option<Notable> {
+        let loss = self.unreported.take()?;
         Some(match loss.cause {
             LossCause::Overwritten => Notable::UpdatesLost { lost: self.writes, acknowledged },
             _ => Notable::Lost { loss, so_far: self.writes },
@@ -260,7 +270,7 @@ impl Told {
     }
 }
 
-/// The evidence of a loss: one of its writes, and the one that took its place.
+/// Builds the evidence for a loss: one lost write, and the write that replaced it.
 fn violation(loss: &Loss, broken: Broken) -> Option<Notable> {
     let witness = |write: Evidence| Witness {
         operation: OperationId(write.id),

@@ -1,4 +1,4 @@
-//! What steered the former audits of lost writes. It stays for programs that use the library.
+//! Deprecated methods of `ClusterRun`, kept for programs that use the library.
 
 use super::ClusterRun;
 

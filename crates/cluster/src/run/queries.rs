@@ -35,13 +35,13 @@ use faultline_scenario::kind::Kind;
 use faultline_sql::shard_map::ShardMap;
 use faultline_workload::operation::{KeyId, Number, OperationId, OperationKind};
 
-/// Identity and state.
+/// Accessors for a cluster's identity and current state.
 impl ClusterRun {
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// `sharded_sql`, `gossip_ring` or `design`.
+    /// Returns the format in which the design was written: `sharded_sql`, `gossip_ring` or `design`.
     pub fn kind(&self) -> &'static str {
         self.blueprint().design.kind
     }
@@ -58,7 +58,8 @@ impl ClusterRun {
         self.simulation.recorder()
     }
 
-    /// The script as far as it has been played, or the rows that are watched.
+    /// Returns the runner that plays the script or records snapshots of selected rows. `None` if the run does
+    /// neither.
     pub fn runner(&self) -> Option<&Runner> {
         self.runner.as_deref()
     }
@@ -67,7 +68,7 @@ impl ClusterRun {
         self.elsewhere.unwrap_or_else(|| self.world().trace_hash())
     }
 
-    /// Whether this copy of the cluster is the one that is simulated.
+    /// Whether this cluster is simulated locally, rather than by another worker.
     pub fn is_here(&self) -> bool {
         self.elsewhere.is_none()
     }
@@ -89,18 +90,18 @@ impl ClusterRun {
         &self.buckets
     }
 
-    /// What an active fault has touched so far.
+    /// Returns counts of what an active fault has affected so far. `None` if the fault is not active.
     pub fn touched(&self, id: FaultId) -> Option<Touched> {
         self.world().active_faults().iter().find(|fault| fault.id == id).map(|fault| fault.touched)
     }
 
-    /// Asks a node about its state.
+    /// Returns the interface through which a node describes its state.
     #[doc(hidden)]
     pub fn node(&self, node: NodeId) -> &dyn Describe {
         self.view().node(node)
     }
 
-    /// The current time, and a node's own clock.
+    /// Returns the current simulated time, together with the reading of a node's own clock.
     #[doc(hidden)]
     pub fn time_at(&self, node: NodeId) -> Time {
         self.view().time(node)
@@ -137,7 +138,8 @@ impl ClusterRun {
         Some(self.view().part(self.blueprint().ring_part?).ring_view()?.ring())
     }
 
-    /// The newest membership that any node of the main ring knows, with the change that is under way.
+    /// Returns the newest membership that any node of the main ring knows, including a join or leave in
+    /// progress.
     #[doc(hidden)]
     pub fn ring_view(&self) -> Option<&faultline_ring::view::View> {
         self.view().part(self.blueprint().ring_part?).ring_view()
@@ -149,23 +151,23 @@ impl ClusterRun {
     }
 }
 
-/// Operations and rows.
+/// Queries about a cluster's operations and rows.
 impl ClusterRun {
-    /// All figures since the start.
+    /// Returns the cluster's request counts, latencies, data anomalies and cost since the start of the run.
     pub fn summary(&self, now: SimTime) -> Summary {
         let lost_views = if self.blueprint().counts_writes() { self.view_audit.latest().lost } else { 0 };
         let lost = self.lost_acknowledged_writes() + lost_views;
         summary::summary(self.bill(), lost, self.lag_ms_max, now)
     }
 
-    /// The completed operations, if the history is kept, and then the open ones.
+    /// Returns the completed operations, if the history is kept, followed by the operations in flight.
     pub fn history(&self) -> impl Iterator<Item = Operation> + '_ {
         let open = self.view().nodes().flat_map(|(_, node)| node.open_operations());
         let open = open.filter(|open| self.blueprint().records.is_judged(open.key));
         self.recorder().history().copied().chain(open.map(|open| operation(&open, None)))
     }
 
-    /// Operations that were invoked and have not completed.
+    /// Returns the number of operations that were invoked and have not completed.
     pub fn open_operations(&self) -> u64 {
         summary::open_operations(self.view())
     }
@@ -181,7 +183,7 @@ impl ClusterRun {
     }
 }
 
-/// Replication and membership.
+/// Queries about replication and membership.
 impl ClusterRun {
     /// How long replicas took to converge after faults were lifted.
     pub fn convergence(&self) -> &Convergence {
@@ -204,20 +206,21 @@ impl ClusterRun {
         membership::overlay(self.view())
     }
 
-    /// How often a ring node convicted a peer that was able to answer.
+    /// Returns how often a ring node's failure detector declared a responsive peer dead.
     pub fn false_convictions(&self) -> u64 {
         self.membership.false_convictions
     }
 }
 
-/// Transactions.
+/// Queries about transactions.
 impl ClusterRun {
-    /// The result of the periodic audit. It is at most a second old, and its anomalies lag by up to an eighth of the history.
+    /// Returns the result of the latest periodic check of transactions. It is at most a second old, and its
+    /// anomalies may omit the newest eighth of the history.
     pub fn last_audit(&self) -> &Audit {
         &self.audit
     }
 
-    /// Audits the whole run up to now.
+    /// Audits all transactions of the run up to now.
     pub fn audit(&self) -> Audit {
         self.audit.completed(self.recorder(), self.total_change())
     }
@@ -227,7 +230,7 @@ impl ClusterRun {
         transactions::longest_in_doubt(self.view(), self.recorder())
     }
 
-    /// The unfinished sagas in the logs of services that are down.
+    /// Counts the unfinished sagas in the logs of services that are down.
     pub fn stranded_sagas(&self) -> u64 {
         transactions::stranded_sagas(self.view())
     }
@@ -250,39 +253,40 @@ impl ClusterRun {
     }
 }
 
-/// Logs, queues and the counting service.
+/// Queries about logs, queues and the counting service.
 impl ClusterRun {
-    /// The logs and queues that have a backlog, by part.
+    /// Returns the part indexes of the logs and queues that have a backlog.
     pub fn backlogs(&self, now: SimTime) -> Vec<usize> {
         log_backlog::backlogs(self.view(), now)
     }
 
-    /// The progress of each log and queue, with its part. The slowest consumer group counts.
+    /// Returns the part index and the progress of each log and queue, measured at its slowest consumer group.
     pub fn logs_now(&self) -> Vec<(usize, LogNow)> {
         log_backlog::logs_now(self.view())
     }
 
-    /// The progress of a part of workers in its log or queue. `None` for other parts.
+    /// Returns the progress of a *Workers* part in its log or queue. `None` for other parts.
     pub fn progress_of(&self, workers: usize) -> Option<LogNow> {
         log_backlog::progress_of(self.view(), workers)
     }
 
-    /// Compares the stored counts with the accepted views. `None` without a counting service.
+    /// Compares the stored counts with the acknowledged video views. `None` without a counting service.
     pub fn compared_views(&self) -> Option<Compared> {
         view_counts::compared_views(&self.simulation)
     }
 
-    /// The acknowledged events that no worker can count, because they are malformed. They are in no figure of views.
+    /// Returns the number of acknowledged events that no worker can count because they are malformed. The
+    /// statistics on video views exclude them.
     pub fn malformed_views(&self) -> u64 {
         self.simulation.watcher.views.as_ref().map_or(0, |views| views.malformed)
     }
 
-    /// What the database of the counting service stores.
+    /// Returns statistics on the data that the counting service has stored.
     pub fn stored_of_service(&self) -> StoredOfService {
         view_counts::stored_of_service(self.view())
     }
 
-    /// The views in the log that no worker has counted yet.
+    /// Returns the number of video views in the log that no worker has counted yet.
     pub fn log_lag(&self) -> u64 {
         view_counts::log_lag(self.view())
     }
@@ -293,7 +297,7 @@ impl ClusterRun {
     }
 }
 
-/// Load and cost.
+/// Queries about load and cost.
 impl ClusterRun {
     /// The CPU utilization of each node over the last bucket.
     pub fn loads(&self) -> &[f32] {
@@ -305,17 +309,18 @@ impl ClusterRun {
         self.utilization.pool_share(node)
     }
 
-    /// The rates from one part to another over the last second.
+    /// Returns the request and failure rates from one part to another over the last second.
     pub fn flow(&self, from: usize, to: usize) -> Flow {
         self.flows.flow(self.view(), from, to)
     }
 
-    /// For each part, the requests or events that it received from other parts. If it received none, those that it sent.
+    /// Counts, for each part, the requests or events that it received from other parts. For a part that
+    /// received none, counts those that it sent.
     pub fn handled(&self) -> Vec<u64> {
         Flows::handled(self.view())
     }
 
-    /// Whether the cost and the forecast include faults, because no stretch without them could be measured.
+    /// Whether the cost and the forecast include faults, because no fault-free baseline could be measured.
     pub fn is_cost_with_faults(&self) -> bool {
         self.baseline.get().is_some_and(Option::is_none)
     }
@@ -329,7 +334,7 @@ impl ClusterRun {
         self.capacity().forecast(now)
     }
 
-    /// Whether a replica or a worker is too slow for its source.
+    /// Whether a replica or a worker cannot keep up with the writes that it has to apply.
     pub fn falls_behind(&self, now: SimTime) -> bool {
         self.capacity().falls_behind(now)
     }
@@ -338,27 +343,29 @@ impl ClusterRun {
         self.capacity().spare(now)
     }
 
-    /// The counts of a CDN edge since the start, across its restarts. `None` for other nodes.
+    /// Returns a CDN edge's usage counters since the start of the run, across restarts. `None` for other
+    /// nodes.
     pub fn edge_counts(&self, node: NodeId) -> Option<EdgeCounts> {
         self.meter.edge_counts(self.view(), node)
     }
 
-    /// The bytes in backups and object stores.
+    /// Returns the bytes stored in backups and object stores.
     pub fn backup_bytes(&self) -> u64 {
         self.bill().backup_bytes()
     }
 
-    /// The cost of each role since the start.
+    /// Returns the cluster's cost, broken down by node role.
     pub fn split(&self, now: SimTime) -> Vec<RoleCost> {
         self.bill().split(now)
     }
 
-    /// What faults and spikes have added to the cost of the run so far, in USD. The other costs are those of the stated load.
+    /// Returns the cost that faults and spikes have added to the run so far, in USD. The other cost figures
+    /// assume the stated load.
     pub fn usd_added_by_faults(&self, now: SimTime) -> f64 {
         self.bill().added_by_faults(now)
     }
 
-    /// The processes of each role, and how many of them a vendor runs.
+    /// Returns the number of processes of each node role, and how many of them a vendor runs.
     pub fn parts(&self) -> Vec<Part> {
         self.bill().parts()
     }
@@ -373,12 +380,13 @@ impl ClusterRun {
         self.simulation.watcher.incidents.counts()
     }
 
-    /// A row of a ring, merged over all members. `None` if its source of truth is no ring.
+    /// Returns a row of a ring, merged over all members. `None` if the row's source of truth is not a ring.
     pub fn row_left(&self, key: KeyId) -> Option<Row> {
         self.view().part(self.blueprint().ring_of(key)?).merged_row(key)
     }
 
-    /// The reported incidents, and those that only checkers find: lost writes, and wrong counts.
+    /// Returns all incidents that need an operator: those that nodes reported, plus lost writes and wrong
+    /// counts, which only checkers find.
     pub fn incidents(&self) -> Incidents {
         let mut incidents = self.reported_incidents();
         // Each failure of a holder is one incident. All that a ring loses is found by one comparison of its replicas.
@@ -397,28 +405,30 @@ impl ClusterRun {
     }
 }
 
-/// Failures and their causes.
+/// Queries about failures and their causes.
 impl ClusterRun {
     /// Whether a request from a part of users has failed within the last `span`.
     pub fn has_failed_within(&self, users: usize, span: SimDuration) -> bool {
         self.simulation.watcher.failed_at[users].is_some_and(|at| self.world().now().since(at) <= span)
     }
 
-    /// The requests of one part of users, in the whole run and in the last whole second. `None` unless the design has several.
+    /// Returns the request statistics of one *Users* part, for the whole run and for the last complete
+    /// second. `None` unless the design has several such parts.
     pub fn user_figures(&self, users: usize) -> Option<[UserFigures; 2]> {
         let tally = self.simulation.watcher.users.get(users)?;
         Some([tally.whole_run(), tally.recent(self.world().now())])
     }
 
-    /// The time that figures of the present cover.
+    /// Length of the time window that statistics on recent requests cover.
     pub const RECENT: SimDuration = SimDuration::from_ms(1_000);
 
-    /// The number of closed buckets in that time.
+    /// Returns the number of time buckets that fit into [`RECENT`](Self::RECENT), and at least one.
     pub fn recent_buckets(&self) -> usize {
         (ClusterRun::RECENT.0 / self.bucket().0).max(1) as usize
     }
 
-    /// The requests of a client that have ended in the [recent buckets](Self::recent_buckets), and those of them that failed.
+    /// Returns how many of a client's requests ended in the [recent buckets](Self::recent_buckets), and how
+    /// many of them failed.
     pub fn recent_requests(&self, client: NodeId) -> (u32, u32) {
         self.simulation.watcher.answers.recent(client)
     }
@@ -433,7 +443,7 @@ impl ClusterRun {
         self.diagnostics.timeout
     }
 
-    /// The cause of the most failures, if there were any.
+    /// Returns the root cause with the most failed requests. `None` if no request has failed.
     pub fn most_blamed(&self) -> Option<&Blamed> {
         self.diagnostics.blame.most_blamed()
     }
@@ -462,7 +472,7 @@ impl ClusterRun {
         self.diagnosis().refusals_of(node)
     }
 
-    /// Whether a cut separates a node from one that it works with.
+    /// Whether a network cut separates a node from a caller or a peer.
     pub fn is_cut_off(&self, node: NodeId) -> bool {
         self.diagnosis().is_cut_off(node)
     }

@@ -1,7 +1,9 @@
-//! What became of the views of a counting service: the one figure that the page, the story, the report and the verdicts show.
+//! Audits the view events of a counting service. The page, the story, the report and the verdicts all show
+//! this one result.
 //!
-//! Stored and acknowledged views are compared once a second. Telling lost views from waiting ones takes a copy of the run
-//! (`measuring/view_losses.rs`), so that is done only when more views have become overdue, when the stored sums have fallen, at the end of the run, and on request.
+//! Stored and acknowledged views are compared once a second. Distinguishing lost views from waiting views
+//! requires simulating a copy of the run (`measuring/view_losses.rs`). That is done only when more views have
+//! become overdue, when the stored sums have fallen, at the end of the run, and on request.
 
 use super::ClusterRun;
 use crate::measuring::view_counts::{self, ViewFinding, ViewOutcome};
@@ -10,36 +12,41 @@ use crate::measuring::watcher::Notable;
 use faultline_check::views::Compared;
 use faultline_engine::{SimDuration, SimTime};
 
-/// Interval between two comparisons.
+/// Interval between two comparisons of the stored counts with the acknowledged video views.
 const COMPARE_EVERY: SimDuration = SimDuration::from_ms(1_000);
 
-/// The periodic audit of views.
+/// State of the periodic audit that compares the stored counts with the acknowledged video views.
 #[derive(Clone, Default)]
 pub(super) struct ViewAudit {
-    /// Leaves lost and waiting views out of the periodic audit.
+    /// Whether the periodic audit skips the expensive count of lost and waiting video views.
     pub is_only_on_request: bool,
     compared_at: SimTime,
-    /// The comparison that the latest numbers of lost and waiting views explain.
+    /// The comparison of stored and acknowledged video views from which the latest counts of lost and waiting
+    /// views were derived.
     explained: Compared,
-    /// No copy is made before this time, so that copies run for at most about twice as long as the run itself.
+    /// Earliest time at which the audit may next simulate a clone of the run. This limits the clones to about
+    /// twice the simulated time of the run itself.
     next_copy_at: SimTime,
-    /// The trace hash for which the latest outcome is exact. It is set at the end of the run.
+    /// The trace hash of the state for which the audit's latest result is exact. It is set at the end of the
+    /// run.
     exact_for: Option<u64>,
-    /// Each change of the outcome.
+    /// The time and the new value of each change of the audit's outcome.
     history: Vec<(SimTime, ViewOutcome)>,
 }
 
 impl ViewAudit {
-    /// The outcome of the latest audit. It is all zero without a counting service.
+    /// Returns the result of the latest audit of video views. It is all zero without a counting service.
     pub fn latest(&self) -> ViewOutcome {
         self.history.last().map(|(_, outcome)| *outcome).unwrap_or_default()
     }
 }
 
 impl ClusterRun {
-    /// What has become of the acknowledged views until now. `None` without a counting service.
+    /// Returns how many acknowledged video views are lost, waiting or counted twice now. `None` without a
+    /// counting service.
     ///
-    /// Before the end of the run this simulates a copy of it. [`audited_views`](Self::audited_views) is free.
+    /// Before the end of the run this simulates a clone of the run. [`audited_views`](Self::audited_views) is
+    /// free.
     pub fn view_outcome(&self) -> Option<ViewOutcome> {
         if self.view_audit.exact_for == Some(self.trace_hash()) {
             return Some(self.view_audit.latest());
@@ -47,14 +54,16 @@ impl ClusterRun {
         self.compared_views().map(|compared| self.explain_views(compared).0)
     }
 
-    /// The acknowledged writes that are lost, including the views among them. It costs as much as [`view_outcome`](Self::view_outcome).
+    /// Returns the number of lost acknowledged writes, including lost video views. As expensive as
+    /// [`view_outcome`](Self::view_outcome).
     pub fn lost_writes_and_views(&self) -> u64 {
         let views = self.view_outcome().filter(|_| self.blueprint().counts_writes());
         self.lost_acknowledged_writes() + views.map_or(0, |views| views.lost)
     }
 
-    /// What the periodic audit knew at a time. It notices a loss once the view is overdue or the stored sums fall, or at the end of the run.
-    /// `None` without a counting service.
+    /// Returns the result of the periodic audit of video views as of time `at`. The audit notices a loss once
+    /// the view is overdue or the stored counts fall, or at the end of the run. `None` without a counting
+    /// service.
     pub fn audited_views(&self, at: SimTime) -> Option<ViewOutcome> {
         self.blueprint().counting()?;
         let history = &self.view_audit.history;
@@ -62,20 +71,21 @@ impl ClusterRun {
         Some(known.last().map(|(_, outcome)| *outcome).unwrap_or_default())
     }
 
-    /// Whether a window has ended so long ago that its views can be overdue.
+    /// Whether the first time window ended so long ago that its video views should all have been counted.
     pub fn has_due_views(&self) -> bool {
         self.blueprint()
             .counting()
             .is_some_and(|counting| counting.tables.sizes.window_ends(0) <= view_counts::due(self.view()))
     }
 
-    /// Whether a sum that is due lacks something which workers have counted.
+    /// Whether the stored count for a time window that should be complete is lower than the workers' count.
     #[doc(hidden)]
     pub fn has_short_sums(&self) -> bool {
         view_counts::has_short_sums(&self.simulation)
     }
 
-    /// Divides the uncounted views into lost and waiting ones, and returns the time for which a copy had to run.
+    /// Classifies the uncounted video views as lost or waiting. Also returns how long a clone of the run had
+    /// to be simulated.
     fn explain_views(&self, compared: Compared) -> (ViewOutcome, SimDuration) {
         let (lost, took) = lost_views(&self.simulation, view_counts::due(self.view()));
         let overdue = view_counts::overdue_or_dead(&self.simulation);
@@ -94,14 +104,14 @@ impl ClusterRun {
         (outcome, took)
     }
 
-    /// Audits the views if the run has just reached its end.
+    /// Checks the counts of video views if the run has just reached its end.
     pub(super) fn audit_views_at_end(&mut self) {
         if self.world().now() == self.end {
             self.audit_views();
         }
     }
 
-    /// Audits the views if that is due, and reports what has changed.
+    /// Checks the counts of video views if the periodic check is due, and reports what has changed.
     pub(super) fn audit_views(&mut self) {
         let (now, audit) = (self.world().now(), &self.view_audit);
         let is_end = now == self.end && audit.exact_for != Some(self.trace_hash());
@@ -140,12 +150,12 @@ impl ClusterRun {
             service.compared = compared;
         }
         for finding in findings(before, outcome) {
-            watcher.tell(now, Notable::Views(finding));
+            watcher.report(now, Notable::Views(finding));
         }
     }
 }
 
-/// The figures that differ between two outcomes.
+/// Returns the counts of lost, waiting and twice counted video views that changed between two audits.
 fn findings(before: ViewOutcome, now: ViewOutcome) -> impl Iterator<Item = ViewFinding> {
     let all = |outcome: ViewOutcome| {
         [

@@ -1,4 +1,4 @@
-//! What became of the writes of a run, by its write ledger.
+//! Queries about the fate of a run's writes, answered by its write ledger.
 
 use super::{Bypass, ClusterRun};
 use crate::building::ledger_plan::bypasses;
@@ -19,18 +19,18 @@ impl ClusterRun {
         self.simulation.ledger().map(|(ledger, _)| ledger)
     }
 
-    /// The acknowledged writes that are lost. The number never falls.
+    /// Returns the number of acknowledged writes that are lost. The number never decreases.
     pub fn lost_acknowledged_writes(&self) -> u64 {
         self.recorder().counts.lost_writes
     }
 
-    /// When, where and why they were lost.
+    /// Returns the time, node and cause of each loss of acknowledged writes.
     pub fn losses(&self) -> &[Loss] {
         self.write_ledger().map_or(&[], WriteLedger::losses)
     }
 
-    /// The acknowledged writes that are on their way to their store, or only in a backup. `None` if there are none, and the design
-    /// has no log or queue that takes writes.
+    /// Returns the number of acknowledged writes that are in transit to their store, or only in a backup.
+    /// `None` if there are none, and the design has no log or queue that accepts writes.
     pub fn writes_waiting(&self) -> Option<u64> {
         let (waiting, records) = (self.write_ledger()?.waiting(), &self.blueprint().records);
         match log_backlog::writes_waiting(self.view()) {
@@ -45,18 +45,21 @@ impl ClusterRun {
         self.write_ledger().is_some_and(|ledger| ledger.is_waiting(key, write.0))
     }
 
-    /// Writes that were sent after a promotion and acknowledged by an earlier primary. An answer that was only slow is not among them.
+    /// Returns the number of writes that were sent after a promotion and acknowledged by a deposed primary.
+    /// Acknowledgements that were merely slow are not counted.
     pub fn writes_of_deposed(&self) -> u64 {
         self.simulation.watcher.writes.as_ref().map_or(0, |writes| writes.of_deposed)
     }
 
-    /// Whether the run is too long for every repeated effect to be recognised, in a store or in a derived copy.
+    /// Whether the run is so long that the record of applied writes was pruned, so that a write applied twice
+    /// may go undetected.
     pub fn has_dropped_effects(&self) -> bool {
         self.recorder().transactions.as_ref().is_some_and(|ledger| ledger.has_dropped_effects())
             || self.write_ledger().is_some_and(WriteLedger::has_dropped_effects)
     }
 
-    /// Messages that a queue will deliver again, although they have had their effect at a provider without idempotency keys.
+    /// Returns the number of messages that a queue will redeliver, although they already took effect at a
+    /// provider without idempotency keys.
     pub fn pending_redeliveries(&self) -> usize {
         let (design, world) = (&self.blueprint().design, self.world());
         let Some(ledger) = self.write_ledger() else { return 0 };
@@ -74,18 +77,20 @@ impl ClusterRun {
         world.node_ids().map(of_queue).sum()
     }
 
-    /// Reads that returned a value which workers had made of another write. The history has no write that explains them.
+    /// Returns the number of reads whose value workers derived from another write. No write in the history
+    /// explains these reads.
     pub fn derived_reads(&self) -> u64 {
         self.simulation.watcher.derived_reads
     }
 
-    /// What became of every acknowledged write. It goes through all rows. `None` with a counting service, whose views have a
-    /// checker of their own.
+    /// Counts the acknowledged writes by their fate, such as kept, overwritten or lost. Scans all rows.
+    /// `None` with a view-counting service, which has its own checker.
     pub fn balance(&self) -> Option<Balance> {
         self.write_ledger().map(|ledger| ledger.balance(self.world().now()))
     }
 
-    /// The same without the writes that wait or have expired, and with the lost ones by rule.
+    /// Returns the [`balance`](Self::balance) of writes without waiting and expired writes, and with lost
+    /// writes grouped by cause.
     pub fn ledger(&self) -> Option<Ledger> {
         let Balance { acknowledged, kept, overwritten, conflicted, .. } = self.balance()?;
         Some(Ledger {
@@ -97,12 +102,12 @@ impl ClusterRun {
         })
     }
 
-    /// How many writes the ledger remembers one by one.
+    /// Returns the number of writes that the ledger currently tracks individually.
     pub fn writes_remembered(&self) -> usize {
         self.write_ledger().map_or(0, WriteLedger::remembered)
     }
 
-    /// Every derived copy as it stands now.
+    /// Returns the current state of every derived copy.
     pub fn copies(&self) -> Vec<CopyNow> {
         self.simulation
             .watcher
@@ -111,24 +116,26 @@ impl ClusterRun {
             .map_or_else(Vec::new, |writes| copies(writes, self.world().now()))
     }
 
-    /// The copies that some writes of this workload never get to, because no wire leads there.
+    /// Returns the derived copies that some writes of this workload never reach, because no wire leads there.
     pub fn bypasses(&self, workload: &WorkloadSection) -> Vec<Bypass> {
         self.write_ledger()
             .map_or_else(Vec::new, |ledger| bypasses(&self.blueprint().design, workload, ledger.plan()))
     }
 
-    /// Pairs of writes to one row at two primaries, neither of which knew of the other.
+    /// Returns the number of write conflicts, in which two primaries wrote the same row without seeing each
+    /// other's write.
     pub fn conflicts(&self) -> u64 {
         self.write_ledger().map_or(0, WriteLedger::conflicts)
     }
 
-    /// Rows that a further store or a search index has otherwise than the source of truth, those aside that are being written now.
-    /// `None` if nothing else keeps the same rows.
+    /// Returns the number of rows on which another store or a search index differs from the source of truth,
+    /// excluding rows with a write in progress. `None` if no other part stores the same rows.
     pub fn diverged_rows(&self) -> Option<u64> {
         self.simulation.ledger().and_then(|(ledger, seen)| ledger.diverged_rows(seen))
     }
 
-    /// The value of a row in its source of truth, or the one that waits to replace it.
+    /// Returns a function that reads a row's value in its source of truth, or the value of a pending write
+    /// that will replace it.
     pub(super) fn row_values(&self) -> impl Fn(KeyId) -> Option<Number> + '_ {
         let value = self.simulation.ledger().map(|(ledger, seen)| ledger.values(seen));
         move |key| value.as_ref()?(key)

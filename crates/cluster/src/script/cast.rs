@@ -1,38 +1,39 @@
-//! What the names of a script mean in one cluster: its keys, its clients, and the request that each step stands for.
+//! Resolves a script's labels to the keys and clients of one cluster, and its steps to requests.
 
 use crate::building::blueprint::Blueprint;
 use faultline_engine::NodeId;
 use faultline_scenario::design::Content;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{PayloadBytes, Scenario};
 use faultline_scenario::script::{Label, Request as Asked, Script, Verb};
 use faultline_workload::client::ScriptedRequest;
 use faultline_workload::operation::{KeyId, Operand, OperationId, OperationKind, Precondition, Request};
 
-/// Rows that a range returns at most.
+/// Maximum number of rows that a scripted range query returns.
 const RANGE_ROWS_MAX: u32 = 1_000;
 
 #[derive(Clone, Debug, Default)]
 pub struct Cast {
-    /// In the order in which a range returns them.
+    /// The script's keys with their labels, in the order in which a range query returns them.
     pub keys: Vec<(Label, KeyId)>,
     pub clients: Vec<(Label, NodeId)>,
     payload_bytes: u32,
 }
 
-/// Who sees to the precondition of a write, and who adds.
+/// Which side checks a write's precondition and performs additions: the store or the client.
 #[derive(Clone, Copy, PartialEq)]
 enum Checking {
-    /// A database that answers the write itself.
+    /// The database checks the precondition and performs additions.
     Store,
-    /// The store adds, and nobody can check: counters, and a database behind a log.
+    /// The store performs additions, and their precondition is not checked. Applies to counters, and to a
+    /// database behind a log.
     StoreAdds,
-    /// The client reads the row first.
+    /// The client reads the row before it writes.
     Client,
 }
 
 impl Cast {
-    /// Of a valid scenario with this script.
+    /// Resolves the key and client labels of a script. The scenario must be valid.
     pub(super) fn new(scenario: &Scenario, script: &Script, blueprint: &Blueprint) -> Cast {
         let (space, counts_views) = (&blueprint.traffic.keys, scenario.counts_views());
         let id = |label: &Label| match label {
@@ -44,8 +45,9 @@ impl Cast {
         let mut keys: Vec<(Label, KeyId)> =
             script.all_keys().into_iter().filter_map(|label| Some((label.clone(), id(label)?))).collect();
         keys.sort_by_key(|(_, key)| space.rank(*key));
-        let node =
-            |number: u32| blueprint.directory.seats.iter().position(|seat| seat.post == Post::Client(number));
+        let node = |number: u32| {
+            blueprint.directory.seats.iter().position(|seat| seat.post == NodeRole::Client(number))
+        };
         let players = script.players(&blueprint.design, &scenario.workload).into_iter();
         let clients =
             players.filter_map(|player| Some((player.label.clone(), NodeId(node(player.number)? as u16))));
@@ -66,12 +68,13 @@ impl Cast {
         self.clients.iter().find(|(own, _)| own == label).map(|(_, node)| *node)
     }
 
-    /// A client of the script, or any node by its name.
+    /// Resolves a label to a client of the script, or else to the node with that name.
     pub(super) fn node(&self, label: &Label, blueprint: &Blueprint) -> Option<NodeId> {
         self.client(label).or_else(|| blueprint.directory.find(&label.to_string()))
     }
 
-    /// What a client sends for a step. One about a whole transaction has the key of a row that the transaction needs.
+    /// Builds the request that a client sends for a script step. For begin, commit and abort, `key` is a row
+    /// that the transaction uses.
     pub(super) fn request(
         &self,
         (asked, key): (&Asked, &Label),

@@ -1,8 +1,9 @@
-//! What a script sees of Raft: the term, the vote, the timer and the log of each server, and the changes between two moments.
+//! Observes Raft for a script: the term, the vote, the timer and the log of each server, and the state
+//! transitions between two snapshots.
 
 use super::Focus;
 use crate::building::view::ClusterView;
-pub use faultline_describe::consensus::{Content, ENTRIES_SHOWN, Office, Says, Server, Timer};
+pub use faultline_describe::consensus::{Content, ENTRIES_SHOWN, RaftSummary, Server, ServerRole, Timer};
 use faultline_describe::focus::Watch;
 use faultline_engine::NodeId;
 use faultline_node::describe::disk_content;
@@ -20,11 +21,12 @@ pub(super) fn timer(view: ClusterView, node: NodeId, focus: &Focus) -> Option<Ti
     voter.timer(node, view.clock(node))
 }
 
-/// Why a server will not grant the vote that the next event asks it for. Raft sends no answer then, so no message would show it.
+/// Returns why a server will refuse the vote request that arrives next, or `None` if it will not. Raft sends
+/// no answer in that case, so no message would show the refusal.
 pub(super) fn refusal(
     view: ClusterView,
     (candidate, node): (NodeId, NodeId),
-    says: Says,
+    says: RaftSummary,
     focus: &Focus,
 ) -> Option<Turn> {
     let (group, voter) = view.node(node).voter(focus)?;
@@ -34,7 +36,7 @@ pub(super) fn refusal(
     Some(Turn::Refuses { candidate, term, objection })
 }
 
-/// A change at a server that is a moment of its own.
+/// A state transition of a Raft server that gets its own snapshot in a script's playback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Turn {
     AsksPreVotes {
@@ -46,40 +48,41 @@ pub enum Turn {
     Elected {
         term: u32,
     },
-    /// It has seen a later term, in which it has not voted.
+    /// The server has seen a later term, in which it has not voted.
     EntersTerm {
         term: u32,
         has_led: bool,
     },
-    /// It does not vote for this candidate of that term.
+    /// The server refuses to vote for `candidate` in `term`.
     Refuses {
         candidate: NodeId,
         term: u32,
         objection: Objection,
     },
-    /// It stops leading within its own term.
+    /// The leader steps down within its own term.
     Resigns,
-    /// A leader has committed all entries up to this one.
+    /// The leader has committed all entries up to `index`.
     Commits {
         index: u64,
         is_empty: bool,
     },
 }
 
-/// The change between two states of a server that has been running in between.
+/// Returns the transition between two states of a Raft server. `None` if nothing notable changed, or the
+/// server was down.
 pub(super) fn turn_since(now: &Server, before: &Server) -> Option<Turn> {
-    let (term, has_led) = (now.term, before.office == Office::Leader);
+    let (term, has_led) = (now.term, before.office == ServerRole::Leader);
     let is_new = (now.office, term) != (before.office, before.term);
     Some(match now.office {
-        _ if before.office == Office::Down => return None,
-        Office::PreCandidate if is_new => Turn::AsksPreVotes { term: term + 1 },
-        Office::Candidate if is_new => Turn::Stands { term },
-        Office::Leader if is_new => Turn::Elected { term },
-        Office::Follower { .. } if term > before.term && (has_led || now.voted_for.is_none()) => {
+        _ if before.office == ServerRole::Down => return None,
+        ServerRole::PreCandidate if is_new => Turn::AsksPreVotes { term: term + 1 },
+        ServerRole::Candidate if is_new => Turn::Stands { term },
+        ServerRole::Leader if is_new => Turn::Elected { term },
+        ServerRole::Follower { .. } if term > before.term && (has_led || now.voted_for.is_none()) => {
             Turn::EntersTerm { term, has_led }
         }
-        Office::Follower { .. } if has_led => Turn::Resigns,
-        Office::Leader => {
+        ServerRole::Follower { .. } if has_led => Turn::Resigns,
+        ServerRole::Leader => {
             let indexes = now.last_index + 1 - now.entries.len() as u64..;
             let news = indexes.zip(&now.entries).filter(|(index, (_, content))| {
                 (before.commit_index + 1..=now.commit_index).contains(index) && *content != Content::Other

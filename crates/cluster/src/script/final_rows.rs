@@ -1,6 +1,6 @@
 //! The value that a row has in its source of truth.
 
-use super::holdings::{self, Keeping};
+use super::holdings::{self, StorageState};
 use crate::building::view::ClusterView;
 use faultline_engine::NodeId;
 use faultline_workload::operation::{KeyId, Number};
@@ -10,7 +10,8 @@ pub(crate) fn final_value(view: ClusterView<'_>, key: KeyId) -> Option<Number> {
     let store = view.part(view.blueprint.main_store(key)?);
     let shown = |node: NodeId| {
         let held = holdings::of_node(view, node, key).into_iter();
-        let shown = held.filter(|holding| matches!(holding.keeping, Keeping::Durable | Keeping::InMemory));
+        let shown =
+            held.filter(|holding| matches!(holding.keeping, StorageState::Durable | StorageState::InMemory));
         // Sums have a row for each window.
         shown.filter_map(|holding| holding.value.number).reduce(Number::saturating_add)
     };

@@ -1,9 +1,10 @@
-//! Holds messages back, and lets them go or loses them.
+//! Intercepts messages for a script, and later delivers or drops them.
 //!
-//! A held message has left its sender and not reached its receiver, so both go on and their time-outs run. A stream keeps its
-//! order: what follows a held message on its connection waits behind it, and is lost with it.
+//! A held message has left its sender and not reached its receiver, so both continue and their timeouts run.
+//! A stream keeps its order: later messages on the same connection wait behind a held message, and are lost
+//! with it.
 
-use super::cargo::Cargo;
+use super::cargo::RowPayload;
 use super::moment::{Passage, UnderWay};
 use crate::message::Message;
 use crate::role::Role;
@@ -11,10 +12,11 @@ use faultline_engine::world::InFlight;
 use faultline_engine::{Message as _, NodeId, Transport, World};
 use faultline_workload::operation::{KeyId, Number};
 
-/// Messages that are held at most. A connection with more behind a held one loses the rest.
+/// Maximum number of messages that a script can hold back. Further messages that would queue behind them are
+/// dropped.
 const HELD_MAX: usize = 4_096;
 
-/// Which messages a step means.
+/// Selects the messages that a script step applies to.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Filter {
     pub from: Option<NodeId>,
@@ -24,7 +26,7 @@ pub(super) struct Filter {
 }
 
 impl Filter {
-    /// Whether all that fits the other one fits this one.
+    /// Whether every message that matches `other` also matches this filter.
     fn covers(&self, other: &Filter) -> bool {
         self.from.is_none_or(|from| other.from == Some(from))
             && self.to.is_none_or(|to| other.to == Some(to))
@@ -46,24 +48,25 @@ impl Filter {
 struct Held {
     way: InFlight,
     message: Message,
-    /// None if it is about no watched row.
-    cargo: Option<Cargo>,
-    /// Whether it was held itself, and does not only wait behind another one.
+    /// What the held-back message says about the script's rows. `None` if it concerns none of them.
+    cargo: Option<RowPayload>,
+    /// Whether a script step held this message directly. If not, the message only waits behind a held
+    /// message.
     is_chosen: bool,
 }
 
 #[derive(Clone, Default)]
 pub(super) struct Gate {
     held: Vec<Held>,
-    /// What is to happen to the next message that fits: it is held or lost.
+    /// Pending rules, each of which holds or drops the next message that matches its filter.
     rules: Vec<(Filter, Passage)>,
 }
 
-/// Says what a message carries.
-pub(super) type Read<'a> = &'a dyn Fn(&World<Role>, (NodeId, NodeId), &Message) -> Option<Cargo>;
+/// Callback that extracts what a message says about the rows that a script tracks.
+pub(super) type Read<'a> = &'a dyn Fn(&World<Role>, (NodeId, NodeId), &Message) -> Option<RowPayload>;
 
 impl Gate {
-    /// All messages that it holds, each with its receiver.
+    /// Returns all held messages, each with its receiver.
     pub fn messages(&self) -> impl ExactSizeIterator<Item = (NodeId, &Message)> {
         self.held.iter().map(|held| (held.way.to, &held.message))
     }
@@ -87,12 +90,13 @@ impl Gate {
         self.rules.push((filter, passage));
     }
 
-    /// No longer waits to hold a message that this filter would deliver.
+    /// Cancels the pending rules to hold back a future message, if their filters fall within `filter`.
     pub fn forget_holds(&mut self, filter: Filter) {
         self.rules.retain(|(rule, passage)| *passage != Passage::Held || !filter.covers(rule));
     }
 
-    /// Puts a message that has just been sent behind a held one of its stream; false if there is none.
+    /// Queues a newly sent message behind a held message on the same stream. Returns `false` if the stream
+    /// has no held message.
     pub fn queue(
         &mut self,
         world: &mut World<Role>,
@@ -115,7 +119,8 @@ impl Gate {
         true
     }
 
-    /// Applies the first rule that fits a message which has just been sent; returns what becomes of the message.
+    /// Applies the first matching rule to a newly sent message, and returns whether the message travels, is
+    /// held or is lost.
     pub fn screen(&mut self, world: &mut World<Role>, sent: &UnderWay, read: Read) -> Passage {
         let Some(rule) = self.rules.iter().position(|(filter, _)| filter.fits(sent)) else {
             return Passage::Travels;
@@ -128,7 +133,8 @@ impl Gate {
         passage
     }
 
-    /// Takes a message off the network, or marks one that waits behind another.
+    /// Holds a message: takes it off the network, or marks it as held if it already waits behind a held
+    /// message.
     pub fn hold(&mut self, world: &mut World<Role>, wanted: &UnderWay, read: Read) {
         let ends = (wanted.from, wanted.to);
         let flying = world.messages_in_flight().filter(|(way, _)| (way.from, way.to) == ends);
@@ -165,7 +171,8 @@ impl Gate {
         }
     }
 
-    /// Lets a held message arrive. Of a stream, those before it arrive too, and those behind it up to the next that was chosen.
+    /// Delivers a held message. On a stream, this also delivers the earlier messages, and the later messages
+    /// up to the next explicitly held message.
     pub fn deliver(&mut self, world: &mut World<Role>, wanted: &UnderWay) {
         let Some(place) = self.held.iter().position(|held| held.is(wanted)) else { return };
         let is_stream = self.held[place].is_on_stream(wanted.from, wanted.to);
@@ -182,7 +189,7 @@ impl Gate {
         self.held.drain(..).for_each(|held| world.deliver(held.way, held.message));
     }
 
-    /// Loses a held message, and those behind it on its stream.
+    /// Drops a held message, and the messages behind it on its stream.
     pub fn lose(&mut self, world: &mut World<Role>, wanted: &UnderWay) {
         let Some(place) = self.held.iter().position(|held| held.is(wanted)) else { return };
         let is_stream = self.held[place].is_on_stream(wanted.from, wanted.to);

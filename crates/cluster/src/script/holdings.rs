@@ -4,10 +4,10 @@ use crate::building::view::ClusterView;
 use faultline_engine::NodeId;
 use faultline_node::describe::disk_content;
 use faultline_workload::holding::{Holder, Inspection};
-pub use faultline_workload::holding::{Holding, Keeping, Value, Version};
+pub use faultline_workload::holding::{Holding, StorageState, Value, Version};
 use faultline_workload::operation::KeyId;
 
-/// Everything that a node holds of a row.
+/// Returns every value that a node holds for a row.
 pub(super) fn of_node(view: ClusterView, node: NodeId, key: KeyId) -> Vec<Holding> {
     let blueprint = view.blueprint;
     let mut at = Inspection {
@@ -21,7 +21,7 @@ pub(super) fn of_node(view: ClusterView, node: NodeId, key: KeyId) -> Vec<Holdin
         holdings: Vec::new(),
     };
     if view.world.process(node).show(&mut at) && at.holdings.is_empty() {
-        at.push(Value::default(), Keeping::Absent);
+        at.push(Value::default(), StorageState::Absent);
     }
     at.holdings
 }

@@ -21,10 +21,15 @@ pub use cast::Cast;
 pub use faultline_describe::focus::Focus;
 pub use faultline_describe::status::Lock;
 pub(crate) use final_rows::final_value;
-pub use moment::{Answer, Happening, Moment, NodeState, Passage, Standing, UnderWay};
+pub use moment::{Answer, Moment, NodeState, Passage, ProcessState, ScriptEvent, UnderWay};
 pub use runner::{Runner, StepResult};
 
-/// What a message says about a watched row.
+#[doc(hidden)]
+pub use self::ProcessState as Standing;
+#[doc(hidden)]
+pub use self::ScriptEvent as Happening;
+
+/// Types that describe what a message says about the rows that a script tracks.
 pub mod cargo {
-    pub use faultline_describe::payload::{Cargo, Purpose};
+    pub use faultline_describe::payload::{Purpose, RowPayload};
 }

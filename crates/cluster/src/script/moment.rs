@@ -1,7 +1,8 @@
-//! One moment of the watched rows: what has just happened, what every node holds, and what travels.
+//! A snapshot of the watched rows: the latest events, the values that every node holds, and the messages in
+//! flight.
 
 use super::Lock;
-use super::cargo::Cargo;
+use super::cargo::RowPayload;
 use super::consensus::{Server, Timer, Turn};
 use super::holdings::Holding;
 use crate::message::Control;
@@ -13,46 +14,47 @@ use std::rc::Rc;
 #[derive(Clone, Debug, Default)]
 pub struct Moment {
     pub at: SimTime,
-    pub happenings: Vec<Happening>,
-    /// By node.
+    pub happenings: Vec<ScriptEvent>,
+    /// The state of each node, indexed by node.
     pub nodes: Vec<Rc<NodeState>>,
-    /// Held messages first, then those that a cut has stopped, then the others in the order of their receivers.
+    /// The undelivered messages: first those that the script holds back, then those that a network fault
+    /// blocks, then the rest ordered by receiver.
     pub under_way: Vec<UnderWay>,
-    /// Of the servers of watched Raft groups.
+    /// The election timers of the Raft servers that replicate the script's rows.
     pub timers: Vec<Timer>,
-    /// The faults that act on links.
+    /// The active network faults.
     pub link_faults: Vec<FaultKind<Control>>,
-    /// The steps whose faults last, and whether another fault does.
+    /// Indexes of the script steps whose faults are active, and whether any other fault is active.
     pub faults: Vec<usize>,
     pub has_other_faults: bool,
-    /// Steps of the script that have been sent, and the moments since the last of them.
+    /// Number of script steps sent so far, and number of snapshots since the latest step.
     pub steps_sent: usize,
     pub since_step: u32,
-    /// Whether the last step is over here: every open request has ended or is blocked.
+    /// Whether the latest script step is complete in this snapshot: every request has ended or is blocked.
     pub is_turn: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NodeState {
-    pub standing: Standing,
-    /// Of a database server that runs.
+    pub standing: ProcessState,
+    /// Whether the node believes that it is a primary. `None` unless the node is a running database server.
     pub is_primary: Option<bool>,
     pub holdings: Vec<Holding>,
     pub locks: Vec<Lock>,
     pub raft: Option<Server>,
-    /// Of a Paxos acceptor, for each watched key: the ballots that it has promised and accepted.
+    /// For a Paxos acceptor, the promised and the accepted ballot of each watched key.
     pub ballots: Vec<(KeyId, (u64, u64))>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Standing {
+pub enum ProcessState {
     #[default]
     Up,
     Paused,
     Starting,
-    /// Its process is gone.
+    /// The node's process was killed.
     Killed,
-    /// Its machine is dead.
+    /// The node's machine is dead.
     Crashed,
 }
 
@@ -60,7 +62,7 @@ pub enum Standing {
 pub struct UnderWay {
     pub from: NodeId,
     pub to: NodeId,
-    pub cargo: Cargo,
+    pub cargo: RowPayload,
     pub passage: Passage,
 }
 
@@ -68,21 +70,21 @@ pub struct UnderWay {
 pub enum Passage {
     Travels,
     Held,
-    /// It waits on its connection behind a held message.
+    /// The message waits on its connection behind a message that the script holds back.
     Queued,
-    /// A cut has stopped it.
+    /// A network cut has stopped the message.
     Cut,
     Lost,
 }
 
 #[derive(Clone, Debug)]
-pub enum Happening {
-    /// The step with this index is sent. Of one that names messages: those that it has found.
+pub enum ScriptEvent {
+    /// The script step `index` is sent. If the step selects messages, `messages` lists the matches.
     Step {
         index: usize,
         messages: Vec<UnderWay>,
     },
-    /// `heard` are the replies of replicas that an answer rests on.
+    /// A message is sent. For a response, `heard` lists the replica replies on which it is based.
     Sent {
         message: UnderWay,
         heard: Vec<UnderWay>,
@@ -93,7 +95,7 @@ pub enum Happening {
         node: NodeId,
         holding: Holding,
     },
-    /// A node holds a value no longer, and nothing in its place.
+    /// A node has dropped a value without replacing it.
     Forgot {
         node: NodeId,
         holding: Holding,
@@ -102,16 +104,16 @@ pub enum Happening {
         client: NodeId,
         answer: Answer,
     },
-    /// A client waits for a held message.
+    /// A client waits for a message that the script holds back.
     Blocked {
         client: NodeId,
     },
-    /// A client's statement waits for a lock that the transaction of this operation has.
+    /// A client's statement waits for a lock held by the transaction of the operation `holder`.
     WaitsForLock {
         client: NodeId,
         holder: OperationId,
     },
-    /// A shard has prepared, and has heard no decision in time.
+    /// A shard has prepared a transaction, and has not received the decision in time.
     InDoubt {
         node: NodeId,
     },
@@ -119,13 +121,13 @@ pub enum Happening {
     Decided {
         node: NodeId,
     },
-    /// The wait of a step is over.
+    /// A script's wait step has ended.
     Waited {
         ms: f64,
     },
     Became {
         node: NodeId,
-        standing: Standing,
+        standing: ProcessState,
     },
     Promoted {
         node: NodeId,
@@ -138,7 +140,7 @@ pub enum Happening {
     Degraded {
         node: NodeId,
     },
-    /// A load balancer leaves a backend out, or takes it in again.
+    /// A load balancer ejects a backend, or readmits it.
     Balanced {
         balancer: NodeId,
         backend: NodeId,
@@ -150,12 +152,12 @@ pub enum Happening {
     },
 }
 
-/// How an operation ended.
+/// The result of a client's operation, as a script shows it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answer {
     pub done: Completed,
-    /// The rows of a range, or the siblings of a read.
+    /// The rows that a range query returned, or the siblings that a read returned.
     pub returned: Vec<(KeyId, Option<Number>)>,
-    /// The verdict of the checker.
+    /// Whether the checker found the read stale.
     pub is_stale: bool,
 }

@@ -1,14 +1,16 @@
-//! Goes through a run event by event, and keeps a moment whenever something happens to a watched row.
+//! Steps through a run event by event, and records a snapshot (a moment) whenever something happens to a
+//! watched row.
 //!
-//! A moment is one at which a node sends such a message, begins or ends to hold such a value, or a client gets its answer.
-//! Heartbeats and gossip pass unseen. Without held messages the observer changes no run.
+//! A moment is recorded when a node sends a message about a watched row, begins or ceases to hold one of its
+//! values, or a client gets its answer. Heartbeats and gossip are ignored. Unless it holds messages, the
+//! observer does not change the run.
 
 use super::Focus;
 use super::cargo::Purpose;
-use super::consensus::{self, Election, Says, Turn};
+use super::consensus::{self, Election, RaftSummary, Turn};
 use super::gate::{Gate, Read};
-use super::holdings::{self, Holding, Keeping};
-use super::moment::{Answer, Happening, Moment, NodeState, Passage, Standing, UnderWay};
+use super::holdings::{self, Holding, StorageState};
+use super::moment::{Answer, Moment, NodeState, Passage, ProcessState, ScriptEvent, UnderWay};
 use super::payload::PayloadReader;
 use crate::building::view::ClusterView;
 use crate::measuring::simulation::Simulation;
@@ -22,30 +24,33 @@ use faultline_workload::operation::{KeyId, Number, OperationId};
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
 
-/// Replies of replicas that are remembered until an answer rests on them.
-const HEARD_MAX: usize = 64;
+/// Limit on each list of remembered items: replica replies that a later response may be based on, and Raft
+/// messages and refusals that were already shown.
+const REMEMBERED_MAX: usize = 64;
 
 #[derive(Clone)]
 pub(super) struct Observer {
     pub reader: PayloadReader,
     pub gate: Gate,
-    /// Since the last moment.
-    pub happenings: Vec<Happening>,
+    /// The events that were observed since the last snapshot.
+    pub happenings: Vec<ScriptEvent>,
     nodes: Vec<Rc<NodeState>>,
-    /// Messages that were stopped or held at the last moment. One that is sent again behind itself is no news.
+    /// Messages that were stopped or held at the last snapshot. Their retransmissions are not reported.
     stuck: Vec<UnderWay>,
     heard: Vec<UnderWay>,
-    /// Messages between the servers of a Raft group that were told. Those repeat what is not answered.
-    told: Vec<UnderWay>,
-    /// Refusals of votes that were told. A server asks for pre-votes of the same term again and again.
+    /// Raft messages that were already reported. Servers retransmit unanswered messages, and the repeats are
+    /// not reported.
+    reported_raft: Vec<UnderWay>,
+    /// Vote refusals that were already reported. A server requests pre-votes for the same term repeatedly.
     refusals: Vec<(NodeId, Turn)>,
-    /// The longest election time-out of a watched group.
+    /// The longest election timeout of any watched Raft group.
     election_time: SimDuration,
-    /// Values that a client has reported, and whose operation ends next.
+    /// Rows that a client has returned for the operation that completes next.
     returned: Vec<(KeyId, Option<Number>)>,
-    /// Acknowledged writes that were known to be lost when it last looked.
+    /// Number of lost acknowledged writes at the last check.
     lost: u64,
-    /// The end of a transaction was just reported. Its writes follow, and no client is told of them one by one.
+    /// Whether a transaction has just ended. Its individual writes are output next, and are not shown as
+    /// answers to the client.
     is_concluding: bool,
 }
 
@@ -58,7 +63,7 @@ impl Observer {
             nodes: Vec::new(),
             stuck: Vec::new(),
             heard: Vec::new(),
-            told: Vec::new(),
+            reported_raft: Vec::new(),
             refusals: Vec::new(),
             election_time: SimDuration::ZERO,
             returned: Vec::new(),
@@ -67,7 +72,8 @@ impl Observer {
         }
     }
 
-    /// Begins to look.
+    /// Starts observing: records the initial state of every node, and turns on the recording of sent
+    /// messages.
     pub fn begin(&mut self, simulation: &mut Simulation) {
         simulation.record_sends(true);
         self.lost = simulation.recorder().counts.lost_writes;
@@ -75,11 +81,11 @@ impl Observer {
             simulation.world().node_ids().map(|node| Rc::new(self.state_of(simulation, node))).collect();
     }
 
-    /// Notes the losses that checkers have found since it last looked.
+    /// Records an event if checkers have found more lost writes since the last call.
     pub fn see_losses(&mut self, simulation: &Simulation) {
         let lost = simulation.recorder().counts.lost_writes;
         if lost > self.lost {
-            self.happenings.push(Happening::WritesLost { writes: lost - self.lost });
+            self.happenings.push(ScriptEvent::WritesLost { writes: lost - self.lost });
             self.lost = lost;
         }
     }
@@ -88,12 +94,13 @@ impl Observer {
         &self.nodes
     }
 
-    /// How much longer it can be quiet before a server stands for election.
+    /// Returns the longest election timeout of the watched Raft groups, which is how long a script has to
+    /// wait for an election.
     pub fn election_time(&self) -> SimDuration {
         self.election_time
     }
 
-    /// Whether a server of a Raft group has sent the same before, with as little effect as it has now.
+    /// Whether a message between Raft servers has no effect, and repeats a message that was already reported.
     fn is_repeated(&mut self, world: &World<Role>, message: &UnderWay) -> bool {
         let is_in_vain = world.body(message.to).is_down()
             || world.body(message.to).is_paused()
@@ -101,41 +108,44 @@ impl Observer {
             || is_cut(world, message.to, message.from)
             || matches!(
                 message.cargo.purpose,
-                Purpose::Raft(Says::RequestVote { election: Election::PreVote, .. } | Says::Appended { .. })
+                Purpose::Raft(
+                    RaftSummary::RequestVote { election: Election::PreVote, .. }
+                        | RaftSummary::Appended { .. }
+                )
             );
         if !is_in_vain || [message.from, message.to].iter().any(|end| self.nodes[end.index()].raft.is_none())
         {
             return false;
         }
-        let is_repeated = self.told.iter().any(|told| is_same(told, message));
+        let is_repeated = self.reported_raft.iter().any(|reported| is_same(reported, message));
         if !is_repeated {
-            self.told.drain(..self.told.len().saturating_sub(HEARD_MAX));
-            self.told.push(message.clone());
+            self.reported_raft.drain(..self.reported_raft.len().saturating_sub(REMEMBERED_MAX));
+            self.reported_raft.push(message.clone());
         }
         is_repeated
     }
 
-    /// Processes the next event.
+    /// Processes the next simulation event, and records its effects on the watched rows.
     pub fn step(&mut self, simulation: &mut Simulation) {
         let node = simulation.world().next_node();
         self.see_arrival(simulation);
-        simulation.step(Some(&mut |node, output, is_stale| self.hear(node, output, is_stale)));
+        simulation.step(Some(&mut |node, output, is_stale| self.on_output(node, output, is_stale)));
         self.see_consequences(simulation, node);
     }
 
-    /// Tells a node something from outside.
-    pub fn tell(&mut self, simulation: &mut Simulation, node: NodeId, control: Control) {
+    /// Delivers a control command to a node, and records its effects on the watched rows.
+    pub fn send_control(&mut self, simulation: &mut Simulation, node: NodeId, control: Control) {
         simulation.control(
             node,
             control,
-            Some(&mut |node, output, is_stale| self.hear(node, output, is_stale)),
+            Some(&mut |node, output, is_stale| self.on_output(node, output, is_stale)),
         );
         self.see_consequences(simulation, Some(node));
     }
 
-    /// Looks at what one node holds, and at all messages that were sent.
+    /// Records the state changes of `node`, and the messages that were sent since the last call.
     pub fn see_consequences(&mut self, simulation: &mut Simulation, node: Option<NodeId>) {
-        node.into_iter().for_each(|node| self.look_at(simulation, node));
+        node.into_iter().for_each(|node| self.inspect_node(simulation, node));
         for (from, to, message) in simulation.take_sends() {
             self.see_send(simulation, (from, to), &message);
         }
@@ -155,27 +165,27 @@ impl Observer {
             // The picture shows that a server of a group is down, and its peers go on sending.
             let is_between_peers =
                 [way.from, way.to].iter().all(|end| self.nodes[end.index()].raft.is_some());
-            self.happenings.extend((!is_between_peers).then_some(Happening::Undelivered(message)));
+            self.happenings.extend((!is_between_peers).then_some(ScriptEvent::Undelivered(message)));
         } else if let Purpose::Raft(says) = message.cargo.purpose {
             self.see_refusal(simulation.view(), (way.from, way.to), says);
         } else if matches!(message.cargo.purpose, Purpose::Request(_)) {
-            // Replies that came too late for the read of an operation say nothing of its write.
+            // Replies that came too late for an operation's read say nothing about its write.
             self.heard.retain(|heard| (heard.to, heard.cargo.operation) != (way.to, message.cargo.operation));
         } else if matches!(message.cargo.purpose, Purpose::Acknowledge | Purpose::ReplicaReply { .. }) {
             self.heard.retain(|heard| {
                 (heard.from, heard.to, heard.cargo.operation) != (way.from, way.to, message.cargo.operation)
             });
             self.heard.push(message);
-            self.heard.drain(..self.heard.len().saturating_sub(HEARD_MAX));
+            self.heard.drain(..self.heard.len().saturating_sub(REMEMBERED_MAX));
         }
     }
 
-    fn see_refusal(&mut self, view: ClusterView, (from, node): (NodeId, NodeId), says: Says) {
+    fn see_refusal(&mut self, view: ClusterView, (from, node): (NodeId, NodeId), says: RaftSummary) {
         let Some(turn) = consensus::refusal(view, (from, node), says, &self.reader.focus) else { return };
         if !view.world.body(node).is_paused() && !self.refusals.contains(&(node, turn)) {
-            self.refusals.drain(..self.refusals.len().saturating_sub(HEARD_MAX));
+            self.refusals.drain(..self.refusals.len().saturating_sub(REMEMBERED_MAX));
             self.refusals.push((node, turn));
-            self.happenings.push(Happening::Raft { node, turn });
+            self.happenings.push(ScriptEvent::Raft { node, turn });
         }
     }
 
@@ -211,10 +221,11 @@ impl Observer {
         if matches!(message.cargo.purpose, Purpose::Response(kind, _) if kind.is_write()) {
             heard.retain(|reply| reply.cargo.purpose == Purpose::Acknowledge);
         }
-        self.happenings.push(Happening::Sent { message, heard });
+        self.happenings.push(ScriptEvent::Sent { message, heard });
     }
 
-    /// Lets the gate do something with the messages of a run.
+    /// Runs `act` with access to the message gate and the world, and updates the simulation's list of held
+    /// messages.
     pub fn at_gate<T>(
         &mut self,
         simulation: &mut Simulation,
@@ -226,14 +237,14 @@ impl Observer {
                 reader.read(ClusterView { world, blueprint }, ends, message)
             })
         });
-        // One call either holds messages or lets some go.
+        // One call either holds messages or releases them, so comparing lengths is enough.
         if gate.messages().len() != simulation.held_back.len() {
             simulation.held_back = gate.messages().map(|(to, message)| (to, message.clone())).collect();
         }
         result
     }
 
-    fn hear(&mut self, node: NodeId, output: Output, is_stale: bool) {
+    fn on_output(&mut self, node: NodeId, output: Output, is_stale: bool) {
         let focus = &self.reader.focus;
         let happening = match output {
             Output::Client(ClientEvent::Returned { key, number, .. }) => {
@@ -243,9 +254,12 @@ impl Observer {
             Output::Client(ClientEvent::Concluded { .. }) => return self.is_concluding = false,
             Output::Client(ClientEvent::Step(_)) if self.is_concluding => return,
             Output::Sql(SqlEvent::InDoubt { node })
-                if self.nodes[node.index()].holdings.iter().any(|held| held.keeping == Keeping::Prepared) =>
+                if self.nodes[node.index()]
+                    .holdings
+                    .iter()
+                    .any(|held| held.keeping == StorageState::Prepared) =>
             {
-                Happening::InDoubt { node }
+                ScriptEvent::InDoubt { node }
             }
             Output::Client(
                 ClientEvent::Completed(done) | ClientEvent::Step(done) | ClientEvent::Statement(done),
@@ -254,18 +268,18 @@ impl Observer {
                 if !focus.has_key(done.key) || !focus.has_operation(done.id) {
                     return;
                 }
-                Happening::Answered { client: node, answer }
+                ScriptEvent::Answered { client: node, answer }
             }
             Output::Sql(SqlEvent::Decided { node, transaction }) if self.has_prepared(transaction) => {
-                Happening::Decided { node }
+                ScriptEvent::Decided { node }
             }
-            Output::Sql(SqlEvent::Promoted { node, .. }) => Happening::Promoted { node },
-            Output::Sql(SqlEvent::Degraded { node, .. }) => Happening::Degraded { node },
+            Output::Sql(SqlEvent::Promoted { node, .. }) => ScriptEvent::Promoted { node },
+            Output::Sql(SqlEvent::Degraded { node, .. }) => ScriptEvent::Degraded { node },
             Output::Front(FrontEvent::Out { balancer, backend, .. }) => {
-                Happening::Balanced { balancer, backend, is_in: false }
+                ScriptEvent::Balanced { balancer, backend, is_in: false }
             }
             Output::Front(FrontEvent::Back { balancer, backend }) => {
-                Happening::Balanced { balancer, backend, is_in: true }
+                ScriptEvent::Balanced { balancer, backend, is_in: true }
             }
             _ => return,
         };
@@ -276,7 +290,7 @@ impl Observer {
     fn has_prepared(&self, transaction: TransactionId) -> bool {
         let mut held = self.nodes.iter().flat_map(|node| &node.holdings);
         held.any(|held| {
-            held.keeping == Keeping::Prepared
+            held.keeping == StorageState::Prepared
                 && held.value.write.client() == OperationId(transaction.0).client()
         })
     }
@@ -284,11 +298,11 @@ impl Observer {
     fn state_of(&self, simulation: &Simulation, node: NodeId) -> NodeState {
         let body = simulation.world().body(node);
         let standing = match () {
-            () if body.is_machine_dead() => Standing::Crashed,
-            () if body.is_starting() => Standing::Starting,
-            () if body.is_down() => Standing::Killed,
-            () if body.is_paused() => Standing::Paused,
-            () => Standing::Up,
+            () if body.is_machine_dead() => ProcessState::Crashed,
+            () if body.is_starting() => ProcessState::Starting,
+            () if body.is_down() => ProcessState::Killed,
+            () if body.is_paused() => ProcessState::Paused,
+            () => ProcessState::Up,
         };
         let (view, focus) = (simulation.view(), &self.reader.focus);
         let running = Some(view.node(node)).filter(|_| !body.is_down());
@@ -306,30 +320,31 @@ impl Observer {
         }
     }
 
-    /// Notes what has changed at a node.
-    fn look_at(&mut self, simulation: &Simulation, node: NodeId) {
+    /// Compares a node with its previous state, and records the changes as events.
+    fn inspect_node(&mut self, simulation: &Simulation, node: NodeId) {
         let now = self.state_of(simulation, node);
         if now == *self.nodes[node.index()] {
             return;
         }
         let before = std::mem::replace(&mut self.nodes[node.index()], Rc::new(now.clone()));
         if now.standing != before.standing {
-            self.happenings.push(Happening::Became { node, standing: now.standing });
+            self.happenings.push(ScriptEvent::Became { node, standing: now.standing });
         }
         let turn = now
             .raft
             .as_ref()
             .zip(before.raft.as_ref())
             .and_then(|(now, before)| consensus::turn_since(now, before));
-        self.happenings.extend(turn.map(|turn| Happening::Raft { node, turn }));
+        self.happenings.extend(turn.map(|turn| ScriptEvent::Raft { node, turn }));
         let focus = &self.reader.focus;
         let is_watched = |holding: &&Holding| {
-            holding.keeping != Keeping::Absent && focus.has_operation(holding.value.write)
+            holding.keeping != StorageState::Absent && focus.has_operation(holding.value.write)
         };
         let is_in = |holding: &Holding, state: &NodeState| {
             state.holdings.iter().any(|other| is_kept_alike(holding, other))
         };
-        let is_running = |state: &NodeState| matches!(state.standing, Standing::Up | Standing::Paused);
+        let is_running =
+            |state: &NodeState| matches!(state.standing, ProcessState::Up | ProcessState::Paused);
         let new: Vec<&Holding> = now
             .holdings
             .iter()
@@ -337,36 +352,38 @@ impl Observer {
             .collect();
         for holding in before.holdings.iter().filter(is_watched) {
             let is_still_there = now.holdings.iter().any(|other| {
-                (other.key, other.value) == (holding.key, holding.value) && other.keeping != Keeping::Absent
+                (other.key, other.value) == (holding.key, holding.value)
+                    && other.keeping != StorageState::Absent
             });
-            // That Raft drops an entry is news even if another takes its place.
-            let is_entry = now.raft.is_some() && holding.keeping == Keeping::Uncommitted;
+            // A dropped Raft entry is reported even if another entry replaces it.
+            let is_entry = now.raft.is_some() && holding.keeping == StorageState::Uncommitted;
             let is_replaced = !is_entry
-                && new.iter().any(|other| other.key == holding.key && other.keeping != Keeping::Absent);
-            let is_handed_over =
-                matches!(holding.keeping, Keeping::HintFor(_)) && !is_in(holding, &now) && is_running(&now);
+                && new.iter().any(|other| other.key == holding.key && other.keeping != StorageState::Absent);
+            let is_handed_over = matches!(holding.keeping, StorageState::HintFor(_))
+                && !is_in(holding, &now)
+                && is_running(&now);
             if (!is_still_there || is_handed_over)
                 && !is_replaced
                 && !matches!(
                     holding.keeping,
-                    Keeping::Logged { .. } | Keeping::Batched | Keeping::SnapshotOf(_)
+                    StorageState::Logged { .. } | StorageState::Batched | StorageState::SnapshotOf(_)
                 )
             {
-                self.happenings.push(Happening::Forgot { node, holding: holding.clone() });
+                self.happenings.push(ScriptEvent::Forgot { node, holding: holding.clone() });
             }
         }
         self.happenings.extend(
             new.into_iter()
                 .filter(is_watched)
-                .map(|holding| Happening::Holds { node, holding: holding.clone() }),
+                .map(|holding| ScriptEvent::Holds { node, holding: holding.clone() }),
         );
     }
 
-    pub fn look_at_all(&mut self, simulation: &Simulation) {
-        simulation.world().node_ids().for_each(|node| self.look_at(simulation, node));
+    pub fn inspect_all_nodes(&mut self, simulation: &Simulation) {
+        simulation.world().node_ids().for_each(|node| self.inspect_node(simulation, node));
     }
 
-    /// Everything about the watched rows that is held, stopped or on its way.
+    /// Returns all messages about the watched rows that are held, stopped or in flight.
     pub fn under_way(&self, simulation: &Simulation) -> Vec<UnderWay> {
         let read = |(from, to, message): (NodeId, NodeId, &Message), passage| {
             let cargo = self.reader.read(simulation.view(), (from, to), message)?;
@@ -393,9 +410,10 @@ impl Observer {
         all
     }
 
-    /// Makes a moment of what has happened. It knows nothing of the steps yet.
+    /// Takes a snapshot of the watched rows, with the events since the last snapshot. The caller fills in the
+    /// fields about script steps.
     pub fn take_moment(&mut self, simulation: &Simulation) -> Moment {
-        self.look_at_all(simulation);
+        self.inspect_all_nodes(simulation);
         let under_way = self.under_way(simulation);
         self.stuck =
             under_way.iter().filter(|message| message.passage != Passage::Travels).cloned().collect();
@@ -425,11 +443,14 @@ fn is_same(one: &UnderWay, other: &UnderWay) -> bool {
     (one.from, one.to, &one.cargo) == (other.from, other.to, &other.cargo)
 }
 
-/// That a value has reached the disk, or an event is committed, is shown and is no moment of its own.
+/// Whether two values at a node differ too little to warrant a new snapshot, as after a sync to disk or the
+/// commit of a log event.
 fn is_kept_alike(one: &Holding, other: &Holding) -> bool {
     let is_alike = match (one.keeping, other.keeping) {
-        (Keeping::Durable | Keeping::InMemory, Keeping::Durable | Keeping::InMemory) => true,
-        (Keeping::Logged { .. }, Keeping::Logged { .. }) => true,
+        (StorageState::Durable | StorageState::InMemory, StorageState::Durable | StorageState::InMemory) => {
+            true
+        }
+        (StorageState::Logged { .. }, StorageState::Logged { .. }) => true,
         (one, other) => one == other,
     };
     is_alike && (one.key, one.value) == (other.key, other.value)

@@ -1,36 +1,42 @@
-//! Asks messages what they say about the watched rows.
+//! Extracts from messages what they say about the watched rows.
 
 use super::Focus;
 use crate::building::view::ClusterView;
 use crate::message::Message;
 use faultline_describe::focus::Watch;
-use faultline_describe::payload::{Cargo, Questions, Reading};
+use faultline_describe::payload::{Reading, RowPayload, SentRequests};
 use faultline_engine::NodeId;
 use faultline_node::describe::ends;
 
 #[derive(Clone)]
 pub(super) struct PayloadReader {
     pub focus: Focus,
-    questions: Questions,
+    questions: SentRequests,
 }
 
 impl PayloadReader {
     pub fn new(focus: Focus) -> PayloadReader {
-        PayloadReader { focus, questions: Questions::default() }
+        PayloadReader { focus, questions: SentRequests::default() }
     }
 
-    /// `None` if the message is about nothing that is watched.
-    pub fn read(&self, view: ClusterView, (from, to): (NodeId, NodeId), message: &Message) -> Option<Cargo> {
+    /// Returns what a message says about the rows that a script tracks. `None` if it concerns none of them.
+    pub fn read(
+        &self,
+        view: ClusterView,
+        (from, to): (NodeId, NodeId),
+        message: &Message,
+    ) -> Option<RowPayload> {
         self.with_reading(view, (from, to), |reading| reading.read(message, ends(view.world, from, to)))
     }
 
-    /// Reads a message that has just been sent, and remembers it if an answer will refer to it.
+    /// Decodes a message that has just been sent. If it is a request, remembers its row and operation, so
+    /// that the reply can be decoded too.
     pub fn read_sent(
         &mut self,
         view: ClusterView,
         (from, to): (NodeId, NodeId),
         message: &Message,
-    ) -> Option<Cargo> {
+    ) -> Option<RowPayload> {
         let cargo = self.with_reading(view, (from, to), |reading| {
             reading.read_call(message, ends(view.world, from, to))
         })?;
@@ -41,8 +47,8 @@ impl PayloadReader {
         &self,
         view: ClusterView,
         (from, to): (NodeId, NodeId),
-        read: impl FnOnce(Reading) -> Option<Cargo>,
-    ) -> Option<Cargo> {
+        read: impl FnOnce(Reading) -> Option<RowPayload>,
+    ) -> Option<RowPayload> {
         let (blueprint, parts) = (view.blueprint, [view.part_of(from), view.part_of(to)]);
         let is_stored = &|key| blueprint.records.stores(parts[0], key);
         let is_tally = self.focus.keys.iter().all(|key| blueprint.is_summed(*key));

@@ -1,17 +1,18 @@
 //! Decides when each step of a script is sent.
 //!
-//! The rule is that of the recorded transactions which the simulator is held against: send the earliest unsent step whose client
-//! is not blocked, and then wait until every open request has ended or is blocked. A step `next` interrupts that wait.
+//! The rule is the one used to record the reference transactions on real databases: send the earliest unsent
+//! step whose client is not blocked, then wait until every open request has ended or is blocked. A `next`
+//! step interrupts that wait.
 //!
-//! A client is blocked if its statement waits for a lock and is in no deadlock, or if it waits for a held message. No node knows
-//! the latter, so two copies of the world find it out: one delivers
-//! all held messages, the other goes on holding them, and the client is blocked if only the first one answers it.
+//! A client is blocked if its statement waits for a lock without being deadlocked, or if it waits for a held
+//! message. No node knows the latter, so two copies of the world find out: one delivers all held messages,
+//! and the other keeps holding them. The client is blocked if it gets its answer only in the first copy.
 
 use super::Focus;
 use super::cast::Cast;
 use super::gate::Gate;
-use super::holdings::Keeping;
-use super::moment::{Answer, Happening, Moment, Passage};
+use super::holdings::StorageState;
+use super::moment::{Answer, Moment, Passage, ScriptEvent};
 use super::observer::Observer;
 use crate::building::blueprint::Blueprint;
 use crate::measuring::simulation::Simulation;
@@ -24,42 +25,48 @@ use faultline_workload::operation::{KeyId, Number, OperationId};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Moments that are kept. Later ones are counted, so that a script goes on as it would.
+/// Maximum number of snapshots that are stored. Later snapshots are still counted, so that the script
+/// proceeds unchanged.
 const MOMENTS_MAX: usize = 3_000;
-/// From `start_ms` to the first step: replicas connect, and traffic that was stopped drains.
+/// Delay from a script's `start_ms` to its first step, in which replicas connect and stopped traffic drains.
 const LEAD: SimDuration = SimDuration::from_ms(20);
-/// From an answer to the next request. Checkers take two operations that touch in time for concurrent.
+/// Delay from a response to the next scripted request. Without this gap, checkers would treat the two
+/// operations as concurrent.
 const THINK: SimDuration = SimDuration(1_000);
-/// After a moment, before it is asked who is blocked.
+/// Delay after a snapshot before the script checks whether a held-back message blocks any client.
 const PAUSE: SimDuration = SimDuration::from_ms(5);
-/// How far ahead that question looks, and by how much later an answer has to come for its client to count as blocked.
+/// How far the check for blocked clients simulates ahead, and how much a held message must delay a response
+/// for its client to count as blocked.
 const LOOK_AHEAD: SimDuration = SimDuration::from_ms(5_000);
 const MARGIN: SimDuration = SimDuration::from_ms(20);
-/// A script has settled when nothing has happened for so long, or so long after its last step was over.
+/// A script has settled once nothing has happened for `QUIET`, or at the latest `SETTLING_MAX` after its last
+/// step completed.
 const QUIET: SimDuration = SimDuration::from_ms(1_000);
 const SETTLING_MAX: SimDuration = SimDuration::from_ms(30_000);
 
-/// What has become of a step.
+/// The result of one script step.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct StepResult {
     pub is_sent: bool,
-    /// Of a request that has ended. One whose client was down, or died, has none.
+    /// The response to the step's request. `None` while the request is open, or if its client was down or
+    /// died.
     pub answer: Option<Answer>,
-    /// If it waited for a lock or a held message: the step that was sent last before it ended.
+    /// If the request waited for a lock or a held message, the index of the last step that was sent before
+    /// the request ended.
     pub blocked_until: Option<usize>,
-    /// Whether it reads or writes in a transaction.
+    /// Whether the step reads or writes inside a transaction.
     pub is_statement: bool,
-    /// It is never sent, because this step of its transaction has failed.
+    /// If the step was skipped, the index of the earlier step of its transaction that failed.
     pub skipped_after: Option<usize>,
 }
 
-/// A request that has not ended.
+/// A scripted request that is still in flight.
 #[derive(Clone)]
 pub(super) struct Open {
     pub step: usize,
     pub client: NodeId,
     pub id: OperationId,
-    /// By a held message, and by a lock.
+    /// Whether the request waits for a held message (`is_blocked`) or for a lock (`is_locked`).
     pub is_blocked: bool,
     pub is_locked: bool,
     pub was_blocked: bool,
@@ -67,16 +74,16 @@ pub(super) struct Open {
 
 #[derive(Clone, Copy, PartialEq)]
 enum Phase {
-    /// The rows are put into the stores.
+    /// The script's initial rows are loaded into the stores.
     Loading,
-    /// The workload runs alone.
+    /// Only the generated workload runs, until the script's start time.
     Waiting,
     Lead,
     Playing,
     Settled(SimTime),
 }
 
-/// A script in one cluster, as far as it has been played.
+/// Plays a script in one cluster, and holds the results and snapshots so far.
 #[derive(Clone)]
 pub struct Runner {
     pub(super) script: Rc<Script>,
@@ -85,25 +92,26 @@ pub struct Runner {
     pub(super) results: Vec<StepResult>,
     pub(super) order: Vec<usize>,
     pub(super) open: Vec<Open>,
-    /// By client: the node that it was told to ask.
+    /// For each client, the node that the script has directed its requests to.
     pub(super) asks: BTreeMap<NodeId, NodeId>,
-    /// Faults that last: the step that began each, and when it ends by itself.
+    /// The script's active faults: the index of the step that began each, its id, and the time at which it
+    /// expires.
     pub(super) faults: Vec<(usize, FaultId, Option<SimTime>)>,
-    /// The end and the length of a wait.
+    /// The end time and the length in milliseconds of the current wait step.
     pub(super) wait: Option<(SimTime, f64)>,
-    /// After so many moments the next step comes, whether or not the last one is over.
+    /// Number of snapshots after which the script interrupts the current step and sends the next.
     pub(super) interruption: Option<u32>,
-    /// The fault that keeps generated traffic away.
+    /// The fault that suppresses generated traffic while the script plays.
     silence: Option<FaultId>,
     moments: Vec<Rc<Moment>>,
     phase: Phase,
     since_step: u32,
     last_moment: SimTime,
-    /// Since when the last step is over.
+    /// The time at which the latest step completed. `None` while it is in progress.
     turn: Option<SimTime>,
-    /// When it is asked who is blocked.
+    /// The time of the next check for blocked clients.
     check: Option<SimTime>,
-    /// No request is sent before this.
+    /// The earliest time at which the next request may be sent.
     earliest_request: Option<SimTime>,
 }
 
@@ -119,9 +127,10 @@ impl Runner {
         Runner { script: Rc::new(script.clone()), cast: Rc::new(cast), results, ..Runner::new(focus) }
     }
 
-    /// One without steps, which watches from now on.
+    /// Creates a script runner without steps, which only records snapshots of the rows in `focus` from now
+    /// on.
     pub(crate) fn watching(focus: Focus, simulation: &mut Simulation) -> Runner {
-        // A step that never comes keeps it from settling.
+        // A wait that never ends keeps the runner from settling.
         let mut runner = Runner { wait: Some((SimTime(u64::MAX), 0.0)), ..Runner::new(focus) };
         runner.begin(simulation);
         runner
@@ -150,7 +159,8 @@ impl Runner {
         }
     }
 
-    /// Takes another script with the same rows, keys and start, before the first step is sent.
+    /// Replaces the script before its first step is sent. The new script must have the same rows, keys and
+    /// start time.
     pub(crate) fn replace_script(&mut self, scenario: &Scenario, script: &Script, blueprint: &Blueprint) {
         assert!(
             self.order.is_empty() && self.phase != Phase::Playing,
@@ -175,32 +185,32 @@ impl Runner {
         &self.observer.reader.focus
     }
 
-    /// The first one shows how things stand before anything is done.
+    /// Returns the snapshots recorded so far. The first shows the state before any step.
     pub fn moments(&self) -> &[Rc<Moment>] {
         &self.moments
     }
 
-    /// Whether there were more moments than are kept.
+    /// Whether the limit on stored snapshots was reached, so that later snapshots are missing.
     pub fn is_cut_short(&self) -> bool {
         self.moments.len() == MOMENTS_MAX
     }
 
-    /// By step.
+    /// Returns the result of each script step, indexed by step.
     pub fn results(&self) -> &[StepResult] {
         &self.results
     }
 
-    /// The indexes of the steps, as they were sent.
+    /// Returns the indexes of the sent steps, in the order of sending.
     pub fn order(&self) -> &[usize] {
         &self.order
     }
 
-    /// When its last step had settled.
+    /// Returns the time at which the script settled after its last step. `None` if it has not settled yet.
     pub fn settled_at(&self) -> Option<SimTime> {
         if let Phase::Settled(at) = self.phase { Some(at) } else { None }
     }
 
-    /// Processes the events of a run up to and including `until`, and the steps among them.
+    /// Processes a run's events up to and including `until`, and sends the script steps that become due.
     pub(crate) fn run_until(&mut self, simulation: &mut Simulation, until: SimTime) {
         loop {
             if self.phase == Phase::Playing {
@@ -221,16 +231,16 @@ impl Runner {
         }
     }
 
-    /// A fault has begun or ended that is no step of the script.
+    /// Records the effects of a fault that began or ended outside a script step.
     pub(crate) fn notice_fault(&mut self, simulation: &mut Simulation) {
         if self.phase == Phase::Playing {
-            self.observer.look_at_all(simulation);
+            self.observer.inspect_all_nodes(simulation);
             self.observer.see_consequences(simulation, None);
             self.react(simulation);
         }
     }
 
-    /// The rows whose total the script has to conserve, with their initial values.
+    /// Returns the rows whose sum the script must keep constant, with their initial values.
     pub(crate) fn conserved_rows(&self) -> Vec<(KeyId, Number)> {
         let initial =
             |label| self.script.rows.iter().find(|(row, _)| row == label).map_or(0, |(_, number)| *number);
@@ -244,7 +254,8 @@ impl Runner {
         simulation.held_back.clear();
     }
 
-    /// Held messages stay held after the last step, and so do those behind them.
+    /// Whether the script runner must process simulation events one by one. Held-back messages, and those
+    /// queued behind them, stay held after the last step.
     fn is_watching(&self) -> bool {
         self.phase == Phase::Playing || !self.observer.gate.is_idle()
     }
@@ -253,7 +264,7 @@ impl Runner {
         SimTime::ZERO + SimDuration::from_ms_f64(self.script.start_ms)
     }
 
-    /// When the runner has something to do next, whatever happens in the cluster.
+    /// Returns the time of the runner's next scheduled action, if any.
     fn next_due(&self) -> Option<SimTime> {
         let lifts = self.faults.iter().filter_map(|(.., ends)| *ends);
         let own = match self.phase {
@@ -271,14 +282,18 @@ impl Runner {
         lifts.chain(own).min()
     }
 
-    /// When it has settled if nothing more happens. A write that is in a cache, a log or a batchlog, or prepared, is waited for.
+    /// Returns the time at which the script settles if nothing more happens. A write that is still in a
+    /// cache, a log or a batchlog, or only prepared, delays settling.
     fn settles_at(&self) -> Option<SimTime> {
         let over = self.turn.filter(|_| self.open.is_empty() && self.wait.is_none())?;
         let mut holdings = self.observer.nodes().iter().flat_map(|node| &node.holdings);
         let is_unfinished = holdings.any(|holding| {
             matches!(
                 holding.keeping,
-                Keeping::Unwritten | Keeping::Logged { .. } | Keeping::Batched | Keeping::Prepared
+                StorageState::Unwritten
+                    | StorageState::Logged { .. }
+                    | StorageState::Batched
+                    | StorageState::Prepared
             )
         });
         Some(if is_unfinished {
@@ -300,7 +315,7 @@ impl Runner {
                     simulation.lift_fault(self.faults.remove(fault).1);
                     self.notice_fault(simulation);
                 } else if let Some((_, ms)) = self.wait.take_if(|(ends, _)| *ends <= now) {
-                    self.observer.happenings.push(Happening::Waited { ms });
+                    self.observer.happenings.push(ScriptEvent::Waited { ms });
                 } else if self.earliest_request.take_if(|earliest| *earliest <= now).is_some() {
                     self.react(simulation);
                 } else if self.check.take_if(|check| *check <= now).is_some() {
@@ -331,7 +346,8 @@ impl Runner {
         self.keep_moment(simulation, 0);
     }
 
-    /// Nothing more happens: a step that waited for more moments comes now, or the script is over.
+    /// Handles a script in which nothing happens any more: releases a step that waited for more snapshots, or
+    /// else ends the script.
     fn settle(&mut self, simulation: &mut Simulation) {
         if self.interruption.take().is_some() && self.next_step().is_some() {
             return;
@@ -340,7 +356,7 @@ impl Runner {
         simulation.record_sends(!self.observer.gate.is_idle());
     }
 
-    /// Makes a moment of what has happened, and sends the steps that are due then.
+    /// Records a snapshot if anything has happened, and sends the steps that are then due.
     fn react(&mut self, simulation: &mut Simulation) {
         self.observer.see_losses(simulation);
         self.find_locked(simulation);
@@ -367,7 +383,7 @@ impl Runner {
         }
     }
 
-    /// The earliest unsent step whose client waits for nothing.
+    /// Returns the index of the earliest unsent step whose client has no open request.
     fn next_step(&self) -> Option<usize> {
         let is_free = |client| self.open.iter().all(|open| Some(open.client) != self.cast.client(client));
         (self.order.len() < self.results.len()).then_some(())?;
@@ -381,7 +397,7 @@ impl Runner {
 
     fn keep_moment(&mut self, simulation: &Simulation, since_step: u32) {
         for happening in &self.observer.happenings {
-            if let Happening::Answered { client, answer } = happening
+            if let ScriptEvent::Answered { client, answer } = happening
                 && let Some(open) =
                     self.open.iter().find(|open| (open.client, open.id) == (*client, answer.done.id))
             {
@@ -420,7 +436,8 @@ impl Runner {
         self.check = may_be_blocked.then(|| simulation.world().now() + PAUSE);
     }
 
-    /// Every fault that lasts, whoever began it.
+    /// Returns all active faults, including those that the script did not begin, but not the suppression of
+    /// generated traffic.
     pub(super) fn all_faults(&self, simulation: &Simulation) -> Vec<FaultId> {
         simulation
             .world()
@@ -440,7 +457,7 @@ impl Runner {
         for open in &mut self.open {
             let wait = waits.iter().find(|(id, _)| *id == open.id);
             if let Some((_, holder)) = wait.filter(|_| !open.is_locked && !open.was_blocked) {
-                self.observer.happenings.push(Happening::WaitsForLock {
+                self.observer.happenings.push(ScriptEvent::WaitsForLock {
                     client: open.client,
                     holder: holder.unwrap_or_default(),
                 });
@@ -464,7 +481,7 @@ impl Runner {
                 ends_by(simulation.world().clone(), self.observer.gate.clone(), open, answered + MARGIN)
                     .is_none();
             if open.is_blocked && !std::mem::replace(&mut open.was_blocked, true) {
-                self.observer.happenings.push(Happening::Blocked { client: open.client });
+                self.observer.happenings.push(ScriptEvent::Blocked { client: open.client });
             }
         }
     }
@@ -474,7 +491,8 @@ fn awaits(world: &World<Role>, open: &Open) -> bool {
     describe::node(world.process(open.client)).awaits(open.id)
 }
 
-/// When a request ends in a copy of the world, if it does by `limit`.
+/// Simulates a copy of the world, and returns the time at which a request ends. `None` if it does not end by
+/// `limit`.
 fn ends_by(mut world: World<Role>, mut gate: Gate, open: &Open, limit: SimTime) -> Option<SimTime> {
     while awaits(&world, open) {
         world.next_event_time().filter(|time| *time <= limit)?;

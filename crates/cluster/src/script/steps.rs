@@ -1,7 +1,7 @@
-//! What each step of a script does to its cluster.
+//! Executes the steps of a script on its cluster.
 
 use super::gate::Filter;
-use super::moment::{Happening, Passage, UnderWay};
+use super::moment::{Passage, ScriptEvent, UnderWay};
 use super::runner::{Open, Runner};
 use crate::measuring::simulation::Simulation;
 use crate::message::Control;
@@ -13,7 +13,8 @@ use faultline_workload::client::ScriptedRequest;
 use std::rc::Rc;
 
 impl Runner {
-    /// Sends a step, and the `next` that interrupts it.
+    /// Executes a script step. If a `next` step follows directly, also applies it, which sets when this step
+    /// is interrupted.
     pub(super) fn send(&mut self, simulation: &mut Simulation, index: usize) {
         let script = Rc::clone(&self.script);
         self.interruption = match script.steps.get(index + 1).map(|step| &step.action) {
@@ -53,10 +54,10 @@ impl Runner {
             self.open.iter_mut().for_each(|open| open.is_blocked = false);
         }
         self.observer.see_consequences(simulation, None);
-        self.observer.happenings.insert(0, Happening::Step { index, messages });
+        self.observer.happenings.insert(0, ScriptEvent::Step { index, messages });
     }
 
-    /// None if its client is down or stands still.
+    /// Makes a client send a step's request. Returns `None` if the client is down or paused.
     fn request(&mut self, simulation: &mut Simulation, step: usize, asked: &Request) -> Option<()> {
         let client =
             self.cast.client(&asked.client).filter(|client| simulation.view().could_answer(*client))?;
@@ -68,11 +69,12 @@ impl Runner {
             ..self.cast.request((asked, self.key_of(step, asked)?), id, simulation.blueprint())?
         };
         self.open.push(Open { step, client, id, is_blocked: false, is_locked: false, was_blocked: false });
-        self.observer.tell(simulation, client, Control::Scripted(request));
+        self.observer.send_control(simulation, client, Control::Scripted(request));
         Some(())
     }
 
-    /// The key of a request. One about a whole transaction takes that of the nearest statement.
+    /// Returns the key label of a request. Begin, commit and abort use the key of the client's nearest
+    /// statement.
     fn key_of<'a>(&'a self, step: usize, asked: &'a Request) -> Option<&'a Label> {
         let own = |step: &'a Step| match &step.action {
             Action::Send(request) if request.client == asked.client => Some(request),
@@ -87,7 +89,8 @@ impl Runner {
         nearest.and_then(|request| request.key.as_ref()).or_else(|| self.script.all_keys().first().copied())
     }
 
-    /// After an error, the steps of that transaction are skipped, up to the one that was to end it.
+    /// Skips the remaining steps of a transaction after the step `failed`, up to and including its commit or
+    /// abort.
     pub(super) fn skip_rest(&mut self, failed: usize) {
         let client = self.script.steps[failed].client();
         let own =
@@ -133,7 +136,7 @@ impl Runner {
         }
     }
 
-    /// Holds, loses or delivers the messages that a step names, and returns them.
+    /// Holds back, drops or delivers the messages that a script step selects, and returns them.
     fn decide(&mut self, simulation: &mut Simulation, named: &Messages, passage: Passage) -> Vec<UnderWay> {
         let Some(filter) = self.filter(simulation, named) else { return Vec::new() };
         let mut found: Vec<UnderWay> =
@@ -169,7 +172,8 @@ impl Runner {
         found
     }
 
-    /// None if it names a node that this cluster does not have.
+    /// Resolves a step's selection of messages to a filter. `None` if the step names a node that this cluster
+    /// does not have.
     fn filter(&self, simulation: &Simulation, named: &Messages) -> Option<Filter> {
         let node = |end: &Option<Label>| match end {
             Some(label) => self.cast.node(label, simulation.blueprint()).map(Some),

@@ -6,12 +6,12 @@ use faultline_service::tables::Tables;
 use faultline_workload::operation::KeyId;
 
 impl Blueprint {
-    /// Whether a key has sums of its events in place of a row.
+    /// Whether a key is stored as sums of its events instead of as a row.
     pub fn is_summed(&self, key: KeyId) -> bool {
         self.service.is_some() || self.records.is_counted(key)
     }
 
-    /// The store that has the last word on a key's row, or on its sums.
+    /// Returns the part index of the source of truth for a key's row, or for its sums.
     pub(super) fn main_store(&self, key: KeyId) -> Option<usize> {
         self.records.of(key).or_else(|| self.aggregation_of(key)?.stores.first().copied())
     }
@@ -21,7 +21,7 @@ impl Blueprint {
         self.aggregations.iter().find(|aggregation| aggregation.workers == workers)
     }
 
-    /// The tables in which a part keeps the sums of a key.
+    /// Returns the tables in which a part stores the aggregated counts of a key.
     fn sum_tables(&self, part: usize, key: KeyId) -> Option<&Tables> {
         let tables = match &self.service {
             Some(service) => self.records.stores(part, key).then_some(&service.tables),
@@ -33,7 +33,8 @@ impl Blueprint {
         tables.filter(|tables| tables.sizes.has_counts)
     }
 
-    /// The rows that a part has for a key: the key itself, one for each window and sub-count, or none.
+    /// Returns the rows that a part stores for a client's key: the key itself, none, or for aggregated counts
+    /// one row per time window and counter shard.
     pub(super) fn stored_keys(&self, part: usize, key: KeyId) -> Vec<KeyId> {
         match self.sum_tables(part, key) {
             Some(tables) => (tables.count(key, 0, 0)..tables.count(key + 1, 0, 0)).collect(),
@@ -42,7 +43,8 @@ impl Blueprint {
         }
     }
 
-    /// The key as clients know it, for a message between two parts. `None` for a row that stands for no key of theirs.
+    /// Maps the row key in a message between two parts to the key that clients use. `None` if the row
+    /// corresponds to no client key.
     pub(super) fn client_key(&self, parts: [usize; 2], key: KeyId) -> Option<KeyId> {
         if self.service.is_some() && parts.iter().any(|part| self.design.is_store(*part)) {
             let tables = parts.iter().find_map(|part| self.sum_tables(*part, 0))?;

@@ -1,7 +1,8 @@
-//! The configuration service: its nodes agree, one leads at a time, and what it does about primaries.
+//! Tests the configuration service: its nodes agree, at most one leads at a time, and it fails primaries over
+//! correctly.
 //!
-//! The service's nodes are the real ones. MySQL servers and proxies are stand-ins that answer what the
-//! service has to hear, and everything is checked after every single event, over many drawn faults.
+//! The service's nodes are the real implementation. MySQL servers and proxies are stubs that send only the
+//! replies that the service needs. All invariants are checked after every event, under many random faults.
 
 use faultline_cluster::build;
 use faultline_engine::distribution::Lognormal;
@@ -29,7 +30,7 @@ use std::rc::Rc;
 const SHARDS: u16 = 2;
 const SERVERS_PER_SHARD: u16 = 3;
 const PROXIES: u16 = 2;
-/// How often servers write and proxies ask.
+/// The intervals at which stub servers write, and stub proxies request the shard map.
 const SERVER_TICK: SimDuration = SimDuration::from_ms(50);
 const PROXY_TICK: SimDuration = SimDuration::from_ms(300);
 
@@ -38,7 +39,7 @@ const PROXY_TICK: SimDuration = SimDuration::from_ms(300);
 #[derive(Clone)]
 enum Part {
     Config(Box<ConfigService>),
-    /// A node's part in the agreement alone, with something to propose all the time.
+    /// A node that runs only the consensus protocol, and always has something to propose.
     Member(Box<Member>),
     Server(Box<Server>),
     Proxy {
@@ -47,7 +48,7 @@ enum Part {
     },
 }
 
-/// Stands in for a MySQL server: its transactions are a number.
+/// A stub MySQL server, whose transactions are just a counter.
 #[derive(Clone)]
 struct Server {
     settings: Rc<SqlSettings>,
@@ -62,13 +63,14 @@ struct Server {
     told_version: u32,
 }
 
-/// A message that a node is made to send.
+/// A control that makes a node send a message.
 type Say = Option<(NodeId, SqlMessage)>;
 
 #[derive(Clone)]
 struct Packet(SqlMessage);
 
-/// Promotions have classes of their own, from here on by epoch: they are seen as they leave.
+/// The first message class for promotions. Each epoch has its own class, so that a promotion can be observed
+/// when it is sent.
 const CLASS_PROMOTE: u8 = 100;
 
 impl From<SqlMessage> for Packet {
@@ -161,7 +163,7 @@ enum Said {
     Asked {
         epoch: u32,
     },
-    /// A proxy was told a map.
+    /// A proxy received a shard map.
     Told(Rc<ShardMap>),
 }
 
@@ -450,7 +452,7 @@ impl Server {
 
 // Setting worlds up.
 
-/// What a test chooses; the rest is as a scenario has it.
+/// The settings that a test varies. All other settings have the scenario defaults.
 #[derive(Clone, Copy, Debug)]
 struct Choice {
     config_nodes: u16,
@@ -472,7 +474,7 @@ impl Choice {
         NodeId(self.config_nodes + SHARDS * SERVERS_PER_SHARD + number)
     }
 
-    /// Server 2 of each shard stands in another region than the others.
+    /// Builds the cluster's settings. Server 2 of each shard is in a different region from the other servers.
     fn settings(&self) -> Rc<SqlSettings> {
         let scenario = parse(
             r#"{ "version": 1, "name": "a", "title": "A", "duration_ms": 1000,
@@ -535,19 +537,19 @@ impl Choice {
     }
 }
 
-/// A world whose every event is checked.
+/// A simulated world whose invariants are checked after every event.
 struct Checked {
     choice: Choice,
     world: World<Part>,
     said: Vec<(SimTime, NodeId, Said)>,
     seen: usize,
-    /// Every map and every state that any node knew to be agreed on.
+    /// Every shard map and every state that any node has seen committed.
     maps: BTreeMap<u32, ShardMap>,
     states: BTreeMap<u64, ConfigState>,
     newest: Vec<u64>,
-    /// Per shard and epoch: who was asked to be primary of it, and when first.
+    /// For each shard and epoch: the server that was asked to become primary, and when it was first asked.
     promotions: BTreeMap<(u16, u32), (NodeId, SimTime)>,
-    /// Per server and epoch: the end of its last lease.
+    /// For each server and epoch: the end of the server's latest lease.
     leases: BTreeMap<(NodeId, u32), SimTime>,
 }
 
@@ -602,7 +604,7 @@ impl Checked {
         self.begin(FaultKind::Crash { nodes, disk_lost: false })
     }
 
-    /// Cuts all ways between these nodes and the others.
+    /// Partitions `nodes` from all other nodes.
     fn cut_off(&mut self, nodes: &[NodeId]) -> FaultId {
         let group_of = self.world.node_ids().map(|node| u8::from(nodes.contains(&node))).collect();
         self.begin(FaultKind::Partition { group_of })
@@ -638,7 +640,7 @@ impl Checked {
         self.config_nodes().find(|node| self.leads(*node))
     }
 
-    /// The last map that the leader knows to be agreed on.
+    /// Returns the latest shard map that the leader knows to be committed.
     fn map(&self) -> &ShardMap {
         self.config(self.leader().expect("one leads")).map()
     }
@@ -680,7 +682,7 @@ impl Checked {
         }
     }
 
-    /// What is agreed on stays, and is the same for all.
+    /// Asserts that a node's committed state never changes, and matches that of every other node.
     fn check_agreed(&mut self, node: NodeId) {
         let now = self.world.now();
         match self.world.process(node) {
@@ -778,7 +780,7 @@ impl Checked {
         }
     }
 
-    /// When nothing is broken any more.
+    /// Asserts that the cluster has recovered after all faults were lifted.
     fn check_healed(&self) {
         let now = self.world.now();
         let leader = self.leader().expect("one leads when all is healed");
@@ -831,7 +833,7 @@ impl Dice {
 
 const FAULTS_END_MS: u64 = 15_000;
 
-/// What goes wrong, with the milliseconds when it begins and ends.
+/// Generates random faults, each with its start and end time in milliseconds.
 fn draw_faults(dice: &mut Dice, checked: &Checked) -> Vec<(u64, u64, FaultKind<Say>)> {
     let count = 2 + dice.below(10);
     let mut faults: Vec<(u64, u64, FaultKind<Say>)> = Vec::new();
@@ -888,7 +890,7 @@ fn draw_fault(dice: &mut Dice, checked: &Checked) -> (u64, u64, FaultKind<Say>) 
     (at, dice.between(at + 10, (at + 6_000).min(FAULTS_END_MS)), kind)
 }
 
-/// Lets all that happens happen, in order.
+/// Runs the world, and begins and lifts the given faults at their times.
 fn suffer(checked: &mut Checked, faults: Vec<(u64, u64, FaultKind<Say>)>) {
     let mut active: Vec<Option<FaultId>> = vec![None; faults.len()];
     let mut moments: Vec<(u64, usize, bool)> = Vec::new();
@@ -946,7 +948,7 @@ fn service_holds(seed: u64) {
     checked.check_healed();
 }
 
-/// Runs every seed and says which ones failed.
+/// Runs a test for every seed, and reports all seeds that fail.
 fn every_seed(seeds: std::ops::Range<u64>, run: fn(u64)) {
     let mut failed = Vec::new();
     for seed in seeds {
@@ -963,7 +965,7 @@ const LEASE: Fencing = Fencing::Lease(SimDuration::from_ms(1_500));
 const SHUTDOWN: Fencing = Fencing::Shutdown { off_for: SimDuration::from_ms(1_000) };
 
 impl Checked {
-    /// When each server was asked to become primary, and for which epoch.
+    /// Returns each request to become primary: its time in milliseconds, the server and the epoch.
     fn asked(&self) -> Vec<(f64, NodeId, u32)> {
         let asked = self.said.iter().filter_map(|(at, node, what)| match what {
             Said::Asked { epoch } => Some((at.as_ms_f64(), *node, *epoch)),
@@ -980,7 +982,7 @@ impl Checked {
         told.collect()
     }
 
-    /// Cuts both ways between one node and some others.
+    /// Cuts the network in both directions between `node` and `others`.
     fn cut_between(&mut self, node: NodeId, others: &[NodeId]) -> [FaultId; 2] {
         let (node, others) = (self.set(&[node]), self.set(others));
         [
@@ -1068,7 +1070,8 @@ fn none_is_promoted_too_soon_after_another() {
     assert_eq!(checked.map().shards[0].primary, third);
 }
 
-/// It is no failover to another node: a primary that is back is told at once that it is one.
+/// A primary that restarts is promoted again at once. That is not a failover, so the block on failovers does
+/// not apply.
 #[test]
 fn a_primary_that_is_back_at_once_is_promoted_again_whatever_is_blocked() {
     let choice = Choice { block_ms: 60_000, ..PLAIN };
@@ -1086,7 +1089,7 @@ fn a_primary_that_is_back_at_once_is_promoted_again_whatever_is_blocked() {
     assert_eq!(checked.count(|event| matches!(event, SqlEvent::FailoverBlocked { .. })), 0);
 }
 
-/// Nobody else can hold a lease: there is none to wait for.
+/// No other server can hold a lease, so a restarted primary has no lease to wait for.
 #[test]
 fn a_primary_that_is_back_at_once_waits_for_no_lease_of_its_own() {
     let choice = Choice { fencing: LEASE, ..PLAIN };
@@ -1189,7 +1192,7 @@ fn a_leader_that_is_cut_off_stops_before_another_one_begins() {
     checked.check_healed();
 }
 
-/// Node 1 hears both of them and has confirmed the leader: it votes for nobody else.
+/// Node 1 still hears the leader and has confirmed it, so it refuses to vote for the node that is cut off.
 #[test]
 fn who_does_not_hear_the_leader_does_not_replace_it() {
     for seed in 1..20 {
@@ -1202,7 +1205,7 @@ fn who_does_not_hear_the_leader_does_not_replace_it() {
     }
 }
 
-/// A node may have confirmed a leader right before it went down.
+/// A restarted node may have confirmed a leader just before it went down, so it must not vote at once.
 #[test]
 fn who_was_restarted_votes_for_nobody_else_while_the_leader_may_lead() {
     for seed in 1..40 {
@@ -1222,7 +1225,8 @@ fn who_was_restarted_votes_for_nobody_else_while_the_leader_may_lead() {
     }
 }
 
-/// A follower whose disk is behind goes down with the leader: what it had not on disk was not agreed on.
+/// A follower with a slow disk crashes together with the leader. Entries that were not on its disk must not
+/// count as committed.
 #[test]
 fn what_is_on_the_disk_of_no_majority_is_not_agreed_on() {
     for seed in 1..20 {
@@ -1287,7 +1291,7 @@ fn a_single_node_knows_after_a_restart_what_was_agreed_on() {
     assert_eq!(checked.map().shards[0].epoch, 3, "epochs go on");
 }
 
-/// A proxy that hears nothing of the leader is told by another node.
+/// A proxy that is cut off from the leader gets the shard map from another node.
 #[test]
 fn every_node_of_the_service_answers_who_asks_for_the_map() {
     let choice = PLAIN;
@@ -1325,7 +1329,8 @@ fn a_primary_that_answers_again_before_another_was_asked_goes_on() {
     assert!(checked.server(primary).takes_writes(checked.world.now()));
 }
 
-/// Another one may be primary by then, of a later epoch, with a lease: there is no way back.
+/// Once another server was asked to become primary, it may hold a lease of a later epoch, so the old primary
+/// must not resume.
 #[test]
 fn a_primary_that_answers_again_after_another_was_asked_does_not_go_on() {
     let choice = Choice { fencing: LEASE, ..PLAIN };
@@ -1361,7 +1366,8 @@ fn a_primary_that_answers_again_after_another_was_asked_does_not_go_on() {
     checked.check_healed();
 }
 
-/// While it is fenced, an old primary may go on for a while: who had most before need not have most after.
+/// An old primary may keep writing until it is fenced, so the most advanced replica can change during the
+/// failover.
 #[test]
 fn who_has_most_when_the_old_primary_is_fenced_is_promoted() {
     let choice = Choice { fencing: LEASE, ..PLAIN };
@@ -1432,7 +1438,7 @@ fn the_service_keeps_its_promises_whatever_breaks() {
     every_seed(1..151, service_holds);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored config_service_many`.
+/// Checks many seeds: `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored config_service_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn config_service_many() {

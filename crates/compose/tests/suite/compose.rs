@@ -1,4 +1,5 @@
-//! Compose files as people write them become designs that run, and no value of theirs is copied.
+//! Checks that realistic Compose files become valid designs, and that none of their values leak into the
+//! result.
 
 use faultline_board::Drawing;
 use faultline_compose::{ImportError, Imported, import};
@@ -11,7 +12,7 @@ pub fn design(imported: &Imported) -> &Value {
     &imported.scenario["clusters"][0]["design"]
 }
 
-/// The wires as `from>to`, sorted.
+/// Imports a Compose file, and returns its wires as sorted `from>to` pairs.
 #[track_caller]
 pub fn wires(compose: &str) -> String {
     let drawing = Drawing::new(design(&import(compose).unwrap()).clone());
@@ -141,7 +142,8 @@ fn size_depth_and_the_expansion_of_aliases_have_limits() {
     );
 }
 
-/// Its image, whether it is called a worker and has ports, its replicas, and whom it knows.
+/// A generated service: its image, whether it is named like a worker and has ports, its replicas, and its
+/// dependencies.
 type Service = (usize, [bool; 2], u8, Vec<usize>);
 
 const IMAGES: [&str; 16] = [

@@ -73,7 +73,8 @@ fn every_form_of_variable_is_interpolated_in_every_field() {
     assert!(notes.contains("are empty, in: a.") && notes.contains("replicas of a, so it has 1"), "{notes}");
 }
 
-/// A service `web` that inherits from a base, by `extends` or from an earlier document.
+/// Returns two Compose files in which the service `web` inherits from a base: by `extends`, and from an
+/// earlier document.
 fn inheriting(own: &str) -> [String; 2] {
     let base = "build: ., ports: [80], deploy: {replicas: 3}, depends_on: [main], command: 'a', environment: ['DB_HOST=other']";
     let report = "  report: {build: r, depends_on: [main, other]}\n";

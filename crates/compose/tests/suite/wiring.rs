@@ -1,4 +1,4 @@
-//! Wires that a file only implies, each with its note.
+//! Checks the wires that a Compose file only implies, and the note that reports each guess.
 
 use crate::compose::wires;
 use faultline_compose::import;
@@ -28,7 +28,7 @@ fn a_connector_is_a_wire_from_the_database_to_the_log() {
                 "{SHOP}, log: {{image: kafka}}, cdc: {{{connector}}}, index: {{build: i, links: [log, es]}}, es: {{image: solr}}"
             ),
             "db>log index>es index>log people>web web>db",
-            "cdc is taken for a connector that copies each write of db to log",
+            "cdc is treated as a connector that copies each write of db to log",
         );
     }
 }

@@ -1,4 +1,4 @@
-//! The scenarios that come with the program.
+//! Checks the bundled scenarios.
 
 use faultline_content::presets::{self, PRESETS};
 use faultline_scenario::design::Design;

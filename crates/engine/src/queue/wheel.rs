@@ -1,31 +1,33 @@
-//! A timing wheel (Varghese and Lauck, SOSP 1987) for the next eight milliseconds, with room for one key in each tick.
+//! A timing wheel (Varghese and Lauck, SOSP 1987) for the next eight milliseconds, holding one key per tick.
 //!
-//! Two levels of bits say which ticks are taken, so that the first is found without a branch that depends on the times.
+//! A two-level bitmap marks the occupied ticks, so the earliest key is found without a time-dependent branch.
 
 use super::Key;
 
-/// A tick is 2,048 ns.
+/// Log2 of the tick length: one tick is 2,048 ns.
 const TICK_BITS: u32 = 11;
 const WORDS: usize = u64::BITS as usize;
 const TICKS: usize = WORDS * WORDS;
-/// One word less than a turn, so that no word has ticks of two turns.
+/// How many ticks ahead the timing wheel accepts events: one bitmap word short of a revolution, so that no
+/// word mixes two revolutions.
 const HORIZON: u64 = (TICKS - WORDS) as u64;
 
-/// Later than every key.
+/// A sentinel key that sorts after every real key.
 const NONE: Key = Key { time: u64::MAX, order: u64::MAX };
 
 #[derive(Clone)]
 pub(super) struct Wheel {
-    /// No key is earlier than this tick.
+    /// The wheel's current tick; no stored key is earlier.
     now: u64,
-    /// It is looked up when the one before it is removed, so that the processor does that beside handling the event.
+    /// The sort key of the earliest event. It is cached when the previous event is removed, so that the CPU
+    /// overlaps the lookup with handling that event.
     first: Key,
-    /// A bit for each word of `taken` that is not zero.
+    /// Summary bitmap with one bit per non-zero word of `taken`.
     words: u64,
     taken: [u64; WORDS],
-    /// Of each tick that is taken, the slot of its key. Whole keys would crowd all else out of the processor's cache.
+    /// The slab slot of the key in each occupied tick. Storing whole keys here would thrash the CPU cache.
     slots: Vec<u16>,
-    /// By slot.
+    /// The stored keys, indexed by slab slot.
     keys: Vec<Key>,
 }
 
@@ -36,7 +38,8 @@ impl Default for Wheel {
 }
 
 impl Wheel {
-    /// False if the key is beyond the horizon, its tick is taken, or its slot is too large.
+    /// Inserts an event's sort key into the timing wheel. Returns false if it is too far in the future, its
+    /// tick is occupied, or its slot exceeds `u16`.
     #[inline(always)]
     pub fn insert(&mut self, key: Key) -> bool {
         let Ok(slot) = u16::try_from(key.slot().0) else { return false };
@@ -69,13 +72,13 @@ impl Wheel {
         (self.first.order != NONE.order).then_some(self.first)
     }
 
-    /// The key of the lowest of some bits of a word.
+    /// Returns the key of the tick marked by the lowest set bit of `bits` in bitmap word `word`.
     #[inline(always)]
     fn key_at(&self, word: usize, bits: u64) -> Key {
         self.keys[usize::from(self.slots[word * WORDS + bits.trailing_zeros() as usize])]
     }
 
-    /// Takes out a key that it has.
+    /// Removes a key, which must be in the wheel.
     #[inline(always)]
     pub fn remove(&mut self, key: Key) {
         let place = (key.time >> TICK_BITS) as usize % TICKS;
@@ -87,7 +90,7 @@ impl Wheel {
         self.first = if self.words == 0 { NONE } else { self.key_at(word, self.taken[word]) };
     }
 
-    /// Turns to a time before which it has no key.
+    /// Advances the wheel to `time`. The wheel must hold no earlier key.
     #[inline(always)]
     pub fn advance(&mut self, time: u64) {
         self.now = self.now.max(time >> TICK_BITS);

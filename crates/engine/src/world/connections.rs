@@ -1,4 +1,4 @@
-//! What the operating system does with the connections of a process that is gone, and what a dead machine no longer does.
+//! The effect of a dead process or a dead machine on its network connections.
 
 use super::World;
 use crate::event::Event;
@@ -9,7 +9,8 @@ use crate::time::SimTime;
 use std::collections::BTreeMap;
 
 impl<P: Process> World<P> {
-    /// A message reaches a node where no process listens. A machine that lives says so.
+    /// Drops a message to a node with no running process. If the machine is up, replies with "connection
+    /// refused".
     #[cold]
     pub(super) fn refuse(&mut self, from: NodeId, to: NodeId, slot: Slot) {
         let message = self.kernel.messages.remove(slot);
@@ -21,7 +22,8 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Resets the connections that a node's last process had. Each peer first gets what is still on its way from there.
+    /// Resets the connections of a node's previous process. Each peer gets the reset after the messages still
+    /// in flight to it.
     pub(super) fn reset_connections(&mut self, node: NodeId) {
         if P::Message::reset().is_none() {
             return;
@@ -45,8 +47,9 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// A machine takes with it what has not left it: messages that wait for the wire, for a retransmission or for the end of
-    /// a cut. On a stream, nothing behind such a message is delivered either. Returns how many were on their way.
+    /// Drops a crashed machine's unsent messages: those waiting for bandwidth, a retransmission or a network
+    /// partition to heal, and later messages on the same streams. Returns the number of dropped messages that
+    /// had an arrival scheduled.
     pub(super) fn lose_unsent(&mut self, node: NodeId) -> u64 {
         let now = self.kernel.now;
         let mut gaps: BTreeMap<NodeId, SimTime> = BTreeMap::new();

@@ -1,4 +1,5 @@
-//! What an observer needs to follow writes: the nodes' [reports](crate::custody), and the messages that nobody has handled yet.
+//! Support for observers that track writes: the nodes' [reports](crate::custody), and the messages not yet
+//! handled.
 
 use super::World;
 use crate::custody::Report;
@@ -9,12 +10,14 @@ use crate::process::Process;
 use crate::time::SimTime;
 
 impl<P: Process> World<P> {
-    /// Collects the nodes' reports from now on.
+    /// Starts collecting all nodes' reports for tracking writes, such as that a node stored one or became
+    /// leader.
     pub fn collect_reports(&mut self) {
         (self.kernel.collects_reports, self.kernel.follows_writes) = (true, true);
     }
 
-    /// The same for an observer that follows only sums. Roles leave out the reports that take work to make.
+    /// Starts collecting reports on which nodes hold writes, omitting those that are expensive to build. This
+    /// suffices for an observer that tracks only aggregated counts.
     #[doc(hidden)]
     pub fn collect_cheap_reports(&mut self) {
         self.kernel.collects_reports = true;
@@ -25,7 +28,8 @@ impl<P: Process> World<P> {
         !self.kernel.reports.is_empty()
     }
 
-    /// Moves the reports of the latest event, fault or control to the end of `reports`. The next event drops those that nobody took.
+    /// Appends the latest event's, fault's or command's reports on which nodes hold writes to `reports`. The
+    /// next event discards uncollected reports.
     #[inline]
     pub fn take_reports(&mut self, reports: &mut Vec<(NodeId, Report)>) {
         reports.append(&mut self.kernel.reports);
@@ -43,8 +47,8 @@ impl<P: Process> World<P> {
         has_stepped
     }
 
-    /// Visits every message that was sent and is not yet handled or lost, with its receiver: on a wire, stalled in a cut,
-    /// waiting for a core, or on one. Returns how many events and jobs it has looked at.
+    /// Visits every sent message that is not yet handled or lost, with its receiver: in flight, stalled,
+    /// queued or being served. Returns the number of events and jobs examined.
     pub fn visit_messages(&self, visit: &mut dyn FnMut(NodeId, &P::Message)) -> usize {
         let deferred = self.nodes.iter().flat_map(|node| &node.body.deferred).map(|(_, event)| event);
         let mut looked_at = 0;

@@ -1,4 +1,4 @@
-//! What faults do to the nodes of a world: crashes, kills, pauses, power, slowness and wrong clocks.
+//! Applies faults to a world's nodes: crashes, kills, pauses, power cycles, slowdowns and clock errors.
 
 use super::World;
 use crate::custody::Report;
@@ -9,14 +9,15 @@ use crate::process::Process;
 use crate::time::{SimDuration, SimTime};
 use crate::trace::TraceKind;
 
-/// A clock runs at most so many times too fast or too slowly, however many faults act on it.
+/// Maximum factor by which a clock can run fast or slow, however many drift faults overlap.
 const DRIFT_MAX: f64 = 100.0;
 
 impl<P: Process> World<P> {
-    /// Lets a fault act from now on.
+    /// Activates a fault now and returns its id.
     ///
     /// # Panics
-    /// If more than [`ACTIVE_FAULTS_MAX`] are active; callers check [`active_faults`](Self::active_faults).
+    /// If [`ACTIVE_FAULTS_MAX`] faults are already active; callers check
+    /// [`active_faults`](Self::active_faults).
     pub fn begin_fault(
         &mut self,
         kind: FaultKind<P::Control>,
@@ -61,7 +62,7 @@ impl<P: Process> World<P> {
                 let held_up = body.machine.jobs();
                 self.kernel.fault_mut(id).touched.delayed += held_up;
             }
-            FaultKind::Control { begin, .. } => self.tell(node, begin.clone()),
+            FaultKind::Control { begin, .. } => self.deliver_control(node, begin.clone()),
             FaultKind::SlowMachine { .. }
             | FaultKind::SlowDisk { .. }
             | FaultKind::ClockSkew { .. }
@@ -74,7 +75,8 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Ends a fault and says what it touched; none if it is not active.
+    /// Ends a fault and returns the counts of messages that it affected, or `None` if the fault is not
+    /// active.
     pub fn lift_fault(
         &mut self,
         id: FaultId,
@@ -103,7 +105,7 @@ impl<P: Process> World<P> {
                 self.start_unless_down(node);
             }
             FaultKind::Pause { .. } => self.resume(node),
-            FaultKind::Control { lift, .. } => self.tell(node, lift.clone()),
+            FaultKind::Control { lift, .. } => self.deliver_control(node, lift.clone()),
             FaultKind::SlowMachine { .. }
             | FaultKind::SlowDisk { .. }
             | FaultKind::ClockSkew { .. }
@@ -116,12 +118,13 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// The machine dies; returns the messages lost with it.
+    /// Crashes a machine, and returns the number of messages lost.
     fn crash(&mut self, node: NodeId, disk_lost: bool) -> u64 {
         self.lose_unsent(node) + self.end_process(node, disk_lost)
     }
 
-    /// The process dies, and the operating system tidies up after it; returns the messages lost with it.
+    /// Kills a process; the operating system flushes its writes and resets its connections. Returns the
+    /// number of messages lost.
     fn kill(&mut self, node: NodeId) -> u64 {
         let body = &mut self.nodes[node.index()].body;
         body.disk.write_back();
@@ -131,7 +134,7 @@ impl<P: Process> World<P> {
         self.end_process(node, false)
     }
 
-    /// Memory and everything scheduled are gone; returns the messages that the process had taken in.
+    /// Discards a process's memory and scheduled events. Returns the number of running and queued jobs lost.
     fn end_process(&mut self, node: NodeId, disk_lost: bool) -> u64 {
         let place = &mut self.nodes[node.index()];
         let body = &mut place.body;
@@ -170,8 +173,8 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// A machine that is back knows none of its former connections. Simplified: peers hear that at once, and not at their
-    /// next retransmission.
+    /// Boots a machine, which resets its former connections. Simplified: peers learn of the reset at once,
+    /// not at their next retransmission.
     fn boot(&mut self, node: NodeId) {
         if !self.nodes[node.index()].body.is_machine_dead() {
             self.reset_connections(node);
@@ -195,12 +198,12 @@ impl<P: Process> World<P> {
             return;
         }
         body.paused_total_ns += kernel.now.0 - body.paused_since_ns;
-        // What fell due meanwhile happens now, in the order in which it fell due;
-        // a job on a core still needs what was left of it when the pause began.
+        // Deferred events fire now, in their original order. A running job still needs the time that remained
+        // when the pause began.
         while let Some((due, event)) = body.deferred.pop_front() {
             match event {
                 Event::Served { node, incarnation, mut running } => {
-                    let due = due + running.0.stood_still(body.paused_total_ns);
+                    let due = due + running.0.account_for_pauses(body.paused_total_ns);
                     kernel.queue.push(due, Event::Served { node, incarnation, running });
                 }
                 event => kernel.queue.push(kernel.now, event),
@@ -209,7 +212,7 @@ impl<P: Process> World<P> {
         self.begin_queued(node);
     }
 
-    /// Derives a node's speed and clock anew from the faults that act on it.
+    /// Recomputes a node's CPU speed, disk speed and clock from the active faults.
     fn refresh_node(&mut self, node: NodeId) {
         let body = &mut self.nodes[node.index()].body;
         body.slow_factor = 1.0;
@@ -228,7 +231,7 @@ impl<P: Process> World<P> {
                     body.clock_offset_ns = body.clock_offset_ns.saturating_add(*offset_ns)
                 }
                 FaultKind::ClockDrift { nodes, rate } if nodes.contains(node) => clock_rate *= rate,
-                // Of other nodes, or nothing that a node is slow or wrong by.
+                // These faults target other nodes, or affect neither speed nor clocks.
                 FaultKind::SlowMachine { .. }
                 | FaultKind::SlowDisk { .. }
                 | FaultKind::ClockSkew { .. }

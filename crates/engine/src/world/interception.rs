@@ -1,4 +1,4 @@
-//! What a script needs of a world: it sees each message that is sent, takes messages off the network, and hands them over later.
+//! Support for scripted runs: recording sent messages, intercepting them, and delivering them later.
 
 use super::{InFlight, World, way};
 use crate::event::Event;
@@ -9,17 +9,17 @@ use crate::process::{Message, Process};
 use crate::time::SimTime;
 
 impl<P: Process> World<P> {
-    /// Begins or ends to keep a copy of each message that is sent. It changes no run.
+    /// Turns the recording of sent messages on or off. Recording does not affect the run.
     pub fn record_sends(&mut self, is_on: bool) {
         self.kernel.sends = is_on.then(Vec::new);
     }
 
-    /// Sender, receiver and content of what was sent since this was last called.
+    /// Returns the sender, receiver and payload of each message recorded since the last call.
     pub fn take_sends(&mut self) -> Vec<(NodeId, NodeId, P::Message)> {
         self.kernel.sends.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    /// The node that the next event happens to.
+    /// Returns the node that the next event targets, if any.
     pub fn next_node(&self) -> Option<NodeId> {
         match self.kernel.queue.next()? {
             Event::Arrive { to: node, .. }
@@ -36,13 +36,14 @@ impl<P: Process> World<P> {
         }
     }
 
-    /// Sender, receiver and content of all messages that wait for a cut to heal.
+    /// Returns the sender, receiver and payload of every message that is waiting for a blocked network link
+    /// to recover.
     pub fn stalled(&self) -> impl Iterator<Item = (NodeId, NodeId, &P::Message)> {
         let links = self.kernel.network.links.iter();
         links.flat_map(|link| link.stalled.iter().map(|held| (link.from, link.to, &held.message)))
     }
 
-    /// Takes messages off the network, in the order in which they would have arrived.
+    /// Removes the matching messages from the network, and returns them in arrival order.
     pub fn intercept(
         &mut self,
         is_taken: impl Fn(&InFlight, &P::Message) -> bool,
@@ -60,7 +61,7 @@ impl<P: Process> World<P> {
         ways.collect()
     }
 
-    /// Lets a message that was intercepted arrive: at once, or when it would have if that is later.
+    /// Delivers an intercepted message now, or at its original arrival time if that is later.
     pub fn deliver(&mut self, InFlight { from, to, sent, arrives, .. }: InFlight, message: P::Message) {
         let trip = Trip { leaves: sent, arrives: arrives.max(self.kernel.now) };
         self.kernel.launch((from, to), trip, message.class(), message);
@@ -71,14 +72,14 @@ impl<P: Process> World<P> {
         self.kernel.lose(to, message.class());
     }
 
-    /// Tells a process something from outside, now.
+    /// Delivers a control command to a process immediately.
     pub fn control(
         &mut self,
         node: NodeId,
         control: P::Control,
         observer: &mut impl FnMut(SimTime, NodeId, P::Output),
     ) {
-        self.tell(node, control);
+        self.deliver_control(node, control);
         self.drain_outputs(observer);
     }
 }

@@ -1,5 +1,5 @@
-//! A run is a pure function of its seed and what is done to it; a world can be
-//! cloned at any point, and both copies go on as the one would have.
+//! A run is a pure function of its seed and its faults. A world can be cloned at any point, and both copies
+//! continue exactly as the original would have.
 
 use faultline_engine::distribution::{Exponential, Lognormal};
 use faultline_engine::{
@@ -90,7 +90,7 @@ proptest! {
 // ---------------------------------------------------------------------------
 // Running
 
-/// What must be equal if two runs are.
+/// The observations that must match between two identical runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Fingerprint {
     trace_hash: u64,
@@ -110,7 +110,7 @@ impl Fingerprint {
     }
 }
 
-/// A fault that begins and is lifted by schedule.
+/// A fault with a scheduled start time and duration.
 #[derive(Clone, Copy, Debug)]
 struct Scheduled {
     at_ms: u64,
@@ -128,7 +128,7 @@ fn any_fault() -> impl Strategy<Value = Scheduled> {
     })
 }
 
-/// How many kinds of fault there are.
+/// Number of fault kinds that the tests draw from.
 const KINDS: u8 = 11;
 
 fn everyone() -> NodeSet {
@@ -157,11 +157,11 @@ impl Scheduled {
     }
 }
 
-/// A world with the faults that are still to begin or to be lifted.
+/// A world with its pending fault starts and lifts.
 #[derive(Clone)]
 struct Script {
     world: World<Chatter>,
-    /// By time, then as given: what begins.
+    /// The faults that have not begun yet, sorted stably by start time.
     to_begin: Vec<Scheduled>,
     to_lift: Vec<(u64, FaultId)>,
 }
@@ -173,7 +173,7 @@ impl Script {
         Script { world: chatter(seed), to_begin, to_lift: Vec::new() }
     }
 
-    /// Runs to a time, that time's faults included.
+    /// Runs the world until `end_ms`, including the faults due at that time.
     fn run_until_ms(&mut self, end_ms: u64) {
         let now_ms = self.world.now().0 / 1_000_000;
         for ms in now_ms..=end_ms {
@@ -203,7 +203,7 @@ fn exponential(rate_per_ms: f64) -> Distribution {
     Distribution::Exponential(Exponential { rate_per_ms })
 }
 
-/// Five nodes in two zones that write to each other all the time.
+/// Builds a world of five nodes in two zones that message each other continuously.
 fn chatter(seed: u64) -> World<Chatter> {
     let across = Distribution::Lognormal(Lognormal { median_ms: 1.0, sigma: 0.5 });
     let network = NetworkSpec {
@@ -227,12 +227,11 @@ fn chatter(seed: u64) -> World<Chatter> {
 // ---------------------------------------------------------------------------
 // The process
 
-/// Writes to a random node at random times; now and then works, or notes what it
-/// has heard on its disk.
+/// A process that messages random nodes at random times, and occasionally submits work or writes to its disk.
 #[derive(Clone)]
 struct Chatter {
     heard: u64,
-    /// How many times as often it writes.
+    /// The multiplier of the process's send rate.
     rate: u32,
 }
 
@@ -293,7 +292,7 @@ impl Process for Chatter {
     type Token = u64;
     type Disk = Count;
     type Output = Heard;
-    /// The rate.
+    /// The control command: a new multiplier for the send rate.
     type Control = u32;
 
     fn on_start(&mut self, disk: &Count, ctx: &mut Context<Self>) {

@@ -1,6 +1,6 @@
-//! Two files on one disk, reads beside each other, and the bounds of what waits.
+//! Tests of the disk model: two files on one disk, concurrent reads, and queue limits.
 //!
-//! A read takes 0.1 ms and an fsync 0.5 ms, so that all times here are exact.
+//! A read takes 0.1 ms and an fsync 0.5 ms, so all times here are exact.
 
 use crate::probe::{Laboratory, Say, Seen};
 use faultline_engine::disk::{READS_WAITING_MAX, SYNC_WAITERS_MAX, UNSYNCED_RECORDS_MAX};
@@ -14,7 +14,7 @@ fn probe(channels: u16) -> Laboratory {
     Laboratory::new(vec![NodeSpec { disk, ..machine("a", 1, 100) }])
 }
 
-/// Crashes A at the time and says what its disk kept.
+/// Crashes node A at `at_ns` in a clone of the world, and returns the records that survived on its disk.
 fn kept_after_a_crash(lab: &Laboratory, at_ns: u64) -> Vec<u32> {
     let mut fork = probe(1);
     fork.world = lab.world.clone();
@@ -118,7 +118,7 @@ fn those_who_wait_for_one_file_share_its_fsync_and_the_device_syncs_one_file_at_
     }
 }
 
-/// An fsync, five reads, another fsync and a read, asked for at once.
+/// Requests an fsync, five reads, another fsync and a read all at once, and returns what the probe observed.
 fn reads_among_fsyncs(channels: u16) -> Vec<(f64, Seen)> {
     let mut lab = probe(channels);
     lab.tell(A, Say::Sync(0));

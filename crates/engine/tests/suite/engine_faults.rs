@@ -1,8 +1,8 @@
-//! Every fault does what its documentation says, is undone when it is lifted,
-//! counts what it touched, and leaves alone what it does not act on.
+//! Tests that every fault behaves as documented, is undone when lifted, counts the messages that it affects,
+//! and leaves everything else alone.
 //!
-//! Messages between the probes take one millisecond, so that most times here
-//! are exact; expectations are written as (milliseconds, what was seen).
+//! Messages between the probes take one millisecond, so most times here are exact. Expectations are written
+//! as (milliseconds, observation).
 
 use crate::probe::{Laboratory, Note, Say, Seen, note};
 use faultline_engine::distribution::Exponential;
@@ -28,7 +28,7 @@ fn three_probes() -> Laboratory {
     Laboratory::new(three_machines())
 }
 
-/// Three probes whose connections are given up after this.
+/// Builds three probes whose stalled connections break after `stream_timeout_ms`.
 fn impatient_probes(stream_timeout_ms: u64) -> Laboratory {
     let stream_timeout = SimDuration::from_ms(stream_timeout_ms);
     Laboratory::on(NetworkSpec { stream_timeout, ..millisecond() }, three_machines())
@@ -381,7 +381,7 @@ fn a_slow_disk_takes_exactly_its_factor_longer_for_operations_that_begin_meanwhi
 // ---------------------------------------------------------------------------
 // Cuts
 
-/// A cuts off B; C is left alone.
+/// Returns a partition between nodes A and B that leaves C unaffected.
 fn partition() -> FaultKind<Say> {
     FaultKind::Partition { group_of: vec![0, 1, GROUP_NONE].into() }
 }
@@ -579,7 +579,7 @@ fn connections_that_stall_are_lost_with_the_sender_that_crashes() {
 // ---------------------------------------------------------------------------
 // Loss, delay, duplication
 
-/// A fault on the way from A to B.
+/// Builds a fault on the link from node A to node B.
 fn from_a_to_b(lab: &Laboratory, kind: impl FnOnce(NodeSet, NodeSet) -> FaultKind<Say>) -> FaultKind<Say> {
     kind(lab.set(&[A]), lab.set(&[B]))
 }
@@ -593,12 +593,12 @@ fn send_in_turn(lab: &mut Laboratory, transport: Transport, count: u32) {
     lab.run_until_ms(u64::from(count) + 60_000);
 }
 
-/// How late each note came: later than the millisecond that it takes.
+/// Returns each note's delay beyond the normal one millisecond.
 fn lateness_ms(lab: &Laboratory) -> Vec<f64> {
     lab.notes_to(B).into_iter().map(|(at, number)| at - f64::from(number) - 1.0).collect()
 }
 
-/// `count` of `trials` is within 4.5 binomial standard errors of its probability.
+/// Asserts that `count` of `trials` is within 4.5 binomial standard errors of `probability`.
 fn assert_share(count: usize, trials: u32, probability: f64) {
     let expected = f64::from(trials) * probability;
     let error = libm::sqrt(expected * (1.0 - probability));
@@ -895,7 +895,7 @@ fn a_process_that_starts_while_it_should_have_been_told_something_is_told_then()
 // ---------------------------------------------------------------------------
 // Counting nothing, and leaving others alone
 
-/// One of each kind of fault on A, on B, or on the way from A to B.
+/// Returns one fault of each kind, acting on A, on B, or on the link from A to B.
 fn one_of_each(lab: &Laboratory) -> Vec<(&'static str, FaultKind<Say>)> {
     let (a, b) = (|| lab.set(&[A]), || lab.set(&[B]));
     vec![
@@ -929,8 +929,8 @@ fn a_fault_that_touched_nothing_says_so_and_is_gone_once_lifted() {
     }
 }
 
-/// Sends datagrams from A to B and C by turns over links with random delays, and
-/// returns when those to C arrived, and what A drew.
+/// Sends datagrams from A alternately to B and C over links with random delays. Returns the arrival times at
+/// C, and A's random draws.
 fn arrivals_at_c(machines: Vec<NodeSpec>, fault: Option<FaultKind<Say>>) -> (Vec<(f64, u32)>, Vec<Seen>) {
     let mut lab = Laboratory::seeded(7, network(exponential(1.0)), machines);
     let [a, b, c] = ["a", "b", "c"].map(|name| lab.world.find(name).expect("it is there"));

@@ -1,4 +1,4 @@
-//! How long messages wait for a core, and that they are told.
+//! Tests of how long messages wait for a core, and that handlers learn the waiting time.
 //!
 //! Messages between the probes take one millisecond.
 
@@ -10,7 +10,7 @@ use faultline_test_worlds::small_world::machine;
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
 
-/// B has one core.
+/// Builds two probes, A and B, with one core each.
 fn two_probes() -> Laboratory {
     Laboratory::new(vec![machine("a", 1, 100), machine("b", 1, 100)])
 }
@@ -90,7 +90,7 @@ fn a_server_that_is_told_the_wait_spends_no_time_on_what_waited_too_long() {
     assert_eq!(lab.world.body(B).machine().busy_time(), ms(8));
 }
 
-/// One piece of work runs; all that there is room for waits.
+/// Builds a world in which B runs one job and has the maximum number of submitted jobs queued.
 fn with_all_the_work_that_may_wait() -> Laboratory {
     let mut lab = two_probes();
     for number in 0..=WORK_WAITING_MAX {

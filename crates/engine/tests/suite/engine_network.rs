@@ -1,4 +1,4 @@
-//! The network when nothing is wrong with it: zones, classes, order, bandwidth, traffic.
+//! Tests of the fault-free network: zones, message classes, ordering, bandwidth and traffic counters.
 
 use crate::probe::{Laboratory, Note, note};
 use faultline_engine::distribution::Exponential;
@@ -9,7 +9,7 @@ const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
 const C: NodeId = NodeId(2);
 
-/// Two in zone 0, one in zone 1.
+/// Returns three machines: two in zone 0 and one in zone 1.
 fn in_two_zones() -> Vec<NodeSpec> {
     let in_zone = |name, zone| NodeSpec { zone, ..machine(name, 1, 100) };
     vec![in_zone("a", 0), in_zone("b", 0), in_zone("c", 1)]

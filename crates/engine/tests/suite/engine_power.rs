@@ -1,5 +1,5 @@
-//! A machine that is switched off and on again loses what a crash loses, is down
-//! meanwhile, and starts once, when nothing holds it down any more.
+//! Tests of power cycles: the machine loses what a crash loses, stays down while off, and restarts exactly
+//! once when no fault keeps it down.
 //!
 //! Messages between the probes take one millisecond.
 
@@ -22,7 +22,7 @@ fn pooled(number: u32) -> Note {
     note(Transport::Pooled, number)
 }
 
-/// Tells `by` to switch B off and on, now.
+/// Makes node `by` power-cycle node B now.
 fn power_cycle_b(lab: &mut Laboratory, by: NodeId, off_for_ms: u64) {
     lab.tell(by, Say::PowerCycle { node: B, off_for: ms(off_for_ms) });
     lab.run_until(lab.world.now());

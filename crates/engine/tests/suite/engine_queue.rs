@@ -1,4 +1,4 @@
-//! The engine's containers against models that are too simple to be wrong.
+//! Property tests that compare the engine's containers with trivially correct reference models.
 
 use faultline_engine::paged::PAGE_ENTRIES;
 use faultline_engine::pending::DEADLINES_UNSWEPT_MIN;
@@ -12,13 +12,13 @@ use std::collections::{BTreeMap, VecDeque};
 
 #[derive(Clone, Debug)]
 enum QueueStep {
-    /// Pushes at this distance after the time of the last pop; few distinct
-    /// values, so that there are many ties.
+    /// Pushes an event this long after the last popped time. The offsets have few distinct values, to produce
+    /// many ties.
     Push(u64),
     Pop,
-    /// Pops what is due within this distance.
+    /// Pops an event that is due within this interval.
     PopWithin(u64),
-    /// Removes the events whose number has this remainder by seven.
+    /// Removes the events whose number has this remainder modulo seven.
     Remove(usize),
 }
 
@@ -143,9 +143,9 @@ fn more_events_than_the_bound_are_a_broken_invariant() {
 enum PagedStep {
     Push(u16),
     Set(usize, u16),
-    /// Clones the copy in use and goes on with the clone.
+    /// Clones the current copy of the container and continues with the clone.
     Clone,
-    /// Goes on with another copy.
+    /// Switches to another copy of the container.
     Switch(usize),
 }
 
@@ -248,7 +248,7 @@ proptest! {
 #[derive(Clone, Debug)]
 enum PendingStep {
     Insert,
-    /// Answers one of all tickets that were ever given out: late ones too.
+    /// Answers one of the tickets issued so far, including expired ones.
     Answer(usize),
     Advance(u64),
 }
@@ -262,14 +262,14 @@ fn pending_steps() -> impl Strategy<Value = Vec<PendingStep>> {
     prop::collection::vec(step, 1..400)
 }
 
-/// A table, the timer of the process that owns it, and what the table should hold.
+/// A pending table under test, its owner's timer, and a reference model of its contents.
 struct Waiting {
     table: PendingTable<usize>,
     timer: Option<SimTime>,
     now: SimTime,
-    /// Every ticket that was given out; its entry's number is its place.
+    /// Every ticket issued so far, indexed by its entry's number.
     tickets: Vec<Ticket>,
-    /// Numbers and deadlines of live entries, in the order in which they came.
+    /// The number and deadline of each live entry, in insertion order.
     live: VecDeque<(usize, SimTime)>,
 }
 
@@ -283,7 +283,7 @@ impl Waiting {
         Ok(())
     }
 
-    /// Lets time pass, and the timer fire whenever it is due.
+    /// Advances time to `to`, firing the table's timer whenever it is due.
     fn advance(&mut self, to: SimTime) -> Result<(), TestCaseError> {
         while let Some(due) = self.timer.filter(|due| *due <= to) {
             self.timer = None;

@@ -1,10 +1,9 @@
-//! Random streams and the distributions drawn from them.
+//! Tests of random streams and the distributions sampled from them.
 //!
-//! Distributions are held against their own distribution functions by the
-//! Dvoretzky–Kiefer–Wolfowitz inequality with Massart's constant: of `n`
-//! independent draws, the empirical distribution function is nowhere further
-//! than `sqrt(ln(2 / alpha) / (2 n))` from the true one, but with probability
-//! `alpha`. Counts are held within [`ERRORS_ALLOWED`] binomial standard errors.
+//! Samples are compared with the true distribution function using the Dvoretzky–Kiefer–Wolfowitz inequality
+//! with Massart's constant: for `n` independent draws, the empirical distribution function deviates by more
+//! than `sqrt(ln(2 / alpha) / (2 n))` only with probability `alpha`. Counts must lie within
+//! [`ERRORS_ALLOWED`] binomial standard errors.
 
 use faultline_engine::distribution::{
     Exponential, Lognormal, NESTING_MAX, PARTS_MAX, Pareto, Part, Shifted, TIME_MS_MAX,
@@ -16,9 +15,9 @@ use std::collections::BTreeSet;
 
 const SEED: u64 = 4;
 const DRAWS: usize = 200_000;
-/// How many standard errors a count may be off.
+/// Maximum allowed deviation of a count, in standard errors.
 const ERRORS_ALLOWED: f64 = 4.5;
-/// How likely a right distribution may fail the test, over all seeds.
+/// The probability that a correct distribution fails the test, over all seeds.
 const ALPHA: f64 = 1e-6;
 
 const PURPOSES: [Purpose; 17] = [
@@ -393,7 +392,7 @@ proptest! {
     }
 }
 
-/// Any distribution, sensible or not, with extreme numbers among the sensible ones.
+/// Generates arbitrary distributions, valid or not, with some extreme parameters.
 fn any_distribution() -> impl Strategy<Value = Distribution> {
     let number = || {
         prop_oneof![
@@ -426,7 +425,7 @@ fn any_distribution() -> impl Strategy<Value = Distribution> {
 // ---------------------------------------------------------------------------
 // Comparing
 
-/// Draws of `distribution`, in milliseconds, follow the distribution function `below`.
+/// Asserts that samples of `distribution`, in milliseconds, follow the distribution function `below`.
 fn assert_distributed(distribution: &Distribution, below: impl Fn(f64) -> f64) {
     assert_eq!(distribution.validate(), Ok(()));
     let mut stream = Stream::named(SEED, Purpose::Service, "distribution");
@@ -451,7 +450,7 @@ fn assert_distribution(what: &str, below: impl Fn(f64) -> f64, mut draw: impl Fn
     );
 }
 
-/// `count` of `trials` is what a probability of `probability` makes likely.
+/// Asserts that `count` successes in `trials` trials are consistent with `probability`.
 fn assert_count(count: u64, trials: u64, probability: f64, what: &str) {
     let expected = trials as f64 * probability;
     let error = libm::sqrt(expected * (1.0 - probability));

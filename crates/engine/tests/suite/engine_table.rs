@@ -1,4 +1,4 @@
-//! A table is an ordered map.
+//! Tests that `Table` behaves as an ordered map.
 
 use faultline_engine::table::Table;
 use proptest::prelude::*;

@@ -1,7 +1,7 @@
-//! A process that does what it is told and reports all it sees.
+//! A test process that executes commands and reports everything that it observes.
 //!
-//! A test tells it through [`Say`], from outside, and reads what it reported as
-//! [`Seen`]. What it keeps in memory, and what its disk keeps, are lists of numbers.
+//! A test sends it [`Say`] commands and reads its reports as [`Seen`] values. Its memory and its disk each
+//! hold a list of numbers.
 
 use faultline_engine::{
     Context, DiskImage, Distribution, FaultId, FaultKind, File, Message, NetworkSpec, NodeId, NodeSet,
@@ -11,9 +11,9 @@ use faultline_test_worlds::small_world::network;
 
 #[derive(Clone, Default)]
 pub struct Probe {
-    /// Numbers of the notes that it has got, in order.
+    /// The numbers of the notes that the probe has received, in order.
     pub heard: Vec<u32>,
-    /// How long each of them, and each operation that was done, had waited for its core.
+    /// How long each received note and each completed operation waited for a core.
     pub waits: Vec<SimDuration>,
 }
 
@@ -22,11 +22,11 @@ pub struct Note {
     pub number: u32,
     pub transport: Transport,
     pub service: SimDuration,
-    /// If it waits longer for a core, it is not served: it takes no time.
+    /// The note's maximum queueing time. If it waits longer, it is handled with zero service time.
     pub patience: SimDuration,
 }
 
-/// What a probe can be told to do.
+/// A command that a test sends to a probe process.
 #[derive(Clone, Copy)]
 pub enum Say {
     Nothing,
@@ -61,15 +61,15 @@ pub enum Say {
         off_for: SimDuration,
     },
     ReportClocks,
-    /// Draws from its random stream.
+    /// Makes the probe draw a number from its random stream.
     Draw,
-    /// Reports that it was told; `false` when a fault is lifted.
+    /// Makes the probe report this marker; tests send `false` when a fault is lifted.
     Mark(bool),
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum Seen {
-    /// What the disk held at the start.
+    /// The probe started, with these records on its disk.
     Started(Vec<u32>),
     Note {
         from: NodeId,
@@ -78,7 +78,7 @@ pub enum Seen {
     Timer(u32),
     Done(u32),
     Shed(u32),
-    /// A read from the disk was.
+    /// The disk refused the read with this number.
     Refused(u32),
     Broken(NodeId),
     Clocks {
@@ -201,19 +201,19 @@ impl Process for Probe {
     }
 }
 
-/// A world of probes, and everything they have seen.
+/// A world of probe processes, with everything that they have reported.
 pub struct Laboratory {
     pub world: World<Probe>,
     seen: Vec<(SimTime, NodeId, Seen)>,
 }
 
-/// The transport's note of this number, which takes no time to serve.
+/// Creates a numbered test message for a transport, with zero service time.
 pub fn note(transport: Transport, number: u32) -> Note {
     Note { number, transport, service: SimDuration::ZERO, patience: SimDuration::MAX }
 }
 
 impl Laboratory {
-    /// Probes on these machines. Messages take exactly one millisecond.
+    /// Builds a world with a probe on each machine. Messages take exactly one millisecond.
     pub fn new(machines: Vec<NodeSpec>) -> Laboratory {
         Laboratory::on(network(Distribution::constant_ms(1.0)), machines)
     }
@@ -251,7 +251,7 @@ impl Laboratory {
             .expect("the fault is active")
     }
 
-    /// Tells a probe something, now.
+    /// Sends a command to a probe immediately.
     pub fn tell(&mut self, node: NodeId, say: Say) {
         let nodes = self.set(&[node]);
         let fault = self.begin(FaultKind::Control { nodes, begin: say, lift: Say::Nothing });
@@ -266,13 +266,13 @@ impl Laboratory {
         NodeSet::new(self.world.node_count(), members.iter().copied())
     }
 
-    /// What one probe has seen since its first start, with the milliseconds.
+    /// Returns a probe's observations after its first start, with their times in milliseconds.
     pub fn seen_by(&self, node: NodeId) -> Vec<(f64, Seen)> {
         let own = self.seen.iter().filter(|(_, at_node, _)| *at_node == node);
         own.skip(1).map(|(at, _, what)| (at.as_ms_f64(), what.clone())).collect()
     }
 
-    /// When which notes were served, in milliseconds.
+    /// Returns the time in milliseconds and the number of each note that a probe has served.
     pub fn notes_to(&self, node: NodeId) -> Vec<(f64, u32)> {
         self.seen_by(node)
             .into_iter()

@@ -1,18 +1,14 @@
-//! The machine model against queueing theory.
+//! Validates the machine model against queueing theory.
 //!
-//! Sources, servers and sinks are nodes of a world: what is measured here went
-//! through the event queue, the network, the machine's queue and its cores, as
-//! everything does. One unit of time is one millisecond.
+//! Sources, servers and sinks are nodes of a world, so every measured job passes through the event queue, the
+//! network, and a machine's queue and cores. One unit of time is one millisecond.
 //!
-//! The published figures are exact results, evaluated from the closed forms
-//! named beside them. How far a measurement may be off is derived, never
-//! chosen: four standard errors, from batch means (the run is cut into
-//! [`BATCHES`] batches that are long against the system's memory), from the
-//! asymptotic variance where theory has it (M/M/1), or from the binomial
-//! distribution (independent draws). A quantile is tested by the share of
-//! samples above the published value, which has no bias. So that a test cannot
-//! pass by being blind, each also states how wide those four standard errors
-//! may be at most, relative to the published figure.
+//! The published figures are exact results of the closed forms named beside them. Tolerances are derived,
+//! never chosen: four standard errors, from batch means (the run is cut into [`BATCHES`] batches, each much
+//! longer than the system's correlation time), from the asymptotic variance where it is known (M/M/1), or
+//! from the binomial distribution (independent draws). A quantile is tested by the fraction of samples above
+//! the published value, which is unbiased. So that a noisy test cannot pass trivially, each test also limits
+//! the width of those four standard errors relative to the published figure.
 
 use faultline_engine::distribution::{Exponential, Lognormal, Pareto, Part};
 use faultline_engine::machine::CORES_UNLIMITED;
@@ -25,7 +21,7 @@ use faultline_test_worlds::small_world::{machine, network};
 use std::collections::BTreeMap;
 
 const BATCHES: usize = 32;
-/// How many standard errors a measurement may be off.
+/// Maximum allowed deviation of a measurement, in standard errors.
 const ERRORS_ALLOWED: f64 = 4.0;
 
 // ---------------------------------------------------------------------------
@@ -190,7 +186,7 @@ fn mm1k_turns_away_and_carries_what_theory_says() {
     case.near("mean sojourn of the accepted", 6.926138, run.mean(&run.sojourns), 0.02);
 }
 
-/// Erlang's loss formula: no queue at all; insensitive to the kind of service time.
+/// Erlang's loss formula applies to a server without a queue, whatever the service time distribution.
 #[test]
 fn a_machine_without_a_queue_loses_calls_as_erlang_b_says_whatever_the_service_times() {
     let kinds = [
@@ -305,7 +301,7 @@ fn a_closed_loop_of_clients_settles_where_mean_value_analysis_says() {
 // ---------------------------------------------------------------------------
 // Comparing.
 
-/// The id of a published case.
+/// The id of a queueing test case with published results.
 struct Case(&'static str);
 
 /// A measured figure and its standard error.
@@ -316,7 +312,7 @@ struct Estimate {
 }
 
 impl Estimate {
-    /// From the values of batches.
+    /// Estimates the mean and its standard error from independent batch values.
     fn of_independent(values: &[f64]) -> Estimate {
         let mean = mean_of(values);
         let squares: f64 = values.iter().map(|value| (value - mean) * (value - mean)).sum();
@@ -330,13 +326,13 @@ fn mean_of(values: &[f64]) -> f64 {
 }
 
 impl Case {
-    /// Each case has a seed of its own, so that they are independent of each other.
+    /// Returns the case's own seed, so that cases are statistically independent.
     fn seed(&self) -> u64 {
         name_hash(self.0)
     }
 
-    /// The measurement is within [`ERRORS_ALLOWED`] standard errors of what was
-    /// published, and those are at most `width` of it.
+    /// Asserts that a measurement is within [`ERRORS_ALLOWED`] standard errors of the published value, and
+    /// that this tolerance is at most the fraction `width` of that value.
     fn near(&self, what: &str, published: f64, measured: Estimate, width: f64) {
         let Case(id) = self;
         let allowed = ERRORS_ALLOWED * measured.error;
@@ -361,8 +357,8 @@ impl Case {
         );
     }
 
-    /// The mean wait of M/M/1 against the asymptotic variance of its estimator,
-    /// rho (2 + 5 rho - 4 rho^2 + rho^3) / (n (1 - rho)^4) for mu = 1.
+    /// Checks the mean wait of an M/M/1 queue, using its estimator's asymptotic variance: rho (2 + 5 rho - 4
+    /// rho^2 + rho^3) / (n (1 - rho)^4) for mu = 1.
     fn mm1_mean_wait(&self, run: &Run, rho: f64, published: f64, width: f64) {
         let idle = 1.0 - rho;
         let variance = rho * (2.0 + 5.0 * rho - 4.0 * rho * rho + rho * rho * rho)
@@ -371,7 +367,7 @@ impl Case {
         self.near("mean wait", published, Estimate { value, error: libm::sqrt(variance) }, width);
     }
 
-    /// The share of samples above each published quantile is what it should be.
+    /// Asserts that the expected fraction of samples lies above each published quantile.
     fn quantiles(&self, what: &str, run: &Run, samples: &[f64], published: &[(f64, f64)]) {
         for &(probability, quantile) in published {
             let share = run.share_above(samples, quantile);
@@ -380,7 +376,8 @@ impl Case {
         }
     }
 
-    /// The same for independent samples, whose count above is binomial.
+    /// Checks published quantiles against independent samples, for which the count above a quantile is
+    /// binomial.
     fn independent_quantiles(&self, samples: &[f64], published: &[(f64, f64)]) {
         let count = samples.len() as f64;
         for &(probability, quantile) in published {
@@ -393,9 +390,9 @@ impl Case {
     }
 }
 
-/// How wide four standard errors of a share above a quantile may be. An error in
-/// the share is a much smaller one in the quantile itself: where the tail is
-/// exponential, 40 % more samples above p99 is a p99 that is 7 % too large.
+/// Returns the maximum relative tolerance for the fraction of samples above a quantile. It can be wide,
+/// because the quantile's own error is much smaller: with an exponential tail, 40 % more samples above p99
+/// means a p99 that is 7 % too large.
 fn quantile_width(probability: f64) -> f64 {
     match probability {
         p if p > 0.99 => 0.6,
@@ -407,33 +404,33 @@ fn quantile_width(probability: f64) -> f64 {
 // ---------------------------------------------------------------------------
 // Running.
 
-/// What a run measured, warm-up apart.
+/// The measurements of a queueing run, excluding warm-up.
 struct Run {
     sojourns: Vec<f64>,
-    /// Sojourn less service, where the service time was known.
+    /// Queueing times (sojourn minus service time), for jobs whose service time is known.
     waits: Vec<f64>,
     batches: Vec<Batch>,
 }
 
-/// What was counted during one batch.
+/// The counters of one batch of a queueing run.
 #[derive(Clone, Copy, Default)]
 struct Batch {
     ms: f64,
     served: f64,
     shed: f64,
     busy_ms: f64,
-    /// Jobs times milliseconds.
+    /// The time integral of the number of jobs in the system, in job-milliseconds.
     in_system_area: f64,
     waiting_area: f64,
 }
 
 impl Run {
-    /// The mean of the samples, with its error from batch means.
+    /// Returns the mean of the samples, with its standard error from batch means.
     fn mean(&self, samples: &[f64]) -> Estimate {
         Estimate::of_independent(&batches_of(samples).map(mean_of).collect::<Vec<f64>>())
     }
 
-    /// The share of samples above a threshold, with its error from batch means.
+    /// Returns the fraction of samples above a threshold, with its standard error from batch means.
     fn share_above(&self, samples: &[f64], threshold: f64) -> Estimate {
         let share = |batch: &[f64]| {
             batch.iter().filter(|sample| **sample > threshold).count() as f64 / batch.len() as f64
@@ -441,7 +438,7 @@ impl Run {
         Estimate::of_independent(&batches_of(samples).map(share).collect::<Vec<f64>>())
     }
 
-    /// The mean number of jobs in the machine, waiting or served.
+    /// Returns the mean number of jobs in the machine, queued or in service.
     fn in_system(&self) -> Estimate {
         self.rate(|batch| batch.in_system_area, |batch| batch.ms)
     }
@@ -454,17 +451,17 @@ impl Run {
         self.rate(|batch| batch.busy_ms, |batch| batch.ms)
     }
 
-    /// Jobs served per millisecond.
+    /// Returns the throughput in jobs per millisecond.
     fn throughput(&self) -> Estimate {
         self.rate(|batch| batch.served, |batch| batch.ms)
     }
 
-    /// The share of jobs that are turned away.
+    /// Returns the fraction of jobs that were shed.
     fn blocking(&self) -> Estimate {
         self.rate(|batch| batch.shed, |batch| batch.shed + batch.served)
     }
 
-    /// One count by another, with its error from batch means.
+    /// Returns the ratio of two batch counters, with its standard error from batch means.
     fn rate(&self, count: impl Fn(&Batch) -> f64, by: impl Fn(&Batch) -> f64) -> Estimate {
         Estimate::of_independent(
             &self.batches.iter().map(|batch| count(batch) / by(batch)).collect::<Vec<f64>>(),
@@ -476,7 +473,7 @@ fn batches_of(samples: &[f64]) -> impl Iterator<Item = &[f64]> {
     samples.chunks_exact(samples.len() / BATCHES)
 }
 
-/// A source of Poisson arrivals, one or more servers with a queue, a sink.
+/// An open queueing system: a Poisson source, one or more servers with a queue, and a sink.
 struct OpenQueue {
     arrivals_per_ms: f64,
     service: Service,
@@ -536,7 +533,7 @@ impl OpenQueue {
     }
 }
 
-/// Clients that think, send to one server, and wait for it.
+/// Measures a closed loop, in which each client thinks, sends to one server, and waits for the response.
 fn closed_loop(case: &Case, clients: u32, think_ms: f64, customers: usize) -> Run {
     let terminals = Station::Terminals { clients, think: exponential(1.0 / think_ms), server: NodeId(1) };
     let server = Station::Server { service: Service::Drawn(exponential(1.0)), next: NodeId(0) };
@@ -547,7 +544,7 @@ fn closed_loop(case: &Case, clients: u32, think_ms: f64, customers: usize) -> Ru
     measure(World::new(case.seed(), undelayed(Vec::new()), nodes), NodeId(1), 0.9, customers)
 }
 
-/// Runs a world until its warm-up is over and then until `customers` are through.
+/// Runs a world through its warm-up, and then measures until `customers` jobs have finished.
 fn measure(mut world: World<Station>, server: NodeId, load: f64, customers: usize) -> Run {
     let load = load.min(0.95);
     // At least 20 / (1 - rho)^2 service times, in customers.
@@ -606,7 +603,7 @@ impl Batch {
     }
 }
 
-/// How long a coordinator waits for the `k`-th of `n` replies, for each operation.
+/// Measures how long a coordinator waits for the `k`-th of `n` replies, for each operation.
 fn quorum(
     case: &Case,
     k: u16,
@@ -635,7 +632,7 @@ fn exponential(rate_per_ms: f64) -> Distribution {
     Distribution::Exponential(Exponential { rate_per_ms })
 }
 
-/// No delay but what `class_delays` say.
+/// Returns a network whose only delays are the given per-class ones.
 fn undelayed(class_delays: Vec<Option<Distribution>>) -> NetworkSpec {
     NetworkSpec { class_delays, ..network(Distribution::constant_ms(0.0)) }
 }
@@ -643,14 +640,14 @@ fn undelayed(class_delays: Vec<Option<Distribution>>) -> NetworkSpec {
 // ---------------------------------------------------------------------------
 // The processes.
 
-/// How long a customer is served, and who draws it.
+/// A service time distribution, and the node that samples it.
 #[derive(Clone)]
 enum Service {
-    /// The source draws it, so that the wait is known exactly.
+    /// The source samples the service time, so that the queueing time is known exactly.
     Carried(Distribution),
-    /// The server draws it from its own stream when it begins.
+    /// The server samples the service time from its own stream when service starts.
     Drawn(Distribution),
-    /// The same, as the sum of two draws (Erlang-2).
+    /// The server samples the service time as the sum of two draws (Erlang-2).
     SumOfTwo(Distribution),
 }
 
@@ -671,7 +668,7 @@ enum Station {
 }
 
 impl Station {
-    /// A sink of customers of whom `parts` come from as many servers.
+    /// Creates a sink that joins each job's `parts` pieces, one from each server.
     fn sink(parts: u16) -> Station {
         Station::Sink { parts, joining: BTreeMap::new() }
     }
@@ -701,7 +698,7 @@ impl Message for Packet {
     }
 }
 
-/// A customer or an operation is through.
+/// The timing of a completed job or operation.
 #[derive(Clone, Copy)]
 struct Finish {
     sojourn: SimDuration,

@@ -1,7 +1,7 @@
-//! Connects a replica's Raft to the broker's clock, network and disk, and to those who wait for it.
+//! Connects a replica's Raft to the broker's clock, network and disk, and to waiting producers and consumers.
 
 use super::ReplicaMessage;
-use super::in_sync::Set;
+use super::in_sync::InSyncSet;
 use super::serving::Serving;
 use crate::entries::{Dropped, Entry, nothing};
 use crate::message::{LogEvent, LogHost, LogMessage, LogRefusal, LogToken};
@@ -11,19 +11,19 @@ use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_raft::{Host, Quorum, Raft, Record, Synced};
 use std::rc::Rc;
 
-/// What a replica has beside its Raft.
+/// A partition replica's state outside Raft: its peers, waiting clients and in-sync set.
 #[derive(Clone)]
-pub(super) struct Duties {
+pub(super) struct ReplicaState {
     pub partition: u16,
     pub nodes: Rc<[NodeId]>,
     pub serving: Serving,
-    /// None where a majority decides.
-    pub set: Option<Set>,
-    /// Since when the preferred replica has kept up with this leader.
+    /// The in-sync replica set, or `None` if the partition commits by majority.
+    pub set: Option<InSyncSet>,
+    /// The time since which the partition's preferred leader has stayed caught up with the current leader.
     pub kept_up_since: Option<SimTime>,
 }
 
-impl Duties {
+impl ReplicaState {
     pub fn host<'a, 'c, P: LogHost>(&'a mut self, ctx: &'a mut Context<'c, P>) -> OnBroker<'a, 'c, P> {
         OnBroker { duties: self, ctx }
     }
@@ -35,7 +35,7 @@ impl Duties {
 }
 
 pub(super) struct OnBroker<'a, 'c, P: LogHost> {
-    duties: &'a mut Duties,
+    duties: &'a mut ReplicaState,
     ctx: &'a mut Context<'c, P>,
 }
 
@@ -97,6 +97,6 @@ impl<P: LogHost> Host<Dropped> for OnBroker<'_, '_, P> {
     }
 
     fn quorum(&self) -> Quorum {
-        self.duties.set.as_ref().map_or(Quorum::Majority, Set::quorum)
+        self.duties.set.as_ref().map_or(Quorum::Majority, InSyncSet::quorum)
     }
 }

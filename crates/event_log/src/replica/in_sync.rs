@@ -1,38 +1,40 @@
-//! A replica whose leader is named by a [controller](crate::controller), as Kafka has it.
+//! Kafka's replication, in which a [controller](crate::controller) appoints each partition's leader.
 //!
-//! An entry is committed when every replica of the in-sync set has it, so any of them can lead next. The leader asks the controller
-//! to take out a follower that lags, and to take in one that has caught up. Until the answer comes it waits for the replicas of both
-//! sets. While the set is smaller than `min.insync.replicas`, nothing is committed, and `acks=all` is refused.
+//! An entry is committed when every in-sync replica has it, so any of them can lead next. The leader asks the
+//! controller to remove a follower that lags, and to add one that has caught up. Until the controller
+//! answers, commits wait for the replicas of both the old and the requested set. While the set is smaller
+//! than `min.insync.replicas`, nothing is committed, and `acks=all` is refused.
 //!
-//! Simplified: the leader sends entries, where Kafka's followers fetch them.
+//! Simplified: the leader pushes entries, whereas Kafka's followers fetch them.
 
 use super::Replica;
 use crate::message::LogHost;
-use crate::metadata::{Leadership, OfReplica};
+use crate::metadata::{Leadership, ReplicaStatus};
 use crate::settings::InSync;
 use faultline_engine::{Context, SimTime};
 use faultline_raft::{Members, Quorum};
 
-/// What a replica knows of its set.
+/// A replica's view of its partition's in-sync set, with any pending request to change it.
 #[derive(Clone)]
-pub(super) struct Set {
+pub(super) struct InSyncSet {
     rules: InSync,
     told: Leadership,
     wish: Option<u8>,
-    /// By follower, where the leader's log ended and when: it lags for as long as it has not got there.
+    /// For each follower, a sample of the leader's log end and the time of that sample. The follower counts
+    /// as lagging until it has replicated that far.
     marks: Vec<(u64, SimTime)>,
 }
 
-impl Set {
-    pub fn new(rules: InSync) -> Set {
-        Set { rules, told: Leadership::default(), wish: None, marks: Vec::new() }
+impl InSyncSet {
+    pub fn new(rules: InSync) -> InSyncSet {
+        InSyncSet { rules, told: Leadership::default(), wish: None, marks: Vec::new() }
     }
 
     pub fn is_too_small(&self) -> bool {
         self.told.in_sync.count_ones() < self.rules.least
     }
 
-    /// Whom a commit waits for.
+    /// Returns the replicas that must acknowledge an entry before it is committed.
     pub fn quorum(&self) -> Quorum {
         let counted = Members((self.told.in_sync | self.wish.unwrap_or(0)).into());
         if self.is_too_small() { Quorum::Unreachable } else { Quorum::All(counted) }
@@ -40,14 +42,15 @@ impl Set {
 }
 
 impl Replica {
-    /// The number of replicas in sync, as it was last told; none where a majority decides.
+    /// Returns the size of the in-sync set in the latest metadata, or `None` if the partition commits by
+    /// majority.
     pub fn in_sync(&self) -> Option<u32> {
         self.duties.set.as_ref().map(|set| set.told.in_sync.count_ones())
     }
 
-    pub fn for_heartbeat(&self) -> Option<OfReplica> {
+    pub fn for_heartbeat(&self) -> Option<ReplicaStatus> {
         let set = self.duties.set.as_ref()?;
-        Some(OfReplica {
+        Some(ReplicaStatus {
             partition: self.duties.partition,
             epoch: self.term(),
             version: set.told.version,
@@ -55,7 +58,7 @@ impl Replica {
         })
     }
 
-    /// Does what the controller has decided.
+    /// Applies the controller's choice of leader and in-sync set to this replica.
     pub fn obey<P: LogHost>(&mut self, told: Leadership, ctx: &mut Context<P>) {
         let Replica { raft, duties, .. } = self;
         let Some(set) = duties.set.as_mut().filter(|set| set.told != told && told.epoch >= raft.term())
@@ -80,7 +83,7 @@ impl Replica {
         }
     }
 
-    /// As leader: finds out who lags and who has caught up.
+    /// On the leader, requests a new in-sync set if a follower lags or has caught up.
     pub(super) fn watch_followers(&mut self, now: SimTime) {
         let (raft, count) = (&self.raft, self.duties.nodes.len());
         let Some(set) = &mut self.duties.set else { return };

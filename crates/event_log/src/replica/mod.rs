@@ -1,25 +1,27 @@
 //! One replica of one partition: a server of a [Raft](faultline_raft) group, with pre-vote and check-quorum.
 //!
-//! Retention is Raft's compaction. A follower that misses what the leader has dropped begins anew where the leader's log
-//! begins, so what is dropped is gone for everybody.
+//! Retention is Raft's log compaction. A follower that needs entries which the leader has deleted restarts
+//! its log at the leader's log start, so deleted entries are gone on every replica.
 //!
-//! With [`Sync::EveryBatch`] a replica has what is on its disk. With an interval it has what is in its memory, as with Kafka
-//! and with Redpanda's `write_caching`: a crash forgets what it had confirmed, and if a majority has forgotten it, it is lost
-//! although it was acknowledged. Terms and votes are synced always.
+//! With [`Sync::EveryBatch`], a replica acknowledges entries that are on disk. With a sync interval, it
+//! acknowledges entries in memory, as Kafka and Redpanda's `write_caching` do. A crash then forgets
+//! acknowledged entries, and they are lost if a majority forgets them. Terms and votes are always synced.
 //!
-//! A replica that comes back without its disk neither votes nor stands until it has caught up. If nobody leads for long it
-//! does all the same (Redpanda's unsafe recovery): what it had is lost.
+//! A replica that returns without its disk neither votes nor campaigns until it has caught up. If there is no
+//! leader for a long time, it takes part anyway (Redpanda's unsafe recovery), and its former entries are
+//! lost.
 //!
-//! Where a log has in-sync replicas, `in_sync` takes the place of elections and majorities; entries travel in the same way.
+//! With in-sync replicas, the `in_sync` module replaces elections and majorities. Entries are replicated in
+//! the same way.
 //!
-//! Simplified: heartbeats are one message for each partition and follower (Redpanda has one for all partitions),
-//! and none where entries travel anyway; answers cost no core time. Replicas are configuration.
+//! Simplified: each partition sends its own heartbeat to each follower (Redpanda batches them), unless it is
+//! sending entries anyway. Replies cost no CPU time. The replica set is fixed by configuration.
 
 mod host;
 mod in_sync;
 pub(crate) mod serving;
 
-use self::host::Duties;
+use self::host::ReplicaState;
 use self::serving::Serving;
 use super::entries::{Dropped, Entries, Entry, Offsets};
 use super::record::PartitionDisk;
@@ -34,42 +36,43 @@ use faultline_raft::{AppendEntries, Message, Raft, Settings, Synced};
 pub use faultline_raft::{Election, Role};
 use std::rc::Rc;
 
-/// A batch in the log, at its offset.
+/// A batch in the log, with its base offset.
 #[derive(Clone, Debug)]
 pub struct Stored {
-    /// Offset of its first event.
+    /// The offset of the batch's first event.
     pub base: u64,
     pub batch: Rc<Batch>,
 }
 
-/// What replicas of a partition say to each other.
+/// A Raft message between the replicas of a partition.
 pub type ReplicaMessage = Message<Dropped>;
 pub type Append = AppendEntries<Dropped>;
 
-/// How often what is too old is dropped.
+/// How often a replica applies the retention limits.
 const RETAIN_EVERY: SimDuration = SimDuration::from_ms(1_000);
-/// A preferred replica that has kept up for so many election time-outs leads again.
+/// Number of election time-outs for which the preferred replica must keep up before it gets the leadership
+/// back.
 const HANDED_BACK_AFTER: u64 = 10;
-/// The place of the preferred replica.
+/// The preferred leader's index in a partition's replica list.
 const PREFERRED: usize = 0;
 
-/// One replica.
+/// A broker's replica of one log partition.
 #[derive(Clone)]
 pub struct Replica {
     settings: Rc<Log>,
     raft: Raft<Dropped>,
-    duties: Duties,
+    duties: ReplicaState,
     retains_at: SimTime,
 }
 
 impl Replica {
-    /// None if this node has no replica of the partition.
+    /// Creates node `own`'s replica of a partition, or returns `None` if the node does not host one.
     pub fn new(settings: Rc<Log>, partition: u16, own: NodeId) -> Option<Replica> {
         let nodes: Rc<[NodeId]> = replicas_of(&settings, partition).collect();
         let place = nodes.iter().position(|node| *node == own)?;
         // The controller's metadata is always synced, and agreed on by a majority.
         let is_metadata = partition > settings.partitions;
-        let set = settings.in_sync.filter(|_| !is_metadata).map(in_sync::Set::new);
+        let set = settings.in_sync.filter(|_| !is_metadata).map(in_sync::InSyncSet::new);
         let rules = Settings {
             syncs_entries: is_metadata || settings.sync == Sync::EveryBatch,
             is_appointed: set.is_some(),
@@ -78,18 +81,18 @@ impl Replica {
         Some(Replica {
             settings,
             raft: Raft::new(rules, place),
-            duties: Duties { partition, nodes, set, serving: Serving::default(), kept_up_since: None },
+            duties: ReplicaState { partition, nodes, set, serving: Serving::default(), kept_up_since: None },
             retains_at: SimTime::ZERO,
         })
     }
 
-    // What can be seen of it.
+    // Queries.
 
     pub fn raft(&self) -> &Raft<Dropped> {
         &self.raft
     }
 
-    /// All replicas of its partition, as Raft numbers them.
+    /// Returns the brokers that host this partition, indexed by Raft id.
     pub fn nodes(&self) -> &[NodeId] {
         &self.duties.nodes
     }
@@ -102,12 +105,13 @@ impl Replica {
         self.raft.is_leader()
     }
 
-    /// Whether it leads and knows what is committed: something of its own term is.
+    /// Returns whether this replica leads and has committed an entry of its own term, so that its high
+    /// watermark is current.
     pub fn is_settled(&self) -> bool {
         self.raft.is_settled()
     }
 
-    /// Whether nobody led before it.
+    /// Returns whether this replica is the partition's first leader ever.
     pub fn leads_first(&self) -> bool {
         self.leads() && self.raft.term_start() == 1
     }
@@ -120,7 +124,7 @@ impl Replica {
         self.raft.entries()
     }
 
-    /// Number up to which it knows entries to be committed.
+    /// Returns Raft's commit index: entries with lower numbers are known to be committed.
     pub fn committed(&self) -> u64 {
         self.raft.commit_index()
     }
@@ -129,29 +133,30 @@ impl Replica {
         self.entries().offset_at(self.committed())
     }
 
-    /// Offset up to which a consumer group has said that it is done: in its entries, or before them.
+    /// Returns a consumer group's committed offset, found by scanning the committed entries and the snapshot.
     pub fn done_offset(&self, group: u8) -> u64 {
         let kept = self.entries().range(0, self.committed()).map(|entry| &entry.stored.batch);
         let said = kept.filter(|batch| batch.group == group).filter_map(|batch| batch.done).max();
         said.unwrap_or(0).max(self.entries().dropped().done(group))
     }
 
-    /// The same as a leader keeps it for its reports, without a search. None if it does not lead.
+    /// Returns a consumer group's committed offset as cached by the leader, or `None` on a follower. Used
+    /// only to report which writes the log still holds or has dropped unread.
     pub(crate) fn consumed_by(&self, group: u8) -> Option<u64> {
         self.leads().then(|| self.duties.serving.consumed_by(group))
     }
 
-    /// As leader of the metadata's log: the last that was appended.
+    /// Returns the latest appended metadata, on the leader of the metadata log.
     pub fn last_metadata(&self) -> Option<Rc<super::metadata::Metadata>> {
         self.duties.serving.producers.metadata.clone()
     }
 
-    /// Who leads, as far as it knows at this time of its clock.
+    /// Returns the partition's leader as known to this replica at local time `now`.
     pub fn leader(&self, now: SimTime) -> Option<NodeId> {
         self.duties.leader(&self.raft, now)
     }
 
-    // What happens to it.
+    // Handlers.
 
     pub fn on_start<P: LogHost>(&mut self, disk: Option<&PartitionDisk>, ctx: &mut Context<P>) {
         if let Some(disk) = disk {
@@ -188,15 +193,15 @@ impl Replica {
         }
     }
 
-    /// Appends a batch and sends it to everybody; the number after it.
-    pub(crate) fn lead_on<P: LogHost>(&mut self, batch: Rc<Batch>, ctx: &mut Context<P>) -> u64 {
+    /// Appends a batch as leader and starts replicating it. Returns the new entry's number plus one.
+    pub(crate) fn append_as_leader<P: LogHost>(&mut self, batch: Rc<Batch>, ctx: &mut Context<P>) -> u64 {
         let entry = self.duties.serving.next_entry(&self.raft, batch, ctx.monotonic());
         self.raft.propose(entry, &mut self.duties.host(ctx))
     }
 
-    /// Gives the lead back to the preferred replica when that one has kept up for a while.
+    /// Transfers leadership back to the preferred replica once it has kept up for a while.
     fn hand_back<P: LogHost>(&mut self, was_handing_over: bool, ctx: &mut Context<P>) {
-        // A controller stays where it is.
+        // With in-sync replicas, the controller moves partition leaders, and itself stays where it is.
         if self.raft.id() == PREFERRED || self.settings.in_sync.is_some() {
             return;
         }
@@ -204,7 +209,7 @@ impl Replica {
         let keeps_up =
             self.raft.heard(PREFERRED).is_some_and(|heard| now.since(heard) < rules.election_timeout)
                 && self.raft.match_index(PREFERRED) + rules.entries_max >= self.committed();
-        // After an attempt that did not work, this one leads on, and tries again after as long.
+        // After a failed transfer, keep leading, and wait the full time again.
         if !keeps_up || was_handing_over {
             self.duties.kept_up_since = None;
             return;
@@ -215,14 +220,14 @@ impl Replica {
         }
     }
 
-    /// Drops what is too old or too much, as far as it is committed.
+    /// Deletes committed entries that exceed the retention limit by age or by number of events.
     fn retain<P: LogHost>(&mut self, ctx: &mut Context<P>) {
         let (age, events) = (self.settings.retention, self.settings.retention_events);
         let (now, end_offset) = (ctx.monotonic(), self.entries().end_offset());
         let is_dropped =
             |entry: &&Entry| now.since(entry.at) > age || end_offset - entry.stored.base > events;
         let dropped = self.entries().range(0, self.committed()).take_while(is_dropped).count() as u64;
-        // A follower reports too: while nobody leads, it can be the last to have these events.
+        // Followers report too: without a leader, a follower can be the last holder of these events.
         if ctx.is_reporting() && dropped > 0 {
             let end = self.entries().offset_at(self.entries().first() + dropped);
             for group in self.settings.groups() {

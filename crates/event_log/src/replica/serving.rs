@@ -1,11 +1,12 @@
-//! What the leader of a partition does for producers and consumers.
+//! How a partition's leader serves producers and consumers.
 //!
-//! A batch is answered when it has what its producer wants: nothing (nobody is answered), the leader, or a
-//! commit. A fetch gets what is committed, and waits for it if there is nothing yet (KIP-74, `fetch.max.wait.ms`).
+//! A batch is acknowledged as its `acks` setting demands: never, once the leader has it, or once it is
+//! committed. A fetch returns events below the high watermark, and waits if there are none yet (KIP-74,
+//! `fetch.max.wait.ms`).
 //!
-//! Simplified: a fetch waits for one event, not for a number of bytes, and ends up to a quarter of a heartbeat late.
-//! Kafka closes the connection to a producer that wants no answer where it is not the leader (any more), so that
-//! it asks who is; here it is told nothing.
+//! Simplified: a fetch waits for one event, not for a number of bytes, and ends up to a quarter of a
+//! heartbeat late. A Kafka broker that is not the leader closes the connection of an `acks=0` producer, which
+//! then refreshes its metadata. Here the producer is told nothing.
 
 use super::{Replica, Stored};
 use crate::batch::Batch;
@@ -21,23 +22,23 @@ use faultline_raft::Raft;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Entries that wait to be committed at most; beyond, producers are turned away.
+/// Maximum number of uncommitted entries in a partition. Beyond it, produce requests are refused.
 const UNCOMMITTED_MAX: u64 = 4_096;
-/// Producers and fetches that wait for an answer.
+/// Maximum number of produce requests that wait for their acknowledgement in one partition.
 const PRODUCES_WAITING_MAX: usize = 8_192;
 const FETCHES_WAITING_MAX: usize = 64;
 
-/// A producer that waits.
+/// A produce request that waits for its batch to be synced or committed.
 #[derive(Clone, Copy)]
 struct Producer {
     node: NodeId,
     ticket: Ticket,
     base: u64,
-    /// Number after the entry.
+    /// The number of the batch's log entry, plus one.
     end: u64,
 }
 
-/// A fetch that waits.
+/// A fetch request that waits for new committed events.
 #[derive(Clone, Copy)]
 struct Fetch {
     node: NodeId,
@@ -61,32 +62,34 @@ impl Fetch {
     }
 }
 
-/// What a leader remembers of those whom it serves.
+/// A partition leader's producer state, and its waiting produce and fetch requests.
 #[derive(Clone, Default)]
 pub struct Serving {
     pub(super) producers: Producers,
     wait_for_disk: VecDeque<Producer>,
     wait_for_commit: VecDeque<Producer>,
     fetches: Vec<Fetch>,
-    /// For reports only: the entries that were looked through for commits of offsets, and by group the offset that they commit.
+    /// Number of log entries scanned for offset commits so far. `consumed` has each group's resulting offset.
+    /// Both are used only to report which writes the log holds or releases.
     looked_through: u64,
     consumed: Table<u64>,
 }
 
 impl Serving {
-    /// For a leader that begins with these entries.
+    /// Creates the serving state of a new leader from its log.
     pub(super) fn of(entries: &Entries) -> Serving {
         let producers = Producers::of(entries);
         let consumed = producers.done.clone();
         Serving { producers, looked_through: entries.end(), consumed, ..Serving::default() }
     }
 
-    /// The offset that a group has committed, in an entry that is committed itself.
+    /// Returns a consumer group's offset from the latest offset commit below the high watermark.
     pub(super) fn consumed_by(&self, group: u8) -> u64 {
         self.consumed.get(group.into()).copied().unwrap_or(0)
     }
 
-    /// Reports the events that newly committed offsets have left behind.
+    /// Reports the events that new offset commits mark as consumed to the ledger, which tracks where each
+    /// write is held.
     pub(super) fn report_consumed<P: LogHost>(
         &mut self,
         partition: u16,
@@ -113,7 +116,7 @@ impl Serving {
         }
     }
 
-    /// Makes the leader's next entry of a batch.
+    /// Wraps a batch as the leader's next log entry, and updates the producer state.
     pub(super) fn next_entry(&mut self, raft: &Raft<Dropped>, batch: Rc<Batch>, at: SimTime) -> Entry {
         let stored = Stored { base: raft.entries().end_offset(), batch };
         let entry = Entry::new(Appended { term: raft.term(), at, stored });
@@ -131,13 +134,13 @@ impl Serving {
         self.fetches.extract_if(.., |fetch| fetch.offset < offset).for_each(|fetch| fetch.serve(raft, ctx));
     }
 
-    /// Fetches that have waited long enough get nothing.
+    /// Answers the fetches whose wait has expired, with an empty result.
     pub(super) fn expire_fetches<P: LogHost>(&mut self, raft: &Raft<Dropped>, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         self.fetches.extract_if(.., |fetch| fetch.until <= now).for_each(|fetch| fetch.serve(raft, ctx));
     }
 
-    /// It leads no more: who waits has to go elsewhere.
+    /// Refuses all waiting produce and fetch requests after the replica has lost its leadership.
     pub(super) fn refuse_all<P: LogHost>(self, refusal: LogRefusal, ctx: &mut Context<P>) {
         for producer in self.wait_for_disk.iter().chain(&self.wait_for_commit) {
             refuse_batch(producer.node, producer.ticket, refusal, ctx);
@@ -149,7 +152,7 @@ impl Serving {
 }
 
 impl Replica {
-    /// Why it takes nothing, if it does not lead.
+    /// Returns the `NotLeader` refusal, with a hint at the current leader.
     fn not_leader(&self, now: SimTime) -> LogRefusal {
         LogRefusal::NotLeader { hint: self.leader(now) }
     }
@@ -169,7 +172,7 @@ impl Replica {
             return;
         }
         if batch.is_question() {
-            // It asks whether this is the leader.
+            // An empty batch only probes for the leader.
             return answer(node, ticket, Ok(self.entries().end_offset()), ctx);
         }
         let (base, end) = match self.duties.serving.producers.novelty(batch.producer, batch.sequence) {
@@ -182,7 +185,7 @@ impl Replica {
                         ctx.report(Report::Buffered { shard, write: event.as_write(), merges: false });
                     }
                 }
-                (self.entries().end_offset(), self.lead_on(batch, ctx))
+                (self.entries().end_offset(), self.append_as_leader(batch, ctx))
             }
         };
         let producer = Producer { node, ticket, base, end };
@@ -251,7 +254,7 @@ impl Replica {
         }
     }
 
-    /// Events that a fetch gets now.
+    /// Returns the number of events that a fetch from `offset` would get now.
     pub fn events_at_hand(&self, offset: u64, events_max: u32) -> u64 {
         self.committed_offset().saturating_sub(offset).min(events_max.into())
     }

@@ -1,7 +1,7 @@
-//! The event log: brokers, producers and members of the consumer group, in worlds of their own.
+//! Tests of brokers, producers and consumer group members, in small worlds of their own.
 //!
-//! Viewers, and workers as members of the group, are stand-ins. Everything is checked after every single event,
-//! over many drawn faults.
+//! Viewers and group members are test doubles. The invariants are checked after every event, under many
+//! random faults.
 
 use faultline_engine::distribution::Lognormal;
 use faultline_engine::fault::GROUP_NONE;
@@ -13,7 +13,7 @@ use faultline_event_log::broker::{Broker, BrokerRole};
 use faultline_event_log::entries::{Dropped, Entry, Offsets};
 use faultline_event_log::group::Assignment;
 use faultline_event_log::message::{Fetched, LogEvent, LogMessage, LogRefusal, LogTimer, LogToken};
-use faultline_event_log::producer::{Fate, Producer};
+use faultline_event_log::producer::{DeliveryOutcome, Producer};
 use faultline_event_log::record::{LogDisk, LogRecord};
 use faultline_event_log::replicas_of;
 use faultline_event_log::settings::{Acks, InSync, Log, Producing, Sync};
@@ -26,7 +26,7 @@ use faultline_workload::operation::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-// What the worlds are made of.
+// The test world's nodes.
 
 #[derive(Clone)]
 enum Part {
@@ -36,7 +36,7 @@ enum Part {
     Member(Member),
 }
 
-/// Has a producer, and answers viewers by what comes of it.
+/// A test collector, which produces views to the log and answers viewers with each outcome.
 #[derive(Clone)]
 struct Collector {
     producer: Producer,
@@ -68,16 +68,16 @@ fn written(event: &Request, version: u64) -> Response {
     Response::ok(event.id, Versioned::of(0, version), 0)
 }
 
-fn answer(event: &Request, viewer: NodeId, fate: Fate, ctx: &mut Context<Part>) {
+fn answer(event: &Request, viewer: NodeId, fate: DeliveryOutcome, ctx: &mut Context<Part>) {
     let response = match fate {
-        Fate::Written(offset) => written(event, offset + 1),
-        Fate::NeverSent(cause) => Response::failed(event.id, cause),
-        Fate::Unknown(cause) => Response::unknown(event.id, cause),
+        DeliveryOutcome::Written(offset) => written(event, offset + 1),
+        DeliveryOutcome::NeverSent(cause) => Response::failed(event.id, cause),
+        DeliveryOutcome::Unknown(cause) => Response::unknown(event.id, cause),
     };
     ctx.send(viewer, response);
 }
 
-/// Reports views: as many as it is told to, one after the other.
+/// A test client that sends a requested number of views, one after the other.
 #[derive(Clone)]
 struct Viewer {
     collectors: u16,
@@ -87,7 +87,7 @@ struct Viewer {
     videos: u32,
 }
 
-/// Stands in for a worker.
+/// A test double for a worker: a consumer group member that owns partitions and fetches on command.
 #[derive(Clone)]
 struct Member {
     settings: Rc<Log>,
@@ -95,7 +95,7 @@ struct Member {
     answered: bool,
     epoch: u64,
     owned: Vec<Assignment>,
-    /// What it may keep; the rest it gives up after a while.
+    /// The member's target assignment. It revokes all other partitions after a delay.
     target: Vec<Assignment>,
     fetched: Vec<Result<Fetched, LogRefusal>>,
 }
@@ -151,7 +151,7 @@ impl Message for Packet {
 #[derive(Clone, Copy)]
 enum Wake {
     Log(LogTimer),
-    /// A member says that it is there.
+    /// A group member's next heartbeat is due.
     Say,
     View,
     GiveUp,
@@ -204,21 +204,21 @@ impl DiskImage for Kept {
     }
 }
 
-/// What a node is told from outside.
+/// A command from the test to a node.
 #[derive(Clone)]
 enum Say {
     Nothing,
-    /// A viewer: so many views more.
+    /// Tells a viewer to send this many more views.
     View(u64),
-    /// A member: to fetch.
+    /// Tells a group member to fetch from a broker.
     Fetch {
         broker: NodeId,
         partition: u16,
         offset: u64,
     },
-    /// A broker: the operator wants the group assigned anew.
+    /// Tells a broker to reassign its consumer group's partitions.
     Rebalance,
-    /// A member leaves.
+    /// Tells a member to leave its consumer group.
     Leave,
 }
 
@@ -382,7 +382,7 @@ impl Member {
     }
 }
 
-/// What a world is built by.
+/// The options from which a test world is built.
 #[derive(Clone)]
 struct Choice {
     brokers: u16,
@@ -485,28 +485,28 @@ impl Choice {
 /// An entry that some replica knew to be committed.
 struct Known {
     entry: Entry,
-    /// Of its first view.
+    /// The offset of the entry's first view.
     base: u64,
 }
 
-/// A world, and what has to hold in it.
+/// A test world, with the state needed to check its invariants after every event.
 struct Checked {
     choice: Choice,
     world: World<Part>,
     said: Vec<(SimTime, NodeId, Said)>,
     seen: usize,
-    /// By partition: the log, as far as anybody knew it to be committed.
+    /// Each partition's entries, as far as any replica knew them to be committed.
     logs: Vec<Vec<Known>>,
-    /// By partition: what its Raft group has shown so far.
+    /// The Raft safety checker of each partition.
     groups: Vec<Safety<Dropped>>,
-    /// By broker and partition: up to where it was compared.
+    /// By broker and partition, the entry number up to which the log has been compared.
     compared: Vec<Vec<u64>>,
-    /// By partition and producer: the last sequence in the log.
+    /// The last sequence number in the log, by partition and producer.
     sequences: BTreeMap<(u16, u64), u32>,
-    /// Views in the log.
+    /// The views in the log, as (id, partition, offset).
     views: BTreeSet<(OperationId, u16, u64)>,
     answered: BTreeMap<OperationId, Response>,
-    /// Whether what was acknowledged may be missing.
+    /// Whether the test allows acknowledged views to be lost.
     may_lose: bool,
 }
 
@@ -602,7 +602,7 @@ impl Checked {
         self.begin(FaultKind::Crash { nodes, disk_lost })
     }
 
-    /// Cuts all ways between these nodes and the other brokers.
+    /// Partitions a node from all other brokers, in both directions.
     fn cut_off_from_brokers(&mut self, node: NodeId) -> [FaultId; 2] {
         let others: Vec<NodeId> =
             (0..self.choice.brokers).map(NodeId).filter(|other| *other != node).collect();
@@ -649,7 +649,7 @@ impl Checked {
         0..=self.choice.partitions
     }
 
-    /// The leader of the latest term.
+    /// Returns the live broker that leads a partition in the highest term.
     fn leader(&self, partition: u16) -> Option<u16> {
         let leads = |number: &u16| {
             let is_up = !self.world.body(NodeId(*number)).is_down();
@@ -670,7 +670,7 @@ impl Checked {
         self.answered.values().filter(|response| response.outcome.is_ok()).count()
     }
 
-    /// Views that were acknowledged and are not in the log (any more).
+    /// Returns the acknowledged views that are not in the log.
     fn lost(&self) -> Vec<OperationId> {
         let mut kept = BTreeSet::new();
         for partition in self.all_partitions() {
@@ -683,7 +683,7 @@ impl Checked {
         acknowledged.map(|response| response.id).filter(|id| !kept.contains(id)).collect()
     }
 
-    /// Where a view is in the log.
+    /// Returns every partition and offset at which a view is in the log.
     fn places(&self, id: OperationId) -> impl Iterator<Item = &(OperationId, u16, u64)> {
         self.views.range((id, 0, 0)..=(id, u16::MAX, u64::MAX))
     }
@@ -693,7 +693,7 @@ impl Checked {
         self.places(response.id).any(|(_, _, at)| offset == Some(*at))
     }
 
-    // What must hold at every moment.
+    // Invariants that hold after every event.
 
     fn check(&mut self) {
         for number in self.brokers() {
@@ -715,7 +715,7 @@ impl Checked {
         self.check_owners();
     }
 
-    /// The paper's five safety properties. They need a disk that keeps what was synced, and elections by majority.
+    /// Checks the Raft paper's five safety properties. They assume durable syncs and elections by majority.
     fn check_raft(&mut self, number: u16, partition: u16) {
         let node = NodeId(number);
         if self.may_lose || self.choice.in_sync.is_some() || self.world.body(node).is_down() {
@@ -728,7 +728,7 @@ impl Checked {
         }
     }
 
-    /// Committed prefixes agree, and have each view once, in the order in which it was produced.
+    /// Checks that committed prefixes agree, and contain each view once, in the order produced.
     fn compare(&mut self, number: u16, partition: u16) {
         let (now, place) = (self.world.now(), usize::from(partition));
         let Part::Broker(broker) = self.world.process(NodeId(number)) else { return };
@@ -769,7 +769,7 @@ impl Checked {
         self.compared[usize::from(number)][place] = replica.committed();
     }
 
-    /// No two members have a partition by the same generation.
+    /// Checks that no two members own a partition with the same generation.
     fn check_owners(&self) {
         let mut owners = BTreeSet::new();
         for number in 0..self.choice.members {
@@ -780,7 +780,7 @@ impl Checked {
         }
     }
 
-    /// When nothing is broken any more and nothing new comes.
+    /// Checks that the log has converged, once all faults are lifted and traffic has stopped.
     fn check_healed(&self) {
         let now = self.world.now();
         for partition in self.all_partitions() {
@@ -800,7 +800,7 @@ impl Checked {
         }
     }
 
-    /// Every partition has one owner, and members have as many as each other.
+    /// Checks that every partition has one owner, and that the assignment is balanced.
     fn check_group_healed(&self) {
         let now = self.world.now();
         if self.choice.members == 0 {
@@ -825,7 +825,7 @@ impl Checked {
     }
 }
 
-// Drawn faults.
+// Random faults.
 
 struct Dice(Stream);
 
@@ -876,7 +876,7 @@ fn draw_fault(dice: &mut Dice, checked: &Checked, hit: u16) -> (u64, u64, FaultK
         let some: Vec<NodeId> = (0..count).map(|_| NodeId(dice.below(hit.into()) as u16)).collect();
         checked.set(&some)
     };
-    // But the viewer: a stand-in for many, it would send more than a stalled connection holds.
+    // Except the viewer: it stands for many clients, and would send more than a stalled connection holds.
     let viewer = checked.choice.viewer();
     let everybody: Vec<NodeId> = checked.world.node_ids().filter(|node| *node != viewer).collect();
     let everybody = checked.set(&everybody);
@@ -906,7 +906,7 @@ fn draw_fault(dice: &mut Dice, checked: &Checked, hit: u16) -> (u64, u64, FaultK
     (at, dice.between(at + 10, (at + 3_000).min(FAULTS_END_MS)), kind)
 }
 
-/// Lets all that happens happen, in order.
+/// Runs the world while injecting and lifting the given faults in time order.
 fn suffer(checked: &mut Checked, faults: Vec<(u64, u64, FaultKind<Say>)>) {
     let mut active: Vec<Option<FaultId>> = vec![None; faults.len()];
     let mut moments: Vec<(u64, usize, bool)> = Vec::new();
@@ -925,8 +925,8 @@ fn suffer(checked: &mut Checked, faults: Vec<(u64, u64, FaultKind<Say>)>) {
     }
 }
 
-/// Nothing that was acknowledged is lost, nothing is there twice, and all heals: whatever crashes, as long as
-/// disks last.
+/// Checks for one seed that no acknowledged view is lost or duplicated and that the log heals, under any
+/// faults that spare the disks.
 fn log_holds(seed: u64, as_kafka: bool) {
     let mut dice = Dice::new(seed);
     let mut choice = draw_choice(&mut dice);
@@ -953,7 +953,7 @@ fn log_holds(seed: u64, as_kafka: bool) {
     assert!(checked.answered_ok() > 0, "something was acknowledged");
 }
 
-/// Runs every seed and says which ones failed.
+/// Runs every seed, and fails with the list of seeds that failed.
 fn every_seed(seeds: std::ops::Range<u64>, as_kafka: bool) {
     let mut failed = Vec::new();
     for seed in seeds {
@@ -975,7 +975,7 @@ fn in_sync_replicas_lose_nothing_either_whatever_crashes() {
     every_seed(1..31, true);
 }
 
-/// With `FAULTLINE_SWARM_SEED` and `FAULTLINE_SWARM_RUNS`.
+/// Runs the random fault test for the seeds given by `FAULTLINE_SWARM_SEED` and `FAULTLINE_SWARM_RUNS`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn event_log_many() {
@@ -983,7 +983,7 @@ fn event_log_many() {
     every_seed(seeds_asked_for(), false);
 }
 
-// What it does when.
+// Specific situations.
 
 #[test]
 fn every_view_is_acknowledged_soon_and_has_its_place() {
@@ -995,7 +995,7 @@ fn every_view_is_acknowledged_soon_and_has_its_place() {
         checked.check_healed();
         assert!(checked.views_sent() > 2_500);
         assert_eq!(checked.answered_ok() as u64, checked.views_sent(), "{acks:?}");
-        // What comes before the first election is lost where nobody waits for an answer.
+        // With `acks=0`, views sent before the first election are lost.
         let lost = checked.lost().len();
         assert!(lost == 0 || (acks == Acks::None && lost < 50), "{acks:?}: {lost} lost");
     }
@@ -1011,11 +1011,12 @@ fn partitions_are_led_by_their_first_replicas() {
     assert_eq!(checked.count(|event| matches!(event, LogEvent::Leads { .. })), 5);
 }
 
-/// What is lost of what was acknowledged when the leader of a partition crashes right after an acknowledgement.
+/// Returns the number of acknowledged views that are lost when a partition's leader crashes right after
+/// acknowledging them.
 fn lost_with_a_leader(seed: u64, choice: Choice) -> usize {
     let mut checked = Checked::new(seed, choice);
     checked.run_until_ms(1_000);
-    // Nobody copies from it any more, and a moment later it is gone.
+    // Cut the leader off from its followers, and crash it a moment later.
     let cut = checked.cut_off_from_brokers(NodeId(0));
     checked.run_until_ms(1_100);
     let crash = checked.crash(NodeId(0), false);
@@ -1078,7 +1079,7 @@ fn a_fetch_gets_what_is_committed_and_waits_for_it() {
     let views =
         |fetched: &Fetched| fetched.batches.iter().map(|stored| stored.batch.events.len()).sum::<usize>();
     let outcomes = &checked.member(0).fetched;
-    // What has nothing to get waits still.
+    // The fetch with nothing to return is still waiting.
     assert_eq!(outcomes.len(), 3, "{outcomes:?}");
     assert_eq!(views(outcomes[0].as_ref().expect("it is there")) as u64, end);
     let second = outcomes[1].as_ref().expect("it is there");
@@ -1089,7 +1090,7 @@ fn a_fetch_gets_what_is_committed_and_waits_for_it() {
     assert_eq!((last.batches.len(), last.committed), (0, end));
 }
 
-/// What is lost when all brokers lose power at once.
+/// Returns the number of acknowledged views that are lost when all brokers lose power at once.
 fn lost_with_the_power(choice: Choice) -> usize {
     let mut checked = Checked::new(1, choice);
     checked.run_until_ms(1_430);
@@ -1114,7 +1115,7 @@ fn what_was_acknowledged_from_memory_is_lost_with_the_power_of_all() {
     assert_eq!(lost_with_a_leader(1, Choice { sync: interval, ..PLAIN }), 0);
 }
 
-/// The checks of the drawn runs would find it.
+/// The invariant checks of the random runs do detect lost views.
 #[test]
 fn the_checks_see_that_acknowledged_views_are_lost() {
     let lossy = Choice { sync: Sync::Interval(SimDuration::from_ms(250)), ..PLAIN };

@@ -26,7 +26,8 @@ struct Case {
     execution: Execution,
     chosen: usize,
     concurrent: Vec<usize>,
-    /// A chain between the chosen event and each ordered event of another process.
+    /// For each event of another process that is causally related to the event in question, a happens-before
+    /// chain between the two.
     chains: Vec<Vec<usize>>,
     stamps: Vec<u32>,
 }
@@ -95,7 +96,8 @@ fn draw_case(level: Level, dice: &mut Dice) -> Option<Case> {
     is_wanted.then_some(Case { execution, chosen, concurrent, chains, stamps })
 }
 
-/// The chains, longest first, each without the part that joins it to `chosen` through an earlier one.
+/// Returns the happens-before chains, longest first, each without the segment that it shares with an earlier
+/// chain.
 fn branches(chosen: usize, chains: &[Vec<usize>]) -> Vec<&[usize]> {
     let mut chains: Vec<&[usize]> = chains.iter().map(Vec::as_slice).collect();
     chains.sort_by_key(|chain| Reverse(chain.len()));

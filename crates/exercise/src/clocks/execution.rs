@@ -11,9 +11,9 @@ const COLUMN_MAX: usize = 11;
 
 pub struct Event {
     pub process: usize,
-    /// The previous event of its process.
+    /// The index of the previous event of the same process.
     pub previous: Option<usize>,
-    /// The send event of the message that it receives.
+    /// For a receive event, the index of the matching send event.
     pub source: Option<usize>,
     pub column: usize,
     pub clock: VersionVector,
@@ -26,7 +26,8 @@ pub struct Execution {
 }
 
 impl Execution {
-    /// Draws an execution. Returns `None` if it has another number of messages, or does not fit a diagram.
+    /// Generates a random execution. Returns `None` if it does not have exactly `messages` messages, or does
+    /// not fit a diagram.
     pub fn draw(dice: &mut Dice, processes: usize, events: usize, messages: usize) -> Option<Execution> {
         let mut execution = Execution { processes, events: Vec::new() };
         let mut unused: Vec<usize> = Vec::new();
@@ -62,7 +63,8 @@ impl Execution {
         self.events.push(Event { process, previous, source, column, clock });
     }
 
-    /// Whether every process has two events, all fit the width, and no arrow passes through an event of the middle process.
+    /// Returns whether the execution makes a legible diagram: every process has two events, all fit the
+    /// width, and no arrow passes through an event of the middle process.
     fn is_legible(&self) -> bool {
         let hits_event = |(send, receive): (usize, usize)| {
             let (send, receive) = (&self.events[send], &self.events[receive]);
@@ -84,17 +86,17 @@ impl Execution {
         self.events.iter().rposition(|event| event.process == process)
     }
 
-    /// All events, process by process.
+    /// Returns all events, grouped by process.
     pub fn by_process(&self) -> impl Iterator<Item = usize> {
         (0..self.processes).flat_map(|process| self.of(process))
     }
 
-    /// Pairs of send and receive event.
+    /// Returns each message as the indexes of its send and receive events.
     pub fn messages(&self) -> impl Iterator<Item = (usize, usize)> {
         self.events.iter().enumerate().filter_map(|(index, event)| Some((event.source?, index)))
     }
 
-    /// A name such as `b2`, the second event of process B.
+    /// Returns an event's name, such as `b2` for the second event of process B.
     pub fn name(&self, event: usize) -> String {
         let Event { process, clock, .. } = &self.events[event];
         format!("{}{}", SERVERS[*process].to_lowercase(), clock.seen(*process as u64))
@@ -108,7 +110,7 @@ impl Execution {
         first != second && self.events[second].clock.covers_all(&self.events[first].clock)
     }
 
-    /// The Lamport timestamp of each event, from the initial clock of each process.
+    /// Returns the Lamport timestamp of each event, given the initial clock of each process.
     pub fn lamport(&self, initial: &[u32]) -> Vec<u32> {
         let mut stamps: Vec<u32> = Vec::new();
         for event in &self.events {
@@ -118,7 +120,8 @@ impl Execution {
         stamps
     }
 
-    /// A chain of events from `first` to `second`, which `first` happens before.
+    /// Returns a happens-before chain of events from `first` to `second`. `first` must happen before
+    /// `second`.
     pub fn chain(&self, first: usize, second: usize) -> Vec<usize> {
         let back = |event: &usize| {
             let Event { previous, source, .. } = self.events[*event];
@@ -132,7 +135,8 @@ impl Execution {
         chain
     }
 
-    /// The events whose timestamps are asked for: each receive, and the last event of each process.
+    /// Returns the events whose timestamps the exercise asks for: each receive, and the last event of each
+    /// process.
     pub fn asked(&self) -> Vec<usize> {
         let is_asked = |event: &usize| {
             self.events[*event].source.is_some() || self.last(self.events[*event].process) == Some(*event)

@@ -21,7 +21,7 @@ pub const KIND: Kind = Kind {
 };
 
 struct Update {
-    /// The replicas that learn of it. The first one makes it.
+    /// The replicas that receive this update. The first one originates it.
     reached: Vec<usize>,
     amount: i32,
 }
@@ -32,7 +32,7 @@ struct Case {
     is_pn: bool,
     /// The replicas whose states are merged.
     shown: Vec<usize>,
-    /// For each of them: P, and then N if it is a PN-Counter.
+    /// The state of each merged replica: its increments (P), followed by its decrements (N) for a PN-Counter.
     states: Vec<Vec<i64>>,
     merged: Vec<i64>,
     value: i64,

@@ -25,7 +25,7 @@ pub const KIND: Kind = Kind {
 };
 
 struct Version {
-    /// Its value, which is also its name. Values say nothing about the order of the writes.
+    /// The version's value, which is also its name. Values say nothing about the order of the writes.
     value: usize,
     clock: VersionVector,
     /// The servers that the write reaches. The first one coordinates it.
@@ -34,9 +34,9 @@ struct Version {
 
 struct Case {
     servers: usize,
-    /// In the order of the writes.
+    /// All versions, in the order in which they were written.
     versions: Vec<Version>,
-    /// The values that stay, ascending.
+    /// The values that survive as siblings, ascending.
     kept: Vec<usize>,
     seen: VersionVector,
 }
@@ -51,7 +51,7 @@ impl Case {
         format!("{} {}", name(version.value), vector(&entries(&version.clock, self.servers)))
     }
 
-    /// A sibling that replaces a version.
+    /// Returns a surviving sibling that supersedes the version `old`, if any.
     fn replacement(&self, old: &Version) -> Option<&Version> {
         self.by_value().find(|new| {
             new.value != old.value && self.kept.contains(&new.value) && new.clock.covers_all(&old.clock)
@@ -154,7 +154,8 @@ fn draw(case: &Case, is_solved: bool) -> Diagram {
     diagram
 }
 
-/// Plays the writes. One more server coordinates none of them and receives all, so that it ends with the siblings.
+/// Returns a scenario that replays the writes. An extra server coordinates none of them and receives all, so
+/// that it ends up with the sibling versions.
 fn run(case: &Case) -> Value {
     let (mut script, collector) = (RingScript::new(case.servers + 1), case.servers);
     for version in &case.versions {

@@ -10,7 +10,7 @@ pub mod vector_timestamps;
 
 use faultline_workload::version_vector::VersionVector;
 
-/// The entries of the first `servers` actors.
+/// Returns a version vector's entries for the first `servers` actors.
 fn entries(vector: &VersionVector, servers: usize) -> Vec<i64> {
     (0..servers).map(|server| vector.seen(server as u64).into()).collect()
 }

@@ -7,10 +7,11 @@ use crate::notation::{SERVERS, list};
 use faultline_texts::text;
 
 const RADIUS: f32 = 12.0;
-/// The distance from an event to the centre of its timestamp.
+/// The distance in a diagram from an event to the centre of its timestamp label.
 const NOTE_OFFSET: f32 = 29.0;
 
-/// Draws the processes and messages. Pressing an event chooses it in `field`, if `is_option` holds for it.
+/// Draws the processes and messages. Clicking an event for which `is_option` holds selects it as an answer in
+/// `field`.
 pub fn draw(
     execution: &Execution,
     tone: impl Fn(usize) -> Tone,
@@ -42,7 +43,8 @@ pub fn draw(
     diagram
 }
 
-/// The diagram with a text box at each of the events `asked`. Its field has the name of the event.
+/// Draws the execution with a text input at each event in `asked`. Each input's field is named after its
+/// event.
 pub fn with_entries(execution: &Execution, asked: &[usize], width: f32) -> Diagram {
     let mut diagram = draw(execution, |_| Tone::Plain, "", |_| false);
     for event in asked {
@@ -51,7 +53,7 @@ pub fn with_entries(execution: &Execution, asked: &[usize], width: f32) -> Diagr
     diagram
 }
 
-/// Writes a timestamp at every event.
+/// Adds a timestamp label to every event of the diagram.
 pub fn stamp(diagram: &mut Diagram, execution: &Execution, stamp: impl Fn(usize) -> String, tone: Tone) {
     for event in execution.by_process() {
         let text = stamp(event);
@@ -72,7 +74,8 @@ fn centre(execution: &Execution, event: usize) -> Point {
     (48.0 + 258.0 * event.column as f32 / columns as f32, line_y(event.process))
 }
 
-/// The place of an event's timestamp: outside the outer lines, and on the side with fewer arrows at the middle line.
+/// Returns the position of an event's timestamp: outside the outer process lines, and on the side with fewer
+/// arrows at the middle line.
 fn note(execution: &Execution, event: usize) -> Point {
     let (x, y) = centre(execution, event);
     let crossings = |note_y: f32| {

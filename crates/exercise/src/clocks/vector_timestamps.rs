@@ -55,7 +55,8 @@ fn vector_before(execution: &Execution, event: usize) -> Vec<i64> {
         .map_or(vec![0; execution.processes], |previous| execution.vector(previous))
 }
 
-/// The third process about which a message tells its receiver something new.
+/// Returns a process, other than sender and receiver, whose entry in the receiver's vector clock the message
+/// advances.
 fn relayed(execution: &Execution, (send, receive): (usize, usize)) -> Option<usize> {
     let (sent, own) = (execution.vector(send), vector_before(execution, receive));
     (0..execution.processes)

@@ -24,14 +24,15 @@ pub const KIND: Kind = Kind {
 
 const VALUES: [&str; 4] = ["W", "X", "Y", "Z"];
 
-/// The wrong rule that a case refutes.
+/// A common misconception about Paxos that a generated case refutes.
 #[derive(Clone, Copy, PartialEq)]
 enum Trap {
-    /// Adopting the value of an acceptor that has not answered, although the proposer is free.
+    /// The mistake of adopting the value of an acceptor that has not answered, although the proposer may
+    /// choose its own.
     NeverOwn,
     MostFrequent,
     HighestOfAll,
-    /// Going on without a majority of promises.
+    /// The mistake of proceeding without a majority of promises.
     IgnoresRefusals,
 }
 
@@ -44,13 +45,13 @@ struct Case {
     promising: Vec<usize>,
 }
 
-/// The ballot and the value that an acceptor has accepted.
+/// Returns the ballot and the value that a Paxos acceptor has accepted.
 fn accepted(acceptor: &Acceptor) -> Option<(u64, usize)> {
     let Row::Register(Cell { content, .. }) = &acceptor.accepted else { return None };
     (content.version > 0).then_some((content.version, content.value as usize))
 }
 
-/// The accepted proposal with the highest ballot among some acceptors.
+/// Returns the accepted proposal with the highest ballot among the given acceptors.
 fn highest(acceptors: &[Acceptor], among: &[usize]) -> Option<(u64, usize)> {
     among.iter().filter_map(|index| accepted(&acceptors[*index])).max()
 }
@@ -65,7 +66,7 @@ impl Case {
             .then(|| highest(&self.acceptors, &self.promising).map_or(self.own, |(_, value)| value))
     }
 
-    /// How many promises report a value.
+    /// Returns how many acceptors report in their Paxos promise that they accepted `value`.
     fn reports(&self, value: usize) -> usize {
         self.promising
             .iter()
@@ -73,7 +74,8 @@ impl Case {
             .count()
     }
 
-    /// The acceptor with the highest accepted ballot of all, if its value is not the answer.
+    /// Returns the acceptor with the highest accepted ballot of all, if its value is not the exercise's
+    /// answer.
     fn outsider(&self) -> Option<usize> {
         let index = (0..self.acceptors.len()).max_by_key(|index| accepted(&self.acceptors[*index]))?;
         (accepted(&self.acceptors[index])?.1 != self.value()?).then_some(index)
@@ -142,7 +144,8 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
     }
 }
 
-/// Plays earlier ballots, whose requests reach only some acceptors, and then the new proposer's first phase.
+/// Simulates earlier Paxos ballots, whose requests reach only some acceptors, and then the new proposer's
+/// first phase.
 fn play(level: Level, dice: &mut Dice) -> Case {
     let count = level.select([3, 5, 5]);
     let (majority, rounds) = (count / 2 + 1, dice.between(2, 4));

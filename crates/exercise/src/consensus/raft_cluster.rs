@@ -8,11 +8,11 @@ use crate::notation::SERVERS;
 use faultline_raft::is_up_to_date;
 use serde_json::{Map, Value, json};
 
-/// The longest log that fits a diagram.
+/// Maximum number of entries in a Raft log, so that it fits a diagram.
 const ENTRIES_MAX: usize = 7;
 
 pub struct Cluster {
-    /// The terms of each server's entries.
+    /// Each server's Raft log, as the term of each entry.
     pub logs: Vec<Vec<u32>>,
     /// The commit index of each server. The leader's is the one that it had at its election.
     pub commit_indexes: Vec<usize>,
@@ -21,7 +21,8 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Plays the terms of so many leaders. The last one is still the leader.
+    /// Generates Raft logs by simulating the terms of `leaders` successive leaders. The last one is still the
+    /// leader.
     pub fn play(dice: &mut Dice, servers: usize, leaders: usize) -> Cluster {
         let mut cluster =
             Cluster { logs: vec![Vec::new(); servers], commit_indexes: vec![0; servers], leader: 0, term: 0 };
@@ -39,7 +40,7 @@ impl Cluster {
         cluster
     }
 
-    /// The first leader commits some entries while nothing fails.
+    /// Simulates the first Raft leader committing some entries without failures.
     fn start(&mut self, dice: &mut Dice) {
         let length = dice.between(1, 2);
         self.logs.fill(vec![self.term; length]);
@@ -57,7 +58,8 @@ impl Cluster {
         }
     }
 
-    /// A follower accepts the leader's entries up to an index. It deletes its own only where they conflict.
+    /// Copies the leader's entries up to an index to a follower, which deletes its own only where they
+    /// conflict.
     fn append_entries(&mut self, follower: usize, upto: usize) {
         if self.matching(follower) < upto {
             self.logs[follower] = self.logs[self.leader][..upto].to_vec();
@@ -65,7 +67,7 @@ impl Cluster {
         self.commit_indexes[follower] = self.commit_indexes[follower].max(self.commit_index().min(upto));
     }
 
-    /// The length of the prefix that a server shares with the leader.
+    /// Returns the length of the log prefix that a server shares with the leader.
     pub fn matching(&self, server: usize) -> usize {
         self.logs[server]
             .iter()
@@ -78,12 +80,12 @@ impl Cluster {
         self.logs.len() / 2 + 1
     }
 
-    /// The term and the index of a server's last entry.
+    /// Returns the term and the index of a server's last log entry.
     pub fn last(&self, server: usize) -> (u32, u64) {
         (self.logs[server].last().copied().unwrap_or(0), self.logs[server].len() as u64)
     }
 
-    /// The servers that would vote for a candidate in a new term, with the candidate itself.
+    /// Returns the servers that would vote for a candidate in a new term, including the candidate.
     pub fn voters(&self, candidate: usize) -> Vec<usize> {
         (0..self.logs.len()).filter(|voter| is_up_to_date(self.last(candidate), self.last(*voter))).collect()
     }
@@ -92,19 +94,20 @@ impl Cluster {
         self.voters(candidate).len() >= self.majority()
     }
 
-    /// The servers that store the leader's entry at an index, from 1.
+    /// Returns the servers that store the leader's log entry at a 1-based index.
     pub fn holders(&self, index: usize) -> Vec<usize> {
         (0..self.logs.len()).filter(|server| self.matching(*server) >= index).collect()
     }
 
-    /// The highest index of the leader's log that a majority stores.
+    /// Returns the highest index of the leader's log that a majority stores.
     pub fn replicated(&self) -> usize {
         let mut matching: Vec<usize> = (0..self.logs.len()).map(|server| self.matching(server)).collect();
         matching.sort_unstable();
         matching[self.logs.len() - self.majority()]
     }
 
-    /// The leader's commit index. It counts replicas only for entries of its own term (section 5.4.2).
+    /// Returns the leader's commit index, counting replicas only for entries of its own term (section 5.4.2
+    /// of the Raft paper).
     pub fn commit_index(&self) -> usize {
         let (known, replicated) = (self.commit_indexes[self.leader], self.replicated());
         if replicated > known && self.logs[self.leader][replicated - 1] == self.term {

@@ -21,16 +21,16 @@ pub const KIND: Kind = Kind {
     generate,
 };
 
-/// What the leader's log shows about the entries that a majority stores.
+/// Which case of Raft's commit rule an exercise illustrates, for the log entries that a majority stores.
 #[derive(Clone, Copy, PartialEq)]
 enum Situation {
-    /// They are all committed, and none of an older term has just become so.
+    /// All replicated entries are committed, and no older-term entry was committed indirectly.
     Direct,
     /// An entry of the current term commits older entries.
     Indirect,
-    /// One of an older term can still be overwritten.
+    /// An older-term entry is on a majority, but can still be overwritten (figure 8 of the Raft paper).
     Figure8,
-    /// One of an older term is not committed, but every possible leader has it.
+    /// An older-term entry is not committed, but every possible leader has it.
     SafeUncommitted,
 }
 
@@ -84,7 +84,7 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
     }
 }
 
-/// The server with the most up-to-date log among those that lack the leader's entry at an index.
+/// Returns the server with the most up-to-date log among those that lack the leader's entry at an index.
 fn rival(cluster: &Cluster, index: usize) -> Option<usize> {
     (0..cluster.logs.len())
         .filter(|server| cluster.matching(*server) < index)

@@ -6,18 +6,19 @@ use crate::diagram::{Item, Point, Tone};
 use crate::notation::{SERVERS, list};
 use faultline_texts::text;
 
-/// The centre of an entry. Index 0 is the name of the server.
+/// Returns the diagram position of a log entry's centre. Index 0 is the server's name.
 pub fn centre(server: usize, index: usize) -> Point {
     (18.0 + 33.0 * index as f32, 52.0 + 36.0 * server as f32)
 }
 
-/// The place to the right of the longest log.
+/// Returns the diagram position in a server's row just to the right of the longest Raft log.
 pub fn margin(cluster: &Cluster, server: usize) -> Point {
     let (x, y) = centre(server, cluster.logs.iter().map(Vec::len).max().unwrap_or(0));
     (x + 24.0, y)
 }
 
-/// Draws the logs. `style` can change the item of each entry, by server and index. Index 0 is the server itself.
+/// Draws the Raft logs. `style` can restyle each entry's shape, given its server and log index. Index 0 is
+/// the server's name.
 pub fn draw(cluster: &Cluster, style: impl Fn(usize, usize, &mut Item)) -> Diagram {
     let mut diagram = Diagram::new(340.0, 40.0 + 36.0 * cluster.logs.len() as f32);
     for index in 1..=cluster.logs.iter().map(Vec::len).max().unwrap_or(0) {

@@ -39,7 +39,7 @@ impl Case {
             .collect()
     }
 
-    /// The winners if logs were compared by `rank` alone.
+    /// Returns the servers that could win the election if logs were compared by `rank` alone.
     fn winners_by(&self, rank: impl Fn((u32, u64)) -> u64) -> Vec<usize> {
         let rank = |server: usize| rank(self.cluster.last(server));
         let wins = |server: &usize| {

@@ -9,11 +9,11 @@ use crate::notation::{CLIENTS, KEYS, joined};
 use crate::{Diagram, Dice};
 use faultline_check::calls::{self, Call, Function, Outcome};
 use faultline_check::linearizability::search::Limits;
-use faultline_check::linearizability::{Object, Verdict, check};
+use faultline_check::linearizability::{HistoryVerdict, Object, check};
 use faultline_texts::text;
 use serde_json::{Value, json};
 
-/// Pairs of time units in a history.
+/// The length of a history's time axis, in slots of two time units.
 const SLOTS: usize = 9;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -35,17 +35,18 @@ impl Operation {
         text!("exercise.history.operation", client = CLIENTS[self.client], operation = self.label())
     }
 
-    /// The point at a time on the middle line of its bar.
+    /// Returns the diagram position of `time` on the centre line of this operation's bar.
     pub fn point(&self, time: f32) -> Point {
         (time_x(time), lane_y(self.client))
     }
 }
 
-/// Operations by client, and by time within a client.
+/// A history of register operations, sorted by client and then by time.
 pub struct History(pub Vec<Operation>);
 
 impl History {
-    /// Draws so many operations for each client, with a write for each entry of `written_keys`. Reads have the value 0.
+    /// Generates `counts[i]` operations for client `i`, with one write for each entry of `written_keys`.
+    /// Reads get the placeholder value 0.
     pub fn draw(dice: &mut Dice, counts: &[usize], keys: usize, written_keys: &[usize]) -> History {
         let mut operations = Vec::new();
         for (client, count) in counts.iter().enumerate() {
@@ -78,7 +79,8 @@ impl History {
         History(operations)
     }
 
-    /// The values that were written, or were being written, when a read ended. The first is the initial value.
+    /// Returns the values that were written, or were being written, when a read ended. The first is the
+    /// initial value.
     pub fn known_values(&self, read: &Operation) -> Vec<usize> {
         let writes =
             self.0.iter().filter(|write| write.is_write && write.key == read.key && write.start < read.end);
@@ -89,7 +91,7 @@ impl History {
         self.0.iter().find(|write| write.is_write && write.key == key && write.value == value)
     }
 
-    /// Whether client and label identify each operation, so that an explanation can name it.
+    /// Returns whether each operation has a unique client and label, so that an explanation can name it.
     pub fn has_distinct_names(&self) -> bool {
         let name = |one: &Operation| (one.client, one.is_write, one.key, one.value);
         self.0
@@ -116,12 +118,12 @@ impl History {
         self.0.iter().enumerate().map(call).collect()
     }
 
-    /// A linearization of each key, one after the other, or `None` if the history is not linearizable.
+    /// Returns the linearizations of all keys, concatenated, or `None` if the history is not linearizable.
     pub fn linearization(&self) -> Option<Vec<usize>> {
         let keys =
             check(&self.calls(), Object::Register, Limits::DEFAULT).expect("reads and writes fit a register");
         let order = keys.iter().flat_map(|key| &key.order).map(|index| *index as usize);
-        keys.iter().all(|key| key.verdict == Verdict::Ok).then(|| order.collect())
+        keys.iter().all(|key| key.verdict == HistoryVerdict::Ok).then(|| order.collect())
     }
 
     pub fn names(&self, order: &[usize]) -> String {
@@ -159,7 +161,7 @@ impl History {
         diagram
     }
 
-    /// The diagram with a colour for each client.
+    /// Draws the history with a colour for each client.
     pub fn plain_diagram(&self) -> Diagram {
         self.diagram(|index| Tone::Series(self.0[index].client as u8))
     }
@@ -169,8 +171,8 @@ impl History {
         json!({"operations": self.0.iter().map(operation).collect::<Vec<_>>()})
     }
 
-    /// A run that plays each operation at one moment within its bar. It keeps the order of operations that do not overlap,
-    /// so it is not linearizable if the history is not.
+    /// Returns a scenario that executes each operation at one instant within its interval. It keeps the order
+    /// of non-overlapping operations, so it is not linearizable if the history is not.
     pub fn run(&self, title: &str, keys: usize) -> Value {
         let mut operations = self.0.clone();
         operations.sort_by_key(|one| {

@@ -70,7 +70,7 @@ fn draw_history(level: Level, has_stale_read: bool, dice: &mut Dice) -> Option<H
     (!needs_stale_read && history.has_distinct_names()).then_some(history)
 }
 
-/// Whether a whole write lies between the write of a value and a time.
+/// Returns whether another write starts after the write of `value` ends, and finishes before `time`.
 fn is_overwritten(history: &History, value: usize, time: usize) -> bool {
     let own = history.write_of(0, value);
     history
@@ -110,7 +110,8 @@ fn contradiction(history: &History) -> Option<(Option<Precedence>, Precedence)> 
     })
 }
 
-/// The proof that a history is not linearizable, and the real-time precedences that it uses.
+/// Returns the sentences that prove a history not linearizable, and the real-time orderings of operations
+/// that they use.
 pub fn refute(history: &History) -> (Vec<String>, Vec<Precedence>) {
     let (forward, back) = contradiction(history).expect("the history is not linearizable");
     let key = KEYS[history.0[back.0].key];

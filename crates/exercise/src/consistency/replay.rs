@@ -1,7 +1,7 @@
-//! A run in which reads return given values.
+//! Builds a scenario in which reads return prescribed values.
 //!
-//! The ring has R = W = 1 and one server for each distinct result of a read. A write reaches only the servers whose result
-//! has its value.
+//! The ring has R = W = 1 and one server for each distinct result of a read. A write reaches only the servers
+//! whose result has its value.
 
 use crate::notation::{CLIENTS, KEYS, SERVERS, list, servers};
 use crate::script::{self, RingScript};
@@ -16,7 +16,8 @@ pub struct Request {
     pub values: Vec<(usize, usize)>,
 }
 
-/// Plays requests in order. Keys start at 0, each value is written once, and its write precedes its reads.
+/// Returns a scenario that replays the requests in order. Keys start at 0, each value is written once, and
+/// its write precedes its reads.
 pub fn run(title: &str, keys: usize, requests: &[Request]) -> Value {
     let mut results: Vec<&[(usize, usize)]> = Vec::new();
     for read in requests.iter().filter(|request| !request.is_write) {

@@ -26,9 +26,10 @@ pub const KIND: Kind = Kind {
 enum Reason {
     ProgramOrder,
     ReadsFrom,
-    /// The first reads the initial value, and the second writes that key.
+    /// The first operation reads a key's initial value, and the second writes that key.
     InitialValue,
-    /// Two operations of one client: the earlier has the value of the first, and the later has the value of the second.
+    /// One client saw the two operations' values in this order. The fields are that client's earlier and
+    /// later operation.
     ValueOrder(Operation, Operation),
 }
 
@@ -70,7 +71,8 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
     }
 }
 
-/// Draws a history in which no client contradicts itself, so that a violation needs at least two clients.
+/// Generates a random history in which no client contradicts itself, so that a violation needs at least two
+/// clients.
 fn draw_history(level: Level, keys: usize, dice: &mut Dice) -> Option<History> {
     let shapes: [&[usize]; 2] =
         level.select([[&[1, 2, 2], &[2, 2, 2]], [&[2, 3], &[2, 2, 2]], [&[2, 3, 3], &[2, 2, 2, 2]]]);
@@ -115,7 +117,8 @@ fn reason(history: &History, first: usize, second: usize) -> Option<Reason> {
     })
 }
 
-/// Derives the order of two writes from one client's operations `old` and `new`, and from it that `one` precedes `other`.
+/// Explains why `one` must precede `other`: a client's operations `old` and `new` fix the order of two
+/// writes.
 fn explain_value_order(
     history: &History,
     [one, other]: [Operation; 2],
@@ -191,7 +194,8 @@ fn show_order(history: &History, order: &[usize]) -> (Vec<String>, Diagram) {
     (steps, diagram)
 }
 
-/// Writes the rank of an operation, from 1, below its bar.
+/// Draws an operation's 1-based position, in a valid order or in a cycle that rules one out, below its bar in
+/// the diagram.
 fn number(diagram: &mut Diagram, history: &History, index: usize, rank: usize, tone: Tone) {
     let operation = history.0[index];
     let (x, y) = operation.point((operation.start + operation.end) as f32 / 2.0);

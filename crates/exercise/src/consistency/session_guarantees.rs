@@ -46,11 +46,13 @@ impl Guarantee {
     }
 }
 
-/// A read that lacks a value which an earlier step obliges it to include. Steps are indexes.
+/// A violated session guarantee: a read that lacks a value which an earlier step obliges it to include. Steps
+/// are given by index.
 struct Violation {
     guarantee: Guarantee,
     earlier: usize,
-    /// The write that the read shows, and that carries the obligation to another client.
+    /// A write that the read returned, and that the client of step `earlier` made after that step. It obliges
+    /// the read to include the step's value, even if another client reads.
     via: Option<usize>,
     read: usize,
     key: usize,
@@ -105,7 +107,7 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
     }
 }
 
-/// Draws steps that break no guarantee outside `allowed`.
+/// Generates random requests that break no session guarantee other than those in `allowed`.
 fn draw_steps(level: Level, keys: usize, allowed: &[Guarantee], dice: &mut Dice) -> Option<Vec<Request>> {
     let (clients, length) = (level.select([2, 3, 3]), level.select([6, 6, 8]));
     let writers: Vec<usize> = (0..keys).map(|_| dice.below(clients)).collect();
@@ -168,7 +170,7 @@ fn violations_at(steps: &[Request], read: usize) -> Vec<Violation> {
     found
 }
 
-/// A read that misses an earlier write, and breaks no guarantee.
+/// Returns the index of a read that misses an earlier write, yet breaks no session guarantee.
 fn stale_read(steps: &[Request]) -> Option<usize> {
     (0..steps.len()).find(|read| {
         let is_missed =

@@ -18,10 +18,11 @@ pub const KIND: Kind = Kind {
 };
 
 const HOURS_PER_YEAR: f64 = 8760.0;
-/// The tolerance in percentage points. It accepts stages that are rounded to four decimals, and a rounded result.
+/// The error allowed in an availability answer, in percentage points. It permits rounding intermediate
+/// results to four decimals, and rounding the final result.
 const TOLERANCE: f64 = 0.015;
 
-/// Equal machines, of which `needed` have to work.
+/// A stage of a reliability block diagram: identical machines, of which `needed` must work.
 struct Stage {
     permille: u32,
     machines: usize,

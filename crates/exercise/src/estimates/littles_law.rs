@@ -31,7 +31,7 @@ fn seconds(time_ms: u32) -> f64 {
     f64::from(time_ms) / 1000.0
 }
 
-/// L = λW.
+/// Returns the mean number of requests in the system by Little's law, L = λW.
 fn population(rate: u32, time_ms: u32) -> f64 {
     f64::from(rate * time_ms) / 1000.0
 }

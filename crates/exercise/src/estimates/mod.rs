@@ -7,7 +7,7 @@ pub mod storage_bandwidth;
 use crate::{Exercise, Field};
 use serde_json::Value;
 
-/// An exercise without a diagram and without a run.
+/// Creates a text-only exercise, with no diagram and no simulation.
 fn word_problem(question: String, fields: Vec<Field>, explanation: Vec<String>, case: Value) -> Exercise {
     Exercise { question, diagram: None, fields, explanation, solved: None, case, run: None }
 }

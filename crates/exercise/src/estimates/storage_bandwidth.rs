@@ -19,7 +19,7 @@ pub const KIND: Kind = Kind {
 
 const SECONDS_PER_DAY: f64 = 86_400.0;
 
-/// What users upload. The numbers are whole.
+/// The daily number and the size of users' uploads.
 struct Uploads {
     millions_per_day: u32,
     size_kb: u32,
@@ -45,7 +45,7 @@ impl Uploads {
         )
     }
 
-    /// The terabytes of all copies after some years, and the step that computes them.
+    /// Returns the terabytes stored by all replicas after `years`, and the explanation of that calculation.
     fn replicated(&self, years: u32, copies: u32) -> (f64, String) {
         let single = self.gb_per_day() * f64::from(365 * years) / 1000.0;
         let total = single * f64::from(copies);

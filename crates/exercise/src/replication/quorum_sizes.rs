@@ -29,12 +29,12 @@ struct Quorums {
 }
 
 impl Quorums {
-    /// Whether the replicas that a write may miss are enough for a read.
+    /// Returns whether a read quorum can consist entirely of replicas that a write missed.
     fn can_be_stale(self) -> bool {
         is_met(self.r, self.n - self.w)
     }
 
-    /// The replicas of a write and of a read that overlap as little as possible.
+    /// Returns a write quorum and a read quorum that overlap as little as possible.
     fn worst_case(self) -> (Vec<usize>, Vec<usize>) {
         ((0..self.w).collect(), (self.n - self.r..self.n).collect())
     }
@@ -105,7 +105,8 @@ fn ask_tolerance(Quorums { n, r, w }: Quorums, exercise: &mut Exercise) {
     exercise.explanation.push(text!("exercise.quorum.tolerance", r, n, reads = n - r, w, writes = n - w));
 }
 
-/// Returns the number of replicas in each zone.
+/// Spreads the replicas over three zones, and adds questions on the smallest read quorum and on zone
+/// failures. Returns the number of replicas in each zone.
 fn ask_zones(Quorums { n, r, w }: Quorums, dice: &mut Dice, exercise: &mut Exercise) -> Vec<usize> {
     let needed = r.max(w);
     // The zones differ in the answer, unless the quorums are too small for that.

@@ -20,12 +20,12 @@ pub struct Token {
     pub server: usize,
 }
 
-/// Draws the position of each slot.
+/// Picks a random position in each of the [`SLOTS`] equal arcs of the hash ring.
 pub fn positions(dice: &mut Dice) -> Vec<usize> {
     (0..SLOTS).map(|slot| slot * 5 + dice.below(4)).collect()
 }
 
-/// Gives each server `each` tokens. The result is ascending.
+/// Gives each server `each` tokens on the hash ring. Returns them sorted by position.
 pub fn tokens(dice: &mut Dice, positions: &[usize], servers: usize, each: usize) -> Vec<Token> {
     let slots = dice.subset(servers * each, SLOTS);
     let owners = dice.distinct(slots.len(), slots.len());
@@ -36,7 +36,7 @@ pub fn tokens(dice: &mut Dice, positions: &[usize], servers: usize, each: usize)
         .collect()
 }
 
-/// The servers that store a key, in clockwise order.
+/// Returns the servers that store a key, in clockwise order on the hash ring.
 pub fn replicas(tokens: &[Token], key: usize, copies: usize) -> Vec<usize> {
     let tokens: Vec<(i64, u16)> =
         tokens.iter().map(|token| (token.position as i64, token.server as u16)).collect();
@@ -47,7 +47,8 @@ pub fn replicas(tokens: &[Token], key: usize, copies: usize) -> Vec<usize> {
         .collect()
 }
 
-/// The tokens that a clockwise walk from a key passes, up to the first one of the server `last`.
+/// Returns the tokens passed going clockwise from a key on the hash ring, up to the first token of the server
+/// `last`.
 pub fn walk(tokens: &[Token], key: usize, last: usize) -> Vec<Token> {
     let mut passed = tokens.to_vec();
     passed.rotate_left(tokens.partition_point(|token| token.position < key));
@@ -67,7 +68,7 @@ pub fn to_json(tokens: &[Token]) -> Value {
     tokens.iter().map(|token| json!({"server": SERVERS[token.server], "position": token.position})).collect()
 }
 
-/// The rules that both ring exercises assume.
+/// Returns the text that states the placement rules of both hash ring exercises.
 pub fn assumptions(copies: usize) -> String {
     let owner = text!("exercise.ring.owner-rule");
     let copies = match copies {
@@ -77,7 +78,7 @@ pub fn assumptions(copies: usize) -> String {
     format!("{owner} {copies}")
 }
 
-/// The point of a position's slot at a distance from the centre.
+/// Returns the diagram coordinates for a position on the hash ring, at `radius` from the centre.
 pub fn point(position: usize, radius: f32) -> Point {
     // The sines of 0°, 18°, … 90°.
     const SINES: [f32; 6] = [0.0, 0.309, 0.5878, 0.809, 0.9511, 1.0];
@@ -87,7 +88,7 @@ pub fn point(position: usize, radius: f32) -> Point {
     (CENTRE.0 + radius * sine(slot), CENTRE.1 - radius * sine(slot + 5))
 }
 
-/// The ring, with a tick for each key. `keys` are positions.
+/// Draws the hash ring, with a tick at each position in `keys`.
 pub fn outline(tokens: &[Token], keys: &[usize]) -> Diagram {
     let mut diagram = Diagram::new(340.0, 316.0);
     diagram.add(Shape::Ring { x: CENTRE.0, y: CENTRE.1, radius: TOKEN_RADIUS }, Tone::Faint);

@@ -20,7 +20,7 @@ pub const KIND: Kind = Kind {
 };
 
 struct Case {
-    /// The tokens of all servers, with those of the server that joins or leaves.
+    /// The hash ring tokens of all servers, including the server that joins or leaves.
     tokens: Vec<Token>,
     server: usize,
     keys: Vec<usize>,

@@ -23,7 +23,7 @@ struct Case {
     tokens: Vec<Token>,
     key: usize,
     owners: Vec<usize>,
-    /// The tokens from the key to its last copy.
+    /// The tokens passed on the clockwise walk from the key to its last replica.
     walk: Vec<Token>,
 }
 
@@ -59,7 +59,7 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
     }
 }
 
-/// The closest token in either direction.
+/// Returns the token closest to a key, in either direction around the ring.
 fn nearest(tokens: &[Token], key: usize) -> Token {
     let distance = |token: &&Token| token.position.abs_diff(key).min(100 - token.position.abs_diff(key));
     *tokens.iter().min_by_key(distance).expect("a ring has tokens")

@@ -109,8 +109,9 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
     }
 }
 
-/// Draws a transaction that reads twice and writes once, and one that reads once and writes once or twice. With
-/// `rolls_back`, the second one rolls back. At level 3, the first one also reads the row of a third transaction.
+/// Generates a transaction that reads twice and writes once, and one that reads once and writes once or
+/// twice. With `rolls_back`, the second one rolls back. At difficulty 3, the first one also reads the row of
+/// a third transaction.
 fn draw_steps(level: Level, rolls_back: bool, dice: &mut Dice) -> Option<Vec<Step>> {
     let (count, keys) = (level.select([2, 2, 3]), level.select([2, 3, 4]));
     let (names, rows) = (dice.distinct(count, count), dice.distinct(keys, keys));
@@ -153,7 +154,8 @@ fn draw_steps(level: Level, rolls_back: bool, dice: &mut Dice) -> Option<Vec<Ste
     (overlap && !(0..steps.len()).any(is_disputed)).then_some(steps)
 }
 
-/// Whether at most one name fits a schedule, and a harmless one still has conflicts to examine.
+/// Returns whether a schedule makes a fair question: at most one anomaly name fits it, and it has conflicts
+/// to examine even if it has no anomaly.
 fn is_unambiguous(steps: &[Step], has_anomaly: bool) -> bool {
     let does =
         |transaction: usize, action: Action, key: usize| steps.contains(&Step::new(transaction, action, key));
@@ -190,7 +192,7 @@ fn is_unambiguous(steps: &[Step], has_anomaly: bool) -> bool {
     })
 }
 
-/// The explanation, and the steps that it names.
+/// Returns the explanation of an anomaly, and the indices of the steps that it mentions.
 fn explain(steps: &[Step], anomaly: &Anomaly) -> (Vec<String>, Vec<usize>) {
     // The first edge is the rw edge of a cycle, or the wr edge of a dirty read.
     let (edge, back) = (anomaly.cycle[0], anomaly.cycle[anomaly.cycle.len() - 1]);

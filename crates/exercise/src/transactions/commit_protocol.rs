@@ -5,16 +5,16 @@ use crate::{Dice, Level};
 
 #[derive(Clone, Copy)]
 pub struct Participant {
-    /// `None` if no request to prepare has reached it.
+    /// The participant's vote, or `None` if no prepare request has reached it.
     pub vote: Option<bool>,
-    /// Whether the decision has reached it.
+    /// Whether the coordinator's decision has reached the participant.
     pub is_told: bool,
-    /// Whether it crashes after its last message.
+    /// Whether the participant crashes after its last message.
     pub crashes: bool,
 }
 
 impl Participant {
-    /// Whether it has voted yes, and does not know the decision.
+    /// Returns whether the participant voted yes and does not know the decision.
     pub fn is_uncertain(&self) -> bool {
         self.vote == Some(true) && !self.is_told
     }
@@ -30,7 +30,8 @@ pub struct Commit {
 }
 
 impl Commit {
-    /// Plays the protocol up to a random point. Level 1 has one crash, and the other levels can have two.
+    /// Simulates two-phase commit up to a random point. Difficulty 1 has one crash, and the others can have
+    /// two.
     pub fn draw(level: Level, dice: &mut Dice) -> Commit {
         let count = dice.between(3, 5);
         let coordinator_crashes = dice.percent(level.select([85, 90, 100]));
@@ -63,12 +64,12 @@ impl Commit {
         self.is_decided && self.is_unanimous()
     }
 
-    /// The participants for which a condition holds.
+    /// Returns the indices of the participants that satisfy a predicate.
     pub fn those(&self, holds: impl Fn(&Participant) -> bool) -> Vec<usize> {
         (0..self.participants.len()).filter(|index| holds(&self.participants[*index])).collect()
     }
 
-    /// The running participants that cannot learn the outcome.
+    /// Returns the live participants that cannot learn whether the transaction committed.
     pub fn blocked(&self) -> Vec<usize> {
         let has_informant = self.is_cooperative
             && self.participants.iter().any(|other| !other.crashes && !other.is_uncertain());

@@ -14,7 +14,8 @@ fn shard(index: usize) -> String {
     format!("db-mysql-{}-1", index + 1)
 }
 
-/// Returns `None` unless all participants vote yes and ask only the coordinator. A script cannot make a shard vote no.
+/// Returns a scenario that replays a two-phase commit. Returns `None` unless all participants vote yes and
+/// ask only the coordinator, because a script cannot make a shard vote no.
 pub fn run(title: &str, commit: &Commit) -> Option<Value> {
     if commit.is_cooperative || !commit.is_unanimous() {
         return None;

@@ -47,7 +47,8 @@ impl Case {
             .map(|(_, step)| step)
     }
 
-    /// Whether a request needs a new lock, and has an undisputed outcome. Behind a waiter, only a second upgrade has one.
+    /// Returns whether a lock request may be added to the exercise: it must need a new lock, and textbooks
+    /// must agree on its outcome. If another request waits for the key, only a second lock upgrade qualifies.
     fn allows(&self, step: Step) -> bool {
         let lock = |transaction: usize| {
             self.granted().filter(|held| (held.transaction, held.key) == (transaction, step.key)).last()
@@ -157,7 +158,7 @@ fn explain_wait(case: &Case, (index, holders): &(usize, Vec<usize>)) -> String {
     )
 }
 
-/// Plays the requests, and then lets every transaction commit.
+/// Returns a scenario that replays the lock requests, and then lets every transaction commit.
 fn run(case: &Case, count: usize, victim: Option<usize>, verdict: &str) -> Value {
     let commits = (0..count).map(|transaction| Step::new(transaction, Action::Commit, 0));
     let steps: Vec<Step> = case.steps.iter().copied().chain(commits).collect();

@@ -25,7 +25,7 @@ pub fn label((from, to): Edge) -> String {
     format!("{} → {}", TRANSACTIONS[from], TRANSACTIONS[to])
 }
 
-/// A cycle as text, back to its first node.
+/// Formats a cycle of transactions, ending with its first node again.
 pub fn cycle_label(cycle: &[usize]) -> String {
     joined(cycle.iter().chain(&cycle[..1]).map(|node| TRANSACTIONS[*node]), " → ")
 }
@@ -35,7 +35,7 @@ pub fn field(title: &str, count: usize, edges: &[Edge]) -> Field {
     Field::many(FIELD, title, options, edges.iter().copied().map(id))
 }
 
-/// The diagram with every possible edge to choose from.
+/// Draws the unsolved graph, with every possible edge selectable.
 pub fn unsolved(steps: &[Step]) -> Diagram {
     let (mut diagram, count) = (nodes(steps), schedule::transactions(steps));
     for edge in all_edges(count) {
@@ -44,7 +44,7 @@ pub fn unsolved(steps: &[Step]) -> Diagram {
     diagram
 }
 
-/// The diagram with the right edges. Those of `cycle` stand out.
+/// Draws the solved graph with the correct edges, and highlights those on `cycle`.
 pub fn solved(steps: &[Step], edges: &[Edge], cycle: Option<&[usize]>) -> Diagram {
     let (mut diagram, count) = (nodes(steps), schedule::transactions(steps));
     for edge in edges {
@@ -89,7 +89,7 @@ fn centre(node: usize, count: usize) -> Point {
     }
 }
 
-/// An arrow that bends to its left, so that the two directions are 28 pixels apart.
+/// Returns an edge's arrow, bent to its left so that opposite edges are 28 pixels apart.
 fn arrow((from, to): Edge, count: usize) -> Shape {
     let (from, to) = (centre(from, count), centre(to, count));
     let along = towards((0.0, 0.0), (to.0 - from.0, to.1 - from.1), 14.0);

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 /// The number of rows before the insert. It is also the key of the inserted row.
 const ROWS: usize = 3;
 
-/// What the reader gets two different results for.
+/// The query, if any, whose result changes between the reader's two executions of it.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Change {
     Count,
@@ -50,7 +50,8 @@ impl Case {
         (0..self.steps.len()).filter(|index| self.steps[*index] == step).collect()
     }
 
-    /// Whether the writer changes the result of a count or read.
+    /// Returns whether the writing transaction changes the result of one of the reading transaction's
+    /// queries.
     fn affects(&self, step: Step) -> bool {
         match step {
             Step::Count => self.inserted > self.limit,
@@ -64,6 +65,7 @@ impl Case {
         self.affects(self.steps[index]) && self.steps[..index].contains(&Step::WriterCommit)
     }
 
+    /// Returns which of the reading transaction's queries gives a different result when repeated. Returns
     /// `None` if a step meets an uncommitted change, or if the count and the row together show read skew.
     fn change(&self) -> Option<Change> {
         let affected: Vec<usize> =
@@ -93,7 +95,7 @@ impl Case {
         }
     }
 
-    /// The transaction, label and data of a step.
+    /// Returns a schedule step's transaction, label and data.
     fn describe(&self, index: usize) -> (usize, String, Value) {
         let (reader, writer, limit, result) = (self.reader, 1 - self.reader, self.limit, self.result(index));
         let access = |action: &str, key: usize, value: i32| json!({"action": action, "key": KEYS[key], "value": value});
@@ -126,7 +128,7 @@ impl Case {
     }
 }
 
-/// An exercise that shows `change`. `field` has the matching answer.
+/// Generates an exercise whose schedule shows `change`. `field` holds the matching answer.
 pub fn generate(change: Change, field: Field, dice: &mut Dice) -> Exercise {
     let case = dice.search(|dice| draw_case(dice).filter(|case| case.change() == Some(change)));
     let (rows, data): (Vec<_>, Vec<_>) = (0..case.steps.len())

@@ -72,7 +72,8 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
     }
 }
 
-/// Draws a schedule in which each transaction has at least one step, and no step repeats what its transaction already knows.
+/// Generates a random schedule in which each transaction has at least one step, and no step is redundant
+/// within its transaction.
 fn draw_steps(dice: &mut Dice, length: usize, count: usize, keys: usize) -> Option<Vec<Step>> {
     let (mut steps, shift) = (Vec::<Step>::new(), dice.below(count));
     for turn in dice.distinct(length, length) {
@@ -94,7 +95,7 @@ fn draw_steps(dice: &mut Dice, length: usize, count: usize, keys: usize) -> Opti
     Some(steps)
 }
 
-/// Two reads of one key that would add an edge if reads conflicted.
+/// Returns two reads of one key that would add an edge to the precedence graph if reads conflicted.
 fn harmless_reads(steps: &[Step], edges: &[Edge]) -> Option<(Step, Step)> {
     steps.iter().enumerate().find_map(|(index, first)| {
         let is_pair = |second: &&Step| {
@@ -106,7 +107,8 @@ fn harmless_reads(steps: &[Step], edges: &[Edge]) -> Option<(Step, Step)> {
     })
 }
 
-/// Each transaction commits right after its last step. There is no run if a write would still have to wait for a row lock.
+/// Returns a scenario that replays the schedule, committing each transaction after its last step. Returns
+/// `None` if a write would wait for a row lock.
 fn run(steps: &[Step], keys: usize, verdict: &str) -> Option<Value> {
     let mut with_commits = Vec::new();
     for (index, step) in steps.iter().enumerate() {

@@ -3,20 +3,21 @@
 use crate::diagram::{Anchor, Tone};
 use crate::notation::{KEYS, TRANSACTIONS, list};
 use crate::{Diagram, Dice};
-use faultline_check::dependencies::{Access, Fate, Findings, Transaction, check_versioned};
+use faultline_check::dependencies::{Access, Findings, Transaction, TransactionOutcome, check_versioned};
 use serde_json::{Value, json};
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Action {
     Read,
     Write,
-    /// `UPDATE … SET key = key + value`.
+    /// An increment: `UPDATE … SET key = key + value`.
     Add,
     Commit,
     Rollback,
 }
 
-/// One step. A commit or rollback has no key, and only a write or an addition has a value.
+/// One step of a transaction schedule. A commit or rollback has no key, and only a write or an addition has a
+/// value.
 #[derive(Clone, Copy, PartialEq)]
 pub struct Step {
     pub transaction: usize,
@@ -38,12 +39,12 @@ impl Step {
         matches!(self.action, Action::Commit | Action::Rollback)
     }
 
-    /// The textbook's notation for a read or a write, such as `R1(x)`.
+    /// Formats a read or a write in textbook notation, such as `R1(x)`.
     pub fn short(&self) -> String {
         format!("{}{}({})", if self.writes() { "W" } else { "R" }, self.transaction + 1, KEYS[self.key])
     }
 
-    /// The step in a table. A read without a result has a question mark.
+    /// Returns the step's label for a table. A read without a result shows a question mark.
     fn label(&self, result: Option<i32>) -> String {
         let (key, value) = (KEYS[self.key], self.value);
         match (self.action, result) {
@@ -57,7 +58,7 @@ impl Step {
     }
 }
 
-/// Merges programs in random order, and keeps the order within each.
+/// Interleaves the steps of several transactions at random, keeping the order within each.
 pub fn interleave(dice: &mut Dice, programs: &[Vec<Step>]) -> Vec<Step> {
     let mut turns: Vec<usize> =
         programs.iter().enumerate().flat_map(|(index, program)| vec![index; program.len()]).collect();
@@ -66,7 +67,7 @@ pub fn interleave(dice: &mut Dice, programs: &[Vec<Step>]) -> Vec<Step> {
     turns.into_iter().filter_map(|turn| programs[turn].next().copied()).collect()
 }
 
-/// Draws initial values for the keys, and gives every write a value that occurs nowhere else.
+/// Picks random initial values for the keys, and gives every write a value that occurs nowhere else.
 pub fn assign_values(dice: &mut Dice, steps: &mut [Step], keys: usize) -> Vec<i32> {
     let values: Vec<i32> = dice.distinct(9, 9).iter().map(|index| 10 * (*index as i32 + 1)).collect();
     for (step, value) in steps.iter_mut().filter(|step| step.action == Action::Write).zip(&values[keys..]) {
@@ -84,17 +85,17 @@ pub fn initial_values(initial: &[i32]) -> String {
     list(initial.iter().zip(KEYS).map(|(value, key)| format!("{key} = {value}")))
 }
 
-/// The step at which a transaction ends.
+/// Returns the index of the step at which a transaction commits or rolls back.
 pub fn end_of(steps: &[Step], transaction: usize) -> Option<usize> {
     steps.iter().position(|step| step.transaction == transaction && step.ends())
 }
 
-/// Whether a transaction has ended in this way before a step.
+/// Returns whether a transaction ended with `action` (commit or rollback) before the step index `before`.
 pub fn has_ended(steps: &[Step], transaction: usize, action: Action, before: usize) -> bool {
     steps[..before].iter().any(|step| step.transaction == transaction && step.action == action)
 }
 
-/// The latest write to the key of a step that comes before it, and that has not been rolled back.
+/// Returns the index of the latest earlier write to a step's key that has not been rolled back.
 pub fn latest_write(steps: &[Step], index: usize) -> Option<usize> {
     steps[..index].iter().rposition(|write| {
         write.writes()
@@ -116,7 +117,7 @@ pub fn has_blocked_write(steps: &[Step]) -> bool {
     (0..steps.len()).any(|index| steps[index].writes() && meets_open_write(steps, index))
 }
 
-/// The anomalies of a schedule in which every read returns the latest write.
+/// Returns the isolation anomalies of a schedule in which every read returns the latest write.
 pub fn check(steps: &[Step]) -> Findings {
     let access = |(index, step): (usize, &Step)| {
         let (key, own) = (step.key as u32, index as u64 + 1);
@@ -130,9 +131,9 @@ pub fn check(steps: &[Step]) -> Findings {
     let transaction = |id: usize| Transaction {
         id: id as u64,
         fate: if has_ended(steps, id, Action::Rollback, steps.len()) {
-            Fate::Aborted
+            TransactionOutcome::Aborted
         } else {
-            Fate::Committed
+            TransactionOutcome::Committed
         },
         accesses: steps
             .iter()
@@ -148,7 +149,7 @@ pub fn transactions(steps: &[Step]) -> usize {
     steps.iter().map(|step| step.transaction + 1).max().unwrap_or(0)
 }
 
-/// The first pair of steps in which `from` conflicts with a later step of `to`.
+/// Returns the first pair of conflicting steps in which transaction `from` precedes transaction `to`.
 pub fn conflict(steps: &[Step], from: usize, to: usize) -> Option<(usize, usize)> {
     let of = |transaction: usize| {
         steps.iter().enumerate().filter(move |(_, step)| step.transaction == transaction && !step.ends())
@@ -161,7 +162,7 @@ pub fn conflict(steps: &[Step], from: usize, to: usize) -> Option<(usize, usize)
     })
 }
 
-/// An equivalent serial order of a conflict-serializable schedule.
+/// Returns an equivalent serial order of a conflict-serializable schedule.
 pub fn serial_order(steps: &[Step], mut left: Vec<usize>) -> Vec<&'static str> {
     let mut order = Vec::new();
     while let Some(first) =
@@ -172,14 +173,15 @@ pub fn serial_order(steps: &[Step], mut left: Vec<usize>) -> Vec<&'static str> {
     order
 }
 
-/// A table with a column for each transaction and a row for each step. `results` has what reads return, by step.
+/// Draws a table with a column for each transaction and a row for each step. `results` has what reads return,
+/// by step.
 pub fn table(steps: &[Step], results: &[Option<i32>], tone: impl Fn(usize) -> Tone) -> Diagram {
     let row =
         |(index, step): (usize, &Step)| (step.transaction, step.label(results.get(index).copied().flatten()));
     labelled_table(&steps.iter().enumerate().map(row).collect::<Vec<_>>(), 84.0, tone)
 }
 
-/// The table of steps that are given as a transaction and a label.
+/// Draws a schedule table from steps that are given as (transaction, label).
 pub fn labelled_table(steps: &[(usize, String)], cell_width: f32, tone: impl Fn(usize) -> Tone) -> Diagram {
     let count = steps.iter().map(|step| step.0 + 1).max().unwrap_or(0);
     let pitch = (296.0 / steps.len() as f32).min(28.0);

@@ -1,4 +1,4 @@
-//! Plays a schedule on the simulator's transaction manager, and writes the run that shows the same.
+//! Executes a schedule on the simulator's transaction manager, and generates a scenario that replays it.
 
 use super::schedule::{Action, Step};
 use crate::notation::{CLIENTS, KEYS, TRANSACTIONS};
@@ -18,12 +18,12 @@ pub struct Server {
     pub isolation: Isolation,
 }
 
-/// What became of a schedule.
+/// The result of executing a transaction schedule.
 pub struct Played {
-    /// By step: the value that a read returned.
+    /// For each step, the value that it read, if it is a read.
     pub results: Vec<Option<i32>>,
 
-    /// The first transaction that the server rolled back. The play ends there.
+    /// The first transaction that the server rolled back, at which point execution stopped.
     pub victim: Option<usize>,
 }
 
@@ -32,7 +32,8 @@ impl Server {
         Server { engine: Engine::MySql, isolation }
     }
 
-    /// Plays the steps in order. A transaction that waits must have no further step.
+    /// Executes a transaction schedule step by step. A transaction that waits for a lock must have no further
+    /// step.
     pub fn play(self, initial: &[i32], steps: &[Step]) -> Played {
         let row = |key: u32| Cell { content: Versioned::initial(initial[key as usize]), ..Cell::default() };
         let mut manager =
@@ -65,13 +66,14 @@ impl Server {
         played
     }
 
-    /// The names of engine and level in scenario files.
+    /// Returns the names of the engine and the isolation level, as scenario files spell them.
     pub fn ids(self) -> (&'static str, &'static str) {
         let levels = ["read_uncommitted", "read_committed", "repeatable_read", "serializable"];
         (if self.engine == Engine::MySql { "mysql" } else { "postgresql" }, levels[self.isolation as usize])
     }
 
-    /// A run of the steps. `annotate` can add an expectation and a caption to the script's step for each index.
+    /// Returns a scenario that replays the steps. `annotate` can add an expectation and a caption to each
+    /// script step.
     pub fn run(
         self,
         title: &str,
@@ -112,7 +114,7 @@ impl Server {
         )
     }
 
-    /// A run that expects the result of every read, and ends with a caption.
+    /// Returns a scenario that replays the steps, expects the result of every read, and ends with a caption.
     pub fn run_reads(
         self,
         title: &str,

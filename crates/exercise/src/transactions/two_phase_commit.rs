@@ -144,7 +144,7 @@ fn draw(commit: &Commit, is_solved: bool) -> Diagram {
     diagram
 }
 
-/// Draws the phases of the protocol, and returns the height at which they end.
+/// Draws the protocol's messages, and returns the y coordinate at which they end.
 fn draw_messages(diagram: &mut Diagram, commit: &Commit, x: impl Fn(usize) -> f32) -> f32 {
     let mut y = 46.0;
     let broadcast = |diagram: &mut Diagram, y: &mut f32, label: &str, receivers: Vec<usize>| {

@@ -6,7 +6,7 @@ use faultline_exercise::diagram::{Anchor, FONT_SIZE, HEIGHT_MAX, Shape, WIDTH_MA
 use faultline_exercise::{Diagram, Field, KINDS};
 use std::collections::BTreeMap;
 
-/// Left, top, width and height.
+/// A bounding box: left, top, width and height.
 type Bounds = [f32; 4];
 
 fn text_bounds(x: f32, y: f32, text: &str, anchor: Anchor) -> Bounds {

@@ -4,7 +4,8 @@ use crate::samples;
 use faultline_engine::random::name_hash;
 use faultline_exercise::KINDS;
 
-/// By kind: a hash of the cases and answers of the seeds 0 to 299. Add a new kind instead of changing a released one.
+/// For each kind, a hash of the cases and answers of seeds 0 to 299. Add a new kind instead of changing a
+/// released one.
 const HASHES: &[(&str, u64)] = &[
     ("littles-law", 11233877160829295627),
     ("storage-bandwidth", 172344912477772373),

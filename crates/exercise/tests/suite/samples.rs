@@ -22,7 +22,7 @@ impl Sample {
     }
 }
 
-/// The seeds 0 to 999 of a kind. The levels take turns.
+/// Returns the cached exercises of a kind for seeds 0 to 999, cycling through the levels.
 pub fn of(name: &str) -> &'static [Sample] {
     static SAMPLES: [OnceLock<Vec<Sample>>; KINDS.len()] = [const { OnceLock::new() }; KINDS.len()];
     let index = KINDS.iter().position(|kind| kind.name == name).expect(name);

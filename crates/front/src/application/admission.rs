@@ -1,4 +1,4 @@
-//! Which requests a service works on, which wait for a thread, and which are turned away.
+//! Admission control: which requests a service runs, queues for a thread, or refuses.
 
 use super::Application;
 use crate::gate::Arrival;
@@ -8,25 +8,26 @@ use faultline_workload::operation::{Cause, Request, Response};
 use faultline_workload::steps::Steps;
 use std::collections::VecDeque;
 
-/// Requests that wait for a thread, in the order in which they came. The service does not see who has given up meanwhile.
+/// The FIFO queue of requests that wait for a thread. The service cannot see which clients have given up.
 #[derive(Clone, Default)]
 pub(super) struct Backlog {
     pub waiting: VecDeque<Arrival>,
-    /// A request that ends as soon as it begins must not admit the next one from within.
+    /// Guards against re-entry: a request that finishes immediately must not admit the next one recursively.
     is_admitting: bool,
 }
 
 impl Application {
-    /// Requests that wait for a thread.
+    /// Returns the number of requests that wait for a thread.
     pub fn queued(&self) -> usize {
         self.backlog.waiting.len()
     }
 
-    pub(super) fn turns_away(&self) -> bool {
+    pub(super) fn is_at_capacity(&self) -> bool {
         self.in_flight() + self.queued() >= self.settings.in_flight_max + self.settings.queue_max
     }
 
-    /// A request, with all of its steps if it has several.
+    /// Handles a client's request, applying the rate limit first. `steps` holds all steps of a multi-step
+    /// request.
     pub fn on_request<P: FrontHost>(
         &mut self,
         client: NodeId,
@@ -39,7 +40,7 @@ impl Application {
         gate.on_request(arrival, ctx).into_iter().for_each(|arrival| self.take(arrival, ctx));
     }
 
-    /// Whether it is busy enough to refuse the requests that matter least.
+    /// Returns whether the service is busy enough to shed low-priority requests.
     pub fn is_shedding(&self) -> bool {
         self.settings
             .shedding
@@ -60,9 +61,9 @@ impl Application {
         }
     }
 
-    /// Takes a request in that the rate limit has let through.
+    /// Queues or refuses a request that has passed the rate limit.
     pub(super) fn take<P: FrontHost>(&mut self, (client, request, steps): Arrival, ctx: &mut Context<P>) {
-        // It came twice: the answer to the first is the answer to both.
+        // // A duplicate: the reply to the first request answers both.
         if self.tasks.contains(request.id.0) || self.forks.contains_key(&request.id) {
             return;
         }
@@ -70,14 +71,14 @@ impl Application {
             self.erred_at = Some(ctx.monotonic());
             return ctx.send(client, Response::failed(request.id, Cause::ServerError));
         }
-        if self.turns_away() || self.sheds(&request, steps.as_ref()) {
+        if self.is_at_capacity() || self.sheds(&request, steps.as_ref()) {
             return ctx.send(client, Response::failed(request.id, Cause::Overloaded));
         }
         self.backlog.waiting.push_back((client, request, steps));
         self.admit(ctx);
     }
 
-    /// Gives free threads to requests that wait.
+    /// Assigns free threads to queued requests.
     pub(super) fn admit<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         if std::mem::replace(&mut self.backlog.is_admitting, true) {
             return;
@@ -98,7 +99,7 @@ impl Application {
             Some(batch) if batch.is_batch() => {
                 self.batches.insert(request.id, batch).is_none().then_some(request)
             }
-            Some(steps) => self.courses.begin(client, steps),
+            Some(steps) => self.multi_step.begin(client, steps),
             None => Some(request).filter(|request| !self.tasks.contains(request.id.0)),
         };
         first.into_iter().for_each(|first| self.start(client, first, (0, None), ctx));

@@ -1,4 +1,4 @@
-//! What a service asks of its caches, and tells them.
+//! A service's cache lookups, fills and invalidations.
 
 use super::{Application, Step, Task};
 use crate::message::{FrontHost, FrontMessage, FrontTimer};
@@ -7,13 +7,13 @@ use faultline_engine::{Context, NodeId, SimDuration};
 use faultline_workload::operation::{Cell, OperationId, OperationKind, Request, Response, ServedBy};
 
 impl Application {
-    /// The node of the cache that a request is at.
+    /// Returns the cache node that a task's current step addresses, if it is a cache step.
     pub(super) fn cache_node(&self, task: &Task) -> Option<NodeId> {
-        let (Step::Look(cache) | Step::Tell(cache)) = task.step else { return None };
+        let (Step::CacheLookup(cache) | Step::CacheUpdate(cache)) = task.step else { return None };
         Some(self.settings.caches().nth(cache.into())?.nodes.of(task.request.key))
     }
 
-    /// Puts what a read has found into the caches before this place. Nobody waits for them to confirm that.
+    /// Stores a read's result in the caches with an index below `before`, without waiting for confirmation.
     pub(super) fn fill_caches<P: FrontHost>(
         &self,
         read: &Request,
@@ -28,8 +28,9 @@ impl Application {
         }
     }
 
-    /// What a cache is told of a write.
-    pub(super) fn news(&self, task: &Task, cache: u8) -> FrontMessage {
+    /// Builds the message that updates a cache after a write: a put for write-through, otherwise an
+    /// invalidation.
+    pub(super) fn cache_update(&self, task: &Task, cache: u8) -> FrontMessage {
         let Request { id, key, bytes, .. } = task.request;
         let through = self
             .settings
@@ -37,7 +38,7 @@ impl Application {
             .nth(cache.into())
             .is_some_and(|cache| cache.caching == Caching::WriteThrough);
         match task.answer {
-            // Of a row that was counted up, nobody here knows what is in it now.
+            // // After an increment the service does not know the row's new value, so it invalidates.
             Some(answer)
                 if through && matches!(task.request.kind, OperationKind::Write | OperationKind::Replace) =>
             {
@@ -68,22 +69,25 @@ impl Application {
         }
     }
 
-    /// Goes on after a cache has missed, has confirmed a write, or has not answered. In the last case it may keep an old row.
+    /// Continues a request after a cache has missed, confirmed a write, or failed to answer. A cache that did
+    /// not answer may keep a stale row.
     pub(super) fn without_cache<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let Some(&Task { request, step, answer, .. }) = self.tasks.get(id.0) else { return };
         let step = match (step, answer) {
-            (Step::Tell(cache), Some(answer)) => match self.next_tell(request.key, cache + 1) {
-                Some(next) => next,
-                None => return self.finish(id, answer, ctx),
-            },
-            (Step::Look(cache), _) => self.next_look(&request, cache + 1),
+            (Step::CacheUpdate(cache), Some(answer)) => {
+                match self.next_cache_update(request.key, cache + 1) {
+                    Some(next) => next,
+                    None => return self.finish(id, answer, ctx),
+                }
+            }
+            (Step::CacheLookup(cache), _) => self.next_cache_lookup(&request, cache + 1),
             _ => self.first_call(&request),
         };
-        self.misses += u64::from(!matches!(step, Step::Look(_) | Step::Tell(_)));
+        self.misses += u64::from(!matches!(step, Step::CacheLookup(_) | Step::CacheUpdate(_)));
         if let Some(task) = self.tasks.get_mut(id.0) {
             (task.step, task.call) = (step, None);
         }
-        self.go(id, ctx);
+        self.run_step(id, ctx);
     }
 
     pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
@@ -109,7 +113,9 @@ impl Application {
                 let arrival = self.gate.as_mut().and_then(|gate| gate.on_counted(ticket, is_allowed, ctx));
                 arrival.into_iter().for_each(|arrival| self.take(arrival, ctx));
             }
-            FrontMessage::Found { id, cell } if let Some(Step::Look(cache)) = self.step_at(id, from) => {
+            FrontMessage::Found { id, cell }
+                if let Some(Step::CacheLookup(cache)) = self.step_at(id, from) =>
+            {
                 self.forget_look_up(id);
                 let Some(&Task { request, .. }) = self.tasks.get(id.0) else { return };
                 match cell.filter(|cell| cell.content.version >= request.after) {
@@ -122,7 +128,7 @@ impl Application {
                     None => self.without_cache(id, ctx),
                 }
             }
-            FrontMessage::Done { id } if matches!(self.step_at(id, from), Some(Step::Tell(_))) => {
+            FrontMessage::Done { id } if matches!(self.step_at(id, from), Some(Step::CacheUpdate(_))) => {
                 self.forget_look_up(id);
                 self.without_cache(id, ctx);
             }
@@ -130,7 +136,7 @@ impl Application {
         }
     }
 
-    /// The step of a request, if it waits for this node of a cache.
+    /// Returns a request's current step if it is waiting for cache node `node`.
     pub(super) fn step_at(&self, id: OperationId, node: NodeId) -> Option<Step> {
         self.tasks.get(id.0).filter(|task| self.cache_node(task) == Some(node)).map(|task| task.step)
     }

@@ -1,4 +1,4 @@
-//! What a service does when one that it calls refuses a connection, resets one or stays silent.
+//! How a service handles refused connections, resets and time-outs.
 
 use super::{Application, Step};
 use crate::message::{FrontHost, FrontMessage, FrontTimer};
@@ -7,14 +7,14 @@ use faultline_workload::operation::{OperationId, Outcome};
 use faultline_workload::transaction::Enlistment;
 
 impl Application {
-    /// Which store or service a request is at, and which endpoint of it.
+    /// Returns the callee index and endpoint of a request's current call.
     fn callee_of(&self, id: OperationId) -> Option<(usize, u16)> {
         let task = self.tasks.get(id.0)?;
         let (Step::Call(place), Some((_, endpoint))) = (task.step, task.call) else { return None };
         Some((usize::from(place), endpoint))
     }
 
-    /// Takes out the call of a request, if it is under way to this node.
+    /// Removes a request's call if it is in flight to `node`, and returns its callee index and endpoint.
     fn take_call(&mut self, id: OperationId, node: NodeId) -> Option<(usize, u16)> {
         let (place, endpoint) = self.callee_of(id)?;
         let (ticket, _) = self.tasks.get(id.0)?.call?;
@@ -22,7 +22,7 @@ impl Application {
         is_taken.then_some((place, endpoint))
     }
 
-    /// No process listens where a call went.
+    /// Handles a refused connection: tries another endpoint if possible, and otherwise fails the attempt.
     pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
         let (Some((place, endpoint)), Some(task)) = (self.take_call(id, from), self.tasks.get(id.0)) else {
             return;
@@ -38,7 +38,7 @@ impl Application {
         }
     }
 
-    /// No process listens at a node of the first cache.
+    /// Handles a connection refused by a node of the first cache.
     #[deprecated = "use `on_refused_by_cache`, which knows the node"]
     pub fn on_cache_refused<P: FrontHost>(&mut self, question: FrontMessage, ctx: &mut Context<P>) {
         let task = question.operation().and_then(|id| self.tasks.get(id.0));
@@ -47,7 +47,7 @@ impl Application {
         }
     }
 
-    /// No process listens at a node of a cache.
+    /// Handles a connection refused by a cache node, by continuing without that cache.
     pub fn on_refused_by_cache<P: FrontHost>(
         &mut self,
         from: NodeId,
@@ -56,7 +56,7 @@ impl Application {
     ) {
         let is_look = matches!(question, FrontMessage::Get { .. });
         let waits = |id: &OperationId| {
-            self.step_at(*id, from).is_some_and(|step| matches!(step, Step::Look(_)) == is_look)
+            self.step_at(*id, from).is_some_and(|step| matches!(step, Step::CacheLookup(_)) == is_look)
         };
         if let Some(id) = question.operation().filter(waits) {
             self.forget_look_up(id);
@@ -64,9 +64,9 @@ impl Application {
         }
     }
 
-    /// A process is gone, and with it all calls that it had.
+    /// Fails all calls and cache lookups sent to a process that has died.
     pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
-        // All are taken out first: a connection that becomes free is a new one.
+        // // Remove all lost calls first: a connection freed below is a new one, and its call must survive.
         let under_way: Vec<OperationId> = self.calls.iter().copied().collect();
         let lost: Vec<OperationId> =
             under_way.into_iter().filter(|id| self.take_call(*id, from).is_some()).collect();
@@ -94,7 +94,7 @@ impl Application {
         self.called[place].route.avoid(endpoint, ctx.monotonic());
         // The connection is closed, and another one opened in its place.
         self.release(id, outcome, ctx);
-        self.tell_breaker(place, outcome, ctx);
+        self.update_breaker(place, outcome, ctx);
         self.failed(id, outcome, ctx);
     }
 }

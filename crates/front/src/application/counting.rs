@@ -1,4 +1,5 @@
-//! What a service does for the workers that add its events up: it gives events their time, spreads those of hot keys, and totals sums.
+//! A service's support for aggregating workers: it timestamps events, spreads hot keys over partitions, and
+//! totals sums.
 
 use super::{Application, Step, Task};
 use crate::counted::offer;
@@ -7,7 +8,7 @@ use faultline_engine::Context;
 use faultline_service::hot_videos::HotVideos;
 use faultline_workload::operation::{KeyId, OperationId, Response, Selected};
 
-/// Which keys are hot, and whose turn it is among their sub-counts.
+/// The hot-key detector and round-robin counter that spread a hot key's events over several partial counts.
 #[derive(Clone, Default)]
 pub(super) struct Spreading {
     hot: HotVideos,
@@ -15,7 +16,8 @@ pub(super) struct Spreading {
 }
 
 impl Application {
-    /// Prepares a write for its step, if that takes it to a counted log or queue for the first time.
+    /// Timestamps a write and picks the partial count that it adds to, on its first attempt to reach a log or
+    /// queue whose events are aggregated.
     pub(super) fn prepare_event<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let settings = &self.settings;
         let Some(task) = self.tasks.get_mut(id.0).filter(|task| task.attempt == 0 && task.request.is_write())
@@ -46,7 +48,8 @@ impl Application {
         }
     }
 
-    /// The answer to a read that was sent as a query of sums. `None` if the rows answer another request.
+    /// Adds up the returned rows of a read that was rewritten as a query of aggregated counts. Returns `None`
+    /// for any other request.
     pub(crate) fn total(&self, selected: &Selected) -> Option<Response> {
         let Task { step: Step::Call(place), call: Some((_, endpoint)), request, .. } =
             self.tasks.get(selected.response.id.0)?
@@ -56,7 +59,8 @@ impl Application {
         self.called[usize::from(*place)].route.total(*endpoint, request, selected)
     }
 
-    /// Whether the writes of a row are events. They change nothing that a cache has until workers store a sum.
+    /// Returns whether writes to `key` are events for aggregation. They leave caches untouched until workers
+    /// store a sum.
     pub(super) fn is_counted(&self, key: KeyId) -> bool {
         self.settings.counted.iter().any(|channel| channel.of_users.has(self.settings.data.of(key)))
     }

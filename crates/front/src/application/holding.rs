@@ -1,4 +1,4 @@
-//! What a service holds: the writes of the requests that it works on.
+//! The writes that a service holds: those of its requests in flight.
 
 use super::Application;
 use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};

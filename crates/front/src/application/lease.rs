@@ -1,9 +1,10 @@
-//! A request takes a lock with a lease. The lock is a row that holds the time at which the lease ends.
+//! Distributed locks with leases. A lock is a row that holds the expiry time of its lease.
 //!
-//! The service reads that row until the time has passed on its own wall clock, and then replaces it if it is unchanged. So
-//! a clock that is ahead ends the leases of others early. (Kubernetes's leader election avoids that: it ignores stored times, and
-//! waits for a whole lease on its own clock.) The position of that write in the database's log is the fencing token, as etcd's revision
-//! is. A holder does not look at its lease again, and one that fails leaves the lock to run out.
+//! The service polls that row until the time has passed on its own wall clock, and then replaces the row if
+//! it is unchanged. So a fast clock ends the leases of others early. (Kubernetes's leader election avoids
+//! that: it ignores stored times, and waits for a whole lease on its own clock.) The position of that write
+//! in the database's log is the fencing token, like etcd's revision. A holder never rechecks its lease, and a
+//! holder that fails leaves the lock to expire.
 
 use super::Application;
 use super::program::SECOND_CALL;
@@ -16,17 +17,17 @@ use faultline_workload::operation::{
 };
 use faultline_workload::program::Verb;
 
-/// What the row of a free lock holds.
+/// The value of a lock's row while the lock is free.
 const FREE: Number = 0;
-/// The longest wait before a lock is looked at again. It begins with a millisecond, and doubles.
+/// Maximum backoff between polls of a held lock. The backoff starts at a millisecond and doubles.
 const POLL_MAX: SimDuration = SimDuration::from_ms(128);
 
-/// The locks of one request.
+/// The leased locks that one request holds.
 #[derive(Clone, Default)]
 pub(super) struct Leases {
-    /// By the instruction that took it: the write that did.
+    /// Each held lock, as the index of the instruction and the write that acquired it.
     taken: Vec<(usize, Versioned)>,
-    /// How often the lock that it wants now was not free.
+    /// Number of failed attempts to acquire the lock that the request currently waits for.
     polls: u8,
 }
 
@@ -36,7 +37,8 @@ impl Leases {
     }
 }
 
-/// The low bits of a version count the transactions of its shard.
+/// Returns the fencing token of a lock write: the low bits of its version, which count the shard's
+/// transactions.
 fn token(write: &Versioned) -> u64 {
     u64::from(write.version as u32)
 }
@@ -52,14 +54,14 @@ impl Application {
         Some(Lease { token: token(write), is_over: now.0 as i64 / 1_000_000 > i64::from(write.number?) })
     }
 
-    pub(super) fn look_at_lock<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+    pub(super) fn poll_lock<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let execution = self.execution(id);
         let operation = execution.operation();
         let call = operation.id.in_attempt(execution.leases.polls + SECOND_CALL);
         self.call_for(id, Request::point(call, OperationKind::ReadForUpdate, operation.key, 0), ctx);
     }
 
-    /// Sets the row of the lock, if that still holds the write with this identity.
+    /// Sets a lock's expiry time by compare-and-set, provided that its row still holds the write `after`.
     fn replace_lock<P: FrontHost>(
         &mut self,
         id: OperationId,
@@ -87,7 +89,8 @@ impl Application {
         self.replace_lock(id, identity, FREE, ctx);
     }
 
-    /// Reports a write of a request whose lease is over. The request itself does not notice.
+    /// Reports to observers that a request writes after its lock's lease expired. The request itself does not
+    /// notice.
     pub(super) fn report_if_late<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let ends = self.execution(id).leases.taken.iter().filter_map(|(_, write)| write.number).min();
         let late = ends.and_then(|ends_ms| u32::try_from(wall_clock_ms(ctx) - i64::from(ends_ms)).ok());
@@ -96,7 +99,7 @@ impl Application {
         }
     }
 
-    /// A call of the instruction `lock` or `unlock` has ended.
+    /// Handles the result of a call made by a `lock` or `unlock` instruction.
     pub(super) fn lock_call_ended<P: FrontHost>(
         &mut self,
         id: OperationId,
@@ -121,7 +124,7 @@ impl Application {
                     false => self.conclude(id, Outcome::Failed(cause), ctx),
                 };
             }
-            // A lock that was not given back runs out.
+            // // A lock that was not released expires by itself.
             _ => {}
         }
         (execution.next, execution.leases.polls) = (execution.next + 1, 0);

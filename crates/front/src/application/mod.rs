@@ -55,15 +55,15 @@ pub(super) use publishing::logged;
 pub use saga::{SagaLog, SagaRecord};
 
 use super::counted::conclude;
-use super::courses::{Courses, Next};
 use super::gate::Gate;
 use super::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
+use super::multi_step::{MultiStepRequests, Next};
 use super::publishers::Publishers;
 use super::settings::{AppSettings, Callee};
 use admission::Backlog;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::pool::{Admission, ConnectionPool};
-use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
+use faultline_call::retry::{RetryBudget, RetryDecision, backoff, judge};
 use faultline_engine::custody::Report;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
@@ -77,47 +77,47 @@ use sides::Reply;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// No request has more steps.
+/// Maximum number of steps in one request.
 const STEPS_MAX: usize = 64;
 
-/// Where a request is.
+/// The action that a service is currently performing for a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Step {
-    /// This cache is asked for its row.
-    Look(u8),
-    /// This store or service is asked.
+    /// Looks the row up in the cache with this index.
+    CacheLookup(u8),
+    /// Calls the store or service with this index.
     Call(u8),
-    /// It is on its way to this event log.
+    /// Publishes the write to the event log with this index.
     Publish(u8),
-    /// This cache is told what was written.
-    Tell(u8),
-    /// Nobody has the row, so the service answers by itself.
+    /// Updates or invalidates the row in the cache with this index after a write.
+    CacheUpdate(u8),
+    /// The service answers by itself, because no store has the row.
     Answer,
 }
 
-/// A request that is worked on, or a step of one.
+/// A request, or one step of a request, that a service is processing.
 #[derive(Clone, Copy)]
 struct Task {
     client: NodeId,
     request: Request,
-    /// Steps of its request before it.
+    /// The index of this step within its request.
     place: u8,
-    /// The request whose program has made this call.
+    /// The request whose scripted sequence of instructions made this call, if any.
     program: Option<OperationId>,
-    /// Whether its connection belongs to its transaction.
+    /// Whether the task uses a connection pinned to its transaction.
     is_pinned: bool,
     step: Step,
-    /// Attempts at this step before the present one.
+    /// Number of earlier attempts at the current step.
     attempt: u8,
-    /// The call that it waits for, and whom that went to; none while it waits for something else.
+    /// The ticket and endpoint of the call in flight, or `None` while the task waits for something else.
     call: Option<(Ticket, u16)>,
-    /// What the first store answered to a write.
+    /// The first store's response to a write.
     answer: Option<Response>,
-    /// An attempt to write has ended without saying whether it was done.
+    /// Whether a write attempt has ended with an unknown outcome.
     may_be_done: bool,
-    /// The request that this is a side call of.
+    /// The parent request, if this task asks another component to approve that request or notifies one of it.
     fork: Option<OperationId>,
-    /// Of an event that workers add up: the log or queue for which this process has reported it, and its sub-count.
+    /// The log or queue for which this process has reported the write as an event for aggregation, if any.
     offered_to: Option<NodeId>,
     sub_count: u8,
 }
@@ -142,11 +142,11 @@ impl Task {
     }
 }
 
-/// One that it calls.
+/// A service's route, connection pools and circuit breaker for one callee.
 #[derive(Clone)]
-struct Called {
+struct CalleeState {
     route: Route,
-    /// By endpoint; empty where connections are not bounded.
+    /// One connection pool per endpoint. Empty if connections are unlimited.
     pools: Vec<ConnectionPool<OperationId>>,
     breaker: CircuitBreaker,
 }
@@ -155,33 +155,35 @@ struct Called {
 #[derive(Clone)]
 pub struct Application {
     settings: Rc<AppSettings>,
-    /// By operation.
+    /// The tasks in progress, keyed by operation ID.
     tasks: Table<Task>,
-    courses: Courses,
+    multi_step: MultiStepRequests,
     executions: BTreeMap<OperationId, program::Execution>,
-    /// Those of them that wait for a timer or for the disk, and so have no task.
+    /// Number of requests that wait for a timer or the disk while executing their instructions, and so have
+    /// no task.
     paused: usize,
     pins: BTreeMap<TransactionId, pins::Pin>,
-    /// What is sent in place of a commit.
+    /// The write batches to send in place of a commit, keyed by the commit's operation ID.
     batches: BTreeMap<OperationId, Steps>,
     backlog: Backlog,
     gate: Option<Gate>,
-    /// Requests that wait for side calls, and how many of the tasks are such calls.
+    /// The requests that wait for approval or notification calls to other components. `side_calls` counts the
+    /// tasks that are such calls.
     forks: BTreeMap<OperationId, sides::Fork>,
     side_calls: usize,
-    /// Requests since the autoscaler last asked.
+    /// Number of requests since the autoscaler's last poll.
     unreported: u64,
-    /// The machine's core time at an autoscaler's last poll.
+    /// The machine's total CPU time at the autoscaler's last poll.
     reported_busy: Option<SimDuration>,
-    /// The share of requests that a fault lets it answer with an error.
+    /// The fraction of requests that an injected fault makes fail, from 0 to 1.
     pub errors: f64,
-    /// When that share last made a request fail.
+    /// The time when an injected error last failed a request.
     pub(crate) erred_at: Option<SimTime>,
-    /// The answer that is being handled, if it has rows.
+    /// The result rows of the response being handled, if it has any.
     selected: Option<Selected>,
-    /// The same of a commit on several shards.
+    /// The per-shard results of the response being handled, if it answers a multi-shard commit.
     stepped: Option<Stepped>,
-    called: Vec<Called>,
+    called: Vec<CalleeState>,
     publishers: Publishers,
     spreading: counting::Spreading,
     calls: PendingTable<OperationId>,
@@ -194,7 +196,7 @@ pub struct Application {
 }
 
 impl Application {
-    /// The process on a node, which draws by its name.
+    /// Creates a service process. Its random streams are derived from `seed` and `name`.
     pub fn new(
         settings: Rc<AppSettings>,
         seed: u64,
@@ -203,7 +205,7 @@ impl Application {
     ) -> Application {
         let called = |(place, callee): (usize, &Callee)| {
             let pools = if callee.is_pooled { callee.way.endpoints.len() } else { 0 };
-            Called {
+            CalleeState {
                 route: Route::new(Rc::clone(&callee.way), seed, (&format!("{name} {place}"), region)),
                 pools: vec![ConnectionPool::default(); pools],
                 breaker: CircuitBreaker::default(),
@@ -213,7 +215,7 @@ impl Application {
             publishers: Publishers::new(settings.logs(), node, 0),
             spreading: counting::Spreading::default(),
             tasks: Table::default(),
-            courses: Courses::default(),
+            multi_step: MultiStepRequests::default(),
             backlog: Backlog::default(),
             gate: settings.limiting.clone().map(Gate::new),
             forks: BTreeMap::new(),
@@ -243,7 +245,7 @@ impl Application {
         }
     }
 
-    /// Requests under way.
+    /// Returns the number of requests in flight.
     pub fn in_flight(&self) -> usize {
         self.tasks.len() - self.side_calls + self.forks.len() + self.paused
     }
@@ -252,12 +254,12 @@ impl Application {
         self.tasks.contains(id.0) || self.backlog.waiting.iter().any(|(_, request, _)| request.id == id)
     }
 
-    /// Requests that wait for a connection.
+    /// Returns the number of requests that wait for a pooled connection.
     pub fn waiting(&self) -> usize {
         self.called.iter().flat_map(|called| &called.pools).map(ConnectionPool::waiting).sum()
     }
 
-    /// For each request that waits for another node, that node.
+    /// Returns the node that each waiting request is blocked on.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
         let calls = self.tasks.iter().filter_map(|(_, task)| match (task.step, task.call?) {
             (Step::Call(place), (_, endpoint)) => Some(self.called[usize::from(place)].route.node(endpoint)),
@@ -266,29 +268,30 @@ impl Application {
         calls.chain(self.publishers.awaited())
     }
 
-    /// The share of its room for requests that is taken.
+    /// Returns the fraction of the service's request slots in use.
     pub fn pool_share(&self) -> f32 {
         self.in_flight() as f32 / self.settings.in_flight_max as f32
     }
 
-    /// Second attempts so far.
+    /// Returns the number of retries so far.
     pub fn retries(&self) -> u64 {
         self.retries
     }
 
-    /// Reads that the cache answered, and those that it did not.
+    /// Returns the number of cache hits and cache misses so far.
     pub fn hits_and_misses(&self) -> (u64, u64) {
         (self.hits, self.misses)
     }
 
-    /// Whether it calls nobody for a while, as too many calls failed.
+    /// Returns whether the circuit breaker of any callee is open.
     pub fn is_breaker_open(&self) -> bool {
         self.called.iter().any(|called| called.breaker.is_shut())
     }
 
-    /// Core time for one request. One that is turned away costs none (simplified: it costs a little).
+    /// Returns the CPU time for one request. Simplified: refusing a request is free, although it really costs
+    /// a little.
     pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
-        if self.turns_away() {
+        if self.is_at_capacity() {
             return SimDuration::ZERO;
         }
         self.settings.service.sample(stream)
@@ -313,7 +316,7 @@ impl Application {
         }
         let step = match self.index_for(&request).filter(|_| program.is_none()) {
             Some(index) => Step::Call(index as u8),
-            None if is_plain_read(&request) => self.next_look(&request, 0),
+            None if is_plain_read(&request) => self.next_cache_lookup(&request, 0),
             None => self.first_call(&request),
         };
         if request.is_write() {
@@ -321,22 +324,22 @@ impl Application {
             ctx.report(Report::Handles { request: first, write: request.as_write() });
         }
         self.tasks.entry(request.id.0, || Task { place, program, ..Task::new(client, request, step) });
-        self.go(request.id, ctx);
+        self.run_step(request.id, ctx);
     }
 
-    /// Does the step where a request is.
-    fn go<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
+    /// Executes a task's current step.
+    fn run_step<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         if !self.settings.counted.is_empty() {
             self.prepare_event(id, ctx);
         }
         let Some(task) = self.tasks.get(id.0) else { return };
         match task.step {
-            Step::Look(_) => {
+            Step::CacheLookup(_) => {
                 let key = task.request.key;
                 self.ask_cache(id, FrontMessage::Get { id, key }, ctx);
             }
-            Step::Tell(cache) => {
-                let message = self.news(task, cache);
+            Step::CacheUpdate(cache) => {
+                let message = self.cache_update(task, cache);
                 self.ask_cache(id, message, ctx);
             }
             Step::Call(place) => self.call(id, usize::from(place), ctx),
@@ -385,7 +388,7 @@ impl Application {
         self.connect(id, (place, endpoint), ctx);
     }
 
-    /// Takes a connection to an endpoint for a request, or a place in the queue for one.
+    /// Acquires a connection to an endpoint for a request, or queues the request for one.
     fn connect<P: FrontHost>(
         &mut self,
         id: OperationId,
@@ -404,11 +407,11 @@ impl Application {
         }
     }
 
-    /// Sends a request that has its connection.
+    /// Sends a request to its callee, once it has a connection.
     fn send<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let Some(task) = self.tasks.get_mut(id.0) else { return };
         let (Step::Call(place), Some((_, endpoint))) = (task.step, task.call) else { return };
-        // There is room for as many calls as for requests.
+        // // The call table has room for every request.
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), id) else { return };
         task.call = Some((ticket, endpoint));
         let route = &mut self.called[usize::from(place)].route;
@@ -422,7 +425,7 @@ impl Application {
         }
     }
 
-    /// The connection of a call is free: the next request gets it.
+    /// Passes a freed connection to the next queued request, or returns it to the pool.
     fn connection_free<P: FrontHost>(&mut self, place: usize, endpoint: u16, ctx: &mut Context<P>) {
         let pool = self.called[place].pools.get_mut(usize::from(endpoint));
         if let Some(next) = pool.and_then(ConnectionPool::give_back) {
@@ -430,7 +433,8 @@ impl Application {
         }
     }
 
-    /// The rows of a range have come. They go on with the answer, if it ends its request.
+    /// Handles the result rows of a range query. They are forwarded to the client if this response completes
+    /// the request.
     pub fn on_selected<P: FrontHost>(&mut self, from: NodeId, selected: Selected, ctx: &mut Context<P>) {
         let response = selected.response;
         if let Some(total) = self.total(&selected) {
@@ -441,7 +445,8 @@ impl Application {
         self.selected = None;
     }
 
-    /// The same for the answers of the shards to a commit.
+    /// Handles the per-shard results of a commit. They are forwarded to the client if this response completes
+    /// the request.
     pub fn on_stepped<P: FrontHost>(&mut self, from: NodeId, stepped: Stepped, ctx: &mut Context<P>) {
         let response = *stepped.last();
         self.stepped = Some(stepped);
@@ -455,10 +460,10 @@ impl Application {
         let (Step::Call(place), Some((ticket, endpoint))) = (task.step, task.call) else { return };
         let place = usize::from(place);
         let route = &self.called[place].route;
-        // A failure says nothing of its attempt, so it can only be taken for the first.
+        // // A failure does not identify its attempt, so it can only be attributed to the first.
         let is_passed_on = route.is_passed_on(&task.request, from, &response)
             || task.attempt == 0 && task.request.is_counter_update() && route.endpoints().contains(&from);
-        // Late: another was asked since, or it waits for a connection.
+        // // A late response: the request has moved to another node, or waits for a connection.
         if route.node(endpoint) != from && !is_passed_on || self.calls.remove(ticket).is_none() {
             return;
         }
@@ -467,19 +472,19 @@ impl Application {
         self.called[place].route.answered(endpoint);
         let says_no =
             response.outcome.cause().is_some_and(|cause| cause.is_rejection() || cause.is_conflict());
-        self.tell_breaker(
+        self.update_breaker(
             place,
             if (is_statement || is_of_program) && says_no { Outcome::Ok } else { response.outcome },
             ctx,
         );
         if response.outcome.is_ok() || is_statement {
-            self.went_well(id, place, response, ctx);
+            self.on_call_succeeded(id, place, response, ctx);
         } else {
             self.failed(id, response.outcome, ctx);
         }
     }
 
-    fn tell_breaker<P: FrontHost>(&mut self, place: usize, outcome: Outcome, ctx: &mut Context<P>) {
+    fn update_breaker<P: FrontHost>(&mut self, place: usize, outcome: Outcome, ctx: &mut Context<P>) {
         let Some(settings) = self.settings.breaker else { return };
         let breaker = &mut self.called[place].breaker;
         if outcome.is_ok() {
@@ -491,7 +496,7 @@ impl Application {
         }
     }
 
-    fn went_well<P: FrontHost>(
+    fn on_call_succeeded<P: FrontHost>(
         &mut self,
         id: OperationId,
         place: usize,
@@ -512,11 +517,11 @@ impl Application {
             return;
         }
         let next = self.next_call(&request, place + 1);
-        self.is_written(id, response, next, ctx);
+        self.on_written(id, response, next, ctx);
     }
 
-    /// Somebody has taken a write: another store has to, the cache is told, or that was all.
-    fn is_written<P: FrontHost>(
+    /// Continues after a successful write: goes to the next store, updates the caches, or finishes.
+    fn on_written<P: FrontHost>(
         &mut self,
         id: OperationId,
         response: Response,
@@ -527,17 +532,17 @@ impl Application {
         let key = task.request.key;
         let answer = *task.answer.get_or_insert(response);
         task.attempt = 0;
-        let next = next.or_else(|| self.next_tell(key, 0));
+        let next = next.or_else(|| self.next_cache_update(key, 0));
         match (next, self.tasks.get_mut(id.0)) {
             (Some(next), Some(task)) => {
                 task.step = next;
-                self.go(id, ctx);
+                self.run_step(id, ctx);
             }
             _ => self.finish(id, answer, ctx),
         }
     }
 
-    /// An attempt did not succeed: there is another, or that is the answer.
+    /// Handles a failed attempt: schedules a retry if allowed, and otherwise fails the request.
     fn failed<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
         let Some(task) = self.tasks.get_mut(id.0) else { return };
         task.call = None;
@@ -547,7 +552,7 @@ impl Application {
             && task.request.transaction.is_none()
             && task.request.kind.is_of_rows()
             && u32::from(task.attempt) < retries.max
-            && judge(outcome, !is_write || retries.unknown_writes) != Verdict::Final
+            && judge(outcome, !is_write || retries.unknown_writes) != RetryDecision::Final
             && (retries.budget.is_none() || self.budget.take())
         {
             task.attempt += 1;
@@ -557,7 +562,7 @@ impl Application {
             ctx.set_timer(wait, FrontTimer::Again { id, attempt });
             return;
         }
-        // One store has it already, or may have it: that it is surely not done would be wrong.
+        // // One store has or may have the write, so reporting a definite failure would be wrong.
         let is_done_in_part = task.answer.is_some() || task.may_be_done;
         let outcome = match outcome {
             Outcome::Failed(cause) if is_done_in_part => Outcome::Unknown(cause),
@@ -587,7 +592,7 @@ impl Application {
         }
         let first = OperationId(id.0 - u64::from(task.place));
         let notifies = self.notifies();
-        match self.courses.ended(first, response) {
+        match self.multi_step.ended(first, response) {
             None => {
                 let reply = match (self.selected.take_if(|selected| selected.response.id == id), stepped) {
                     (Some(selected), _) => Reply::Selected(selected),
@@ -611,22 +616,22 @@ impl Application {
         }
     }
 
-    /// A person has pointed callers to another primary.
+    /// Routes calls to the new `primary` of a group of servers after a failover.
     pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
         self.called.iter_mut().for_each(|called| called.route.arrange(primary, servers));
     }
 
-    /// A node has answered a heartbeat.
+    /// Marks a node as up after it has answered a heartbeat.
     pub fn on_heartbeat(&mut self, from: NodeId) {
         self.called.iter_mut().for_each(|called| called.route.mark_up(from));
     }
 
-    /// The parts that it calls.
+    /// Returns the stores and services that this service calls.
     pub fn callees(&self) -> &[Callee] {
         &self.settings.callees
     }
 
-    /// One that it calls has changed.
+    /// Updates the routes to the callees whose topology `from` announces.
     pub fn on_topology(&mut self, from: NodeId, topology: &Rc<Topology>) {
         for (called, callee) in self.called.iter_mut().zip(&self.settings.callees) {
             if callee.told_by.contains(&from) {
@@ -636,7 +641,7 @@ impl Application {
     }
 }
 
-/// Only such a read may be answered from the cache, and fills it.
+/// Returns whether a request is a read outside a transaction. Only such reads use and fill caches.
 fn is_plain_read(request: &Request) -> bool {
     request.kind == OperationKind::Read && request.transaction.is_none()
 }

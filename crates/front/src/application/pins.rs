@@ -1,4 +1,4 @@
-//! The connection of a transaction: it keeps the one of its first statement until it ends.
+//! Connection pinning: a transaction keeps the connection of its first statement until it ends.
 
 use super::{Application, Step};
 use crate::message::{FrontHost, FrontMessage};
@@ -9,7 +9,7 @@ use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, 
 pub(super) struct Pin {
     pub place: usize,
     pub endpoint: u16,
-    /// The rows that leave the cache when it has ended.
+    /// The keys to invalidate in the caches when the transaction commits.
     written: Vec<KeyId>,
 }
 
@@ -18,7 +18,7 @@ impl Application {
         self.pins.get(&request.transaction_id()?)
     }
 
-    /// A call is sent. If it is the first statement of a transaction, that keeps its connection.
+    /// Pins a call's connection if the call opens a transaction, and records the key that it writes.
     pub(super) fn pin(&mut self, id: OperationId, place: usize, endpoint: u16) {
         let Some(task) = self.tasks.get_mut(id.0) else { return };
         let Some(enlistment) = task.request.transaction else { return };
@@ -31,7 +31,7 @@ impl Application {
         }
     }
 
-    /// A call has ended. Its connection is free, unless a transaction goes on with it.
+    /// Releases a finished call's connection, unless its transaction still needs it.
     pub(super) fn release<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
         let Some(task) = self.tasks.get_mut(id.0) else { return };
         let (request, Step::Call(place), Some((_, endpoint))) = (task.request, task.step, task.call) else {
@@ -60,7 +60,7 @@ impl Application {
         self.connection_free(place, endpoint, ctx);
     }
 
-    /// Nobody waits for the cache to confirm that.
+    /// Removes a row from the caches, without waiting for confirmation.
     fn invalidate<P: FrontHost>(&self, id: OperationId, key: KeyId, ctx: &mut Context<P>) {
         for (_, cache) in self.caches_of(key).filter(|(_, cache)| cache.caching.tells()) {
             ctx.send(cache.nodes.of(key), FrontMessage::Remove { id, key });

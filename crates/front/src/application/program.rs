@@ -1,8 +1,9 @@
-//! A service runs a request that is a [program](faultline_workload::program): one call after the other.
+//! Runs a request that is a [program](faultline_workload::program), one call at a time.
 //!
-//! Between `begin` and `commit`, calls to a database are the statements of one transaction, which the service starts again after a
-//! conflict. For a ring it keeps the writes, and sends them as one logged batch. Where a store cannot add or insert by itself,
-//! the service reads the row first. Outside of a transaction, what was done before a failure stays done.
+//! Between `begin` and `commit`, calls to a database are the statements of one transaction, which the service
+//! retries after a conflict. For a ring, the service buffers the writes and sends them as one logged batch.
+//! If a store cannot add or insert by itself, the service reads the row first. Outside a transaction, writes
+//! made before a failure stay in effect.
 
 use super::lease::Leases;
 use super::saga::Saga;
@@ -10,7 +11,7 @@ use super::sides::Reply;
 use super::{Application, Step};
 use crate::message::{FrontEvent, FrontHost, FrontTimer};
 use crate::settings::Semantics;
-use faultline_call::retry::{Verdict, backoff, judge};
+use faultline_call::retry::{RetryDecision, backoff, judge};
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration};
 use faultline_workload::operation::{
@@ -22,34 +23,38 @@ use faultline_workload::steps::{Stepped, Steps};
 use faultline_workload::transaction::{Access, Open, TransactionEvent, TransactionId};
 use std::rc::Rc;
 
-/// The longest wait before a transaction is started again after its first conflict. It doubles with each further one.
+/// Maximum backoff before a transaction is retried after its first conflict. It doubles with each further
+/// conflict.
 const CONFLICT_BACKOFF: SimDuration = SimDuration::from_ms(4);
-/// Attempts have the numbers below this. An instruction's second call has this added, so that late answers are told apart.
+/// The offset added to the attempt number of an instruction's second call, to tell late replies apart.
+/// Attempt numbers stay below it.
 pub(super) const SECOND_CALL: u8 = 32;
 
-/// One request that is under way.
+/// The state of a request that a service executes as a list of instructions.
 #[derive(Clone)]
 pub struct Execution {
     client: NodeId,
     pub(super) steps: Steps,
     pub(super) program: Rc<Program>,
-    /// The instruction that runs.
+    /// The index of the current instruction.
     pub(super) next: usize,
     pub(super) attempt: u8,
-    /// What it knows of rows, the newest last.
+    /// The row versions that the program has read or written, newest last.
     seen: Vec<(KeyId, Versioned)>,
-    /// For the client: the reads and writes that count.
+    /// The results of the reads and writes to return to the client.
     answers: Vec<Response>,
-    /// For the checkers: what it has done, but for its open transaction.
+    /// The row reads and writes to report to the consistency checkers, excluding those of the open
+    /// transaction.
     accesses: Vec<Access>,
     pub(super) open: Option<Open>,
-    /// The instruction `begin`, and how long `seen` and `answers` were there.
+    /// The rollback point of the open transaction: the index of its `begin`, and the lengths of `seen` and
+    /// `answers` there.
     begun: (usize, usize, usize),
-    /// The transaction that it has committed.
+    /// The transaction that the program has committed, if any.
     committed: Option<TransactionId>,
-    /// Why its transaction is being rolled back.
+    /// The reason why the program's transaction is being rolled back.
     aborts_for: Option<Cause>,
-    /// Whether some write has taken effect, or may have.
+    /// Whether any write of the program has or may have taken effect.
     pub(super) has_effect: bool,
     pub(super) saga: Saga,
     pub(super) leases: Leases,
@@ -60,7 +65,7 @@ impl Execution {
         self.program.instructions.get(self.next)
     }
 
-    /// The operation of the instruction that runs.
+    /// Returns the operation of the current instruction.
     pub(super) fn operation(&self) -> Request {
         let request = self.program.operation_at(self.next, &self.steps.0);
         let id = request.id.in_attempt(self.attempt % SECOND_CALL);
@@ -75,7 +80,8 @@ impl Execution {
         self.seen.iter().rfind(|(other, _)| *other == key).map(|(_, row)| *row)
     }
 
-    /// A compensation that adds must not build on what the row held long ago.
+    /// Forgets the known value of the row that a saga compensation adds to, so that the addition does not
+    /// build on a stale value.
     pub(super) fn forget_row(&mut self) {
         let key = self.operation().key;
         if self.instruction().is_some_and(|instruction| {
@@ -89,7 +95,8 @@ impl Execution {
         sum.value(|instruction| self.seen(self.steps.0[instruction].key)?.number)
     }
 
-    /// The call that an instruction about a row needs now. That is a read if the service has to know the row first.
+    /// Builds the store call for the current read or write instruction. The call is a read if the service
+    /// must know the row first.
     fn call(&self, semantics: Semantics) -> Result<Request, Cause> {
         let (instruction, mut request) = (&self.program.instructions[self.next], self.operation());
         if let Some(sum) = &instruction.value {
@@ -128,7 +135,7 @@ impl Execution {
         Ok(request)
     }
 
-    /// Notes a call about a row that has ended well, or a write whose outcome is unknown.
+    /// Records a successful row access, or a write whose outcome is unknown.
     fn note(&mut self, request: &Request, response: Response) {
         let key = request.key;
         let row = match &mut self.open {
@@ -137,7 +144,7 @@ impl Execution {
                 let written =
                     if response.outcome.is_ok() { response.result } else { request.written_blindly(0) };
                 self.accesses.push(Access::Write { key, written, overwrote: None });
-                // A read with a token changes no value.
+                // // A read with a fencing token changes no value.
                 self.has_effect |=
                     (request.precondition, request.operand) != (Precondition::Fenced, Operand::Add(0));
                 written
@@ -157,7 +164,8 @@ impl Execution {
         self.answers.extend(is_reported.then_some(response));
     }
 
-    /// Ends the open transaction with the answers to its commit, and returns what has to be reported at once.
+    /// Closes the open transaction with the replies to its commit. Returns the checker events to report
+    /// immediately.
     pub(super) fn settle(&mut self, answers: &[Response]) -> Vec<TransactionEvent> {
         let Some(open) = self.open.take() else { return Vec::new() };
         let (id, outcome) = (open.id, answers[answers.len() - 1].outcome);
@@ -220,7 +228,7 @@ impl Application {
         self.advance(id, ctx);
     }
 
-    /// What the store of a row does with a write.
+    /// Returns the write semantics of the store that holds `key`.
     pub(super) fn semantics_of(&self, key: KeyId) -> Semantics {
         match self.first_call(&Request::point(OperationId::default(), OperationKind::Write, key, 0)) {
             Step::Call(place) => self
@@ -232,7 +240,7 @@ impl Application {
         }
     }
 
-    /// Runs instructions until one has to wait.
+    /// Runs a program's instructions until one has to wait.
     pub(super) fn advance<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         loop {
             let execution = &self.executions[&id];
@@ -250,7 +258,7 @@ impl Application {
                     execution.open = Some(Open::new(TransactionId(operation.id.0)));
                     execution.begun = (execution.next, execution.seen.len(), execution.answers.len());
                 }
-                Verb::Lock { .. } => return self.look_at_lock(id, ctx),
+                Verb::Lock { .. } => return self.poll_lock(id, ctx),
                 Verb::Unlock => return self.unlock(id, ctx),
                 Verb::Wait { ms } => {
                     self.execution(id).next += 1;
@@ -264,7 +272,8 @@ impl Application {
         }
     }
 
-    /// Begins an instruction about a row. False if it is done already, because it only concerns a batch.
+    /// Starts an instruction that reads or writes a row. Returns `false` if it is already complete because it
+    /// only touches the locally buffered write batch.
     fn access<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) -> bool {
         let semantics = self.semantics_of(self.executions[&id].operation().key);
         let execution = self.execution(id);
@@ -328,7 +337,8 @@ impl Application {
         self.call_for(id, request, ctx);
     }
 
-    /// A call of a program has ended. Only the commit on several shards has more than one answer.
+    /// Continues a program after one of its calls has ended. Only a multi-shard commit has more than one
+    /// answer.
     pub(super) fn call_ended<P: FrontHost>(
         &mut self,
         id: OperationId,
@@ -373,7 +383,8 @@ impl Application {
         }
     }
 
-    /// The idempotency key shows that an earlier attempt has done the request, so the service only says so again.
+    /// Replies with success and does nothing, because the idempotency key shows that an earlier attempt
+    /// completed the request.
     fn repeat_answer<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let execution = self.execution(id);
         let events = execution.settle(&[Response::failed(id, Cause::DuplicateKey)]);
@@ -384,7 +395,7 @@ impl Application {
         self.conclude(id, Outcome::Ok, ctx);
     }
 
-    /// The service itself says no. A database that has its transaction open has to hear of that.
+    /// Rejects a request in the service itself, first aborting any open database transaction.
     fn reject<P: FrontHost>(&mut self, id: OperationId, cause: Cause, ctx: &mut Context<P>) {
         let execution = self.execution(id);
         match execution
@@ -400,7 +411,8 @@ impl Application {
         }
     }
 
-    /// An instruction has not succeeded.
+    /// Handles a failed instruction: retries it after a conflict, compensates a saga, or ends the transaction
+    /// or request.
     fn stop<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
         let execution = &self.executions[&id];
         // Such a write is a transaction by itself.
@@ -454,7 +466,8 @@ impl Application {
         self.pause(id, wait, ctx);
     }
 
-    /// None if a transaction that has ended in this way gets no such attempt.
+    /// Returns the backoff before retrying a transaction that ended with `outcome`, or `None` if it must not
+    /// be retried.
     fn wait_before<P: FrontHost>(
         &mut self,
         attempt: u8,
@@ -468,14 +481,14 @@ impl Application {
                 .then(|| longest.scaled(ctx.random().unit()));
         }
         let retries = self.settings.retries.as_ref().filter(|retries| u32::from(attempt) <= retries.max)?;
-        let is_repeatable =
-            matches!(outcome, Outcome::Failed(_)) || judge(outcome, retries.unknown_writes) != Verdict::Final;
+        let is_repeatable = matches!(outcome, Outcome::Failed(_))
+            || judge(outcome, retries.unknown_writes) != RetryDecision::Final;
         let may =
             is_repeatable && cause != Cause::CrossShard && (retries.budget.is_none() || self.budget.take());
         may.then(|| backoff(retries, attempt, ctx.random()))
     }
 
-    /// The request keeps its thread meanwhile.
+    /// Suspends a program for `wait`. The request keeps its thread meanwhile.
     pub(super) fn pause<P: FrontHost>(&mut self, id: OperationId, wait: SimDuration, ctx: &mut Context<P>) {
         self.paused += 1;
         ctx.set_timer(wait, FrontTimer::Resume { id });
@@ -490,7 +503,7 @@ impl Application {
         }
     }
 
-    /// Reports the request to the checkers, and answers it.
+    /// Ends a program: reports its accesses to the checkers, and replies to the client.
     pub(super) fn conclude<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
         let Some(mut execution) = self.executions.remove(&id) else { return };
         if execution.program.is_saga {

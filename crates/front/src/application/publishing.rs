@@ -5,11 +5,11 @@ use crate::message::{FrontEvent, FrontHost};
 use crate::publishers::Published;
 use faultline_engine::{Context, NodeId};
 use faultline_event_log::message::{LogMessage, LogTimer};
-use faultline_event_log::producer::Fate;
+use faultline_event_log::producer::DeliveryOutcome;
 use faultline_workload::operation::{Outcome, Request, Response, Versioned};
 
 impl Application {
-    /// A message of its first event log.
+    /// Handles a message from the service's first event log.
     #[deprecated = "use `on_broker_message`, which knows the log"]
     pub fn on_log_message<P: FrontHost>(&mut self, message: LogMessage, ctx: &mut Context<P>) {
         if let Some(broker) = self.settings.publishing.as_ref().map(|to| to.log.brokers[0]) {
@@ -34,13 +34,13 @@ impl Application {
         self.published(ended, ctx);
     }
 
-    /// A broker has refused or reset the connection.
+    /// Handles a connection that a broker has refused or reset.
     pub fn on_broker_disconnected<P: FrontHost>(&mut self, broker: NodeId, ctx: &mut Context<P>) {
         let ended = self.publishers.on_disconnected(broker, ctx);
         self.published(ended, ctx);
     }
 
-    /// What has become of events.
+    /// Continues the requests whose events have been written to a log, or have failed.
     fn published<P: FrontHost>(&mut self, ended: Vec<Published>, ctx: &mut Context<P>) {
         for (log, id, fate) in ended {
             let Some(&Task { request, fork, sub_count, .. }) =
@@ -49,12 +49,15 @@ impl Application {
                 continue;
             };
             match fate {
-                Fate::Written(_) if fork.is_some() => self.finish(id, Response::ended(id, Outcome::Ok), ctx),
-                // A read says only how far the first sub-count has come, so this offset would mean nothing to the user.
-                Fate::Written(_) if sub_count > 0 => {
-                    self.is_written(id, Response::ended(id, Outcome::Ok), None, ctx)
+                DeliveryOutcome::Written(_) if fork.is_some() => {
+                    self.finish(id, Response::ended(id, Outcome::Ok), ctx)
                 }
-                Fate::Written(offset) => {
+                // // A read reports only the progress of the first sub-count, so this offset would mean
+                // nothing to the user.
+                DeliveryOutcome::Written(_) if sub_count > 0 => {
+                    self.on_written(id, Response::ended(id, Outcome::Ok), None, ctx)
+                }
+                DeliveryOutcome::Written(offset) => {
                     let content = logged(&request, offset);
                     if self
                         .settings
@@ -64,16 +67,17 @@ impl Application {
                     {
                         ctx.output(FrontEvent::Logged { key: request.key, content });
                     }
-                    self.is_written(id, Response::ok(id, content, 0), None, ctx);
+                    self.on_written(id, Response::ok(id, content, 0), None, ctx);
                 }
-                Fate::NeverSent(cause) => self.failed(id, Outcome::Failed(cause), ctx),
-                Fate::Unknown(cause) => self.failed(id, Outcome::Unknown(cause), ctx),
+                DeliveryOutcome::NeverSent(cause) => self.failed(id, Outcome::Failed(cause), ctx),
+                DeliveryOutcome::Unknown(cause) => self.failed(id, Outcome::Unknown(cause), ctx),
             }
         }
     }
 }
 
-/// What a row has become by an event, and its place among all writes to it: events of a row are in one partition.
+/// Returns the row that an event produces, versioned by its log offset. A row's events share a partition, so
+/// offsets order them.
 pub(crate) fn logged(event: &Request, offset: u64) -> Versioned {
     event.written_blindly(offset + 1)
 }

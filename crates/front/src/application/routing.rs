@@ -6,7 +6,8 @@ use faultline_engine::random::mix;
 use faultline_workload::operation::{KeyId, Request};
 
 impl Application {
-    /// The search index, if a read is a search. That follows from the read alone, so it is the same in every design.
+    /// Returns the search index to query if a read is a search. The choice depends only on the read, so it is
+    /// the same in every design.
     pub(super) fn index_for(&self, request: &Request) -> Option<usize> {
         let settings = &self.settings;
         let first = settings.searches.filter(|_| is_plain_read(request))?;
@@ -20,7 +21,7 @@ impl Application {
         Some(index)
     }
 
-    /// The next store or service that is asked for a row, or has it written, from this place among all on.
+    /// Returns the next store or service to call for a request, starting at callee index `from`.
     pub(super) fn next_call(&self, request: &Request, from: usize) -> Option<Step> {
         let (settings, kind) = (&self.settings, self.settings.data.of(request.key));
         let is_for_it = |place: &usize| {
@@ -41,23 +42,23 @@ impl Application {
         }
     }
 
-    /// The caches that keep such rows, each with its place among all.
+    /// Returns the caches that hold `key`'s kind of data, each with its index.
     pub(super) fn caches_of(&self, key: KeyId) -> impl Iterator<Item = (u8, &CacheWay)> {
         (0..)
             .zip(self.settings.caches())
             .filter(move |(_, cache)| cache.carried.has(self.settings.data.of(key)))
     }
 
-    /// The next cache that a read looks into, from this place on, or else its store.
-    pub(super) fn next_look(&self, request: &Request, from: u8) -> Step {
+    /// Returns a read's next step: the next cache from index `from` on, or else its store.
+    pub(super) fn next_cache_lookup(&self, request: &Request, from: u8) -> Step {
         let cache = self.caches_of(request.key).find(|(place, _)| *place >= from);
-        cache.map_or_else(|| self.first_call(request), |(place, _)| Step::Look(place))
+        cache.map_or_else(|| self.first_call(request), |(place, _)| Step::CacheLookup(place))
     }
 
-    /// The next cache that is told of a write, from this place on.
-    pub(super) fn next_tell(&self, key: KeyId, from: u8) -> Option<Step> {
+    /// Returns the next cache to update after a write, starting at index `from`.
+    pub(super) fn next_cache_update(&self, key: KeyId, from: u8) -> Option<Step> {
         let (place, _) =
             self.caches_of(key).find(|(place, cache)| *place >= from && cache.caching.tells())?;
-        (!self.is_counted(key)).then_some(Step::Tell(place))
+        (!self.is_counted(key)).then_some(Step::CacheUpdate(place))
     }
 }

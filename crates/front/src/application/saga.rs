@@ -1,12 +1,14 @@
-//! Sagas (Garcia-Molina and Salem, SIGMOD 1987): each write commits by itself, and after a failure the service takes the earlier
-//! ones back, the last first.
+//! Sagas (Garcia-Molina and Salem, SIGMOD 1987): each write commits on its own, and after a failure the
+//! service compensates the earlier writes in reverse order.
 //!
-//! The service writes a log to its own disk before each write. When it starts again, it goes on with every saga in that log. If
-//! it does not know whether a write to a database happened, it asks the database, which remembers such commits. Other stores cannot
-//! tell, so there the saga gives that write up as unknown.
+//! The service logs to its own disk before each write. After a restart, it resumes every saga in that log. If
+//! a write to a database is in doubt, the service asks the database, which remembers such commits. Other
+//! stores cannot tell, so there the saga treats the write's outcome as unknown.
 //!
-//! A saga isolates nothing: others read and change the rows between its steps. A compensation that fails a few times is given up.
-//! Simplified: no other process takes over the log of one that stays down.
+//! A saga provides no isolation: others read and change the rows between its steps. A compensation that fails
+//! a few times is abandoned.
+//!
+//! Simplified: no other process takes over the log of a process that stays down.
 
 use super::Application;
 use super::program::Execution;
@@ -18,23 +20,24 @@ use faultline_workload::transaction::{Open, TransactionEvent, TransactionId};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// How often a compensation is tried, and the wait between two tries or two questions to a database.
+/// Maximum number of attempts at one compensation. `AGAIN_AFTER` is the delay between attempts, and between
+/// status queries.
 const COMPENSATION_TRIES: u8 = 5;
 const AGAIN_AFTER: SimDuration = SimDuration::from_ms(1_000);
 
-/// How far a saga is.
+/// The progress of a saga.
 #[derive(Clone, Default)]
 pub(super) struct Saga {
-    /// The compensations of the writes that are done.
+    /// The indexes of the compensation instructions for the writes completed so far.
     owed: Vec<usize>,
-    /// Why it goes back.
+    /// The failure that made the saga start compensating, if any.
     failure: Option<Outcome>,
     tries: u8,
-    /// Whether a write stays in effect, or may, although the saga has failed.
+    /// Whether a write stays, or may stay, in effect even if the saga fails.
     leaves_effect: bool,
-    /// Whether the log has the write that comes next.
+    /// Whether the saga's next write has been logged.
     pub is_logged: bool,
-    /// Whether it has to ask what became of its last write.
+    /// Whether the saga must ask the database for the outcome of its last write.
     pub is_in_doubt: bool,
 }
 
@@ -44,16 +47,16 @@ impl Saga {
     }
 }
 
-/// A saga as it is about to write; none when it is over.
+/// A saga log record: the saga's state before a write, or `None` once the saga has ended.
 #[derive(Clone)]
 pub struct SagaRecord(OperationId, Option<Rc<Execution>>);
 
-/// What a service finds on its disk.
+/// The unfinished sagas on a service's disk.
 #[derive(Clone, Default)]
 pub struct SagaLog(BTreeMap<OperationId, Rc<Execution>>);
 
 impl SagaLog {
-    /// The sagas that have not ended.
+    /// Returns the number of sagas that have not ended.
     pub fn unfinished(&self) -> usize {
         self.0.len()
     }
@@ -67,7 +70,7 @@ impl SagaLog {
 }
 
 impl Application {
-    /// Requests that are programs and under way.
+    /// Returns the number of requests whose instruction lists the service is executing.
     pub fn programs(&self) -> usize {
         self.executions.len()
     }
@@ -83,7 +86,8 @@ impl Application {
         self.paused += 1;
     }
 
-    /// Nobody waits for this record: a saga that comes back without it finds its last write done.
+    /// Logs the end of a saga without waiting for the disk. If the record is lost, recovery finds the saga's
+    /// last write already done.
     pub(super) fn forget_saga<P: FrontHost>(id: OperationId, ctx: &mut Context<P>) {
         ctx.disk_append(SagaRecord(id, None));
     }
@@ -94,7 +98,7 @@ impl Application {
         }
     }
 
-    /// Goes on with the sagas that a crash has interrupted.
+    /// Resumes the sagas that a crash interrupted.
     pub fn recover<P: FrontHost>(&mut self, log: &SagaLog, ctx: &mut Context<P>) {
         for (id, logged) in &log.0 {
             self.executions.insert(*id, Execution::clone(logged));
@@ -106,7 +110,7 @@ impl Application {
         }
     }
 
-    /// A store has taken a write. That of a database still has to be committed.
+    /// Continues a saga after a store has accepted a write. A database write must still be committed.
     pub(super) fn saga_wrote<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let execution = &self.executions[&id];
         match execution.open {
@@ -126,7 +130,7 @@ impl Application {
         );
     }
 
-    /// The commit of a write has ended, or the question what became of it.
+    /// Handles the result of committing a saga's write, or of asking for its status.
     pub(super) fn saga_step_ended<P: FrontHost>(
         &mut self,
         id: OperationId,
@@ -203,7 +207,7 @@ impl Application {
         self.compensate(id, ctx);
     }
 
-    /// Begins the next compensation, or ends the saga.
+    /// Starts the next compensation, or ends the saga.
     fn compensate<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let execution = self.execution(id);
         (execution.saga.tries, execution.attempt) = (0, 0);

@@ -1,7 +1,9 @@
-//! Calls beside the stores: services that are consulted before a request, and whoever is told of its writes or reads afterwards.
+//! Side calls: services that are consulted before a request, and parts that are notified of its writes or
+//! reads afterwards.
 //!
-//! They are made in turn or at once, and the request keeps its thread meanwhile. If one fails before the request, nothing is done.
-//! If one fails afterwards, the stores keep the write, and the client is told that the outcome is unknown.
+//! The calls are sequential or concurrent, and the request keeps its thread meanwhile. If a call fails before
+//! the request, nothing is done. If one fails afterwards, the stores keep the write, and the client is told
+//! that the outcome is unknown.
 
 use super::{Application, Step, Task};
 use crate::gate::Arrival;
@@ -15,10 +17,10 @@ use faultline_workload::operation::{
 use faultline_workload::steps::{Stepped, Steps};
 use std::collections::VecDeque;
 
-/// Payload of an event about a read: a key, a time and a client.
+/// Payload size in bytes of an event about a read: a key, a time and a client.
 const READ_EVENT_BYTES: u32 = 100;
 
-/// What a client is answered.
+/// A service's reply to a client.
 #[derive(Clone)]
 pub(super) enum Reply {
     One(Response),
@@ -26,14 +28,14 @@ pub(super) enum Reply {
     Stepped(Stepped),
 }
 
-/// What a request does when its side calls have ended.
+/// What a request does next once its approval or notification calls have ended.
 #[derive(Clone)]
 enum Then {
     Begin(Arrival),
     Reply(NodeId, Reply),
 }
 
-/// The side calls of one request.
+/// The approval or notification calls that one request makes to other components, including logs.
 #[derive(Clone)]
 pub(super) struct Fork {
     waiting: VecDeque<(Step, Request)>,
@@ -51,7 +53,7 @@ impl Reply {
         }
     }
 
-    /// The same, where the request as a whole has not succeeded.
+    /// Changes the reply's overall outcome to unknown, with `cause`.
     fn in_doubt(self, cause: Cause) -> Reply {
         let doubted = |response: &Response| Response::unknown(response.id, cause);
         match self {
@@ -67,7 +69,8 @@ impl Reply {
 }
 
 impl Application {
-    /// The places of those that are called for a request in this way.
+    /// Returns a call step for each callee that is consulted or notified about `request`, according to
+    /// `side`.
     fn sides(&self, side: Side, request: &Request) -> impl Iterator<Item = Step> + use<'_> {
         let (callees, kind) = (&self.settings.callees, self.settings.data.of(request.key));
         let (is_write, identity) = (request.is_write(), request.value);
@@ -85,12 +88,12 @@ impl Application {
             .map(|(place, _)| Step::Call(place as u8))
     }
 
-    /// Begins a request that has a thread, as soon as all who are consulted have agreed.
+    /// Calls the services that must approve an admitted request, and starts the request once all have agreed.
     pub(super) fn consult<P: FrontHost>(&mut self, arrival: Arrival, ctx: &mut Context<P>) {
         if self.settings.sides.is_empty() {
             return self.begin(arrival, ctx);
         }
-        // A request that writes is shown as its writes, and any other as its first read.
+        // // Consulted services see a request's writes, or its first read if it has no writes.
         let writes: Vec<Request> = arrival.2.iter().flat_map(Steps::writes).copied().collect();
         let first = arrival
             .2
@@ -104,14 +107,14 @@ impl Application {
         self.fork(arrival.1.id, calls, Then::Begin(arrival), ctx);
     }
 
-    /// The side calls that have not ended.
+    /// Returns the approval and notification calls that are queued or in flight.
     pub fn side_calls(&self) -> impl Iterator<Item = &Request> {
         let under_way =
             self.tasks.iter().filter(|(_, task)| task.fork.is_some()).map(|(_, task)| &task.request);
         under_way.chain(self.forks.values().flat_map(|fork| &fork.waiting).map(|(_, request)| request))
     }
 
-    /// The requests that wait for those who are consulted.
+    /// Returns the requests that wait for approval from other services.
     pub(super) fn consulting(&self) -> impl Iterator<Item = &Arrival> {
         self.forks.values().filter_map(|fork| match &fork.then {
             Then::Begin(arrival) => Some(arrival),
@@ -119,13 +122,14 @@ impl Application {
         })
     }
 
-    /// Whether anybody is told of writes or reads.
+    /// Returns whether any callee or log is notified of writes or reads.
     pub(super) fn notifies(&self) -> bool {
         self.settings.sides.contains(&Side::Notified)
             || self.settings.logs().any(|log| !log.notified.with(log.notified_of_reads).is_empty())
     }
 
-    /// The steps that others may be told of: the confirmed writes, and the answered reads if anybody hears of reads.
+    /// Returns the steps of a request to send notifications for: confirmed writes, and successful reads if
+    /// any component subscribes to reads.
     pub(super) fn events(&self, steps: &[Request], answers: &[Response]) -> Vec<Request> {
         let mut events = confirmed(steps, answers);
         if self.settings.callees.iter().any(|callee| !callee.notified_of_reads.is_empty())
@@ -141,7 +145,7 @@ impl Application {
         events
     }
 
-    /// Answers a request, as soon as all have been told of the writes and reads that it has done.
+    /// Sends the notifications for a request's completed steps, and then replies to the client.
     pub(super) fn reply<P: FrontHost>(
         &mut self,
         id: OperationId,
@@ -194,7 +198,7 @@ impl Application {
             let request =
                 Request { id: call, transaction: None, precondition: Precondition::None, ..request };
             self.tasks.entry(call.0, || Task { fork: Some(id), ..Task::new(ctx.id(), request, step) });
-            self.go(call, ctx);
+            self.run_step(call, ctx);
         }
     }
 
@@ -236,12 +240,12 @@ impl Application {
     }
 }
 
-/// An event that says that a row was read. It has the identity of that read.
+/// Builds the event which records that a row was read. The event has the read's ID.
 fn event_of_read(read: &Request) -> Request {
     Request { value: read.value, ..Request::point(read.id, OperationKind::Write, read.key, READ_EVENT_BYTES) }
 }
 
-/// The writes among some steps that these answers confirm, each as the row that it has left.
+/// Returns the writes in `steps` that `answers` confirm, each as a plain write of the resulting value.
 fn confirmed(steps: &[Request], answers: &[Response]) -> Vec<Request> {
     let write = |answer: &Response| {
         let step = steps

@@ -1,4 +1,4 @@
-//! What a service does when a time-out or a wait is over.
+//! A service's timer handlers: time-outs, retries and pauses.
 
 use super::{Application, Task};
 use crate::message::{FrontHost, FrontTimer};
@@ -23,7 +23,7 @@ impl Application {
             FrontTimer::Again { id, attempt } => {
                 let is_due = |task: &Task| task.attempt == attempt && task.call.is_none();
                 if self.tasks.get(id.0).is_some_and(is_due) {
-                    self.go(id, ctx);
+                    self.run_step(id, ctx);
                 }
             }
             FrontTimer::Counts => {

@@ -1,4 +1,5 @@
-//! What a load balancer knows of one backend. Failures count as in nginx's `ngx_http_upstream_round_robin.c`.
+//! A load balancer's state for one backend. Failures are counted as in nginx's
+//! `ngx_http_upstream_round_robin.c`.
 
 use super::checks::Health;
 use crate::settings::BalancerSettings;
@@ -8,12 +9,13 @@ use faultline_engine::SimTime;
 pub(super) struct Backend {
     pub under_way: u32,
     pub health: Health,
-    /// An autoscaler has not put it into service.
+    /// Whether an autoscaler keeps this backend out of service.
     pub is_off: bool,
-    /// Failures that are not forgotten, and when the last one was.
+    /// Number of recent failures of this backend. `failed_at` is the time of the last.
     fails: u32,
     failed_at: SimTime,
-    /// When the present span of `fail_timeout` began: with a failure, or with the first request after the span before.
+    /// The start of the current `fail_timeout` window: the last failure, or the first request after the
+    /// previous window.
     checked_at: SimTime,
 }
 
@@ -23,7 +25,7 @@ impl Backend {
     }
 
     pub fn is_usable(&self, settings: &BalancerSettings, now: SimTime) -> bool {
-        // With a single backend there is nobody else to ask.
+        // // A single backend is never avoided, because there is no alternative.
         let fails_count = settings.max_fails > 0 && settings.backends.len() > 1;
         let is_avoided = fails_count && self.fails >= settings.max_fails && !self.is_span_over(settings, now);
         !self.is_off && !self.health.is_out && !is_avoided
@@ -33,7 +35,8 @@ impl Backend {
         now.since(self.checked_at) > settings.fail_timeout
     }
 
-    /// It gets a request. If it was avoided, it gets no other one until that has succeeded.
+    /// Records a request sent to this backend. A backend that is avoided after failures gets only this one
+    /// trial request until it succeeds.
     pub fn take(&mut self, settings: &BalancerSettings, now: SimTime) {
         self.under_way += 1;
         if self.is_span_over(settings, now) {
@@ -41,7 +44,7 @@ impl Backend {
         }
     }
 
-    /// Failures are forgotten after a whole span without one, and not with each success.
+    /// Records a success. The failure count resets only after a whole window without failures.
     pub fn succeeded(&mut self) {
         if self.failed_at < self.checked_at {
             self.fails = 0;

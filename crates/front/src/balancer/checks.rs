@@ -1,23 +1,24 @@
-//! Health checks, as HAProxy makes them. A check waits one interval for its answer, and the next begins an interval after its
-//! end. So a process that refuses is taken out twice as fast as a machine that is silent.
+//! Active health checks, as in HAProxy. A check waits one interval for its answer, and the next starts an
+//! interval after it ends. So a process that refuses connections is removed twice as fast as a silent
+//! machine.
 
 use super::Balancer;
 use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
 use faultline_engine::{Context, NodeId};
 
-/// What checks say of one backend.
+/// The health check state of one backend.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Health {
     pub is_out: bool,
-    /// The check of this round has not ended.
+    /// Whether a health check of this backend is outstanding.
     is_asked: bool,
-    /// The latest checks in a row that speak against `is_out`.
+    /// Number of consecutive health check results that contradict `is_out`.
     contrary: u32,
 }
 
 impl Balancer {
-    /// A run begins with a load balancer that has found its backends well. One that starts again knows nothing of them: it asks at
-    /// once, and a single miss takes a backend out.
+    /// Starts health checks. At the start of a run, all backends count as healthy. A restarted balancer
+    /// checks them at once, and a single miss takes a backend out.
     pub(super) fn begin_checks<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         let Some(check) = self.settings.check else { return };
         if ctx.incarnation() == 0 {
@@ -30,7 +31,7 @@ impl Balancer {
         self.check(ctx);
     }
 
-    /// Gives up on the checks of the last round, and asks all other backends again.
+    /// Counts the last round's unanswered health checks as misses, and checks all other backends again.
     pub(super) fn check<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         let Some(check) = self.settings.check else { return };
         self.round += 1;
@@ -51,7 +52,8 @@ impl Balancer {
         ctx.set_timer(check.interval, FrontTimer::Check);
     }
 
-    /// A check was answered, or refused. One that comes after its round was counted as a miss.
+    /// Records an answered or refused health check. A late answer is ignored, because it was already counted
+    /// as a miss.
     pub fn on_checked<P: FrontHost>(
         &mut self,
         from: NodeId,

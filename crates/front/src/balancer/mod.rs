@@ -42,26 +42,26 @@ use faultline_workload::steps::{Stepped, Steps};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// From a refused connection to the next attempt at the same backend (HAProxy's turn-around timer).
+/// Delay between a refused connection and the next attempt at the same backend (HAProxy's turn-around timer).
 const TURN_AROUND: SimDuration = SimDuration::from_ms(1_000);
 
-/// A request that was passed on.
+/// A request that the load balancer has forwarded to a backend.
 #[derive(Clone)]
-struct Passed {
+struct Forwarded {
     client: NodeId,
     request: Request,
-    /// All of them, if there are several; `request` is the first.
+    /// All steps of a multi-step request, of which `request` is the first.
     steps: Option<Steps>,
     backend: usize,
     ticket: Ticket,
-    /// Backends at which it has failed.
+    /// The backends at which this request has failed.
     tried: Vec<usize>,
-    /// Connections that were refused and are tried again, and whether it waits for that.
+    /// Number of retries after refused connections. `is_waiting` is set during the delay before a retry.
     retries: u8,
     is_waiting: bool,
 }
 
-impl Passed {
+impl Forwarded {
     fn writes(&self) -> bool {
         self.steps.as_ref().map_or(self.request.is_write(), |steps| steps.writes().next().is_some())
     }
@@ -83,10 +83,11 @@ impl Passed {
 pub struct Balancer {
     settings: Rc<BalancerSettings>,
     backends: Vec<Backend>,
-    /// By operation.
-    passed: Table<Passed>,
+    /// The forwarded requests, keyed by operation ID.
+    forwarded: Table<Forwarded>,
     calls: PendingTable<OperationId>,
-    /// The next backend in turn: of the wires without a share, and by wire of those with one.
+    /// The round-robin position among backends without a traffic weight. `next_of_wire` has one position for
+    /// each weighted group of backends.
     next: usize,
     next_of_wire: BTreeMap<u16, usize>,
     round: u32,
@@ -102,7 +103,7 @@ impl Balancer {
                 .map(|node| Backend::new(settings.standing_by.contains(node)))
                 .collect(),
             gate: settings.limiting.clone().map(Gate::new),
-            passed: Table::default(),
+            forwarded: Table::default(),
             calls: PendingTable::new(settings.timeout.min(settings.patience), settings.in_flight_max),
             next: 0,
             next_of_wire: BTreeMap::new(),
@@ -111,41 +112,42 @@ impl Balancer {
         }
     }
 
-    /// Requests under way.
+    /// Returns the number of requests in flight.
     pub fn in_flight(&self) -> usize {
-        self.passed.len()
+        self.forwarded.len()
     }
 
-    /// Those that get no requests now, as health checks or failures have it.
+    /// Returns the backends that are out of rotation because of health checks or failed requests.
     pub fn out(&self, now: SimTime) -> impl Iterator<Item = NodeId> + '_ {
         let all = self.backends.iter().zip(&self.settings.backends);
         all.filter(move |(backend, _)| !backend.is_off && !backend.is_usable(&self.settings, now))
             .map(|(_, node)| *node)
     }
 
-    /// Whether it has no backend left.
+    /// Returns whether the load balancer has no usable backend left.
     pub fn leaves_all_out(&self, now: SimTime) -> bool {
         !self.backends.iter().any(|backend| backend.is_usable(&self.settings, now))
     }
 
-    /// Those that get requests though nothing would ever tell it that they are dead: it has no health checks.
+    /// Returns the backends in rotation if the load balancer has no health checks to detect their death, and
+    /// otherwise none.
     pub fn unchecked(&self, now: SimTime) -> impl Iterator<Item = NodeId> + '_ {
         let all = self.backends.iter().zip(&self.settings.backends);
         let asked = all.filter(move |(backend, _)| backend.is_usable(&self.settings, now));
         asked.map(|(_, node)| *node).filter(|_| self.settings.check.is_none())
     }
 
-    /// For each request under way, the node that it waits for.
+    /// Returns the backend that each request in flight waits for.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
-        self.passed.iter().map(|(_, passed)| self.settings.backends[passed.backend])
+        self.forwarded.iter().map(|(_, forwarded)| self.settings.backends[forwarded.backend])
     }
 
-    /// The share of its room for requests that is taken.
+    /// Returns the fraction of the load balancer's request slots in use.
     pub fn pool_share(&self) -> f32 {
-        self.passed.len() as f32 / self.settings.in_flight_max as f32
+        self.forwarded.len() as f32 / self.settings.in_flight_max as f32
     }
 
-    /// Core time for one request.
+    /// Returns the load balancer's CPU time for one request.
     pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
         self.settings.service.sample(stream)
     }
@@ -156,7 +158,8 @@ impl Balancer {
         self.begin_checks(ctx);
     }
 
-    /// A request; one of several steps goes to one backend as a whole.
+    /// Handles a client's request, applying the rate limit first. All steps of a request go to the same
+    /// backend.
     pub fn on_request<P: FrontHost>(
         &mut self,
         client: NodeId,
@@ -191,29 +194,29 @@ impl Balancer {
     }
 
     fn take<P: FrontHost>(&mut self, (client, request, steps): Arrival, ctx: &mut Context<P>) {
-        if self.passed.contains(request.id.0) {
+        if self.forwarded.contains(request.id.0) {
             return;
         }
         let (ticket, tried) = (Ticket::default(), Vec::new());
-        let passed =
-            Passed { client, request, steps, backend: 0, ticket, tried, retries: 0, is_waiting: false };
-        match self.pick(&passed, ctx.monotonic()) {
-            Some(backend) => self.pass(Passed { backend, ..passed }, ctx),
-            None => passed.fail(Outcome::Failed(Cause::NoBackend), ctx),
+        let forwarded =
+            Forwarded { client, request, steps, backend: 0, ticket, tried, retries: 0, is_waiting: false };
+        match self.pick(&forwarded, ctx.monotonic()) {
+            Some(backend) => self.pass(Forwarded { backend, ..forwarded }, ctx),
+            None => forwarded.fail(Outcome::Failed(Cause::NoBackend), ctx),
         }
     }
 
-    /// The next backend that is well, has the row, and has not failed this request. If the wire that its share sends the request
-    /// along has none, another wire takes it.
-    fn pick(&mut self, passed: &Passed, now: SimTime) -> Option<usize> {
-        let (settings, request) = (&self.settings, &passed.request);
+    /// Chooses a usable backend that serves the request's data and has not failed it. If the backend group
+    /// chosen by traffic weight has none, another group takes the request.
+    fn pick(&mut self, forwarded: &Forwarded, now: SimTime) -> Option<usize> {
+        let (settings, request) = (&self.settings, &forwarded.request);
         let count = self.backends.len();
         let kind = settings.data.of(request.key);
-        let writes = usize::from(passed.writes() || request.transaction.is_some());
+        let writes = usize::from(forwarded.writes() || request.transaction.is_some());
         let can_take = |at: &usize| {
             settings.carried[*at][writes].has(kind)
                 && self.backends[*at].is_usable(settings, now)
-                && !passed.tried.contains(at)
+                && !forwarded.tried.contains(at)
         };
         let identity = request.transaction_id().map_or(request.value, |transaction| transaction.0);
         let wire = settings.split.choose(identity, (0..count).filter(can_take));
@@ -222,7 +225,7 @@ impl Balancer {
         let mut in_turn = (0..count)
             .map(|step| (first + step) % count)
             .filter(|at| can_take(at) && settings.split.wire_of(*at) == wire);
-        if let Some(transaction) = passed.request.transaction_id() {
+        if let Some(transaction) = forwarded.request.transaction_id() {
             // All statements of a transaction go to one service, as they would on one connection.
             return in_turn.max_by_key(|at| mix(transaction.0 ^ mix(*at as u64)));
         }
@@ -234,14 +237,14 @@ impl Balancer {
         Some(chosen)
     }
 
-    fn pass<P: FrontHost>(&mut self, passed: Passed, ctx: &mut Context<P>) {
-        let (id, now) = (passed.request.id, ctx.monotonic());
+    fn pass<P: FrontHost>(&mut self, forwarded: Forwarded, ctx: &mut Context<P>) {
+        let (id, now) = (forwarded.request.id, ctx.monotonic());
         let Ok(ticket) = self.calls.insert(now, id) else {
-            return passed.fail(Outcome::Failed(Cause::Overloaded), ctx);
+            return forwarded.fail(Outcome::Failed(Cause::Overloaded), ctx);
         };
-        self.backends[passed.backend].take(&self.settings, now);
-        passed.send(self.settings.backends[passed.backend], ctx);
-        self.passed.entry(id.0, || Passed { ticket, ..passed });
+        self.backends[forwarded.backend].take(&self.settings, now);
+        forwarded.send(self.settings.backends[forwarded.backend], ctx);
+        self.forwarded.entry(id.0, || Forwarded { ticket, ..forwarded });
         if let Some(at) = self.calls.arm() {
             ctx.set_timer_at(at, FrontTimer::Calls);
         }
@@ -266,74 +269,78 @@ impl Balancer {
     }
 
     fn is_at(&self, backend: NodeId, id: OperationId) -> bool {
-        self.passed.get(id.0).is_some_and(|passed| self.settings.backends[passed.backend] == backend)
+        self.forwarded.get(id.0).is_some_and(|forwarded| self.settings.backends[forwarded.backend] == backend)
     }
 
-    /// Who waits for a backend's answer, unless another one has the request by now.
+    /// Records a backend's response and returns the client to forward it to, or `None` if the request is no
+    /// longer at that backend.
     fn answered(&mut self, from: NodeId, id: OperationId) -> Option<NodeId> {
-        let passed = self.is_at(from, id).then(|| self.close(id))??;
-        self.backends[passed.backend].succeeded();
-        Some(passed.client)
+        let forwarded = self.is_at(from, id).then(|| self.close(id))??;
+        self.backends[forwarded.backend].succeeded();
+        Some(forwarded.client)
     }
 
-    /// Ends the attempt at a request.
-    fn close(&mut self, id: OperationId) -> Option<Passed> {
-        let passed = self.passed.remove(id.0)?;
-        self.calls.remove(passed.ticket);
-        self.backends[passed.backend].under_way -= 1;
-        Some(passed)
+    /// Ends a request's current attempt, and returns the request.
+    fn close(&mut self, id: OperationId) -> Option<Forwarded> {
+        let forwarded = self.forwarded.remove(id.0)?;
+        self.calls.remove(forwarded.ticket);
+        self.backends[forwarded.backend].under_way -= 1;
+        Some(forwarded)
     }
 
-    /// No process listens at the backend of a request.
+    /// Handles a connection refused by a backend: retries as configured, or fails the attempt.
     pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
         if !self.is_at(from, id) {
             return;
         }
         let BalancerSettings { next_if_failed, connect_retries, .. } = *self.settings;
-        let may_retry = |passed: &&mut Passed| !next_if_failed && passed.retries < connect_retries;
-        let Some(passed) = self.passed.get_mut(id.0).filter(may_retry) else {
+        let may_retry = |forwarded: &&mut Forwarded| !next_if_failed && forwarded.retries < connect_retries;
+        let Some(forwarded) = self.forwarded.get_mut(id.0).filter(may_retry) else {
             return self.failed(id, Outcome::REFUSED, ctx);
         };
-        passed.retries += 1;
-        let passed = passed.clone();
-        if !self.redispatch(&passed, ctx)
-            && let Some(passed) = self.passed.get_mut(id.0)
+        forwarded.retries += 1;
+        let forwarded = forwarded.clone();
+        if !self.redispatch(&forwarded, ctx)
+            && let Some(forwarded) = self.forwarded.get_mut(id.0)
         {
-            passed.is_waiting = true;
-            ctx.set_timer(TURN_AROUND, FrontTimer::Again { id, attempt: passed.retries });
+            forwarded.is_waiting = true;
+            ctx.set_timer(TURN_AROUND, FrontTimer::Again { id, attempt: forwarded.retries });
         }
     }
 
-    /// Moves a refused request to another backend, if that is allowed and there is one.
-    fn redispatch<P: FrontHost>(&mut self, refused: &Passed, ctx: &mut Context<P>) -> bool {
+    /// Moves a refused request to another backend, if redispatching is enabled and one is available. Returns
+    /// whether it moved.
+    fn redispatch<P: FrontHost>(&mut self, refused: &Forwarded, ctx: &mut Context<P>) -> bool {
         let mut next = refused.clone();
         next.tried.push(next.backend);
         let other = self.settings.redispatch.then(|| self.pick(&next, ctx.monotonic()));
         let Some(backend) = other.flatten() else { return false };
         self.close(next.request.id);
         self.count_failure(next.backend, ctx);
-        self.pass(Passed { backend, ..next }, ctx);
+        self.pass(Forwarded { backend, ..next }, ctx);
         true
     }
 
-    /// A backend's process is gone, and with it all requests that it had.
+    /// Fails all attempts at a backend whose process has died.
     pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
-        let all = self.passed.iter().map(|(_, passed)| passed);
-        let there = all.filter(|passed| !passed.is_waiting && self.settings.backends[passed.backend] == from);
-        for id in there.map(|passed| passed.request.id).collect::<Vec<_>>() {
+        let all = self.forwarded.iter().map(|(_, forwarded)| forwarded);
+        let there = all
+            .filter(|forwarded| !forwarded.is_waiting && self.settings.backends[forwarded.backend] == from);
+        for id in there.map(|forwarded| forwarded.request.id).collect::<Vec<_>>() {
             self.failed(id, Outcome::RESET, ctx);
         }
     }
 
-    /// An attempt has failed: another backend is asked, or that is the answer.
+    /// Handles a failed attempt: tries another backend if that is safe, and otherwise returns the failure to
+    /// the client.
     fn failed<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
-        let Some(mut passed) = self.close(id) else { return };
-        self.count_failure(passed.backend, ctx);
-        passed.tried.push(passed.backend);
-        let may_go_on = self.settings.next_if_failed && (outcome == Outcome::REFUSED || !passed.writes());
-        match may_go_on.then(|| self.pick(&passed, ctx.monotonic())).flatten() {
-            Some(backend) => self.pass(Passed { backend, ..passed }, ctx),
-            None => passed.fail(outcome, ctx),
+        let Some(mut forwarded) = self.close(id) else { return };
+        self.count_failure(forwarded.backend, ctx);
+        forwarded.tried.push(forwarded.backend);
+        let may_go_on = self.settings.next_if_failed && (outcome == Outcome::REFUSED || !forwarded.writes());
+        match may_go_on.then(|| self.pick(&forwarded, ctx.monotonic())).flatten() {
+            Some(backend) => self.pass(Forwarded { backend, ..forwarded }, ctx),
+            None => forwarded.fail(outcome, ctx),
         }
     }
 
@@ -351,13 +358,14 @@ impl Balancer {
         match timer {
             FrontTimer::Calls => self.calls_time_out(ctx),
             FrontTimer::Again { id, attempt } => {
-                let is_due = |passed: &&mut Passed| passed.is_waiting && passed.retries == attempt;
-                let Some(passed) = self.passed.get_mut(id.0).filter(is_due) else { return };
-                passed.is_waiting = false;
-                let passed = passed.clone();
+                let is_due =
+                    |forwarded: &&mut Forwarded| forwarded.is_waiting && forwarded.retries == attempt;
+                let Some(forwarded) = self.forwarded.get_mut(id.0).filter(is_due) else { return };
+                forwarded.is_waiting = false;
+                let forwarded = forwarded.clone();
                 // Another backend may have come back during the wait.
-                if !self.redispatch(&passed, ctx) {
-                    passed.send(self.settings.backends[passed.backend], ctx);
+                if !self.redispatch(&forwarded, ctx) {
+                    forwarded.send(self.settings.backends[forwarded.backend], ctx);
                 }
             }
             FrontTimer::Check => self.check(ctx),
@@ -374,8 +382,8 @@ impl Balancer {
         while let Some(id) = self.calls.pop_expired(ctx.monotonic()) {
             if self.settings.patience > self.settings.timeout {
                 self.failed(id, Outcome::TIMED_OUT, ctx);
-            } else if let Some(passed) = self.close(id) {
-                self.backends[passed.backend].succeeded();
+            } else if let Some(forwarded) = self.close(id) {
+                self.backends[forwarded.backend].succeeded();
             }
         }
         if let Some(at) = self.calls.arm() {
@@ -388,9 +396,9 @@ impl Holder for Balancer {
     type Disk = ();
 
     fn pending(&self, _medium: Medium<()>, visit: Visit) {
-        for (_, passed) in self.passed.iter() {
+        for (_, forwarded) in self.forwarded.iter() {
             visit_writes(
-                passed.steps.iter().flat_map(Steps::writes).chain([&passed.request]),
+                forwarded.steps.iter().flat_map(Steps::writes).chain([&forwarded.request]),
                 Custody::InTransit,
                 visit,
             );

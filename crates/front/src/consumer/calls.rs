@@ -1,4 +1,4 @@
-//! What a worker sends to each of its stores for an event.
+//! Builds the requests that a worker sends to each of its stores for an event.
 
 use crate::message::FrontMessage;
 use crate::settings::{ConsumerSettings, Delivery, Source};
@@ -6,16 +6,17 @@ use faultline_engine::NodeId;
 use faultline_engine::random::mix;
 use faultline_workload::operation::{DERIVED, OperationKind, Request};
 
-/// How often an event and its follow-up events can go round a loop.
+/// Maximum length of a chain of follow-up events, where workers send events round a loop of logs or queues.
 const ROUNDS_MAX: u16 = 10;
 
-/// How often the ancestors of an event have gone round a loop.
+/// Returns how many times workers have sent a follow-up event round a loop of logs or queues to produce this
+/// event.
 fn rounds(event: &Request) -> u16 {
     event.rows.saturating_sub(1)
 }
 
 impl ConsumerSettings {
-    /// Whether a store gets an event.
+    /// Returns whether the store with this index receives `event`.
     pub(super) fn is_for(&self, store: usize, event: &Request) -> bool {
         // A connector passes on only the writes of users. Copies of its database need the sums too.
         let is_captured_sum = matches!(self.source, Source::Binlog(_))
@@ -27,14 +28,16 @@ impl ConsumerSettings {
             && (rounds(event) < ROUNDS_MAX || !matches!(self.deliveries[store], Delivery::Requeue { .. }))
     }
 
-    /// The first node of a store, if it is a counted log or queue for which the consumer has to report the event.
+    /// Returns a store's first node if the store is a log or queue with aggregated events, and the consumer
+    /// must report `event` for it.
     pub(super) fn counted_at(&self, store: usize, event: &Request) -> Option<NodeId> {
         let channel =
             self.counted.iter().find(|channel| self.stores[store].way.endpoints.contains(&channel.node))?;
         (!channel.is_of_user(event, &self.data)).then_some(channel.node)
     }
 
-    /// The request that a store gets for an event, after so many calls for it. Questions and invalidations for a sum are about its subject.
+    /// Builds the request that a store receives for an event after `calls_done` earlier calls. If the event
+    /// is an aggregated count, reads and invalidations address the counted key instead.
     pub(super) fn request_for(&self, store: usize, event: Request, calls_done: u16) -> Request {
         let subject = self.data.subject_of(event.key);
         let key = match &self.deliveries[store] {
@@ -65,7 +68,7 @@ impl ConsumerSettings {
         Request { key, end: key, value: event.value | DERIVED, ..event }
     }
 
-    /// The message that a store gets in place of a request, if it is a cache.
+    /// Builds the cache message to send instead of a request, or returns `None` if the store is not a cache.
     pub(super) fn message_for(&self, store: usize, event: &Request) -> Option<FrontMessage> {
         let (id, identity) = (event.id, if rounds(event) > 0 { mix(event.key.into()) } else { event.value });
         match self.deliveries[store] {

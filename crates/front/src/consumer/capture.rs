@@ -19,7 +19,7 @@
 //! Left out: the first snapshot, changes of the schema, rules that resolve conflicts.
 
 use super::holding::report_taken;
-use super::{Consumer, Part, Stage};
+use super::{Consumer, PartitionPhase, PartitionState};
 use crate::feed::FeedMessage;
 use crate::journal::{Journal, JournalRecord};
 use crate::message::{FrontEvent, FrontHost, FrontTimer};
@@ -29,17 +29,17 @@ use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
 use faultline_event_log::group::Assignment;
 use faultline_workload::operation::{Cell, DERIVED, KeyId, OperationId, Request};
 
-/// Threads for each shard.
+/// Number of change-data-capture threads per database shard.
 const THREADS: u16 = 32;
 const POLL: SimDuration = SimDuration::from_ms(10);
 const SAVE_EVERY: SimDuration = SimDuration::from_ms(1_000);
 
-/// The reading of one shard's binlog.
+/// A change-data-capture connector's read position in one shard's binlog.
 #[derive(Clone)]
 pub(super) struct Tail {
-    /// The first is the one that is asked.
+    /// The shard's servers, of which the connector polls the first.
     servers: Vec<NodeId>,
-    /// The version up to which it has read.
+    /// The binlog version up to which the connector has read.
     pub read: u64,
     is_asking: bool,
     saved_at: SimTime,
@@ -65,7 +65,8 @@ impl Consumer {
         };
         self.tails = shards.iter().zip(0..).map(tail).collect();
         for partition in 0..self.tails.len() as u16 * THREADS {
-            self.parts.entry(partition.into(), || Part::new(Assignment { partition, generation: 0 }));
+            self.parts
+                .entry(partition.into(), || PartitionState::new(Assignment { partition, generation: 0 }));
         }
         self.tail_all(ctx);
     }
@@ -74,11 +75,11 @@ impl Consumer {
         (0..self.tails.len() as u16).for_each(|shard| self.tail_of_thread(shard * THREADS, ctx));
     }
 
-    /// Reads on in the shard of a thread, once all that was read of it is done.
+    /// Polls a thread's shard for more changes, once all changes read from that shard are processed.
     pub(super) fn tail_of_thread<P: FrontHost>(&mut self, thread: u16, ctx: &mut Context<P>) {
         let (shard, now) = (thread / THREADS, ctx.monotonic());
         let is_idle =
-            |thread: u16| self.parts.get(thread.into()).is_none_or(|part| part.stage == Stage::Idle);
+            |thread: u16| self.parts.get(thread.into()).is_none_or(|part| part.stage == PartitionPhase::Idle);
         if self.tails[usize::from(shard)].is_asking || !(shard * THREADS..(shard + 1) * THREADS).all(is_idle)
         {
             return;
@@ -125,8 +126,8 @@ impl Consumer {
         if busy.is_empty() {
             ctx.set_timer(POLL, FrontTimer::Retry);
         }
-        // All are marked first, so that none of them takes the others for done.
-        busy.iter().for_each(|thread| self.set_stage(*thread, Stage::Queued));
+        // // Mark all threads first, so that none sees the others as idle.
+        busy.iter().for_each(|thread| self.set_stage(*thread, PartitionPhase::Queued));
         busy.into_iter().for_each(|thread| self.begin(thread, ctx));
     }
 }

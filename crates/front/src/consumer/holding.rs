@@ -1,4 +1,4 @@
-//! What a worker or a connector holds: the events that it has taken and not done, and its position in what it reads.
+//! The writes that a worker or connector holds: its unprocessed events, and its read positions.
 
 use super::Consumer;
 use crate::journal::Journal;
@@ -12,7 +12,7 @@ pub(super) fn report_taken<P: FrontHost>(event: &Request, ctx: &mut Context<P>) 
     ctx.report(Report::Buffered { shard: 0, write: event.as_write(), merges: false });
 }
 
-/// Reports that these events are done or dropped.
+/// Reports to the lost-write checker that `events` are processed or dropped.
 pub(super) fn report_released<P: FrontHost>(events: impl IntoIterator<Item = Request>, ctx: &mut Context<P>) {
     for event in events {
         ctx.report(Report::Released {
@@ -24,7 +24,7 @@ pub(super) fn report_released<P: FrontHost>(events: impl IntoIterator<Item = Req
     }
 }
 
-/// Reports that a partition is given up, or that the position in it has jumped.
+/// Reports to the lost-write checker that the consumer gave up a partition, or that its read position jumped.
 pub(super) fn report_moved<P: FrontHost>(ctx: &mut Context<P>) {
     ctx.report(Report::Discarded { key: None, why: Release::Consumed });
 }

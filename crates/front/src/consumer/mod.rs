@@ -53,7 +53,7 @@ use super::feed::FeedMessage;
 use super::journal::Journal;
 use super::message::{FrontHost, FrontTimer, FrontToken};
 use super::publishers::Publishers;
-use super::settings::{Callee, ConsumerSettings, Delivery, Source, Telling};
+use super::settings::{Callee, CommitPolicy, ConsumerSettings, Delivery, Source};
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use faultline_event_log::fetcher::{Fetcher, RETRY_AFTER};
@@ -65,94 +65,98 @@ use faultline_workload::route::{Route, Topology};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-/// A second attempt could overtake the next write to its row. So replication waits through a cut, for as long as MySQL's `replica_net_timeout`.
+/// Time-out of a replicated write, as long as MySQL's `replica_net_timeout`. Replication waits through a
+/// partition because a retry could overtake the row's next write.
 const REPLICATION_TIMEOUT: SimDuration = SimDuration::from_ms(60_000);
-/// A question to a queue or a database without an answer is given up after this: longer than either lets it wait.
+/// Time-out of a poll to a queue or database, longer than the long-polling wait of either.
 const ASK_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
-/// Each thread has one question and one call open at most.
+/// Capacity of a consumer's tables of outstanding polls and calls. Each thread has at most one of each.
 const ASKED_MAX: usize = 4_096;
-/// Failures of its stores in a row, after which that is told.
+/// Number of consecutive store failures after which a consumer reports its store as unavailable.
 const TROUBLE_AFTER: u32 = 3;
-/// Core time for any answer.
+/// A consumer's CPU time for handling any reply.
 const ANSWER_SERVICE: SimDuration = SimDuration(3_000);
 
-/// What a partition waits for.
+/// The processing state of a consumer's partition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Stage {
-    /// Nothing: it can be fetched.
+enum PartitionPhase {
+    /// The partition has no work, and can be fetched.
     Idle,
     Fetching,
-    /// That the log knows how far it is, before it goes on.
-    Telling,
-    /// For the one thread, which does another partition.
+    /// The partition waits for its offset commit before it continues.
+    Committing,
+    /// The partition waits for the consumer's single thread, which is busy with another partition.
     Queued,
-    /// That the first of its events has had its core time, and that its stores take it.
+    /// The partition's first event is being processed and written to the stores.
     Writing,
 }
 
-/// One partition at its worker; or one thread that works on a queue, or on a share of a binlog.
+/// A consumer's state for one log partition, or for one thread that reads a queue or a subset of a binlog.
 #[derive(Clone)]
-struct Part {
+struct PartitionState {
     partition: u16,
     generation: u64,
-    stage: Stage,
-    /// What is before this offset is done; none until the log has said where the group is.
+    stage: PartitionPhase,
+    /// The offset of the next event to process, or `None` until the log has sent the group's committed
+    /// offset.
     next: Option<u64>,
-    /// What was last known to be written in the log.
+    /// The partition's high watermark as of the last fetch.
     end: u64,
-    /// Fetched and not done, from `next` on.
+    /// The fetched but unprocessed events, starting at offset `next`.
     events: VecDeque<Request>,
-    /// The numbers of these events in a queue, and whether the queue is being asked for another.
+    /// The queue's message numbers for `events`. `is_receiving` is set while a receive request is
+    /// outstanding.
     numbers: VecDeque<u64>,
     is_receiving: bool,
     fetched_at: SimTime,
-    /// What the log knows to be done, and whether it is being told.
-    told: u64,
-    is_telling: bool,
+    /// The offset that the log has confirmed as committed.
+    committed_offset: u64,
+    is_committing: bool,
     is_leaving: bool,
-    /// Of the first event: the store that it goes to now, failures there, and the call that it waits for.
+    /// The index of the store that the partition's first event is being written to. `attempt` and `call`
+    /// refer to that store.
     store: usize,
     attempt: u8,
     call: Option<(Ticket, u16)>,
-    /// The calls at that store that have succeeded, where an event needs several.
+    /// Number of successful calls to the current store, for events that need several.
     calls_done: u16,
-    /// The time that it has given the event there, if other workers add it up. Otherwise zero.
+    /// The event's timestamp if it is being sent to a log or queue for aggregation, and otherwise zero.
     offered_at: u64,
-    /// The first event is on a core, or waits for one.
+    /// Whether the partition's first event is running on a core or waiting for one.
     is_processing: bool,
 }
 
-/// One worker.
+/// A worker process that reads events from a log, queue or binlog, and writes them to stores.
 #[derive(Clone)]
 pub struct Consumer {
     settings: Rc<ConsumerSettings>,
     fetcher: Fetcher,
-    parts: Table<Part>,
-    /// The threads or shards that wait for a queue or a database.
+    parts: Table<PartitionState>,
+    /// The threads or shards with an outstanding poll to a queue or database.
     asked: PendingTable<u16>,
-    /// The queues with connections that do not answer, and since when.
+    /// The queues whose connections have stopped responding, each with the start of its silence.
     silent_queues: BTreeMap<NodeId, SimTime>,
-    /// By store.
+    /// The route to each store, indexed like `settings.stores`.
     routes: Vec<Route>,
     publishers: Publishers,
-    /// By shard, if it reads a binlog.
+    /// The read position in each shard's binlog, if this consumer is a connector.
     tails: Vec<capture::Tail>,
-    /// By partition and generation.
+    /// The store calls in flight, each as its partition and assignment generation.
     calls: PendingTable<(u16, u64)>,
-    /// By operation: the partition that waits for it.
+    /// The partition that waits for each operation, keyed by operation ID.
     under_way: Table<u16>,
-    /// Events done so far.
+    /// Number of events processed so far.
     done: u64,
-    /// Failures since the store that failed last took something, and that store.
+    /// Number of store failures since `failed_store`, the store that failed last, accepted a write.
     failures: u32,
     failed_store: usize,
-    /// Sums whose aggregator has yet to hear of their outcome.
+    /// The outcomes of finished writes of aggregated counts, until the aggregator collects them.
     ended: Vec<(OperationId, Outcome)>,
     pub keys_begun: Heaviest,
 }
 
 impl Consumer {
-    /// A worker, which draws by its name.
+    /// Creates a worker. Its random streams are derived from `seed` and `name`.
     pub fn new(
         settings: Rc<ConsumerSettings>,
         seed: u64,
@@ -189,7 +193,7 @@ impl Consumer {
         }
     }
 
-    /// The event log that it reads. Only what concerns a log asks for it.
+    /// Returns the event log that this consumer reads. Panics if its source is not a log.
     fn source_log(&self) -> Rc<Log> {
         match &self.settings.source {
             Source::Log(log) => Rc::clone(log),
@@ -201,22 +205,23 @@ impl Consumer {
         matches!(self.settings.source, Source::Log(_))
     }
 
-    /// The events that it has taken and not done.
+    /// Returns the events that are fetched but not yet processed.
     pub fn events(&self) -> impl Iterator<Item = &Request> {
         self.parts.iter().flat_map(|(_, part)| &part.events)
     }
 
-    /// Whether it has a message of a queue, and has not settled it.
+    /// Returns whether this consumer holds queue message `number` and has not yet acknowledged or rejected
+    /// it.
     pub fn has_message(&self, number: u64) -> bool {
         self.parts.iter().any(|(_, part)| part.numbers.contains(&number))
     }
 
-    /// Its threads; none while it waits for partitions.
+    /// Returns the number of consumer threads, which is zero while it waits for a partition assignment.
     pub fn threads(&self) -> usize {
         if self.reads_log() { self.partitions().count() } else { self.parts.len() }
     }
 
-    /// Its partitions: what is before the first offset is done, and what was last known to be in the log.
+    /// Returns each assigned partition with its next offset to process and its last known high watermark.
     pub fn partitions(&self) -> impl Iterator<Item = (u16, u64, u64)> {
         self.parts
             .iter()
@@ -224,32 +229,32 @@ impl Consumer {
             .filter_map(|(_, part)| Some((part.partition, part.next?, part.end)))
     }
 
-    /// Partitions whose thread has an event to do.
+    /// Returns the partitions whose thread has an event to process.
     pub fn busy_partitions(&self) -> impl Iterator<Item = u16> {
         self.parts.iter().filter(|(_, part)| !part.events.is_empty()).map(|(_, part)| part.partition)
     }
 
-    /// Events in its partitions that it has not done, as far as it knows.
+    /// Returns the consumer lag: the number of unprocessed events in its partitions, as of the last fetches.
     pub fn behind(&self) -> u64 {
         self.partitions().map(|(_, next, end)| end.saturating_sub(next)).sum()
     }
 
-    /// Events that it has done since it started.
+    /// Returns the number of events processed since this process started.
     pub fn done(&self) -> u64 {
         self.done
     }
 
-    /// Whether its stores take nothing.
+    /// Returns whether writes to a store have failed several times in a row.
     pub fn is_in_trouble(&self) -> bool {
         self.failures >= TROUBLE_AFTER
     }
 
-    /// Core time of any answer.
+    /// Returns a consumer's CPU time for handling any reply.
     pub fn answer_time() -> SimDuration {
         ANSWER_SERVICE
     }
 
-    // What happens to it.
+    // // Event handlers.
 
     pub fn on_start<P: FrontHost>(&mut self, journal: &Journal, ctx: &mut Context<P>) {
         self.fetcher.restarted(ctx.incarnation());
@@ -266,7 +271,7 @@ impl Consumer {
             Source::Sums => return,
         }
         ctx.set_timer(SimDuration::ZERO, FrontTimer::Alive);
-        if let Telling::Every(interval) = self.settings.telling {
+        if let CommitPolicy::Every(interval) = self.settings.telling {
             ctx.set_timer(interval, FrontTimer::Tell);
         }
     }
@@ -274,14 +279,16 @@ impl Consumer {
     pub fn on_timer<P: FrontHost>(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
         match timer {
             FrontTimer::Alive => {
-                self.say_alive(ctx);
+                self.send_group_heartbeat(ctx);
                 ctx.set_timer(self.source_log().member_heartbeat, FrontTimer::Alive);
             }
             FrontTimer::Tell => {
-                for partition in self.numbers(|part| part.next.is_some_and(|next| next > part.told)) {
-                    self.tell(partition, ctx);
+                for partition in
+                    self.partitions_where(|part| part.next.is_some_and(|next| next > part.committed_offset))
+                {
+                    self.commit_offset(partition, ctx);
                 }
-                if let Telling::Every(interval) = self.settings.telling {
+                if let CommitPolicy::Every(interval) = self.settings.telling {
                     ctx.set_timer(interval, FrontTimer::Tell);
                 }
             }
@@ -294,8 +301,9 @@ impl Consumer {
             FrontTimer::Calls => ctx.submit_work(SimDuration::ZERO, FrontToken::CallsExpire(ctx.monotonic())),
             FrontTimer::Again { id, attempt } => {
                 let partition = self.under_way.get(id.0).copied();
-                let is_due =
-                    |part: &&Part| part.attempt == attempt && part.call.is_none() && !part.is_processing;
+                let is_due = |part: &&PartitionState| {
+                    part.attempt == attempt && part.call.is_none() && !part.is_processing
+                };
                 let part = partition.and_then(|partition| self.parts.get(partition.into())).filter(is_due);
                 if let Some(partition) = part.map(|part| part.partition) {
                     self.write(partition, ctx);
@@ -314,14 +322,15 @@ impl Consumer {
                     self.write(partition, ctx);
                 }
             }
-            FrontToken::QuestionsExpire(at) => self.questions_time_out(at, ctx),
+            FrontToken::QuestionsExpire(at) => self.polls_time_out(at, ctx),
             FrontToken::CallsExpire(at) => self.calls_time_out(at, ctx),
             FrontToken::SagaLogged { .. } | FrontToken::Journalled => {}
         }
         self.give_thread(ctx);
     }
 
-    /// As [`on_feed`](Self::on_feed), and also handles what concerns the connection to the sender.
+    /// Handles a queue or binlog message like [`on_feed`](Self::on_feed), and also tracks the connection to
+    /// its sender.
     pub fn on_feed_from<P: FrontHost>(&mut self, from: NodeId, message: FeedMessage, ctx: &mut Context<P>) {
         self.on_answer(from);
         match message {
@@ -349,7 +358,7 @@ impl Consumer {
             LogMessage::NotCoordinator { hint }
                 if self.fetcher.member.is_sent_on(&self.source_log(), hint) =>
             {
-                self.say_alive(ctx);
+                self.send_group_heartbeat(ctx);
             }
             LogMessage::Fetched { ticket, outcome } => {
                 let Some(asked) = self.fetcher.answered(ticket) else { return };
@@ -362,7 +371,7 @@ impl Consumer {
                 let is_of_source =
                     matches!(&self.settings.source, Source::Log(log) if log.brokers.contains(&from));
                 match (is_of_source.then(|| self.fetcher.answered(ticket)).flatten(), outcome) {
-                    (Some(asked), Ok(_)) => self.on_told(&asked, ctx),
+                    (Some(asked), Ok(_)) => self.on_offset_committed(&asked, ctx),
                     (Some(asked), Err(refusal)) => self.on_log_refusal(&asked, refusal, ctx),
                     (None, _) => {
                         let ended = self.publishers.on_produced(from, (ticket, outcome), ctx);
@@ -375,7 +384,7 @@ impl Consumer {
         self.give_thread(ctx);
     }
 
-    /// A store has reset its connections, or a broker has refused or reset one.
+    /// Handles a reset connection to a store, or a refused or reset connection to a broker.
     pub fn on_disconnected<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         match self.settings.source {
             Source::Log(_) => {
@@ -391,7 +400,7 @@ impl Consumer {
         self.give_thread(ctx);
     }
 
-    /// A queue or a server of a database will not answer what it was asked.
+    /// Abandons the polls to a queue or database server whose connection has closed.
     fn source_disconnected<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         let is_there = |thread: &u16| {
             let tail = self.tails.get(usize::from(*thread)).map(capture::Tail::server);
@@ -403,7 +412,7 @@ impl Consumer {
         self.drop_prefetched(from, ctx);
     }
 
-    /// A question to a queue or a database is asked again in a moment.
+    /// Schedules a retry of an unanswered poll to a queue or database.
     fn unanswered<P: FrontHost>(&mut self, thread: u16, ctx: &mut Context<P>) {
         match (self.tails.get_mut(usize::from(thread)), self.parts.get_mut(thread.into())) {
             (Some(tail), _) => tail.try_next_server(),
@@ -416,14 +425,14 @@ impl Consumer {
         ctx.set_timer(RETRY_AFTER, FrontTimer::Retry);
     }
 
-    /// Asks a queue or a database, for one thread or shard.
+    /// Polls a queue or database on behalf of one thread or shard.
     fn ask_source<P: FrontHost>(
         &mut self,
         (node, partition): (NodeId, u16),
         message: impl FnOnce(Ticket) -> FeedMessage,
         ctx: &mut Context<P>,
     ) {
-        // There is room for one question of each.
+        // // The table has room for one poll per thread or shard.
         let Ok(ticket) = self.asked.insert(ctx.monotonic(), partition) else {
             return;
         };
@@ -433,23 +442,23 @@ impl Consumer {
         }
     }
 
-    fn numbers(&self, is_wanted: impl Fn(&Part) -> bool) -> Vec<u16> {
+    fn partitions_where(&self, is_wanted: impl Fn(&PartitionState) -> bool) -> Vec<u16> {
         self.parts.iter().filter(|(_, part)| is_wanted(part)).map(|(_, part)| part.partition).collect()
     }
 
-    // Its stores change.
+    // // Routing updates.
 
-    /// A person has pointed callers to another primary.
+    /// Routes writes to the new `primary` of a group of servers after a failover.
     pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
         self.routes.iter_mut().for_each(|route| route.arrange(primary, servers));
     }
 
-    /// A node has answered a heartbeat.
+    /// Marks a store node as up after it has answered a heartbeat.
     pub fn on_heartbeat(&mut self, from: NodeId) {
         self.routes.iter_mut().for_each(|route| route.mark_up(from));
     }
 
-    /// The stores that it writes to.
+    /// Returns the stores that this consumer writes to.
     pub fn callees(&self) -> &[Callee] {
         &self.settings.stores
     }
@@ -463,21 +472,21 @@ impl Consumer {
     }
 }
 
-impl Part {
-    fn new(assigned: Assignment) -> Part {
+impl PartitionState {
+    fn new(assigned: Assignment) -> PartitionState {
         let Assignment { partition, generation } = assigned;
-        Part {
+        PartitionState {
             partition,
             generation,
-            stage: Stage::Idle,
+            stage: PartitionPhase::Idle,
             next: None,
             end: 0,
             events: VecDeque::new(),
             numbers: VecDeque::new(),
             is_receiving: false,
             fetched_at: SimTime::ZERO,
-            told: 0,
-            is_telling: false,
+            committed_offset: 0,
+            is_committing: false,
             is_leaving: false,
             store: 0,
             attempt: 0,

@@ -3,11 +3,11 @@
 //! A thread holds one message, unless the queue has a [`Connection`] with a larger prefetch.
 
 use super::holding::{report_released, report_taken};
-use super::{ASK_TIMEOUT, Consumer, Part, Stage};
+use super::{ASK_TIMEOUT, Consumer, PartitionPhase, PartitionState};
 use crate::feed::FeedMessage;
 use crate::message::{FrontHost, FrontTimer};
 use crate::queue::Connection;
-use crate::settings::{Source, Telling};
+use crate::settings::{CommitPolicy, Source};
 use faultline_engine::{Context, NodeId, Ticket};
 use faultline_event_log::group::Assignment;
 use faultline_workload::operation::Request;
@@ -15,7 +15,8 @@ use faultline_workload::operation::Request;
 impl Consumer {
     pub(super) fn start_threads<P: FrontHost>(&mut self, threads: u16, ctx: &mut Context<P>) {
         for partition in 0..threads {
-            self.parts.entry(partition.into(), || Part::new(Assignment { partition, generation: 0 }));
+            self.parts
+                .entry(partition.into(), || PartitionState::new(Assignment { partition, generation: 0 }));
         }
         self.try_again(ctx);
     }
@@ -24,7 +25,7 @@ impl Consumer {
         self.settings.connections.iter().find(|(own, _)| *own == queue).map(|(_, connection)| *connection)
     }
 
-    /// Sends two heartbeats in each interval, as AMQP clients do.
+    /// Sends heartbeats to the connected queues, twice per interval as AMQP clients do.
     pub(super) fn send_heartbeats<P: FrontHost>(&self, ctx: &mut Context<P>) {
         let connections = &self.settings.connections;
         for (queue, _) in connections {
@@ -38,11 +39,11 @@ impl Consumer {
         }
     }
 
-    /// Asks for a message, if the thread reads a queue and has room for one.
+    /// Requests a message, if the thread reads a queue and is below its prefetch limit.
     pub(super) fn receive<P: FrontHost>(&mut self, thread: u16, ctx: &mut Context<P>) {
         let Some(queue) = self.settings.queue_of(thread) else { return };
         let prefetch = self.connection_to(queue).map_or(1, |connection| connection.prefetch);
-        let has_room = |part: &&mut Part| !part.is_receiving && part.events.len() < prefetch;
+        let has_room = |part: &&mut PartitionState| !part.is_receiving && part.events.len() < prefetch;
         let Some(part) = self.parts.get_mut(thread.into()).filter(has_room) else { return };
         part.is_receiving = true;
         self.ask_source((queue, thread), |ticket| FeedMessage::Receive { ticket }, ctx);
@@ -58,10 +59,10 @@ impl Consumer {
         else {
             return;
         };
-        let (thread, is_busy) = (part.partition, part.stage == Stage::Writing);
+        let (thread, is_busy) = (part.partition, part.stage == PartitionPhase::Writing);
         part.is_receiving = false;
         if let Some((number, event)) = message {
-            // Another thread may still work on an earlier delivery of it.
+            // // Another thread may still be processing an earlier delivery of this message.
             let mut id = event.id.branch(u64::from(ctx.id().0) << 16 | u64::from(thread));
             while self.under_way.contains(id.0) {
                 id = id.branch(0);
@@ -69,18 +70,20 @@ impl Consumer {
             part.numbers.push_back(number);
             part.events.push_back(Request { id, ..event });
             report_taken(&event, ctx);
-            if let (Telling::First, Some(queue)) = (self.settings.telling, self.settings.queue_of(thread)) {
+            if let (CommitPolicy::First, Some(queue)) =
+                (self.settings.telling, self.settings.queue_of(thread))
+            {
                 ctx.send(queue, FeedMessage::Delete { number });
             }
         }
-        if is_busy { self.receive(thread, ctx) } else { self.go_on(thread, ctx) }
+        if is_busy { self.receive(thread, ctx) } else { self.advance(thread, ctx) }
     }
 
-    /// Tells the queue, if the thread reads one, that its first message is done or has failed.
+    /// Acknowledges or rejects a thread's first message, if the thread reads a queue.
     pub(super) fn settle<P: FrontHost>(&mut self, thread: u16, is_done: bool, ctx: &mut Context<P>) {
         let number = self.parts.get_mut(thread.into()).and_then(|part| part.numbers.pop_front());
         match self.settings.queue_of(thread).zip(number) {
-            _ if self.settings.telling == Telling::First => {}
+            _ if self.settings.telling == CommitPolicy::First => {}
             Some((queue, number)) if is_done => ctx.send(queue, FeedMessage::Delete { number }),
             Some((queue, number)) if self.connection_to(queue).is_some() => {
                 ctx.send(queue, FeedMessage::Reject { number, was_begun: true });
@@ -89,14 +92,16 @@ impl Consumer {
         }
     }
 
-    /// Returns a message that was not begun. A queue without connections is not told, and waits for its visibility time-out.
+    /// Returns an unstarted message to its queue. A queue without connections is not told, and waits for the
+    /// visibility time-out.
     pub(super) fn reject<P: FrontHost>(&self, queue: NodeId, number: u64, ctx: &mut Context<P>) {
         if self.connection_to(queue).is_some() {
             ctx.send(queue, FeedMessage::Reject { number, was_begun: false });
         }
     }
 
-    /// A receive has had no answer. After a long silence the network has dropped messages, so the worker opens a new connection.
+    /// Handles an unanswered receive request. After a long silence the network has dropped messages, so the
+    /// worker reconnects.
     pub(crate) fn on_silence<P: FrontHost>(&mut self, queue: NodeId, ctx: &mut Context<P>) {
         let (Some(connection), now) = (self.connection_to(queue), ctx.monotonic()) else { return };
         let since = *self.silent_queues.entry(queue).or_insert(now);
@@ -111,18 +116,19 @@ impl Consumer {
         self.silent_queues.remove(&queue);
     }
 
-    /// The connection to a queue has ended. Each thread finishes the message that it works on, and drops the prefetched ones.
+    /// Drops the prefetched messages of a queue whose connection has ended. Each thread still finishes its
+    /// current message.
     pub(super) fn drop_prefetched<P: FrontHost>(&mut self, queue: NodeId, ctx: &mut Context<P>) {
-        // These are deleted already, so nobody else would get them.
-        if self.settings.telling == Telling::First {
+        // // These messages are already deleted, so no other worker would get them.
+        if self.settings.telling == CommitPolicy::First {
             return;
         }
-        for thread in self
-            .numbers(|part| part.numbers.len() > 1 && self.settings.queue_of(part.partition) == Some(queue))
-        {
+        for thread in self.partitions_where(|part| {
+            part.numbers.len() > 1 && self.settings.queue_of(part.partition) == Some(queue)
+        }) {
             let Some(part) = self.parts.get_mut(thread.into()) else { continue };
             report_released(part.events.drain(1..), ctx);
-            // One that came over the next connection has to be returned.
+            // // A message that came over the next connection must be returned.
             part.numbers.split_off(1).into_iter().for_each(|number| self.reject(queue, number, ctx));
         }
     }

@@ -1,29 +1,31 @@
-//! The events of a partition are written to the stores, one after the other, until each store has taken each.
+//! Writes a partition's events to the stores in order, retrying until each store has accepted each event.
 
 use super::holding::report_released;
-use super::{Consumer, Part, Stage, TROUBLE_AFTER};
+use super::{Consumer, PartitionPhase, PartitionState, TROUBLE_AFTER};
 use crate::counted::{conclude, offer};
 use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
 use crate::publishers::Published;
-use crate::settings::{Delivery, Source, Telling};
+use crate::settings::{CommitPolicy, Delivery, Source};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_event_log::message::LogTimer;
-use faultline_event_log::producer::Fate;
+use faultline_event_log::producer::DeliveryOutcome;
 use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response};
 
 impl Consumer {
-    /// The first event of a partition is done next.
+    /// Starts processing the first event of a partition, or queues the partition if the single thread is
+    /// busy.
     pub(super) fn begin<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
-        let is_at_work =
-            |(_, part): &(u64, Part)| part.stage == Stage::Writing && part.partition != partition;
+        let is_at_work = |(_, part): &(u64, PartitionState)| {
+            part.stage == PartitionPhase::Writing && part.partition != partition
+        };
         let has_to_wait = self.settings.has_one_thread && self.parts.iter().any(is_at_work);
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         if has_to_wait {
-            part.stage = Stage::Queued;
+            part.stage = PartitionPhase::Queued;
             return;
         }
         (part.stage, part.store, part.attempt, part.calls_done, part.offered_at) =
-            (Stage::Writing, 0, 0, 0, 0);
+            (PartitionPhase::Writing, 0, 0, 0, 0);
         let Some(event) = part.events.front_mut() else { return };
         // In a loop, another partition may be at work on an event with the same number.
         while self.under_way.get(event.id.0).is_some_and(|other| *other != partition) {
@@ -44,64 +46,67 @@ impl Consumer {
         ctx.submit_work(core_time, FrontToken::Processed { partition, generation: part.generation });
     }
 
-    /// The one thread, if it is free, goes to the partition that has waited longest.
+    /// Gives a single-threaded consumer's thread, if free, to the partition that has waited longest.
     pub(super) fn give_thread<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
         if !self.settings.has_one_thread {
             return;
         }
-        let queued = self.parts.iter().map(|(_, part)| part).filter(|part| part.stage == Stage::Queued);
+        let queued =
+            self.parts.iter().map(|(_, part)| part).filter(|part| part.stage == PartitionPhase::Queued);
         if let Some(partition) = queued.min_by_key(|part| part.fetched_at).map(|part| part.partition) {
             self.begin(partition, ctx);
         }
     }
 
-    /// Writes the first event of a partition to the store whose turn it is, or to the next that is for it.
+    /// Writes a partition's first event to the next store that should receive it.
     pub(super) fn write<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         let Some(event) = part.events.front().copied() else { return };
         let settings = &self.settings;
-        let Some(place) = (part.store..settings.stores.len()).find(|store| settings.is_for(*store, &event))
+        let Some(store_index) =
+            (part.store..settings.stores.len()).find(|store| settings.is_for(*store, &event))
         else {
-            return self.is_done(partition, ctx);
+            return self.complete_event(partition, ctx);
         };
-        part.store = place;
+        part.store = store_index;
         if event.is_malformed() && self.settings.sets_aside {
             ctx.output(FrontEvent::Skipped { worker: ctx.id() });
-            return self.is_done(partition, ctx);
+            return self.complete_event(partition, ctx);
         } else if event.is_malformed() {
             return self.store_failed(partition, Outcome::Failed(Cause::ServerError), ctx);
         }
         let (calls_done, mut request) =
-            (part.calls_done, settings.request_for(place, event, part.calls_done));
-        if let Some(channel) = settings.counted_at(place, &event) {
+            (part.calls_done, settings.request_for(store_index, event, part.calls_done));
+        if let Some(channel) = settings.counted_at(store_index, &event) {
             if part.offered_at == 0 {
                 offer(channel, &mut request, ctx);
                 part.offered_at = request.after;
             }
             request.after = part.offered_at;
         }
-        if let Some(log) = settings.log_at(place) {
+        if let Some(log) = settings.log_at(store_index) {
             return self.publishers.write((log, 0), request, ctx.id(), ctx);
         }
-        let endpoint = match settings.deliveries[place] {
+        let endpoint = match settings.deliveries[store_index] {
             // Every edge has a copy of its own.
-            Delivery::Invalidate if settings.stores[place].way.topology.owners.is_none() => calls_done,
-            _ => self.routes[place].pick(request.key, request.is_write(), ctx.monotonic()),
+            Delivery::Invalidate if settings.stores[store_index].way.topology.owners.is_none() => calls_done,
+            _ => self.routes[store_index].pick(request.key, request.is_write(), ctx.monotonic()),
         };
         self.send(partition, endpoint, ctx);
     }
 
-    /// Goes on with the events whose fate in a log is known.
+    /// Continues the partitions whose events have been published to a log, or have failed.
     pub(super) fn published<P: FrontHost>(&mut self, ended: Vec<Published>, ctx: &mut Context<P>) {
         for (log, id, fate) in ended {
             let part = self.under_way.get(id.0).and_then(|partition| self.parts.get((*partition).into()));
-            let waits = |part: &&Part| self.settings.log_at(part.store) == Some(log) && !part.is_processing;
+            let waits =
+                |part: &&PartitionState| self.settings.log_at(part.store) == Some(log) && !part.is_processing;
             match (part.filter(waits).map(|part| part.partition), fate) {
-                (Some(partition), Fate::Written(_)) => self.is_written(partition, ctx),
-                (Some(partition), Fate::NeverSent(cause)) => {
+                (Some(partition), DeliveryOutcome::Written(_)) => self.on_written(partition, ctx),
+                (Some(partition), DeliveryOutcome::NeverSent(cause)) => {
                     self.store_failed(partition, Outcome::Failed(cause), ctx)
                 }
-                (Some(partition), Fate::Unknown(cause)) => {
+                (Some(partition), DeliveryOutcome::Unknown(cause)) => {
                     self.store_failed(partition, Outcome::Unknown(cause), ctx)
                 }
                 (None, _) => {}
@@ -118,7 +123,7 @@ impl Consumer {
     fn send<P: FrontHost>(&mut self, partition: u16, endpoint: u16, ctx: &mut Context<P>) {
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         let Some(event) = part.events.front().copied() else { return };
-        // There is room for one call of each partition.
+        // // The table has room for one call per partition.
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), (partition, part.generation)) else { return };
         part.call = Some((ticket, endpoint));
         let route = &mut self.routes[part.store];
@@ -136,7 +141,7 @@ impl Consumer {
         }
     }
 
-    /// Takes out the call of an event, if it is under way to this node: its partition and its endpoint.
+    /// Removes an event's call if it is in flight to `node`, and returns its partition and endpoint.
     fn take_call(&mut self, id: OperationId, node: NodeId) -> Option<(u16, u16)> {
         let partition = *self.under_way.get(id.0)?;
         let part = self.parts.get_mut(partition.into())?;
@@ -149,7 +154,7 @@ impl Consumer {
         Some((partition, endpoint))
     }
 
-    /// The node that was asked, if it has passed the call on to the one that answers.
+    /// Returns the node that was originally called, if it forwarded the call to the responder `from`.
     fn asked_in_place_of(&self, from: NodeId, response: &Response) -> Option<NodeId> {
         let part = self.parts.get((*self.under_way.get(response.id.0)?).into())?;
         let (route, (_, endpoint)) = (&self.routes[part.store], part.call?);
@@ -158,22 +163,23 @@ impl Consumer {
 
     pub fn on_response<P: FrontHost>(&mut self, from: NodeId, response: &Response, ctx: &mut Context<P>) {
         match self.take_call(response.id, self.asked_in_place_of(from, response).unwrap_or(from)) {
-            Some((partition, _)) if response.outcome.is_ok() => self.is_written(partition, ctx),
+            Some((partition, _)) if response.outcome.is_ok() => self.on_written(partition, ctx),
             Some((partition, _)) => self.store_failed(partition, response.outcome, ctx),
             None => {}
         }
         self.give_thread(ctx);
     }
 
-    /// A cache has removed a row, or its process is gone and has the row no more.
+    /// Continues after a cache has removed a row, or has lost it because its process died.
     pub fn on_invalidated<P: FrontHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
         if let Some((partition, _)) = self.take_call(id, from) {
-            self.is_written(partition, ctx);
+            self.on_written(partition, ctx);
         }
         self.give_thread(ctx);
     }
 
-    /// A cache has said whether an event was done before. One whose process is gone has seen nothing.
+    /// Handles a cache's answer to a duplicate check, dropping the event if it was seen. A dead cache has
+    /// seen nothing.
     pub fn on_seen<P: FrontHost>(
         &mut self,
         from: NodeId,
@@ -182,14 +188,15 @@ impl Consumer {
         ctx: &mut Context<P>,
     ) {
         match self.take_call(id, from) {
-            Some((partition, _)) if is_seen => self.is_done(partition, ctx),
-            Some((partition, _)) => self.is_written(partition, ctx),
+            Some((partition, _)) if is_seen => self.complete_event(partition, ctx),
+            Some((partition, _)) => self.on_written(partition, ctx),
             None => {}
         }
         self.give_thread(ctx);
     }
 
-    /// No process listens where an event went: it goes to another endpoint, if there is one.
+    /// Handles a refused connection: sends the event to another endpoint if possible, and otherwise fails the
+    /// attempt.
     pub fn on_refused<P: FrontHost>(&mut self, from: NodeId, event: &Request, ctx: &mut Context<P>) {
         let Some((partition, endpoint)) = self.take_call(event.id, from) else { return };
         let Some(part) = self.parts.get(partition.into()) else { return };
@@ -200,11 +207,11 @@ impl Consumer {
         self.give_thread(ctx);
     }
 
-    /// A process of a store is gone, and with it all events that it had.
+    /// Fails all calls to a store process that has died.
     pub(super) fn reset_calls<P: FrontHost>(&mut self, node: NodeId, ctx: &mut Context<P>) {
         let is_there =
-            |part: &Part| part.call.is_some_and(|(_, at)| self.routes[part.store].node(at) == node);
-        for partition in self.numbers(is_there) {
+            |part: &PartitionState| part.call.is_some_and(|(_, at)| self.routes[part.store].node(at) == node);
+        for partition in self.partitions_where(is_there) {
             self.give_up(partition, ctx);
         }
     }
@@ -215,14 +222,14 @@ impl Consumer {
             self.calls.remove(ticket);
             self.routes[part.store].avoid(endpoint, ctx.monotonic());
             match self.settings.deliveries[part.store] {
-                Delivery::DropIfSeen { .. } | Delivery::Remember { .. } => self.is_written(partition, ctx),
+                Delivery::DropIfSeen { .. } | Delivery::Remember { .. } => self.on_written(partition, ctx),
                 _ => self.store_failed(partition, Outcome::TIMED_OUT, ctx),
             }
         }
     }
 
-    /// A store has taken the first event of a partition.
-    fn is_written<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+    /// Continues after a store has accepted the first event of a partition.
+    fn on_written<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         let (way, delivery) = (&self.settings.stores[part.store].way, &self.settings.deliveries[part.store]);
         let (calls, is_reported) = match delivery {
@@ -265,7 +272,8 @@ impl Consumer {
         self.write(partition, ctx);
     }
 
-    /// It is asked again later.
+    /// Handles a failed store call: retries with backoff, returns the message to its queue, or skips the
+    /// event.
     fn store_failed<P: FrontHost>(&mut self, partition: u16, outcome: Outcome, ctx: &mut Context<P>) {
         if self.give_back(partition, outcome, ctx) {
             return;
@@ -280,25 +288,25 @@ impl Consumer {
             ctx.output(FrontEvent::StoreGone { worker: ctx.id() });
         }
         if matches!(self.settings.source, Source::Queue { .. }) {
-            // The queue delivers it again.
+            // // The queue redelivers the message.
             report_released(part.events.pop_front(), ctx);
             self.under_way.remove(id.0);
             self.settle(partition, false, ctx);
-            return self.go_on(partition, ctx);
+            return self.advance(partition, ctx);
         }
-        if part.is_leaving && self.settings.telling != Telling::First {
-            // It gives the event up, and so does not keep an evicted worker from returning.
+        if part.is_leaving && self.settings.telling != CommitPolicy::First {
+            // // Drop the event, so that it does not keep an evicted worker from rejoining.
             if self.fetcher.member.is_evicted() {
-                part.stage = Stage::Idle;
+                part.stage = PartitionPhase::Idle;
             }
-            return self.let_go(partition, ctx);
+            return self.release_partition(partition, ctx);
         }
         if self.settings.attempts.is_some_and(|most| attempt >= most) {
             ctx.output(FrontEvent::Skipped { worker: ctx.id() });
-            return self.is_done(partition, ctx);
+            return self.complete_event(partition, ctx);
         }
         let full = SimDuration(self.settings.backoff_first.0.saturating_mul(1 << doublings));
-        // Between half of it and all of it, so that workers do not come back together.
+        // // Wait between half and all of the backoff, so that workers do not retry in step.
         let wait = full.min(self.settings.backoff_max).scaled(0.5 + 0.5 * ctx.random().unit());
         ctx.set_timer(wait, FrontTimer::Again { id, attempt });
     }
@@ -315,8 +323,8 @@ impl Consumer {
         }
     }
 
-    /// All stores have the first event of a partition, or it is skipped.
-    fn is_done<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+    /// Completes a partition's first event, once all stores have it or it is skipped.
+    fn complete_event<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         self.forget_event(partition);
         self.settle(partition, true, ctx);
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
@@ -326,24 +334,24 @@ impl Consumer {
         }
         part.next = part.next.map(|next| next + 1);
         self.done += 1;
-        if self.settings.telling == Telling::Each {
-            part.stage = Stage::Telling;
-            self.tell(partition, ctx);
+        if self.settings.telling == CommitPolicy::Each {
+            part.stage = PartitionPhase::Committing;
+            self.commit_offset(partition, ctx);
         } else {
-            self.go_on(partition, ctx);
+            self.advance(partition, ctx);
         }
     }
 
-    /// The next event of a partition, or the next fetch, or it is given up.
-    pub(super) fn go_on<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
-        let is_first = self.settings.telling == Telling::First;
+    /// Continues with a partition's next event or next fetch, or releases the partition if it is revoked.
+    pub(super) fn advance<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+        let is_first = self.settings.telling == CommitPolicy::First;
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         if part.is_leaving && (part.events.is_empty() || !is_first) {
-            (part.stage, part.store) = (Stage::Idle, 0);
+            (part.stage, part.store) = (PartitionPhase::Idle, 0);
             report_released(part.events.drain(..), ctx);
-            self.let_go(partition, ctx);
+            self.release_partition(partition, ctx);
         } else if part.events.is_empty() {
-            part.stage = Stage::Idle;
+            part.stage = PartitionPhase::Idle;
             self.fetch(partition, ctx);
         } else {
             self.begin(partition, ctx);

@@ -1,11 +1,11 @@
-//! What the messages to and from caches, queues and connectors say.
+//! Labels and payload descriptions for the messages of caches, queues and connectors.
 
 use crate::feed::FeedMessage;
 use crate::message::FrontMessage;
 use crate::queue::Queue;
 use faultline_describe::DescribeMessage;
 use faultline_describe::message::{Ends, Label};
-use faultline_describe::payload::{Cargo, Purpose, Reading};
+use faultline_describe::payload::{Purpose, Reading, RowPayload};
 use faultline_describe::trace::Tracer;
 use faultline_workload::holding::Value;
 use faultline_workload::operation::{Cell, KeyId, OperationId, Request};
@@ -25,7 +25,7 @@ impl DescribeMessage for FrontMessage {
         self.operation().into_iter().collect()
     }
 
-    fn payload(&self, _ends: Ends<()>, reading: Reading) -> Option<Cargo> {
+    fn payload(&self, _ends: Ends<()>, reading: Reading) -> Option<RowPayload> {
         let id = self.operation()?;
         let asked = || reading.questions.request(id).map(|(key, _)| key);
         let (purpose, key, cell) = match *self {
@@ -40,7 +40,13 @@ impl DescribeMessage for FrontMessage {
             _ => return None,
         };
         let values = cell.map(|cell| Value::of(&cell.content, false).unwrap_or_default());
-        Some(Cargo { purpose, key, operation: Some(id), values: values.into_iter().collect(), ballot: None })
+        Some(RowPayload {
+            purpose,
+            key,
+            operation: Some(id),
+            values: values.into_iter().collect(),
+            ballot: None,
+        })
     }
 }
 
@@ -54,7 +60,7 @@ impl DescribeMessage for FeedMessage {
         }
     }
 
-    fn payload(&self, ends: Ends<Queue>, reading: Reading) -> Option<Cargo> {
+    fn payload(&self, ends: Ends<Queue>, reading: Reading) -> Option<RowPayload> {
         let row = |(key, cell): &(KeyId, Cell)| Some((*key, Value::of(&cell.content, false)?));
         let event = |event: &Request| Some((event.key, Value::of_request(event, false)?));
         match self {
@@ -63,7 +69,9 @@ impl DescribeMessage for FeedMessage {
             }
             FeedMessage::Delete { number } => {
                 let (_, message) = ends.receiver?.messages().find(|(own, _)| own == number)?;
-                reading.carried(Purpose::CommitOffset, event(message).into_iter()).map(Cargo::without_values)
+                reading
+                    .carried(Purpose::CommitOffset, event(message).into_iter())
+                    .map(RowPayload::without_values)
             }
             FeedMessage::Changes { rows, .. } => reading.carried(
                 Purpose::Fetched,

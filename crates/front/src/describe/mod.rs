@@ -1,4 +1,4 @@
-//! How the roles between users and stores describe themselves.
+//! `Describe` implementations for the roles between users and stores.
 
 mod message;
 
@@ -23,7 +23,8 @@ use faultline_describe::status::{
 };
 use faultline_engine::{NodeId, SimTime};
 
-/// Share of its pool from which a service or a load balancer starts to reject requests.
+/// Pool utilization at which a service or load balancer is reported as exhausted, because it starts to reject
+/// requests.
 const CROWDED: f32 = 0.95;
 
 impl Describe for Balancer {
@@ -144,7 +145,7 @@ impl Describe for Autoscaler {
 }
 
 impl CacheNode {
-    /// Of rows and of seen events together.
+    /// Returns the cache's hits and lookups, counting both row reads and duplicate checks.
     fn hits_and_lookups(&self) -> (u64, u64) {
         let hits = self.rows().hits + self.seen.hits;
         (hits, hits + self.rows().misses + self.seen.misses)

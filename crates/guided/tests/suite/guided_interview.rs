@@ -1,5 +1,5 @@
-//! Interviews: their data files are good, a strong candidate meets every requirement, and a naive one fails where the
-//! text says; a walk comes back from its link.
+//! Guided interviews: their files are valid, a strong candidate meets every requirement, a naive one fails as
+//! the text claims, and answers survive a round trip through a link.
 
 use faultline_guided::answers::Answers;
 use faultline_guided::check::{check, check_beginnings, check_runs, strong, walked};
@@ -7,7 +7,7 @@ use faultline_guided::evidence::Evidence;
 use faultline_guided::judge::is_near;
 use faultline_guided::question::{Part, Question};
 use faultline_guided::scorecard::{Runs, Scorecard, phases};
-use faultline_guided::walk::{Place, Walk};
+use faultline_guided::walk::{Position, Walk};
 use faultline_quantity::Unit;
 use faultline_report::outcome::outcome;
 use faultline_report::sentence::say;
@@ -36,8 +36,8 @@ fn run(scenario: Scenario) -> Result<String, String> {
     outcome(scenario, None).map_err(|error| error.to_string())
 }
 
-/// Every run begins on every design and has what is asked of it; and everything that the runs of a strong candidate tell, and of
-/// those who take one option that is said to fail.
+/// Asserts that a question passes all checks: the static checks, the smoke runs, and the runs of strong and
+/// weak choices.
 fn is_good(name: &str) {
     let text = text(name);
     let (checked, problems) = check(&text);
@@ -100,8 +100,8 @@ fn a_walk_comes_back_from_its_link_with_the_same_designs() {
         Walk::new(question.clone(), Answers::decode(&link).expect("it can be read")).expect("it goes on");
     assert_eq!(again.answers(), walk.answers());
     for step in 0..=question.steps.len() {
-        let scenario = walk.scenario(Place::begin(step)).expect("each step has a scenario");
-        assert_eq!(again.scenario(Place::begin(step)), Ok(scenario.clone()));
+        let scenario = walk.scenario(Position::begin(step)).expect("each step has a scenario");
+        assert_eq!(again.scenario(Position::begin(step)), Ok(scenario.clone()));
         // And opens in the playground like any other run.
         let shared = ShareLink { seed: 1, scenario, commands: Vec::new(), trace_hash: None, at: None };
         assert_eq!(ShareLink::decode(&shared.encode().expect("it fits")), Ok(shared));
@@ -215,7 +215,7 @@ fn sentences_ask_their_facts() {
     }
 }
 
-/// The problems of a file in which one text is another.
+/// Returns the problems of a question file after replacing `old` with `new`.
 fn problems_with(old: &str, new: &str) -> String {
     problems_of("url-shortener", old, new)
 }

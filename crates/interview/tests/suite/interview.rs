@@ -9,10 +9,10 @@ use faultline_interview::exam::{Exam, admitted};
 use faultline_interview::export::markdown;
 use faultline_interview::follow_up::follow_ups;
 use faultline_interview::grade::Grade;
-use faultline_interview::hearing::Hearing;
 use faultline_interview::question::{Level, Question, Requirement};
-use faultline_interview::sitting::{Phase, SECONDS, Sitting};
-use faultline_interview::verdict::{Verdict, estimated, gives_away};
+use faultline_interview::state::{InterviewState, Phase, SECONDS};
+use faultline_interview::topic_matcher::TopicMatcher;
+use faultline_interview::verdict::{Assessment, estimated, gives_away};
 use faultline_interview::work::Results;
 use faultline_learn::lessons;
 use faultline_quantity::typed::{Field, Reading};
@@ -32,7 +32,7 @@ pub fn question(name: &str) -> Question {
     Question::parse(&text(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
-/// The entries of the site's list that have this level.
+/// Returns the entries of the site's question index that have this difficulty level.
 fn listed(level: Level) -> Vec<Value> {
     let mut index: Vec<Value> = serde_json::from_str(&text("index")).expect("it is JSON");
     index.retain(|entry| entry["level"] == json!(level));
@@ -106,7 +106,7 @@ fn all_content_hard_questions_tell_three_candidates_apart() {
 
 #[test]
 fn the_interviewer_hears_own_words_and_asks_back_where_they_are_unclear() {
-    let hearing = Hearing::new(&question("url-shortener"));
+    let hearing = TopicMatcher::new(&question("url-shortener"));
     for (typed, topics) in [
         ("HOW MANY REQEUSTS PER SECOND", &["load"][..]),
         ("can we lose data if a server dies?", &["durability"]),
@@ -132,7 +132,7 @@ proptest! {
     #[test]
     fn an_answer_stays_told_whatever_is_typed_after_it(typed in prop::collection::vec("\\PC{1,60}", 100)) {
         let question = question("url-shortener");
-        let (hearing, mut sitting) = (Hearing::new(&question), Sitting::new(&question, false, 0));
+        let (hearing, mut sitting) = (TopicMatcher::new(&question), InterviewState::new(&question, false, 0));
         sitting.ask(&hearing, "budget?");
         typed.iter().for_each(|typed| sitting.ask(&hearing, typed));
         prop_assert!(sitting.knows(&question, "budget") && sitting.exchanges.len() <= 80);
@@ -142,7 +142,7 @@ proptest! {
 #[test]
 fn what_was_never_asked_is_not_told_and_is_judged_all_the_same() {
     let question = question("url-shortener");
-    let mut sitting = Sitting::new(&question, false, 0);
+    let mut sitting = InterviewState::new(&question, false, 0);
     let rate = |brief: Brief| brief.board(&question.candidates.strong).expect("it runs").workload.rate_per_s;
     assert!(
         rate(sitting.told(&question)) * 10.0 < rate(Brief::new(&question, None)),
@@ -150,12 +150,12 @@ fn what_was_never_asked_is_not_told_and_is_judged_all_the_same() {
     );
     assert!(gives_away(&question, &sitting, &question.estimates[0]));
     assert!(!sitting.told(&question).requirements.iter().any(Requirement::is_judged));
-    sitting.ask(&Hearing::new(&question), "How much traffic? Is there a peak?");
+    sitting.ask(&TopicMatcher::new(&question), "How much traffic? Is there a peak?");
     assert_eq!(rate(sitting.told(&question)), rate(Brief::new(&question, None)));
 
     let mut results = Results::default();
     let careless = Candidate::Careless.sit(&question, 0, &mut results);
-    let verdict = results.settle(|results| Verdict::of(&question, &careless, results));
+    let verdict = results.settle(|results| Assessment::of(&question, &careless, results));
     assert!(verdict.decisive.contains("never asked"), "{}", verdict.decisive);
     assert_eq!([verdict.defending.grade, verdict.reacting.grade], [Some(Grade::Wrong); 2]);
 }
@@ -227,13 +227,13 @@ fn an_estimate_is_judged_in_any_unit_and_stands_once_it_is_handed_in() {
         let Reading::Number(number) = Field::of(storage.unit, &storage.label).read(typed) else {
             panic!("{typed}")
         };
-        let mut sitting = Sitting { phase: Phase::Estimate, ..Sitting::default() };
+        let mut sitting = InterviewState { phase: Phase::Estimate, ..InterviewState::default() };
         sitting.estimate("storage", Some(number));
         sitting.go_on();
         sitting.estimate("storage", Some(1.8e6));
         assert_eq!(estimated(&Brief::new(&question, None), &sitting, storage).grade, grade, "{typed}");
     }
-    let mut sitting = Sitting { phase: Phase::Defend, ..Sitting::default() };
+    let mut sitting = InterviewState { phase: Phase::Defend, ..InterviewState::default() };
     [0, 1].into_iter().for_each(|option| sitting.predict("one", vec![option]));
     assert_eq!(sitting.predictions["one"], [0], "a prediction was corrected");
 }
@@ -242,8 +242,8 @@ fn an_estimate_is_judged_in_any_unit_and_stands_once_it_is_handed_in() {
 fn a_mock_interview_ends_at_45_minutes_and_its_export_has_the_candidates_words() {
     let question = question("url-shortener");
     for is_mock in [false, true] {
-        let mut sitting = Sitting::new(&question, is_mock, 0);
-        sitting.ask(&Hearing::new(&question), "Which colour has the logo?");
+        let mut sitting = InterviewState::new(&question, is_mock, 0);
+        sitting.ask(&TopicMatcher::new(&question), "Which colour has the logo?");
         assert_eq!((sitting.spent(), sitting.runs_over()), (60, false));
         sitting.phase = Phase::Explain;
         sitting.explain(&question.decisions[0].name, "Weil Größe zählt");
@@ -251,11 +251,11 @@ fn a_mock_interview_ends_at_45_minutes_and_its_export_has_the_candidates_words()
         assert!(sitting.runs_over() && sitting.phase == Phase::Explain);
         sitting.spend(1);
         assert_eq!(sitting.phase == Phase::Verdict, is_mock);
-        let verdict = Results::default().settle(|results| Verdict::of(&question, &sitting, results));
+        let verdict = Results::default().settle(|results| Assessment::of(&question, &sitting, results));
         assert_eq!(verdict.reacting.grade, None);
         assert!(markdown(&question, &sitting, &verdict, "").contains("> Weil Größe zählt"));
         let address = sitting.address().expect("it fits");
-        assert_eq!(Sitting::decode(address.rsplit('/').next().expect("a link")), Ok(sitting));
+        assert_eq!(InterviewState::decode(address.rsplit('/').next().expect("a link")), Ok(sitting));
     }
 }
 
@@ -289,7 +289,7 @@ fn a_rate_is_read_as_candidates_write_it() {
 #[test]
 fn a_sensible_question_costs_no_minute() {
     let question = question("rate-limiter");
-    let (hearing, mut sitting) = (Hearing::new(&question), Sitting::new(&question, true, 0));
+    let (hearing, mut sitting) = (TopicMatcher::new(&question), InterviewState::new(&question, true, 0));
     for typed in ["Can I use a token bucket in Redis?", "Webhooks or polling?"] {
         sitting.ask(&hearing, typed);
     }
@@ -304,8 +304,9 @@ fn reasons_are_not_rated_before_a_point_of_them_is_ticked() {
     let (question, mut results) = (question("url-shortener"), Results::default());
     let mut sitting = Candidate::Strong.sit(&question, 0, &mut results);
     sitting.ticks.clear();
-    let mut defending =
-        |sitting: &Sitting| results.settle(|results| Verdict::of(&question, sitting, results)).defending;
+    let mut defending = |sitting: &InterviewState| {
+        results.settle(|results| Assessment::of(&question, sitting, results)).defending
+    };
     assert_eq!(defending(&sitting).grade, Some(Grade::Right));
     sitting.tick(&question.decisions[0].name, 0);
     assert_eq!(defending(&sitting).grade, Some(Grade::Defensible));
@@ -324,7 +325,7 @@ fn all_content_lost_payments_outweigh_a_near_miss_and_their_repair_is_named() {
             &question.candidates.strong,
             &json!({"parts": {"db": {"database": {"health_check": check}}}}),
         ));
-        results.settle(|results| Verdict::of(&question, &sitting, results))
+        results.settle(|results| Assessment::of(&question, &sitting, results))
     };
     let near = verdict(400);
     assert!(

@@ -8,8 +8,8 @@ use faultline_interview::check::disproved;
 use faultline_interview::exam::{Exam, admitted};
 use faultline_interview::grade::{Grade, Point};
 use faultline_interview::question::{Question, former_file};
-use faultline_interview::sitting::{Phase, Sitting};
-use faultline_interview::verdict::Verdict;
+use faultline_interview::state::{InterviewState, Phase};
+use faultline_interview::verdict::Assessment;
 use faultline_interview::work::Results;
 use serde_json::{Value, json};
 
@@ -94,8 +94,8 @@ fn a_choice_is_judged_by_what_it_costs_the_candidates_own_design() {
     let by_date =
         choice.options.iter().find(|option| option.world.as_ref().is_some_and(is_one_value)).unwrap();
     let mut sitting = Candidate::Strong.sit(&question, 0, &mut results);
-    let mut judged = |sitting: &Sitting| {
-        let verdict = results.settle(|results| Verdict::of(&question, sitting, results));
+    let mut judged = |sitting: &InterviewState| {
+        let verdict = results.settle(|results| Assessment::of(&question, sitting, results));
         verdict.designing.points.into_iter().find(|point| point.title == choice.ask).unwrap()
     };
     assert_eq!(judged(&sitting).grade, Grade::Right);
@@ -111,7 +111,7 @@ fn a_choice_is_judged_by_what_it_costs_the_candidates_own_design() {
 #[test]
 fn the_model_shares_the_time_of_the_board_and_its_choices_outlast_every_drawing() {
     let question = question("url-shortener");
-    let (choice, mut sitting) = (&question.choices[0], Sitting::new(&question, false, 0));
+    let (choice, mut sitting) = (&question.choices[0], InterviewState::new(&question, false, 0));
     while sitting.phase < Phase::Model {
         sitting.go_on();
     }
@@ -132,7 +132,7 @@ fn stored_interviews_name_their_edition() {
         include_str!("../../../../tests/released/3/interview-with-draft.json"),
         include_str!("../../../../tests/released/3/interview-with-choices.json"),
     ];
-    let [first, second] = stored.map(|json| Sitting::from_json(json).unwrap());
+    let [first, second] = stored.map(|json| InterviewState::from_json(json).unwrap());
     assert_eq!((first.edition(), first.phases().len()), (1, 6));
     assert_eq!((second.edition(), second.phases().len(), second.phase), (2, 7, Phase::Model));
     let (latest, former) = (question("url-shortener"), "former/url-shortener-2");
@@ -152,7 +152,7 @@ fn an_option_that_does_not_exist_is_refused_with_those_that_do() {
     }
 }
 
-/// One requirement of a question, for its strong design with a change.
+/// Grades one requirement of a question against a modified strong design.
 fn examined(name: &str, requirement: &str, change: impl Fn(&Value) -> Value) -> Point {
     let mut question = question(name);
     question.requirements.retain(|one| !one.is_judged() || one.name == requirement);

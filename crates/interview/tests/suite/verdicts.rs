@@ -9,11 +9,11 @@ use faultline_interview::calibration::Calibration;
 use faultline_interview::exam::{Exam, Progress, admitted};
 use faultline_interview::follow_up::follow_ups;
 use faultline_interview::grade::Grade;
-use faultline_interview::hearing::Hearing;
 use faultline_interview::question::Question;
-use faultline_interview::sitting::{Phase, Sitting};
+use faultline_interview::state::{InterviewState, Phase};
+use faultline_interview::topic_matcher::TopicMatcher;
 use faultline_interview::variants::{classic_mistakes, harmless_changes};
-use faultline_interview::verdict::Verdict;
+use faultline_interview::verdict::Assessment;
 use faultline_interview::work::{Results, Work};
 use faultline_learn::lesson::Lesson;
 use faultline_learn::walkthrough::steps;
@@ -60,7 +60,7 @@ fn the_interviewer_says_which_share_of_the_system_is_drawn() {
         ("former/chat-2", "You draw 1/10"),
     ] {
         let question = question(name);
-        let (hearing, mut sitting) = (Hearing::new(&question), Sitting::new(&question, false, 0));
+        let (hearing, mut sitting) = (TopicMatcher::new(&question), InterviewState::new(&question, false, 0));
         ["What is a cell?", "do I draw the whole system?"]
             .into_iter()
             .for_each(|typed| sitting.ask(&hearing, typed));
@@ -86,7 +86,7 @@ fn the_board_and_the_verdict_have_one_bill_which_tells_nothing_that_was_not_aske
         faultline_quantity::Unit::Usd.written(usd)
     );
     let unasked =
-        Sitting::new(&question, false, 0).told(&question).board(&question.candidates.strong).unwrap();
+        InterviewState::new(&question, false, 0).told(&question).board(&question.candidates.strong).unwrap();
     assert!(!run.scale.unwrap().stored.is_empty() && unasked.scale.unwrap().stored.is_empty());
 }
 
@@ -154,13 +154,13 @@ fn a_few_minutes_say_nothing_about_the_use_of_time_in_either_mode() {
     for (is_mock, seconds, grade) in
         [(true, 107, None), (false, 240, None), (true, 2_000, Some(Grade::Right))]
     {
-        let sitting = Sitting {
+        let sitting = InterviewState {
             seconds: [seconds / 6; 6],
             phase: Phase::Verdict,
-            ..Sitting::new(&question, is_mock, 0)
+            ..InterviewState::new(&question, is_mock, 0)
         };
         assert_eq!(
-            Results::default().settle(|results| Verdict::of(&question, &sitting, results)).time.grade,
+            Results::default().settle(|results| Assessment::of(&question, &sitting, results)).time.grade,
             grade
         );
     }

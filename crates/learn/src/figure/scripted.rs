@@ -1,4 +1,4 @@
-//! Where a figure's scenario comes from, and what a reader may do in a figure that has a script.
+//! Builds a figure's base scenario, and checks which steps a reader may take in a scripted figure.
 
 use super::{Figure, FigureError};
 use faultline_scenario::Scenario;
@@ -9,12 +9,12 @@ use faultline_scenario::script::{Action, Lifted, Script, Step, verb_names};
 use faultline_scenario::validate::validate;
 use serde_json::{Value, json};
 
-/// The verbs of a figure that names none.
+/// The request verbs that a scripted figure offers by default.
 const USUAL_REQUESTS: [&str; 2] = ["read", "write"];
 
 impl Figure {
-    /// The scenario that its changes are made to: the one that it names, or one of its own designs; with its script.
-    /// `find` is asked only for one that it names.
+    /// Returns the figure's scenario before overrides: the named scenario or one built from the inline
+    /// designs, with the figure's script. `find` is called only for a named scenario.
     pub fn base(&self, find: impl FnOnce(&str) -> Result<Scenario, String>) -> Result<Scenario, String> {
         let mut scenario = match (&self.design, self.scenario.as_str()) {
             (None, "") => return Err("is missing; a figure needs a `scenario` or a `design`".to_string()),
@@ -58,7 +58,7 @@ impl Figure {
         from_tree(&tree, None).map_err(|error| error.to_string())
     }
 
-    /// The verbs that its clients are offered.
+    /// Returns the request verbs that the figure's clients may send.
     pub fn offered_requests(&self) -> Vec<&str> {
         self.requests
             .as_ref()
@@ -69,7 +69,8 @@ impl Figure {
         super::unknown("requests", "verb", self.requests.as_deref().unwrap_or_default(), &verb_names())
     }
 
-    /// The first of these steps that its reader cannot have made, if there is one.
+    /// Returns an error for the first of `steps` that the figure does not offer, or `None` if all are
+    /// allowed.
     pub fn not_offered(&self, own: &Script, steps: &[Step]) -> Option<UnknownName> {
         let (clients, keys, verbs) = (own.all_clients(), own.all_keys(), self.offered_requests());
         let unknown = |what, name: &dyn ToString, all: Vec<String>| {
@@ -86,12 +87,12 @@ impl Figure {
             _ if let Some(client) = step.client().filter(|client| !clients.contains(client)) => {
                 unknown("client", client, names(&clients))
             }
-            // Every figure by hand offers to let a Raft server's timer run out.
+            // Every scripted figure lets the reader fire a Raft election timeout.
             Action::Do { fault, .. } if matches!(**fault, FaultSpec::ElectionTimeout { .. }) => None,
             Action::Do { fault, .. } if !self.offers_fault(fault) => {
                 unknown("fault", &fault.name(), self.faults.clone())
             }
-            // It would end the scenario's own faults too.
+            // Lifting all faults would end the scenario's own faults too.
             Action::Lift(Lifted::All) => unknown("step to lift", &"all", Vec::new()),
             _ => None,
         })

@@ -1,30 +1,30 @@
-//! All sheets of a course together: which are copies, and what each student has over all lessons.
+//! The grade book of a course: detects copied submissions, and totals each student's scores over all lessons.
 
 use super::sheet::{Marks, Scores, Sheet};
 use crate::score::Score;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The most other files that one file's notes name.
+/// Maximum number of other submissions named in one submission's plagiarism warnings.
 const COPIES_NAMED_MAX: usize = 5;
 
 /// The grades of a course.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Book {
     pub sheets: Vec<Sheet>,
-    /// The names of the lessons that somebody has a grade in, in alphabetical order.
+    /// The names of the lessons with at least one graded submission, in alphabetical order.
     pub lessons: Vec<String>,
-    /// The students, in the order of their names.
+    /// The students, sorted by name.
     pub students: Vec<Student>,
 }
 
-/// A row of the table of students.
+/// One student's results over all lessons: a row of the table of students.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Student {
     pub name: String,
     pub id: String,
-    /// For each of the book's lessons, the place of the sheet that counts.
+    /// For each lesson in the grade book, the index of the student's best graded submission, if there is one.
     pub counted: Vec<Option<usize>>,
-    /// The sum over all of the book's lessons. A lesson without a grade counts with nothing right.
+    /// The student's total over all lessons. A lesson without a grade counts as zero points.
     pub scores: Scores,
     pub notes: Vec<String>,
 }
@@ -53,12 +53,12 @@ impl Book {
         Book { sheets, lessons: missed.into_keys().collect(), students }
     }
 
-    /// Whether any sheet has exercises, as those of plans do.
+    /// Returns whether any graded submission includes exercises, which only submissions of study plans do.
     pub fn has_exercises(&self) -> bool {
         self.sheets.iter().any(|sheet| sheet.scores().exercises.of > 0)
     }
 
-    /// The sections of all plans, each with the index of its plan in [`Book::lessons`].
+    /// Returns the section headings of all study plans, each with the index of its plan in [`Book::lessons`].
     pub fn sections(&self) -> Vec<(usize, &str)> {
         let mut all = Vec::new();
         for (index, plan) in self.lessons.iter().enumerate() {
@@ -79,12 +79,13 @@ impl Book {
         sections.iter().find(|(other, _)| other == heading).map(|(_, score)| *score)
     }
 
-    /// Whether the teacher has given points to any written answer.
+    /// Returns whether the teacher has marked any free-text answer.
     pub fn has_marks(&self) -> bool {
         self.sheets.iter().any(|sheet| !sheet.marks.is_empty())
     }
 
-    /// Of the sheets that count. A lesson without a grade counts with 0 of what its questions are worth.
+    /// Sums the teacher's points for free-text answers over a student's best submissions. A lesson without a
+    /// grade counts as zero out of its maximum.
     pub fn marks_of(&self, student: &Student) -> Marks {
         let of_lesson = |(lesson, counted): (&String, &Option<usize>)| match counted {
             Some(place) => self.sheets[*place].written(),
@@ -102,7 +103,8 @@ impl Book {
     }
 }
 
-/// Says whose seed a file has, and which files are the same or have the same runs.
+/// Returns notes on signs of copying in one submission: an identical file, another student's seed, identical
+/// command timing, or an identical free-text answer.
 fn copies(place: usize, sheets: &[Sheet]) -> Vec<String> {
     let Some(own) = &sheets[place].traits else { return Vec::new() };
     let own_id = &sheets[place].student_id;
@@ -130,7 +132,8 @@ fn copies(place: usize, sheets: &[Sheet]) -> Vec<String> {
     notes
 }
 
-/// Warns of a submission whose plan is not that of most others with its name. A student can edit a plan.
+/// Warns if a submission's copy of the study plan differs from that in most other submissions, since a
+/// student can edit the plan.
 fn other_plan(sheet: &Sheet, sheets: &[Sheet]) -> Option<String> {
     let asks = |sheet: &Sheet| sheet.traits.as_ref()?.plan_asks;
     let own = asks(sheet)?;
@@ -141,8 +144,8 @@ fn other_plan(sheet: &Sheet, sheets: &[Sheet]) -> Option<String> {
     })
 }
 
-/// A student who opened the lesson as `quorums (1).md` hands it in under that name. It must not count as one more lesson,
-/// so sheets that one file graded get the name that most of them have.
+/// Gives all submissions graded against one lesson file their most common lesson name. A student who opened
+/// `quorums (1).md` submits under that name, which must not count as another lesson.
 fn name_lessons_alike(sheets: &mut [Sheet]) {
     let mut counts: BTreeMap<String, BTreeMap<String, usize>> = BTreeMap::new();
     for sheet in sheets.iter().filter(|sheet| sheet.is_graded()) {
@@ -155,7 +158,7 @@ fn name_lessons_alike(sheets: &mut [Sheet]) {
     }
 }
 
-/// The places of each student's sheets. The number tells students apart. A file without one goes by its name, and joins
+/// Groups submission indices by student number. A submission without a number is grouped by name, and joins
 /// the student of that name if there is exactly one.
 fn by_student(sheets: &[Sheet]) -> Vec<Vec<usize>> {
     let mut ids: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
@@ -170,7 +173,8 @@ fn by_student(sheets: &[Sheet]) -> Vec<Vec<usize>> {
         let key = match if id.is_empty() { only } else { Some(&id) } {
             // Several students may type "none" or "-" into the field.
             Some(id) if id.contains(|sign: char| sign == '@' || sign.is_numeric()) => {
-                // A mistyped number must not make one student of two. `Roy, Émile` and `Émile Roy` are one.
+                // A mistyped number must not merge two students. `Roy, Émile` and `Émile Roy` are the same
+                // student.
                 let names = names_by_id.entry(id.clone()).or_default();
                 names.push(name.clone());
                 format!("id {id} {}", names.iter().find(|other| share_a_word(other, &name)).unwrap_or(&name))
@@ -183,7 +187,8 @@ fn by_student(sheets: &[Sheet]) -> Vec<Vec<usize>> {
     students.into_values().collect()
 }
 
-/// A student's row, from the places of their sheets. `missed` has the scores of each lesson with nothing right.
+/// Builds a student's row of the grade book from the indices of their submissions. `missed` holds each
+/// lesson's score if nothing is submitted.
 fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>) -> Student {
     let own = || places.iter().map(|place| (*place, &sheets[*place]));
     let graded = || own().filter(|(_, sheet)| sheet.is_graded());
@@ -220,7 +225,7 @@ fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>
     Student { name, id, counted, scores, notes }
 }
 
-/// A name without what differs from one typing to the next: capitals and spaces.
+/// Normalises the case and spacing of a name, for comparison.
 fn folded(name: &str) -> String {
     name.split_whitespace().collect::<Vec<&str>>().join(" ").to_lowercase()
 }

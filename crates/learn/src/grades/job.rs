@@ -1,7 +1,8 @@
-//! What the teacher's page asks of a worker, and what it is told. Both travel as bytes.
+//! The requests that the teacher's page sends to a web worker, and the responses. Both are encoded with
+//! postcard.
 
+use super::catalog::{Catalog, Source};
 use super::sheet::Sheet;
-use super::shelf::{Shelf, Source};
 use crate::review::{Review, Reviewer};
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +15,7 @@ pub enum Job {
     },
     Check {
         lesson: Source,
-        /// The paths of the files that are at hand, from the lesson's folder.
+        /// The paths of the available files, relative to the lesson's folder.
         beside: Vec<String>,
         /// The text of the site's glossary.
         glossary: Option<String>,
@@ -28,10 +29,10 @@ pub enum Done {
     Checked(Review),
 }
 
-/// Does a [`Job`], and answers with a [`Done`].
+/// Decodes and executes a [`Job`], and returns the encoded [`Done`].
 pub fn work(job: &[u8]) -> Result<Vec<u8>, String> {
     let done = match postcard::from_bytes(job).map_err(|error| error.to_string())? {
-        Job::Grade { file, text, lessons } => Done::Graded(Sheet::of(&file, &text, &Shelf::new(lessons))),
+        Job::Grade { file, text, lessons } => Done::Graded(Sheet::of(&file, &text, &Catalog::new(lessons))),
         Job::Check { lesson, beside, glossary, students } => {
             let reviewer = Reviewer {
                 scenarios: &|name| lesson.scenario(name),

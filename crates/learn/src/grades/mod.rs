@@ -1,35 +1,38 @@
-//! The grades of a course, for `faultline grade` and the teacher's page alike.
+//! The grades of a course, for both `faultline grade` and the teacher's page.
 //!
 //! ```text
-//! lessons ──▶ shelf ──┐
-//! a hand-in's text ───┴─▶ sheet ──▶ book (all sheets, and a row per student) ──▶ tables
+//! lessons ──▶ catalog ──┐
+//! a submitted file ─────┴─▶ sheet ──▶ book (all sheets, and a row per student) ──▶ tables
 //! ```
 //!
-//! Nothing here reads a file. The page gives each sheet to a worker, as a [`job`].
+//! Nothing here reads a file. The page has a worker grade each file, as a [`job`].
 //!
-//! **To add a column to grades.** Its value in `crates/learn/src/grades/sheet.rs` or `book.rs`, its place at the end of a
-//! table in `tables.rs` there; shown by `src/bin/faultline/grade.rs` and `crates/page/src/teach/tables.rs`. A new field of
-//! lessons that can change a verdict goes into `crates/learn/src/asks.rs`, without changing the hash of lessons that lack
-//! it. Tests: `crates/learn/tests/suite/grades.rs`, `tests/browser/teach.test.mjs`.
+//! **To add a column to grades.** Compute its value in `crates/learn/src/grades/sheet.rs` or `book.rs`, append it to a
+//! table in `tables.rs` there, and show it in `src/bin/faultline/grade.rs` and `crates/page/src/teach/tables.rs`. A new
+//! lesson field that can change a grade goes into `crates/learn/src/graded_hash.rs`, without changing the hash of lessons
+//! that lack it. Tests: `crates/learn/tests/suite/grades.rs`, `tests/browser/teach.test.mjs`.
 
 pub mod book;
+pub mod catalog;
 pub mod job;
 mod plan_sheet;
 pub mod sheet;
-pub mod shelf;
 pub mod tables;
 
-/// The most files that are taken at once.
+#[doc(hidden)]
+pub use catalog as shelf;
+
+/// Maximum number of files graded in one batch.
 pub const FILES_MAX: usize = 10_000;
-/// The most folders within each other that are searched.
+/// Maximum folder depth that is searched for submissions.
 pub const FOLDER_DEPTH_MAX: usize = 8;
 
-/// Whether a file or folder is one that operating systems and zip programs add by themselves.
+/// Returns whether a file or folder is hidden, or is metadata added by an operating system or a zip program.
 pub fn is_hidden(name: &str) -> bool {
     name.starts_with('.') || ["__MACOSX", "Thumbs.db", "desktop.ini"].contains(&name)
 }
 
-/// Whether a text in a folder was meant as a hand-in, however damaged it is.
+/// Returns whether a text looks like a submission, even a damaged one.
 pub fn is_hand_in(text: &str) -> bool {
     text.contains("\"hand_in\"") || crate::plan::submission::is_submission(text)
 }

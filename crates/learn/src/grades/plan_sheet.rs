@@ -1,7 +1,7 @@
 //! Grades the submission of a whole plan. Its lessons and exercises become the parts of one sheet.
 
-use super::sheet::{Sheet, Traits};
-use super::shelf::Shelf;
+use super::catalog::Catalog;
+use super::sheet::{Fingerprints, Sheet};
 use crate::grading::{Given, Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, printable, seed_of};
 use crate::plan::submission::Submission;
@@ -9,17 +9,18 @@ use crate::plan::{Assigned, Plan, Work};
 use crate::score::Score;
 use faultline_exercise::{Answers, Field};
 
-/// The longest answer to an exercise that a sheet quotes.
+/// Maximum number of characters of an exercise answer that a grade sheet quotes.
 const QUOTED_CHARS_MAX: usize = 300;
-/// The most other names of a student that get a note.
+/// A student may have answered exercises under other names. The notes for the teacher list at most this many.
 const NAMES_MAX: usize = 5;
 
-/// A plan that the teacher gave decides what is asked. Otherwise the plan inside the file does.
-pub(super) fn grade(file: &str, submission: &Submission, shelf: &Shelf) -> Sheet {
+/// Grades a plan submission against the teacher's copy of the plan, or else against the copy inside the
+/// submission.
+pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> Sheet {
     let given = shelf.plan(&submission.plan);
     let plan = given.map_or(&submission.plan, |(_, plan)| plan);
     let seed_of_name = seed_of(&submission.student);
-    let mut traits = Traits {
+    let mut traits = Fingerprints {
         checksum: submission.checksum(),
         seed: if plan.is_homework { submission.seed } else { seed_of_name },
         seed_of_name,
@@ -56,7 +57,7 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Shelf) -> Sheet
     Sheet { traits: Some(traits), ..sheet }
 }
 
-/// What the teacher should know beside the points.
+/// Returns notes for the teacher: a differing plan version, and other names that the student used.
 fn notes(submission: &Submission, plan: &Plan) -> impl Iterator<Item = String> {
     let graded = plan.graded_names();
     let uncounted = submission.exercises.keys().filter(|id| !graded.contains(*id)).count();
@@ -79,7 +80,8 @@ fn notes(submission: &Submission, plan: &Plan) -> impl Iterator<Item = String> {
     version.into_iter().chain(names)
 }
 
-/// The score in each section that has points. A plan with only one such section needs none.
+/// Returns the score of each section that has points. Returns an empty list if there is only one such
+/// section.
 fn sections(plan: &Plan, assigned: &[Assigned], parts: &[Part]) -> Vec<(String, Score)> {
     let item_of = |part: &Part| match part.id.split_once('/') {
         Some((lesson, _)) => {
@@ -110,8 +112,9 @@ fn sections(plan: &Plan, assigned: &[Assigned], parts: &[Part]) -> Vec<(String, 
     if sections.len() > 1 { sections } else { Vec::new() }
 }
 
-/// A lesson that the file lacks counts with no answers.
-fn lesson_sheet(name: &str, submission: &Submission, shelf: &Shelf) -> Sheet {
+/// Grades one lesson of a plan submission. A lesson that is missing from the submission is graded as
+/// unanswered.
+fn lesson_sheet(name: &str, submission: &Submission, shelf: &Catalog) -> Sheet {
     let refused = |problem: String| Sheet { problem: Some(problem), ..Sheet::default() };
     let hand_in = match (submission.lesson(name), shelf.latest(name)) {
         (Some(Ok(hand_in)), _) => hand_in,
@@ -134,7 +137,7 @@ fn lesson_sheet(name: &str, submission: &Submission, shelf: &Shelf) -> Sheet {
     }
 }
 
-fn add_lesson(sheet: &mut Sheet, traits: &mut Traits, name: &str, lesson: Sheet) {
+fn add_lesson(sheet: &mut Sheet, traits: &mut Fingerprints, name: &str, lesson: Sheet) {
     sheet.problem = lesson.problem.map(|problem| printable(&format!("lesson {name}: {problem}")));
     sheet.lacks_lesson = lesson.lacks_lesson;
     sheet.is_proven &= lesson.is_proven;
@@ -148,7 +151,7 @@ fn add_lesson(sheet: &mut Sheet, traits: &mut Traits, name: &str, lesson: Sheet)
     }
 }
 
-/// An exercise is worth one point, and earns it if all its fields are right.
+/// Grades one exercise, which earns one point if all its fields are correct.
 fn exercise_part(assigned: &Assigned, answers: Option<&Answers>) -> Part {
     let exercise = assigned.draw.exercise();
     let quoted = |answer: &dyn Fn(&Field) -> String| {

@@ -1,7 +1,7 @@
-//! One file that was handed in, and what came of it.
+//! The grade sheet of one submitted file.
 
+use super::catalog::{Catalog, Marked};
 use super::plan_sheet;
-use super::shelf::{Marked, Shelf};
 use crate::grading::{Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, field_in, printable, seed_of};
 use crate::plan::submission::{Submission, is_submission};
@@ -12,51 +12,53 @@ use faultline_scenario::document::parse_tree;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Two students may well give the same answer that is shorter than this.
+/// Minimum length, in bytes, at which identical free-text answers are flagged as copies.
 const OWN_WORDS_BYTES_MIN: usize = 60;
 
-/// A row of the table of files.
+/// The grading result for one submitted file: a row of the table of files.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sheet {
     pub file: String,
-    /// The name that the file states, even if it was altered; empty if none can be read. So are the next two.
+    /// The student's name as the file states it, even if the file was edited. Empty if unreadable, as are
+    /// `student_id` and `lesson`.
     pub student: String,
     pub student_id: String,
     pub lesson: String,
-    /// The file of the lesson that graded it.
+    /// The lesson file against which the submission was graded.
     pub graded_by: String,
     pub parts: Vec<Part>,
-    /// Of a plan with points in several sections: the heading and the score of each.
+    /// The heading and score of each section, for a plan with points in several sections.
     pub sections: Vec<(String, Score)>,
-    /// The reason why it has no grade.
+    /// The reason why the file could not be graded, if any.
     pub problem: Option<String>,
-    /// Whether the right file of its lesson would end that problem.
+    /// Whether supplying the matching lesson file would make the submission gradable.
     pub lacks_lesson: bool,
     pub notes: Vec<String>,
-    /// Whether it is certain that it was made as it says, with a lesson that asked the same.
+    /// Whether all runs were verified by replay, against a lesson known to have the same graded content.
     pub is_proven: bool,
-    /// The teacher's points for written answers, by question.
+    /// The teacher's points for free-text answers, keyed by question ID.
     pub marks: BTreeMap<String, f64>,
-    pub(super) traits: Option<Traits>,
+    pub(super) traits: Option<Fingerprints>,
 }
 
-/// What copies of a hand-in are recognised by.
+/// Fingerprints of a submission, used to detect copying.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) struct Traits {
+pub(super) struct Fingerprints {
     pub checksum: String,
     pub seed: u64,
     pub seed_of_name: u64,
-    /// For each task with a command given in mid-run, a hash of its commands and their times.
+    /// For each task with a command issued mid-run, a hash of its commands and their times.
     pub moves: Vec<u64>,
-    /// A hash of each written answer that is too long to be the same by chance.
+    /// A hash of each free-text answer that is too long to match another by chance.
     pub written: Vec<u64>,
-    /// Of a plan's submission: [`Plan::asks`](crate::plan::Plan::asks) of its own plan, if that graded it.
+    /// The [`Plan::asks`](crate::plan::Plan::asks) hash of the plan inside a submission, if that plan was
+    /// used for grading.
     pub plan_asks: Option<u64>,
 }
 
 impl Sheet {
-    /// Grades the text of a file. It runs all that the hand-in holds.
-    pub fn of(file: &str, text: &str, shelf: &Shelf) -> Sheet {
+    /// Parses and grades a submitted file, replaying all its runs.
+    pub fn of(file: &str, text: &str, shelf: &Catalog) -> Sheet {
         let sheet = match is_submission(text) {
             true => Submission::parse(text).map(|submission| plan_sheet::grade(file, &submission, shelf)),
             false => HandIn::parse(text).map(|hand_in| Sheet::of_hand_in(file, &hand_in, shelf)),
@@ -64,13 +66,13 @@ impl Sheet {
         sheet.unwrap_or_else(|error| Sheet::refused(file, text, &error.to_string()))
     }
 
-    pub(super) fn of_hand_in(file: &str, hand_in: &HandIn, shelf: &Shelf) -> Sheet {
+    pub(super) fn of_hand_in(file: &str, hand_in: &HandIn, shelf: &Catalog) -> Sheet {
         let mut sheet = Sheet {
             file: printable(file),
             student: printable(&hand_in.student),
             student_id: printable(&hand_in.student_id),
             lesson: printable(&hand_in.lesson),
-            traits: Some(Traits::of(hand_in)),
+            traits: Some(Fingerprints::of(hand_in)),
             ..Sheet::default()
         };
         sheet.notes.extend(
@@ -85,7 +87,7 @@ impl Sheet {
                 sheet.notes.extend(grade.other_behaviour.map(|behaviour| behaviour.to_string()));
                 if !asks_the_same {
                     sheet.notes.push(format!(
-                        "an older hand-in, which does not say what its lesson asked, and {} was edited since; the grade is right if only prose was changed; to be sure, add the lesson as it was",
+                        "an older submission, which does not say what its lesson asked, and {} was edited since; the grade is right if only prose was changed; to be sure, add the lesson as it was",
                         by.file
                     ));
                 }
@@ -99,15 +101,16 @@ impl Sheet {
         sheet
     }
 
-    /// The sheet of a file that cannot be graded, with the names that can still be read in it.
+    /// Creates the grading result for a file that cannot be graded, with any names that can still be
+    /// extracted from it.
     pub fn refused(file: &str, text: &str, problem: &str) -> Sheet {
         let [student, student_id, lesson] =
             ["student", "student_id", "lesson"].map(|name| field_in(text, name).unwrap_or_default());
         let problem = Some(printable(problem));
         let lesson = if is_submission(text) { field_in(text, "name").unwrap_or_default() } else { lesson };
-        // A file that was renamed in an editor still has the seed of its first owner.
+        // A file whose student name was edited still has the seed of its original author.
         let seed = parse_tree(text).ok().and_then(|tree| tree["hand_in"]["seed"].as_u64());
-        let traits = seed.map(|seed| Traits {
+        let traits = seed.map(|seed| Fingerprints {
             checksum: bytes_hash(text.as_bytes()).to_string(),
             seed,
             seed_of_name: seed_of(&student),
@@ -122,7 +125,7 @@ impl Sheet {
         self.problem.is_none()
     }
 
-    /// The problem, then the notes.
+    /// Returns the reason why grading failed, if any, followed by the notes.
     pub fn remarks(&self) -> impl Iterator<Item = &str> {
         self.problem.iter().chain(&self.notes).map(String::as_str)
     }
@@ -135,18 +138,20 @@ impl Sheet {
         Scores::new(of(PartKind::Prediction), of(PartKind::Task), of(PartKind::Exercise))
     }
 
-    /// The free-text questions that have an answer.
+    /// Returns the free-text questions that the student answered.
     pub fn written_answers(&self) -> impl Iterator<Item = &Part> {
         self.parts.iter().filter(|part| part.kind == PartKind::Question && part.answer.is_some())
     }
 
-    /// Names one student's answer to one question, in whichever of their files it stands.
+    /// Returns a key that identifies one student's answer to one question, whichever of their files contains
+    /// it.
     pub fn answer_key(&self, part: &Part) -> String {
         let named = serde_json::to_string(&(&self.student, &self.student_id, &part.id, &part.answer));
         format!("{:016x}", bytes_hash(named.unwrap_or_default().as_bytes()))
     }
 
-    /// Gives a written answer its points, or takes them back. False if there is no such answer, or its question is worth less.
+    /// Sets the points for a free-text answer, or clears them with `None`. Returns `false` if there is no
+    /// such answer, or the points are out of range.
     pub fn mark(&mut self, question: &str, points: Option<f64>) -> bool {
         let fits = |part: &Part| points.is_none_or(|points| (0.0..=part.weight).contains(&points));
         let is_right = self.written_answers().any(|part| part.id == question && fits(part));
@@ -170,22 +175,22 @@ impl Sheet {
     }
 }
 
-/// What free-text questions have earned.
+/// The points that the teacher awarded for free-text answers.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Marks {
     pub score: Score,
-    /// Answers that have no points yet. They count as 0.
+    /// The number of answers that have not been marked yet. They count as 0 points.
     pub open: usize,
 }
 
 impl Marks {
-    /// Together with predictions and tasks.
+    /// Returns the sum of the teacher's marks and the automatic score.
     pub fn with(self, scores: Scores) -> Score {
         [scores.total, self.score].into_iter().sum()
     }
 }
 
-/// Predictions, tasks and exercises, apart and together.
+/// The scores for predictions, tasks and exercises, and their total.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub struct Scores {
     pub predictions: Score,
@@ -200,9 +205,9 @@ impl Scores {
     }
 }
 
-impl Traits {
-    fn of(hand_in: &HandIn) -> Traits {
-        // Many students press a button before the run begins. Nobody hits the same later nanosecond as somebody else.
+impl Fingerprints {
+    fn of(hand_in: &HandIn) -> Fingerprints {
+        // Many students press a button before the run begins, but no two hit the same later nanosecond.
         let timed = hand_in
             .tasks
             .iter()
@@ -212,7 +217,7 @@ impl Traits {
             bytes_hash(format!("{} {task} {commands}", hand_in.lesson).as_bytes())
         });
         let long = hand_in.answers.values().filter(|text| text.len() >= OWN_WORDS_BYTES_MIN);
-        Traits {
+        Fingerprints {
             written: long.map(|text| seed_of(text)).collect(),
             checksum: hand_in.checksum(),
             seed: hand_in.seed,

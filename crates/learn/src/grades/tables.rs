@@ -5,7 +5,7 @@ use super::sheet::{Marks, Scores, Sheet};
 use crate::grading::{Given, Part};
 use faultline_report::csv::Style;
 
-/// The columns of [`scores`].
+/// The CSV column names for the cells that [`scores`] returns.
 const SCORES: [&str; 11] = [
     "points",
     "points_max",
@@ -20,14 +20,15 @@ const SCORES: [&str; 11] = [
     "tasks_points_max",
 ];
 
-/// The columns of [`marks`]. A table has them once any written answer has points.
+/// The CSV column names for the cells that [`marks`] returns. Present once any free-text answer is marked.
 const MARKS: [&str; 6] =
     ["written_points", "written_points_max", "written_open", "all_points", "all_points_max", "all_percent"];
 
-/// The columns of [`exercises`]. A table has them if a plan with exercises was graded.
+/// The CSV column names for the cells that [`exercises`] returns. Present if a plan with exercises was
+/// graded.
 const EXERCISES: [&str; 2] = ["exercises_right", "exercises_of"];
 
-/// A row per file. Scripts read the first columns by their places, so new ones go to the end.
+/// Returns a CSV table with one row per file. Scripts read columns by position, so new columns go at the end.
 pub fn files(book: &Book, style: Style) -> String {
     let (judged, all) = (part_names(book, |part| part.is_right.is_some()), part_names(book, |_| true));
     let first = ["file", "student", "lesson", "right", "of", "problem"];
@@ -68,7 +69,7 @@ pub fn files(book: &Book, style: Style) -> String {
     style.table(&head, book.sheets.iter().map(row))
 }
 
-/// A row per student, with the points in each lesson at its end.
+/// Returns a CSV table with one row per student, including the points for each lesson.
 pub fn students(book: &Book, style: Style) -> String {
     let names = [&["student", "student_id", "lessons"][..], &SCORES, &["notes"]].concat();
     let mut head: Vec<String> = names.into_iter().map(String::from).chain(book.lessons.clone()).collect();
@@ -97,7 +98,7 @@ pub fn students(book: &Book, style: Style) -> String {
     style.table(&head, rows)
 }
 
-/// A name as tables show it, also where none could be read.
+/// Returns `name`, or `?` if it is empty.
 pub fn or_unknown(name: &str) -> String {
     if name.is_empty() { "?" } else { name }.to_string()
 }
@@ -121,7 +122,8 @@ fn marks(marks: Marks, scores: Scores, style: Style) -> [String; 6] {
         .map(|number| style.number(number))
 }
 
-/// The names of such parts in any lesson, each once.
+/// Returns the IDs of all predictions, tasks, questions and exercises that match `is_wanted`, without
+/// duplicates.
 fn part_names(book: &Book, is_wanted: fn(&Part) -> bool) -> Vec<&str> {
     let mut names = Vec::new();
     for part in book.sheets.iter().flat_map(|sheet| &sheet.parts) {

@@ -1,19 +1,20 @@
-//! A plan while a teacher makes it, and the edits that the page offers.
+//! A study plan under edit, and the edits that the page offers to teachers.
 
 use super::{ITEMS_MAX, Item, NAME_CHARS_MAX, PLANS, Plan, SECTIONS_MAX, Section, Work};
 use crate::files::name_of;
 use faultline_engine::random::name_hash;
 use serde::{Deserialize, Serialize};
 
-/// The place of an item: the index of its section, and its index there.
-pub type Place = (usize, usize);
+/// The position of an item in a plan: the section index, and the item's index within that section.
+pub type ItemPosition = (usize, usize);
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Draft {
     pub plan: Plan,
-    /// Whether students may have work under the plan's name already. Otherwise the name follows the title.
+    /// Whether the plan's name is frozen, because students may have saved work under it. Otherwise the name
+    /// follows the title.
     pub keeps_name: bool,
-    /// The section that ticked items go to.
+    /// The index of the section to which newly selected items are added.
     pub target: usize,
 }
 
@@ -21,17 +22,18 @@ pub enum Edit {
     Title(String),
     About(String),
     Homework(bool),
-    /// The plan has been given out, so its name stays from now on.
+    /// Marks the plan as shared with students, which freezes its name.
     Shared,
-    /// Makes it another plan than the one that was given out.
+    /// Gives the plan a new name, so that it is distinct from the version that was shared.
     Detach,
-    /// Adds an item to the target section, or removes every item for the same thing.
+    /// Toggles an item in the study plan: adds it to the current section, or removes all items for the same
+    /// content.
     Tick(Work),
-    Replace(Place, Work),
-    Remove(Place),
-    /// At the edge of its section, the item goes on into the next one.
+    Replace(ItemPosition, Work),
+    Remove(ItemPosition),
+    /// Moves an item up or down. At the edge of its section, the item moves into the adjacent section.
     Move {
-        place: Place,
+        place: ItemPosition,
         is_up: bool,
     },
     AddSection,
@@ -50,7 +52,7 @@ impl Default for Draft {
 }
 
 impl Draft {
-    /// Begins with an existing plan. A copy of one of the site's plans gets a name of its own.
+    /// Starts a draft from an existing plan. A copy of one of the site's plans gets a new name.
     pub fn of(mut plan: Plan, is_copy: bool) -> Draft {
         if is_copy {
             plan.name = name_for(&plan.title);
@@ -61,12 +63,12 @@ impl Draft {
         Draft { target: plan.sections.len() - 1, plan, keeps_name: !is_copy }
     }
 
-    /// Whether the plan has an item for the same thing, at whatever level and count.
+    /// Returns whether the plan has an item for the same content as `work`, ignoring level and count.
     pub fn has(&self, work: &Work) -> bool {
         self.plan.items().any(|item| is_same(&item.work, work))
     }
 
-    /// An edit of a place that does not exist changes nothing.
+    /// Applies an edit. An edit of a position that does not exist is ignored.
     pub fn edit(&mut self, edit: Edit) {
         let _ = self.try_edit(edit);
         if self.plan.sections.is_empty() {
@@ -131,7 +133,7 @@ impl Draft {
         Some(&mut self.plan.sections.get_mut(section)?.items)
     }
 
-    fn take(&mut self, (section, index): Place) -> Option<Item> {
+    fn take(&mut self, (section, index): ItemPosition) -> Option<Item> {
         self.items(section).filter(|items| index < items.len()).map(|items| items.remove(index))
     }
 }
@@ -144,9 +146,14 @@ fn is_same(one: &Work, other: &Work) -> bool {
     }
 }
 
-/// A name made of a title. Digits of a hash follow where the letters a to z do not tell it from other plans.
+/// Derives a plan's name from its title. Appends hash digits if the title is not ASCII, is too long, or gives
+/// a reserved name.
 fn name_for(title: &str) -> String {
-    let words = name_of(&format!("{title}.json"));
+    let umlauts = [('ä', "ae"), ('ö', "oe"), ('ü', "ue"), ('ß', "ss")];
+    let spelled = umlauts
+        .into_iter()
+        .fold(title.to_lowercase(), |text, (umlaut, letters)| text.replace(umlaut, letters));
+    let words = name_of(&format!("{spelled}.json"));
     let words =
         if title.contains(|letter: char| letter.is_ascii_alphanumeric()) { words.as_str() } else { "plan" };
     let is_taken = words == "new" || PLANS.iter().any(|bundled| bundled.name == words);
@@ -161,3 +168,6 @@ fn with_hash(words: &str, hashed: &str) -> String {
     let short = words[..words.len().min(NAME_CHARS_MAX - HASH_CHARS)].trim_end_matches('-');
     format!("{short}-{:06x}", name_hash(hashed) >> 40)
 }
+
+#[doc(hidden)]
+pub use self::ItemPosition as Place;

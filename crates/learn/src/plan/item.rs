@@ -1,13 +1,14 @@
-//! One entry of a plan, and its form in a file.
+//! One item of a study plan, and its JSON representation.
 
 use crate::markdown::is_name;
 use faultline_exercise::{KINDS, Kind, Level};
 use faultline_scenario::error::UnknownName;
+use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// The most exercises in one item.
+/// Maximum number of exercises in one plan item.
 pub const COUNT_MAX: u32 = 10;
-/// The most exercises in a mock exam.
+/// Maximum number of exercises in a mock exam.
 pub const EXAM_MAX: u32 = 30;
 const MINUTES_MAX: u32 = 600;
 
@@ -15,11 +16,11 @@ const MINUTES_MAX: u32 = 600;
 #[serde(try_from = "Fields", into = "Fields")]
 pub struct Item {
     pub work: Work,
-    /// The author's estimate, in place of the usual time.
+    /// The author's time estimate, which overrides the default for this kind of item.
     pub minutes: Option<u32>,
 }
 
-/// What an item asks the student to do. The strings are names, as addresses have them.
+/// The activity that a plan item assigns. The strings are content names, as used in URLs.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Work {
     Lesson(String),
@@ -28,7 +29,7 @@ pub enum Work {
         level: Level,
         count: u32,
     },
-    /// So many exercises of the plan's kinds, without verdicts until the end. It is not graded.
+    /// An ungraded mock exam with this many exercises of the plan's kinds. Results are shown only at the end.
     MockExam(u32),
     Walkthrough(String),
     Challenge(String),
@@ -36,7 +37,8 @@ pub enum Work {
 }
 
 impl Item {
-    /// Its time. `listed` is the time that the site's index states for a lesson or a walkthrough.
+    /// Returns the item's estimated time in minutes. `listed` is the time that the site's index gives for a
+    /// lesson or walkthrough.
     pub fn minutes(&self, listed: Option<u32>) -> u32 {
         self.minutes.or(listed).unwrap_or(match &self.work {
             Work::Exercises { kind, count, .. } => Kind::find(kind).map_or(0, |kind| kind.minutes * count),
@@ -55,7 +57,18 @@ impl From<Work> for Item {
 }
 
 impl Work {
-    /// The site's folder and the name of the file that it refers to. Exercises are part of the program.
+    /// Returns a short label for the type of work, such as "Lesson".
+    pub fn label(&self) -> String {
+        match self {
+            Work::Lesson(_) => text!("plan.lesson").to_string(),
+            Work::Exercises { count, .. } | Work::MockExam(count) => text!("plan.exercises", count),
+            Work::Walkthrough(_) => text!("plan.walkthrough").to_string(),
+            Work::Challenge(_) => text!("plan.challenge").to_string(),
+            Work::Interview(_) => text!("plan.interview").to_string(),
+        }
+    }
+
+    /// Returns the site folder and name of the item's file, or `None` for exercises, which are built in.
     pub fn file(&self) -> Option<(&'static str, &str)> {
         match self {
             Work::Lesson(name) => Some(("lessons", name)),
@@ -127,7 +140,7 @@ impl TryFrom<Fields> for Item {
         };
         match work.file() {
             Some((_, name)) if !is_name(name) => Err(format!(
-                "`{name:.60}` is no name; use lower-case letters, digits and hyphens, without a file's ending"
+                "`{name:.60}` is not a valid name; use lower-case letters, digits and hyphens, without a file's ending"
             )),
             _ => Ok(Item { work, minutes }),
         }
@@ -148,5 +161,14 @@ impl From<Item> for Fields {
             Work::Interview(name) => fields.interview = Some(name),
         }
         fields
+    }
+}
+
+/// Formats a duration, such as `45 minutes` or `2 h 10 min`.
+pub fn duration(minutes: u32) -> String {
+    if minutes < 60 {
+        text!("learn.minutes", minutes)
+    } else {
+        text!("learn.hours", hours = (minutes / 60), minutes = (minutes % 60))
     }
 }

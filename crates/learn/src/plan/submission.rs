@@ -1,6 +1,8 @@
-//! A student's work on a whole plan, as one file: a hand-in for each lesson, and the answers to the exercises.
+//! A student's submission for a whole study plan: one file with a submission for each lesson, and the answers
+//! to the exercises.
 //!
-//! The file states no verdict. Grading replays the lessons' runs, and draws the exercises again from the student's seed.
+//! The file contains no grades. Grading replays the lessons' runs, and regenerates the exercises from the
+//! student's seed.
 
 use super::Plan;
 use crate::hand_in::{HAND_IN_BYTES_MAX, HandIn, HandInError, STUDENT_CHARS_MAX, file_name};
@@ -13,9 +15,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// The version of the format that this program writes and reads.
+/// The submission format version that this program reads and writes.
 pub const SUBMISSION_VERSION: u32 = 1;
-/// The field of the file that holds the submission.
+/// The top-level JSON field that holds the submission.
 const FIELD: &str = "plan_hand_in";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -25,26 +27,27 @@ pub struct Submission {
     pub student: String,
     #[serde(default)]
     pub student_id: String,
-    /// The seed of the exercises. In homework it has to be [`seed_of`](crate::hand_in::seed_of) the student.
+    /// The seed of the exercises. For homework it must equal [`seed_of`](crate::hand_in::seed_of) the
+    /// student's name.
     pub seed: u64,
-    /// In homework: the other names under which this browser has answered exercises of the plan.
+    /// For homework, the other student names under which this browser has answered the plan's exercises.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub other_names: Vec<String>,
-    /// The plan as the student had it.
+    /// The version of the plan that the student worked on.
     pub plan: Plan,
-    /// By [`Assigned::id`](super::Assigned::id).
+    /// The answers to the exercises, keyed by [`Assigned::id`](super::Assigned::id).
     pub exercises: BTreeMap<String, Answers>,
-    /// By the lesson's name: the content of a hand-in's file, with its own checksum.
+    /// Each lesson's submission file as JSON, including its checksum, keyed by lesson name.
     lessons: BTreeMap<String, Value>,
 }
 
-/// Whether a text was meant as a plan's submission, however damaged it is.
+/// Returns whether a text looks like a plan submission, even a damaged one.
 pub fn is_submission(text: &str) -> bool {
     text.contains(&format!("\"{FIELD}\""))
 }
 
 impl Submission {
-    /// A submission without any work.
+    /// Creates an empty submission.
     pub fn new(plan: &Plan, student: &str, student_id: &str, seed: u64) -> Submission {
         Submission {
             version: SUBMISSION_VERSION,
@@ -65,7 +68,7 @@ impl Submission {
         Ok(())
     }
 
-    /// The hand-in for a lesson, if it has one.
+    /// Parses the submission for one lesson. Returns `None` if the student submitted nothing for that lesson.
     pub fn lesson(&self, name: &str) -> Option<Result<HandIn, HandInError>> {
         Some(HandIn::parse(&self.lessons.get(name)?.to_string()))
     }
@@ -74,7 +77,7 @@ impl Submission {
         file_name(&self.plan.name, &self.student, &self.student_id)
     }
 
-    /// The text of the file.
+    /// Validates the submission and serialises it, with its checksum.
     pub fn to_text(&self) -> Result<String, HandInError> {
         self.check()?;
         let text = json!({ FIELD: self, "checksum": self.checksum() }).to_string();
@@ -106,7 +109,8 @@ impl Submission {
         }
     }
 
-    /// It shows that a file was edited or damaged. Anybody can compute it, so it proves nothing else.
+    /// Returns a checksum that detects edited or damaged files. Anybody can compute it, so it does not prove
+    /// authenticity.
     pub(crate) fn checksum(&self) -> String {
         hash_digits(bytes_hash(json!(self).to_string().as_bytes()))
     }

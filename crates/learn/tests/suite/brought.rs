@@ -1,4 +1,4 @@
-//! Files as people bring them, given to the program: each is read right, or its cause is named.
+//! Real-world input files: each is parsed correctly, or rejected with the cause.
 
 use faultline_engine::Sparse;
 use faultline_learn::lesson::Lesson;

@@ -1,5 +1,5 @@
-//! Live figures: what they show and offer exists, what they change is changed, and a page's questions about their run
-//! are answered.
+//! Live figures: validation of their views and controls, their overrides, and the page's queries about their
+//! runs.
 
 use faultline_content::presets;
 use faultline_learn::figure::{Control, Figure, FigureError, all_words};
@@ -8,7 +8,7 @@ use faultline_report::for_page::answer;
 use faultline_scenario::parse::fault_names;
 use faultline_scenario::{Scenario, document};
 use faultline_session::driver::Driver;
-use faultline_session::protocol::{FromWorker, Standing, ToWorker};
+use faultline_session::protocol::{FromWorker, RunStatus, ToWorker};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -24,7 +24,7 @@ fn switches() -> Value {
     serde_json::from_str(include_str!("../../../../static/switches.json")).expect("JSON")
 }
 
-/// Why a figure of `video-views` with these fields can't be shown.
+/// Returns the validation error of a `video-views` figure with these fields.
 fn refusal(mut fields: Value) -> String {
     fields["scenario"] = json!("video-views");
     let original = scenario("video-views");
@@ -92,7 +92,8 @@ fn a_figure_that_shows_or_offers_what_does_not_exist_is_told_what_would_be_right
     assert_eq!(many.applied_to(&original), Err(FigureError::TooManyChanges(51)));
 }
 
-/// The page's code is compiled for browsers only, so that its source is read here.
+/// Compares the metric names with the page's. The page compiles only for browsers, so the test reads its
+/// source.
 #[test]
 fn the_words_of_figures_are_those_of_the_page() {
     let source = include_str!("../../../../crates/page/src/playground/figures.rs");
@@ -116,7 +117,7 @@ fn every_fault_of_scenarios_has_a_row_on_the_page() {
     }
 }
 
-/// A driver that has a scenario open, and a clock that goes on by a millisecond at each look.
+/// Returns a driver with a scenario open, and a fake clock that advances by 1 ms on each call.
 fn opened(name: &str) -> (Driver, impl FnMut() -> f64) {
     let mut now_ms = 0.0;
     let mut clock = move || {
@@ -129,7 +130,7 @@ fn opened(name: &str) -> (Driver, impl FnMut() -> f64) {
     (driver, clock)
 }
 
-fn standing(driver: &Driver) -> Standing {
+fn standing(driver: &Driver) -> RunStatus {
     match answer(driver, &ToWorker::Standing) {
         Some(FromWorker::Standing(standing)) => *standing,
         other => panic!("no report, but {other:?}"),

@@ -1,4 +1,4 @@
-//! What somebody opens is recognised by its content: whatever we write, also where it is broken, and whatever else people try.
+//! File type detection by content: our own formats, damaged files, and foreign files.
 
 use faultline_check::import;
 use faultline_content::presets::PRESETS;
@@ -20,7 +20,7 @@ fn kind(text: &str) -> Kind {
     recognise(text.as_bytes().to_vec()).kind
 }
 
-/// A short run that was touched.
+/// Returns a short finished run.
 fn run() -> Session {
     runs::run(runs::scenario(&json!({
         "version": 1, "name": "short", "title": "Short", "duration_ms": 300,

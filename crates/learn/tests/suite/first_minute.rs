@@ -1,4 +1,4 @@
-//! The first minute says what its run does.
+//! The texts of the introductory tour match its run.
 
 use faultline_content::presets;
 use faultline_engine::SimTime;
@@ -15,7 +15,7 @@ fn ran(name: &str) -> Session {
     session
 }
 
-/// Plays the first minute as the page does: the press, its faults, and what is told then.
+/// Plays the introductory tour as the page does: the button press, its faults, and the resulting texts.
 #[test]
 fn the_first_minute_says_what_happened_in_it() {
     let text = fs::read_to_string(concat!(

@@ -2,8 +2,8 @@
 
 use crate::sample_class::{LESSON, edited, hand_in, lesson, sheet, shelf, text, with_task};
 use faultline_learn::grades::book::Book;
+use faultline_learn::grades::catalog::Source;
 use faultline_learn::grades::sheet::Sheet;
-use faultline_learn::grades::shelf::Source;
 use faultline_learn::grades::tables;
 use faultline_learn::hand_in::{HandIn, HandInError};
 use faultline_learn::lesson::Lesson;

@@ -1,10 +1,10 @@
-//! Hand-ins: what was really run is graded, and what was not is named.
+//! Lesson submissions: genuine runs are graded, and forged ones are reported.
 
 use crate::sample_hand_ins::{hand_in, lesson, made_with};
 use faultline_learn::hand_in::{HandIn, HandInError, seed_of};
 use faultline_session::behaviour::FIRST_BEHAVIOUR;
 
-/// Hand-ins that exist have this seed: it must stay.
+/// The seed of the name "Ada Lovelace". Existing submissions depend on it, so it must not change.
 const ADA: u64 = 2_285_806_426;
 
 #[test]
@@ -43,5 +43,5 @@ fn a_hand_in_without_a_behaviour_is_of_the_first_and_its_checksum_is_as_it_was()
     assert_eq!(HandIn::parse(&of_release_1), HandIn::parse(&text));
     let problem =
         HandIn::parse(&text.replace("\"behaviour\":1,", "\"behaviour\":\"new\",")).expect_err("no number");
-    assert_eq!(problem.to_string(), "it is no hand-in: its `behaviour` must be a whole number");
+    assert_eq!(problem.to_string(), "it is not a submission: its `behaviour` must be a whole number");
 }

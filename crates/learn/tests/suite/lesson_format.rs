@@ -1,6 +1,6 @@
-//! The format of lessons: what is read, and what is said of mistakes.
+//! The lesson file format: parsing and error messages.
 
-use faultline_learn::claim::{Claim, Verdict};
+use faultline_learn::claim::{Claim, ClaimResult};
 use faultline_learn::lesson::{Block, Lesson};
 use faultline_learn::notation::Notation;
 use faultline_learn::prediction::{Ask, Predicted};
@@ -141,7 +141,7 @@ fn every_mistake_is_named_with_its_line_and_what_would_be_right() {
     for address in ["../cat.png", "/cat.png", "https://example.org/cat.png", "%2e%2e/cat.png"] {
         says(&format!("![a cat]({address})"), 1, "must be a file in the lesson's folder");
     }
-    says(&format!("{0}a{0}", "*".repeat(50_000)), 1, "emphasis within emphasis");
+    says(&format!("{0}a{0}", "*".repeat(50_000)), 1, "nested emphasis");
     says("Text\n\n---\n", 3, "a rule cannot be shown");
     says("[x](http://example.org)", 1, "must begin with https://");
     says("[x](javascript:alert(1))", 1, "leads nowhere");
@@ -149,7 +149,7 @@ fn every_mistake_is_named_with_its_line_and_what_would_be_right() {
     says("[3](#cut \"1 +\")", 1, "expected a figure, a number or `(`");
     says("[3](#cut \"1\")", 1, "there is no figure or task `cut`");
     says("```figur\nid = \"a\"\n```", 1, "there is no block `figur`; did you mean `figure`?");
-    says("```hint\nNo.\n```", 2, "a hint belongs to what stands before it");
+    says("```hint\nNo.\n```", 2, "a hint must follow the text or task");
     says("- a\n\n  ```hint\n  No.\n  ```", 3, "a hint stands by itself");
     says("```figure\nid = \"a\nscenario = 1\n```", 2, "not readable as TOML");
     says("```figure\nid = \"a\"\nscenario = 1\n```", 3, "scenario: is 1; it must be a text in quotes");
@@ -195,20 +195,20 @@ fn a_claim_is_held_as_finely_as_it_is_printed() {
         claim.judge(&report).expect("it can be asked")
     };
     for text in ["1,235", "1235 reads", "1,234.6", "some 1,234.56", "~1,200", "about 1,000 reads"] {
-        assert_eq!(judge(text, "reads"), Verdict::True, "{text}");
+        assert_eq!(judge(text, "reads"), ClaimResult::True, "{text}");
     }
-    let other = |text: &str| Verdict::Other(text.to_string());
+    let other = |text: &str| ClaimResult::Other(text.to_string());
     assert_eq!(judge("1,234", "reads"), other("1,235"));
     assert_eq!(judge("1,234.5 reads", "reads"), other("1,234.6 reads"));
     assert_eq!(judge("~1,300 of them", "reads"), other("~1,200 of them"));
     assert_eq!(judge("0.1 %", "few"), other("0.0 %"));
-    assert_eq!(judge("-3 ms", "below"), Verdict::True);
+    assert_eq!(judge("-3 ms", "below"), ClaimResult::True);
     assert_eq!(judge("3 ms", "below"), other("-3 ms"));
-    assert_eq!(judge("0", "few"), Verdict::True);
-    assert_eq!(judge("most", "reads > 1000"), Verdict::True);
-    assert_eq!(judge("most", "reads > 2000"), Verdict::DoesNotHold);
-    assert_eq!(judge("most", "reads"), Verdict::NoNumber);
-    assert_eq!(judge("3", "none"), Verdict::Nothing);
+    assert_eq!(judge("0", "few"), ClaimResult::True);
+    assert_eq!(judge("most", "reads > 1000"), ClaimResult::True);
+    assert_eq!(judge("most", "reads > 2000"), ClaimResult::DoesNotHold);
+    assert_eq!(judge("most", "reads"), ClaimResult::NoNumber);
+    assert_eq!(judge("3", "none"), ClaimResult::Nothing);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! What the check of a lesson finds beside wrong numbers, and how it mends those.
+//! `lesson check`: its lints, and its automatic correction of outdated numbers.
 
 use faultline_content::presets;
 use faultline_learn::formula::Formula;
@@ -8,7 +8,7 @@ use faultline_learn::review::{Review, Reviewer};
 use faultline_learn::text::Inline;
 use serde_json::json;
 
-/// A lesson whose `body` begins on line 12, behind a figure `run` of 50 ms.
+/// Returns a lesson whose `body` begins on line 12, after a figure `run` of 50 ms.
 fn lesson(language: &str, body: &str) -> String {
     let figure = "id = 'run'\nscenario = 'first-minute'\nassumes = 'Nothing.'\nuntil_ms = 50";
     format!("+++\ntitle = 'T'\nabout = 'A'\nlanguage = '{language}'\n+++\n```figure\n{figure}\n```\n{body}\n")
@@ -47,7 +47,7 @@ fn what_readers_would_not_see_as_meant_is_named_and_the_lesson_still_opens() {
         ("![A ring](a ring.png)", 12, "%20"),
         ("```mermaid\na --> b\n```", 12, "no block `mermaid`"),
         ("```\nquestion = 'Why?'\n```", 12, "see this block as code"),
-        ("```hint\nThink.\n\n## Next", 12, "takes in all that follows"),
+        ("```hint\nThink.\n\n## Next", 12, "is never closed"),
         (":::note\nLook.", 12, "between two lines"),
         ("> [!NOTE]\n> Look.", 12, "a plain quote"),
         ("So.[^1]", 12, "no footnotes"),

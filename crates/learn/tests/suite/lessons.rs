@@ -1,18 +1,18 @@
-//! The lessons that come with the program: each is won with its idea applied, lost without it, and says nothing of a
-//! run that is not so.
+//! The bundled lessons: each task is solved by the lesson's idea and not without it, and every claim about a
+//! run is true.
 
 use faultline_content::presets;
-use faultline_learn::claim::Verdict;
-use faultline_learn::examination::{Scenarios, examine};
+use faultline_learn::claim::ClaimResult;
 use faultline_learn::figure::Control;
 use faultline_learn::glossary::Glossary;
-use faultline_learn::grades::shelf::Shelf;
+use faultline_learn::grades::catalog::Catalog;
 use faultline_learn::hand_in::HandIn;
 use faultline_learn::lesson::{Block, Lesson};
 use faultline_learn::lessons::{self, LESSONS};
 use faultline_learn::task::Task;
 use faultline_learn::text::{Address, Inline, Text, lines, words};
 use faultline_learn::trial::Trial;
+use faultline_learn::verification::{Scenarios, examine};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -133,7 +133,7 @@ fn a_checklist_has_the_authors_sentences_and_a_row_can_hold_several_conditions()
 #[test]
 fn hand_ins_of_each_former_version_of_a_lesson_are_graded() {
     let name = "split-brain-and-fencing";
-    let shelf = Shelf::new(Vec::new());
+    let shelf = Catalog::new(Vec::new());
     for text in [
         include_str!("../../src/former/split-brain-and-fencing.md"),
         include_str!("../../src/former/split-brain-and-fencing-2.md"),
@@ -284,7 +284,7 @@ const TRIED: &[Tried] = &[
     ("finding-what-breaks-it", "health_check.interval_ms", &[], &["50", "5000", "60000"]),
 ];
 
-/// The values that the page lists for a switch, by their labels. A number has none.
+/// Returns the values that the page offers for a switch, with their labels. A numeric switch has none.
 fn listed_values(switch: &str) -> Vec<(String, Value)> {
     let entries: Vec<Value> =
         serde_json::from_str(include_str!("../../../../static/switches.json")).expect("a list of switches");
@@ -308,7 +308,8 @@ fn listed_values(switch: &str) -> Vec<(String, Value)> {
     values
 }
 
-/// Whether a task is won by setting one switch. If it is, what the task then says of the run must hold.
+/// Returns whether setting one switch solves a task. If so, asserts that the success message is true of the
+/// run.
 fn is_won_by(lesson: &Lesson, task: &Task, switch: &str, value: Value) -> bool {
     // As on the page, a value with several fields leaves the fields beside them as they are.
     let changes: BTreeMap<String, Value> = match value {
@@ -324,7 +325,7 @@ fn is_won_by(lesson: &Lesson, task: &Task, switch: &str, value: Value) -> bool {
     let is_won = task.is_reached(&outcome.report).expect("it can be asked")
         && task.is_survived(&outcome.scenario).expect("it can be searched");
     for claim in task.claims_when_done().into_iter().filter(|_| is_won) {
-        let holds = matches!(claim.judge(&outcome.report), Ok(Verdict::True | Verdict::Other(_)));
+        let holds = matches!(claim.judge(&outcome.report), Ok(ClaimResult::True | ClaimResult::Other(_)));
         assert!(holds, "{}: `{}` is not true with {changes:?}", lesson.title, claim.text);
     }
     is_won

@@ -1,4 +1,4 @@
-//! Progress as a file: it brings back what a browser has forgotten, and takes nothing away.
+//! Progress files: importing one restores lost progress, and never removes any.
 
 use faultline_file_kind::{Kind, recognise};
 use faultline_learn::progress_file::{Entries, news, write};

@@ -1,4 +1,4 @@
-//! Puzzles: what is kept of an attempt, how a figure takes it up again, and how it is graded.
+//! Puzzles: how an attempt is stored, restored and graded.
 
 use crate::sample_class::{lesson, sheet, shelf};
 use faultline_engine::SimTime;
@@ -21,7 +21,7 @@ fn attempt(steps: &str) -> Attempt {
     Attempt { steps: Some(serde_json::from_str(steps).expect("they are steps")), ..Attempt::default() }
 }
 
-/// The part of a grade that a hand-in with this attempt gets for it.
+/// Grades a submission with this attempt, and returns the result for the puzzle.
 fn graded(attempt: &Attempt) -> Part {
     let lesson = lesson(LESSON);
     let figure = &lesson.figure(FIGURE).expect("it is there").figure;

@@ -1,7 +1,7 @@
 //! A lesson with weights, and hand-ins for it.
 
+use faultline_learn::grades::catalog::{Catalog, Source};
 use faultline_learn::grades::sheet::Sheet;
-use faultline_learn::grades::shelf::{Shelf, Source};
 use faultline_learn::hand_in::{HandIn, TaskRun};
 use faultline_learn::lesson::Lesson;
 use faultline_learn::prediction::Predicted;
@@ -27,7 +27,7 @@ pub fn hand_in(text: &str, student: &str, id: &str) -> HandIn {
     hand_in
 }
 
-/// The same with the task, which is worth three more.
+/// Adds the solved task, worth three more points, to a submission.
 pub fn with_task(mut hand_in: HandIn) -> HandIn {
     let lesson = lesson(LESSON);
     let (task, figure) = (lesson.tasks().next().expect("one"), &lesson.figure("run").expect("one").figure);
@@ -41,7 +41,7 @@ pub fn with_task(mut hand_in: HandIn) -> HandIn {
     hand_in
 }
 
-pub fn shelf(lessons: &[(&str, &str)]) -> Shelf {
+pub fn shelf(lessons: &[(&str, &str)]) -> Catalog {
     let source = |(name, text): &(&str, &str)| Source {
         file: format!("{name}.md"),
         name: name.to_string(),
@@ -49,13 +49,13 @@ pub fn shelf(lessons: &[(&str, &str)]) -> Shelf {
         is_given: true,
         ..Source::default()
     };
-    Shelf::new(lessons.iter().map(source).collect())
+    Catalog::new(lessons.iter().map(source).collect())
 }
 
 pub fn text(hand_in: &HandIn) -> String {
     hand_in.to_text().expect("it is small")
 }
 
-pub fn sheet(hand_in: &HandIn, shelf: &Shelf) -> Sheet {
+pub fn sheet(hand_in: &HandIn, shelf: &Catalog) -> Sheet {
     Sheet::of(&hand_in.file_name(), &text(hand_in), shelf)
 }

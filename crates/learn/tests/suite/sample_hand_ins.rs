@@ -37,7 +37,7 @@ pub fn lesson() -> Lesson {
     Lesson::parse(LESSON).unwrap_or_else(|mistakes| panic!("{mistakes:#?}"))
 }
 
-/// What a page would export for somebody who crashes the primary after some ms.
+/// Returns the submission that the page would export for a student who crashes the primary after `crash_ms`.
 pub fn hand_in(student: &str, crash_ms: u64) -> HandIn {
     let lesson = lesson();
     let mut hand_in = HandIn::new("a-crash", &lesson, student);
@@ -55,7 +55,7 @@ pub fn hand_in(student: &str, crash_ms: u64) -> HandIn {
     hand_in
 }
 
-/// The text of a hand-in as a simulator with another behaviour would have saved it.
+/// Serialises a submission as another simulator version would have saved it.
 pub fn made_with(behaviour: u16, hand_in: &HandIn) -> String {
     HandIn { behaviour, ..hand_in.clone() }.to_text().expect("it is small")
 }

@@ -1,40 +1,44 @@
-//! The totals of a book. Every change to the fate of a write passes through here, so they always agree with the entries.
+//! A book's totals of acknowledged, waiting and lost writes. Every change to a write's state goes through
+//! this module, so the totals always agree with the entries.
 
-use super::entry::{Entry, Marks, Trouble, Turn};
+use super::entry::{Entry, LossState, Marks, Turn};
 use crate::loss::{Incident, Loss, LossCause, Losses};
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::operation::KeyId;
 use std::collections::BTreeMap;
 
-/// A change that matters to the derived copies.
+/// A change at the source of truth that affects which writes must reach derived stores such as search
+/// indexes.
 #[derive(Clone, Copy)]
 pub(crate) enum Change {
-    /// The source of truth has a write for the first time, or again after it was gone.
+    /// The source of truth stored a write for the first time, or again after it was lost.
     Stored { key: KeyId, id: u64, store: usize },
-    /// The source of truth will never have it.
+    /// The write is lost, so the source of truth will never store it.
     Gone { id: u64 },
 }
 
 #[derive(Clone, Default)]
 pub(crate) struct Accounts {
     pub acknowledged: u64,
-    /// Acknowledged writes that are neither in their store nor lost.
+    /// Number of acknowledged writes that are neither in their store nor lost.
     pub waiting: u64,
     pub expired: u64,
-    /// The turn of the write that a store has applied last.
+    /// The sequence number of the write that a store applied most recently.
     pub(super) turn: Turn,
-    /// By cause.
+    /// Number of lost writes, indexed by [`LossCause`].
     pub lost: [u64; LossCause::COUNT],
     pub losses: Losses,
-    /// The losses that nobody has been told of yet.
+    /// The losses that have not been reported to observers yet.
     pub news: Losses,
-    /// By copy: writes that have taken effect there, and that this book has lost.
-    pub ghosts: Vec<u64>,
-    /// The rows that the next survey has to look into, each with the node that gave the last reason.
+    /// For each derived store, the number of writes that took effect there but are lost at the source of
+    /// truth.
+    pub orphans: Vec<u64>,
+    /// The rows that may have lost a write and need a search of all nodes, each with the node that last
+    /// raised the suspicion.
     pub doubted: BTreeMap<KeyId, NodeId>,
-    /// Whether there is a doubt that no survey has seen.
+    /// Whether a write has become possibly lost since the last search of all nodes and messages.
     pub has_new_doubt: bool,
-    /// Collected only where there are copies.
+    /// Pending changes to pass on to the tracking of derived stores, or `None` if the design has none.
     pub changes: Option<Vec<Change>>,
 }
 
@@ -48,18 +52,19 @@ impl Accounts {
         }
     }
 
-    /// Counts an acknowledgement of a write that is not gone.
+    /// Counts the acknowledgement of a write that is not lost.
     #[inline]
-    pub(super) fn weigh(&mut self, entry: &mut Entry) {
+    pub(super) fn count_acknowledgement(&mut self, entry: &mut Entry) {
         entry.weight += 1;
         self.waiting += u64::from(!entry.is_safe);
     }
 
-    /// Notes that no holder of a write is known. The next survey decides.
+    /// Marks a write as possibly lost because no node is known to hold it. The next search of all nodes and
+    /// messages decides.
     pub(super) fn doubt(&mut self, key: KeyId, entry: &mut Entry, incident: Incident) {
         self.set_safe(entry, false);
         entry.held_by = 0;
-        // The value that a hint had is replaced when the hint is delivered.
+        // A delivered hint's value was overwritten at the replica, so the hint did not expire.
         let is_replaced = incident.cause == LossCause::HintExpired && !entry.bases().is_empty();
         let incident =
             if is_replaced { Incident { cause: LossCause::Overwritten, ..incident } } else { incident };
@@ -69,40 +74,44 @@ impl Accounts {
         if may_come_again {
             extra.exposed_by = Some(incident);
         }
-        // A consumer that moves on has done nothing wrong if its store had confirmed the write.
+        // A consumer that commits past a write that its store had confirmed is not the cause of the loss.
         let earlier = extra.exposed_by.filter(|_| incident.cause == LossCause::Skipped);
-        extra.trouble = Some(Trouble::Doubt(Incident { at: incident.at, ..earlier.unwrap_or(incident) }));
-        self.stir(key, incident.node);
+        extra.loss_state =
+            Some(LossState::Doubt(Incident { at: incident.at, ..earlier.unwrap_or(incident) }));
+        self.mark_for_survey(key, incident.node);
     }
 
-    /// Notes that a node has replaced a value which other writes may build upon. The next survey finds out what that has cost.
-    pub(super) fn stir(&mut self, key: KeyId, node: NodeId) {
+    /// Marks a row for the next search for lost writes, because a node replaced a value that other writes may
+    /// build upon.
+    pub(super) fn mark_for_survey(&mut self, key: KeyId, node: NodeId) {
         self.doubted.insert(key, node);
         self.has_new_doubt = true;
     }
 
-    /// Notes that a holder has the write. One that was counted as lost stays counted.
+    /// Stops treating a write as lost or possibly lost, because a node holds it. A loss that was already
+    /// counted stays counted.
     #[inline]
     pub(super) fn clear(&mut self, entry: &mut Entry) {
-        let Some(trouble) = entry.extra.as_mut().and_then(|extra| extra.trouble.take()) else { return };
-        if matches!(trouble, Trouble::Gone(incident) if !incident.cause.is_by_another_write()) {
-            self.count_ghosts(entry, u64::saturating_sub);
+        let Some(loss_state) = entry.extra.as_mut().and_then(|extra| extra.loss_state.take()) else { return };
+        if matches!(loss_state, LossState::Gone(incident) if !incident.cause.is_by_another_write()) {
+            self.count_orphans(entry, u64::saturating_sub);
         }
     }
 
-    /// Decides that a write is gone, and counts the acknowledged writes that it stands for.
+    /// Declares a write lost, and counts the loss of every acknowledged write that was merged into its
+    /// history entry.
     pub(super) fn lose(&mut self, key: KeyId, entry: &mut Entry, incident: Incident, rival: Option<&Entry>) {
         self.set_safe(entry, false);
         self.write_off(key, entry, incident, rival);
         entry.marks.set(Marks::RESTORABLE, false);
-        entry.extra_mut().trouble = Some(Trouble::Gone(incident));
+        entry.extra_mut().loss_state = Some(LossState::Gone(incident));
         if !incident.cause.is_by_another_write() {
-            self.count_ghosts(entry, u64::saturating_add);
+            self.count_orphans(entry, u64::saturating_add);
             self.note(Change::Gone { id: entry.id });
         }
     }
 
-    /// Counts the acknowledged writes of an entry as lost, whatever becomes of the entry.
+    /// Counts the acknowledged writes of a history entry as lost, without changing the entry's own state.
     pub(super) fn write_off(
         &mut self,
         key: KeyId,
@@ -123,15 +132,15 @@ impl Accounts {
         self.news.add(loss);
     }
 
-    /// Counts a write that is acknowledged when it is gone already.
+    /// Counts the loss of a write whose acknowledgement arrives after it is already gone.
     pub(super) fn lose_late(&mut self, key: KeyId, entry: &mut Entry, incident: Incident, now: SimTime) {
-        self.weigh(entry);
+        self.count_acknowledgement(entry);
         self.write_off(key, entry, Incident { at: now, ..incident }, None);
     }
 
-    fn count_ghosts(&mut self, entry: &Entry, change: fn(u64, u64) -> u64) {
-        for (ghosts, applied) in self.ghosts.iter_mut().zip(entry.applied()) {
-            *ghosts = change(*ghosts, u64::from(*applied));
+    fn count_orphans(&mut self, entry: &Entry, change: fn(u64, u64) -> u64) {
+        for (orphans, applied) in self.orphans.iter_mut().zip(entry.applied()) {
+            *orphans = change(*orphans, u64::from(*applied));
         }
     }
 

@@ -1,7 +1,8 @@
-//! Takes in what clients send and are told. Some writes are lost by the time that they are acknowledged.
+//! Records what clients are about to write, and the acknowledgements that they get. Some writes are already
+//! lost when they are acknowledged.
 
 use super::accounts::Accounts;
-use super::entry::{Entry, Marks, Trouble};
+use super::entry::{Entry, LossState, Marks};
 use super::row::Row;
 use super::{Book, Intent};
 use crate::ledger::{Acknowledgement, LostAtOnce};
@@ -12,7 +13,8 @@ use faultline_engine::custody::Effect;
 use faultline_workload::operation::{KeyId, Versioned};
 
 impl Book {
-    /// A client is about to write a value that builds upon one that it has read: the first of these, or a further sibling.
+    /// Records that the upcoming write `id` is based on the value `basis` that its client read. `is_first` is
+    /// false for further sibling values of the same read.
     pub fn builds_upon(&mut self, key: KeyId, id: u64, basis: u64, is_first: bool, now: SimTime) {
         let known = self.row(key).and_then(|row| row.position(id));
         // A batch that adds to a row twice builds upon its own first write, which no store has yet.
@@ -21,7 +23,7 @@ impl Book {
         displaces.into_iter().for_each(|cause| self.wins_tie(id, cause, now));
         let bases = match known.zip(self.rows.get_mut(key as usize).and_then(Option::as_mut)) {
             // An earlier attempt was refused after a replica had seen it.
-            Some((place, row)) => &mut std::rc::Rc::make_mut(row).entries[place].extra_mut().bases,
+            Some((position, row)) => &mut std::rc::Rc::make_mut(row).entries[position].extra_mut().bases,
             None => &mut self.intents.entry(id).or_insert(Intent { at: now, ..Intent::default() }).bases,
         };
         if is_first {
@@ -31,17 +33,18 @@ impl Book {
         bases.extend(inherited);
     }
 
-    /// A request is about to write a row in which it has seen this.
+    /// Records the value that a request read before its write `id`, to detect lost updates.
     pub fn has_seen(&mut self, id: u64, seen: Versioned, now: SimTime) {
         self.intents.insert(id, Intent { at: now, seen: Some(seen), ..Intent::default() });
     }
 
-    /// A write that is about to be sent has taken the place of a later one in its batch.
+    /// Records that an upcoming write wins a timestamp tie against a later write of the same batch, which is
+    /// then lost.
     pub fn wins_tie(&mut self, id: u64, cause: LossCause, now: SimTime) {
         self.intents.entry(id).or_insert(Intent { at: now, ..Intent::default() }).displaces = Some(cause);
     }
 
-    /// A client was told that a write is done. Says so if the write is lost already.
+    /// Records a write's acknowledgement to its client. Returns the cause if the write is already lost.
     #[inline]
     pub fn acknowledge(&mut self, home: &Home, told: Acknowledgement, now: SimTime) -> Option<LostAtOnce> {
         let Acknowledgement { write, version, invoked, node } = told;
@@ -52,10 +55,10 @@ impl Book {
         let is_commit =
             |entry: &Entry| home.order == Order::Applied && version > 0 && entry.version == version;
         let committed = || row?.entries.iter().rposition(is_commit);
-        let place = known.or_else(committed).or_else(|| self.add(key, Entry::new(write, now)))?;
+        let position = known.or_else(committed).or_else(|| self.add(key, Entry::new(write, now)))?;
         let (row, accounts) = self.open(key)?;
         accounts.acknowledged += 1;
-        let entry = &mut row.entries[place];
+        let entry = &mut row.entries[position];
         (entry.invoked, entry.acknowledged) = (invoked, now);
         if write.effect != Effect::Set {
             entry.effect = write.effect;
@@ -65,8 +68,8 @@ impl Book {
             LossCause::Failover => Incident { cause: LossCause::ReplacedPrimary, ..incident },
             _ => incident,
         };
-        match entry.trouble() {
-            Some(Trouble::Doubt(incident)) if is_direct && incident.cause == LossCause::Failover => {
+        match entry.loss_state() {
+            Some(LossState::Doubt(incident)) if is_direct && incident.cause == LossCause::Failover => {
                 accounts.lose(key, entry, incident, None);
                 accounts.lose_late(key, entry, late(incident), now);
                 return Some(LostAtOnce {
@@ -74,53 +77,53 @@ impl Book {
                     was_sent_after_promotion: false,
                 });
             }
-            Some(Trouble::Gone(incident)) => {
+            Some(LossState::Gone(incident)) => {
                 accounts.lose_late(key, entry, late(incident), now);
                 // The incident of a stray write has the time at which the primary was replaced.
                 let was_sent_after_promotion =
                     incident.cause == LossCause::ReplacedPrimary && incident.at <= invoked;
                 return Some(LostAtOnce { cause: late(incident).cause, was_sent_after_promotion });
             }
-            Some(Trouble::Doubt(_)) => accounts.has_new_doubt = true,
+            Some(LossState::Doubt(_)) => accounts.has_new_doubt = true,
             // No holder has reported it: it is in a prepared transaction, or in a Paxos proposal.
             None if !entry.is_safe && entry.held_by & home.route == 0 => {
                 accounts.doubt(key, entry, Incident { at: now, node, cause: LossCause::RolledBack });
             }
             None => {}
         }
-        accounts.weigh(entry);
+        accounts.count_acknowledgement(entry);
         if let Some(cause) = entry.extra.as_ref().and_then(|extra| extra.displaces) {
             accounts.write_off(key, entry, Incident { at: now, node, cause }, None);
         }
         if home.order.is_total() {
-            if place < row.stored {
+            if position < row.stored {
                 row.last_invoked = row.last_invoked.max(invoked);
             }
             let incident = |cause: LossCause| Incident { at: now, node, cause };
-            if let Some(cause) = find_overtaken(row, accounts, key, place, &incident) {
+            if let Some(cause) = find_overtaken(row, accounts, key, position, &incident) {
                 return Some(LostAtOnce { cause, was_sent_after_promotion: false });
             }
-            find_unseen(row, accounts, key, place, incident(LossCause::Overwritten));
+            find_unseen(row, accounts, key, position, incident(LossCause::Overwritten));
         }
         None
     }
 }
 
-/// Finds that the store prefers a write to this one that was acknowledged before this one was sent. Returns the cause if
-/// nothing can deliver this one again.
+/// Checks whether the store prefers an older write, acknowledged before the write at `position` was sent.
+/// Returns the cause of the loss, unless a buffer can still redeliver the write.
 #[inline]
 fn find_overtaken(
     row: &mut Row,
     accounts: &mut Accounts,
     key: KeyId,
-    place: usize,
+    position: usize,
     incident: &dyn Fn(LossCause) -> Incident,
 ) -> Option<LossCause> {
-    if place + 1 >= row.stored || !row.entries[place].is_safe {
+    if position + 1 >= row.stored || !row.entries[position].is_safe {
         return None;
     }
-    let (earlier, later) = row.entries[..row.stored].split_at_mut(place + 1);
-    let entry = &mut earlier[place];
+    let (earlier, later) = row.entries[..row.stored].split_at_mut(position + 1);
+    let entry = &mut earlier[position];
     let is_direct = !entry.marks.has(Marks::BUFFERED);
     let mut newest_first = later.iter().rev().filter(|other| other.is_safe && other.version > 0);
     let winner = match is_direct {
@@ -137,10 +140,10 @@ fn find_overtaken(
     None
 }
 
-/// Finds lost updates between a write and the other acknowledged writes of its row: one of two has read the row before the other
-/// was in it, and has then replaced it.
+/// Detects lost updates between a write and its row's other acknowledged writes: one write read the row
+/// before the other was applied, and then overwrote it.
 #[inline]
-fn find_unseen(row: &mut Row, accounts: &mut Accounts, key: KeyId, place: usize, incident: Incident) {
+fn find_unseen(row: &mut Row, accounts: &mut Accounts, key: KeyId, position: usize, incident: Incident) {
     let seen_by = |entry: &Entry| {
         entry
             .extra
@@ -149,18 +152,19 @@ fn find_unseen(row: &mut Row, accounts: &mut Accounts, key: KeyId, place: usize,
             .filter(|_| entry.is_acknowledged() && !entry.is_gone())
     };
     let first_unseen = |row: &Row, seen: &Versioned| {
-        row.position_of(seen).map_or_else(|| row.count_up_to(seen), |place| place + 1)
+        row.position_of(seen).map_or_else(|| row.count_up_to(seen), |position| position + 1)
     };
-    if let Some(from) = seen_by(&row.entries[place]).map(|seen| first_unseen(row, &seen)) {
-        let (earlier, own) = row.entries.split_at_mut(place);
+    if let Some(from) = seen_by(&row.entries[position]).map(|seen| first_unseen(row, &seen)) {
+        let (earlier, own) = row.entries.split_at_mut(position);
         for unseen in earlier.iter_mut().skip(from) {
             accounts.write_off(key, unseen, incident, own.first());
         }
     }
-    let is_blind_to_it =
-        |other: &usize| seen_by(&row.entries[*other]).is_some_and(|seen| first_unseen(row, &seen) <= place);
-    if let Some(rival) = (place + 1..row.entries.len()).find(is_blind_to_it) {
+    let is_blind_to_it = |other: &usize| {
+        seen_by(&row.entries[*other]).is_some_and(|seen| first_unseen(row, &seen) <= position)
+    };
+    if let Some(rival) = (position + 1..row.entries.len()).find(is_blind_to_it) {
         let (earlier, later) = row.entries.split_at_mut(rival);
-        accounts.write_off(key, &mut earlier[place], incident, later.first());
+        accounts.write_off(key, &mut earlier[position], incident, later.first());
     }
 }

@@ -1,4 +1,5 @@
-//! Forgets writes that no node can come back to. The write that supersedes a forgotten one takes over its count.
+//! Compaction: forgets the writes that no node can return to. A forgotten write's acknowledgement count moves
+//! to the write that supersedes it.
 
 use super::entry::{Entry, Marks};
 use super::row::Row;
@@ -9,20 +10,23 @@ use faultline_engine::custody::Effect;
 use faultline_workload::operation::{DERIVED, KeyId, Versioned};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What has to be remembered of a row.
+/// The constraints on which writes must be kept when a row's write history is compacted.
 pub(crate) struct Pins<'p> {
-    /// The states and writes that some node or message has.
+    /// The row states and writes that some node or message still holds.
     pub held: Vec<Versioned>,
-    /// Disks have these states, and will pass through the later ones as they are synced.
+    /// Row states on disks that lag behind memory. These disks will pass through the later states as they
+    /// sync.
     pub unsynced: Vec<Versioned>,
-    /// By part and shard: the oldest version that a server can still pass through, by replication or by a restore.
+    /// By component and shard, the oldest version that a server can still reach by replication or by a
+    /// restore.
     pub floors: &'p BTreeMap<(usize, u16), u64>,
-    /// When the oldest operation began that a client waits for. It may have read or written anything since.
+    /// The start time of the oldest in-flight client operation, which may have read or written any value
+    /// since.
     pub oldest_request: SimTime,
 }
 
 impl Book {
-    /// Takes the rows that are due to be compacted.
+    /// Removes and returns the rows whose write histories are due to be compacted.
     pub fn take_crowded(&mut self) -> Vec<KeyId> {
         self.added = 0;
         std::mem::take(&mut self.crowded)
@@ -36,7 +40,7 @@ impl Book {
         !self.intents.is_empty()
     }
 
-    /// Forgets what writes were to build upon that have reached nobody.
+    /// Forgets what clients had read before old writes that never reached any node.
     pub fn forget_intents(&mut self, oldest_request: SimTime, is_under_way: impl Fn(u64) -> bool) {
         self.intents.retain(|id, intent| intent.at >= oldest_request || is_under_way(*id));
     }
@@ -71,9 +75,9 @@ impl Book {
                     .map(|(entry, _)| entry.acknowledged)
                     .collect();
                 rivals.sort_unstable();
-                for place in (0..row.entries.len()).filter(|place| is_free[*place]) {
-                    let (earlier, later) = row.entries.split_at_mut(place + 1);
-                    is_kept[place] = !hand_over(order, &earlier[place], later, &rivals);
+                for position in (0..row.entries.len()).filter(|position| is_free[*position]) {
+                    let (earlier, later) = row.entries.split_at_mut(position + 1);
+                    is_kept[position] = !hand_over(order, &earlier[position], later, &rivals);
                 }
             }
         }
@@ -87,7 +91,7 @@ impl Book {
     }
 }
 
-/// By entry: whether it has to be remembered by itself.
+/// Returns, for each write in a row's history, whether compaction must keep it as a separate entry.
 fn pinned(row: &Row, order: Order, pins: &Pins) -> Vec<bool> {
     let mut held: Vec<(u64, u64)> = match order {
         Order::Counter => pins.held.iter().map(|share| (share.value, share.version)).collect(),
@@ -106,23 +110,24 @@ fn pinned(row: &Row, order: Order, pins: &Pins) -> Vec<bool> {
     let is_recent = |entry: &Entry| {
         (if entry.is_acknowledged() { entry.acknowledged } else { entry.invoked }) >= pins.oldest_request
     };
-    let is_pinned = |(place, entry): (usize, &Entry)| {
+    let is_pinned = |(position, entry): (usize, &Entry)| {
         let floor = pins.floors.get(&(entry.store.into(), entry.shard)).copied();
         held.binary_search(&(entry.id & !DERIVED, 0)).is_ok()
             || entry.bases().first().is_some_and(|actor| {
                 held.binary_search(&(*actor, entry.version)).is_ok() && order == Order::Counter
             })
             || entry.is_safe && entry.version > 0 && floor.is_some_and(|floor| entry.version >= floor)
-            || entry.is_safe && unsynced_from.is_some_and(|from| place >= from)
+            || entry.is_safe && unsynced_from.is_some_and(|from| position >= from)
             || is_recent(entry)
-            || row.entries.get(place + 1).is_some_and(is_recent)
+            || row.entries.get(position + 1).is_some_and(is_recent)
     };
     row.entries.iter().enumerate().map(is_pinned).collect()
 }
 
-/// Gives the count of a safe write to the next one, which stands for it from now on. Returns false if there is none, or if
-/// the two can still fare differently: a write that is applied late overtakes only those that were sent after it was acknowledged.
-/// `rivals` has the times at which the writes were acknowledged that somebody may still apply, in order.
+/// Merges a stored write's acknowledgement count into the row's next write. Returns false if there is none,
+/// or if one of the two could still be lost without the other: a write that is applied late overtakes only
+/// those sent after it was acknowledged. `rivals` has the sorted acknowledgement times of the writes that may
+/// still be applied.
 fn hand_over(order: Order, entry: &Entry, later: &mut [Entry], rivals: &[SimTime]) -> bool {
     let overtakers = |entry: &Entry| match entry.is_acknowledged() {
         true => rivals.partition_point(|acknowledged| *acknowledged < entry.invoked),
@@ -141,17 +146,18 @@ fn hand_over(order: Order, entry: &Entry, later: &mut [Entry], rivals: &[SimTime
     heir.map(|heir| heir.absorb(entry)).is_some()
 }
 
-/// Merges writes that build upon each other. A free write can only be reached through the remembered writes that descend from it, so
-/// free writes with the same such descendants survive or are lost together. The latest of them stands for all.
+/// Compacts a history of writes that build upon each other. A write that need not be kept survives only
+/// through its kept descendants, so writes with the same kept descendants survive or are lost together. Each
+/// such group is merged into its latest write.
 fn merge_ancestors(entries: &mut [Entry], order: Order, is_free: &[bool], is_kept: &mut [bool]) {
     let places: BTreeMap<u64, usize> =
-        entries.iter().enumerate().map(|(place, entry)| (entry.id, place)).collect();
+        entries.iter().enumerate().map(|(position, entry)| (entry.id, position)).collect();
     let free_bases = |entry: &Entry| {
         entry
             .bases()
             .iter()
             .filter_map(|basis| places.get(basis).copied())
-            .filter(|place| is_free[*place])
+            .filter(|position| is_free[*position])
             .collect::<Vec<_>>()
     };
     let is_blind = |entry: &Entry| {
@@ -160,46 +166,46 @@ fn merge_ancestors(entries: &mut [Entry], order: Order, is_free: &[bool], is_kep
             && entry.bases().is_empty()
             && entry.effect != Effect::Add
     };
-    let is_heir = |place: &usize| {
-        !is_free[*place]
-            && is_kept[*place]
-            && (is_blind(&entries[*place]) || !free_bases(&entries[*place]).is_empty())
+    let is_heir = |position: &usize| {
+        !is_free[*position]
+            && is_kept[*position]
+            && (is_blind(&entries[*position]) || !free_bases(&entries[*position]).is_empty())
     };
     let heirs: Vec<usize> = (0..entries.len()).filter(is_heir).collect();
-    // By entry: the heirs that it is, or that descend from it through free writes.
+    // For each entry, the heirs that equal it or descend from it through free writes.
     let mut heirs_of: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); entries.len()];
     heirs.iter().for_each(|heir| heirs_of[*heir] = BTreeSet::from([*heir]));
     let mut classes: BTreeMap<BTreeSet<usize>, usize> = BTreeMap::new();
-    for place in (0..entries.len()).rev() {
-        let mut own = std::mem::take(&mut heirs_of[place]);
-        if is_free[place] {
+    for position in (0..entries.len()).rev() {
+        let mut own = std::mem::take(&mut heirs_of[position]);
+        if is_free[position] {
             own.extend(heirs.iter().filter(|heir| {
-                is_blind(&entries[**heir]) && entries[**heir].version > entries[place].version
+                is_blind(&entries[**heir]) && entries[**heir].version > entries[position].version
             }));
         }
-        free_bases(&entries[place]).into_iter().for_each(|basis| heirs_of[basis].extend(&own));
-        if is_free[place] && !own.is_empty() {
-            let latest = *classes.entry(own).or_insert(place);
-            if latest != place {
+        free_bases(&entries[position]).into_iter().for_each(|basis| heirs_of[basis].extend(&own));
+        if is_free[position] && !own.is_empty() {
+            let latest = *classes.entry(own).or_insert(position);
+            if latest != position {
                 let (earlier, later) = entries.split_at_mut(latest);
-                later[0].absorb(&earlier[place]);
-                let remembered = earlier[place]
+                later[0].absorb(&earlier[position]);
+                let remembered = earlier[position]
                     .bases()
                     .iter()
-                    .filter(|basis| places.get(basis).is_some_and(|place| !is_free[*place]));
+                    .filter(|basis| places.get(basis).is_some_and(|position| !is_free[*position]));
                 for basis in
                     remembered.filter(|basis| !later[0].bases().contains(basis)).copied().collect::<Vec<_>>()
                 {
                     later[0].extra_mut().bases.push(basis);
                 }
-                is_kept[place] = false;
+                is_kept[position] = false;
             }
         }
     }
     let forgotten: BTreeSet<u64> =
         entries.iter().zip(&*is_kept).filter(|(_, is_kept)| !**is_kept).map(|(entry, _)| entry.id).collect();
     for bases in entries.iter_mut().filter_map(|entry| entry.extra.as_mut()).map(|extra| &mut extra.bases) {
-        // Zero keeps it apart from a write that has read nothing.
+        // A zero basis distinguishes the write from a blind write.
         bases.iter_mut().filter(|basis| forgotten.contains(basis)).for_each(|basis| *basis = 0);
         bases.sort_unstable();
         bases.dedup();

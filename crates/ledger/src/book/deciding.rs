@@ -1,13 +1,14 @@
-//! Takes in that holders have given writes up, and decides whether those are lost.
+//! Records that holders have released writes, and decides whether those writes are lost.
 //!
-//! A write without a known holder is in doubt until a survey finds it again, or finds that not even a message carries it. A later
-//! write does not end a doubt, so the count does not depend on how often a row is written.
+//! A write with no known holder is in doubt until a survey finds it again, or finds that not even a message
+//! carries it. A later write does not end a doubt, so the number of losses does not depend on how often a row
+//! is written.
 
 use super::Book;
 use super::entry::{Entry, Marks};
 use super::row::Row;
 use crate::loss::{Incident, LossCause};
-use crate::plan::{Home, Order, Places};
+use crate::plan::{HolderSet, Home, Order};
 use crate::survey::Found;
 use faultline_engine::custody::Effect;
 use faultline_workload::holding::Custody;
@@ -15,9 +16,10 @@ use faultline_workload::operation::{KeyId, Versioned};
 use std::collections::BTreeMap;
 
 impl Book {
-    /// Some places no longer hold a write, nor the earlier ones that it stands for.
+    /// Records that the components in `places` no longer hold a write, nor the earlier writes that it
+    /// replaced.
     #[inline]
-    pub fn release(&mut self, home: &Home, (key, id): (KeyId, u64), places: Places, incident: Incident) {
+    pub fn release(&mut self, home: &Home, (key, id): (KeyId, u64), places: HolderSet, incident: Incident) {
         let Some(row) = self.row(key).filter(|row| row.has_exposed || row.stored < row.entries.len()) else {
             return;
         };
@@ -26,7 +28,8 @@ impl Book {
         };
         let entry = &row.entries[place];
         let first_unsettled = if row.has_exposed { 0 } else { row.stored };
-        // The writes that it stood for are looked for again. Those that the place holds by themselves are found.
+        // The writes that it represented come into doubt too. The survey finds those that are held
+        // separately.
         let from = if entry.marks.has(Marks::MERGED) || entry.version > 0 { first_unsettled } else { place };
         let until = if entry.version > 0 { row.stored.max(place + 1) } else { place + 1 };
         if entry.doubt().is_some() || entry.version > 0 && !entry.is_gone() {
@@ -35,10 +38,11 @@ impl Book {
         self.vacate(home, key, from..until, places, incident);
     }
 
-    /// Ends the doubts about a write and those that it stands for, if no survey has settled them yet: a place that lets a write go
-    /// has held it until now. So a later write that reached the store in the meantime has superseded them.
+    /// Stops suspecting the loss of a write that a buffer has just released, and of the writes that it
+    /// replaced. The buffer had it until now, so any later write that reached the store meanwhile has
+    /// superseded them.
     #[cold]
-    fn was_held(&mut self, home: &Home, key: KeyId, place: usize, places: Places) {
+    fn was_held(&mut self, home: &Home, key: KeyId, place: usize, places: HolderSet) {
         let Some((row, accounts)) = self.open(key) else { return };
         let (own, is_total) = (&row.entries[place], home.order.is_total());
         let has_superseded = is_total && own.version > 0 && own.effect != Effect::Add;
@@ -55,8 +59,8 @@ impl Book {
         }
     }
 
-    /// Some places may have lost any write of a row.
-    pub fn discard(&mut self, home: &Home, key: KeyId, places: Places, incident: Incident) {
+    /// Records that the components in `places` may have lost any of a row's writes.
+    pub fn discard(&mut self, home: &Home, key: KeyId, places: HolderSet, incident: Incident) {
         let Some(row) = self.row(key) else { return };
         let unsettled = if row.has_exposed { 0 } else { row.stored }..row.entries.len();
         if row.entries[unsettled.clone()]
@@ -72,11 +76,12 @@ impl Book {
         home: &Home,
         key: KeyId,
         range: std::ops::Range<usize>,
-        places: Places,
+        places: HolderSet,
         incident: Incident,
     ) {
         let Some((row, accounts)) = self.open(key) else { return };
-        for entry in row.entries[range].iter_mut().filter(|entry| !entry.is_safe && entry.trouble().is_none())
+        for entry in
+            row.entries[range].iter_mut().filter(|entry| !entry.is_safe && entry.loss_state().is_none())
         {
             let was_held = entry.held_by & places != 0;
             entry.held_by &= !places;
@@ -90,12 +95,13 @@ impl Book {
         }
     }
 
-    /// Whether the newest write of a row is a delete.
+    /// Returns whether the newest write of a row is a delete.
     pub fn is_deleted(&self, key: KeyId) -> bool {
         self.row(key).and_then(Row::head).is_some_and(|head| head.effect == Effect::Delete)
     }
 
-    /// A replica has dropped the tombstone of a row. From now on, an empty row stands for the delete.
+    /// Records that a replica has purged a row's tombstone. From now on, an empty row counts as holding the
+    /// delete.
     pub fn purge(&mut self, key: KeyId) {
         let Some((row, _)) = self.open(key) else { return };
         for entry in row.entries.iter_mut().filter(|entry| entry.is_safe && entry.effect == Effect::Delete) {
@@ -103,7 +109,8 @@ impl Book {
         }
     }
 
-    /// Compares a row with what its stores' tables have now. Writes that these no longer stand for come into doubt.
+    /// Compares a row's write history with what its stores now contain. Writes that are neither present nor
+    /// superseded become possibly lost.
     pub fn examine(&mut self, home: &Home, key: KeyId, mut tables: Vec<Versioned>, incident: Incident) {
         let Some(row) = self.row(key) else { return };
         let is_total = home.order.is_total();
@@ -155,10 +162,10 @@ impl Book {
         row.has_exposed = row.entries[..row.stored].iter().any(Entry::is_unsettled);
     }
 
-    /// Ends the doubts about a row's writes that buffers are found to hold.
+    /// Stops suspecting the loss of those of a row's writes that a search of all nodes found in buffers.
     pub fn find_holders(&mut self, home: &Home, key: KeyId, found: &[Found]) {
         let Some((row, accounts)) = self.open(key) else { return };
-        let mut by_place: BTreeMap<(Places, bool), Vec<Found>> = BTreeMap::new();
+        let mut by_place: BTreeMap<(HolderSet, bool), Vec<Found>> = BTreeMap::new();
         for found in found.iter().filter(|found| found.is_at_rest() && found.place & home.route != 0) {
             by_place.entry((found.place, found.custody == Custody::Backup)).or_default().push(*found);
         }
@@ -180,8 +187,8 @@ impl Book {
         }
     }
 
-    /// Counts the writes of a row as lost that are in doubt, and that nothing carries. Returns whether a doubt remains.
-    /// `can_return` says of a write that a log has dropped whether a crash would bring it back.
+    /// Declares a row's possibly lost writes lost, unless a message still carries them. Returns whether any
+    /// remain undecided. `can_return` tells whether a crash would bring back a write that a log has deleted.
     pub fn conclude(
         &mut self,
         home: &Home,
@@ -226,7 +233,8 @@ impl Book {
     }
 }
 
-/// By entry: whether it is among these writes, or would be superseded by them where they are.
+/// Returns, for each entry of a row, whether the write is in `found` or would be superseded by a write in
+/// `found`.
 fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
     let stores = home.places();
     let builds = home.order.builds_upon_reads();
@@ -280,7 +288,7 @@ fn stood_for(row: &Row, home: &Home, found: &[Found]) -> Vec<bool> {
     stood_for
 }
 
-/// The write that took the place of one that another write has made lose.
+/// Returns the write that overwrote or overtook the lost write at index `place`.
 fn rival_of(row: &Row, place: usize) -> Option<&Entry> {
     let bases = row.entries[place].bases();
     let shares_basis =

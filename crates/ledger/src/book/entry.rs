@@ -1,86 +1,94 @@
 //! One write in the history of its row.
 
 use crate::loss::{Evidence, Incident, LossCause};
-use crate::plan::{Copies, Places};
+use crate::plan::{Copies, HolderSet};
 use faultline_engine::SimTime;
 use faultline_engine::custody::{Effect, Write};
 use faultline_workload::operation::{KeyId, Versioned};
 
-/// Numbers the writes that a store applies, in the order in which the ledger hears of them. Zero is before the first.
+/// The sequence number of an applied write, in the order in which the ledger sees stores apply them. Zero
+/// means not yet applied.
 pub(super) type Turn = u32;
 
-/// What is known of a write that no holder is known to have.
+/// The state of a write that no node is known to hold: possibly lost, or lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Trouble {
-    /// A message may still carry it.
+pub(super) enum LossState {
+    /// No node is known to hold the write, but a message may still carry it.
     Doubt(Incident),
     Gone(Incident),
 }
 
-/// What few writes need.
+/// The rarely used fields of a write's entry, boxed to keep entries small.
 #[derive(Clone, Default)]
 pub(super) struct Extra {
-    pub trouble: Option<Trouble>,
-    /// The latest turn when its doubt began.
+    pub loss_state: Option<LossState>,
+    /// The sequence number of the most recently applied write at the time when this write became possibly
+    /// lost.
     pub doubted_in: Turn,
-    /// Its first turn, if it has had several.
+    /// The write's first position in the order in which stores applied writes, if it was applied more than
+    /// once.
     pub first_turn: Option<Turn>,
-    /// What took it out of its store while a buffer still had it. That is the cause if the buffer lets it go.
+    /// The incident that removed the write from its store while a buffer still had it. It becomes the cause
+    /// of the loss if the buffer releases the write.
     pub exposed_by: Option<Incident>,
-    /// The writes whose values its client had read, or the actor of a counter.
+    /// The ids of the writes whose values this write's client had read. For a counter, the actor.
     pub bases: Vec<u64>,
-    /// What its request had read in the row before.
+    /// The value that the write's request had read from the row beforehand.
     pub seen: Option<Versioned>,
-    /// It has taken the place of a later write of its own batch, which is lost by this cause when the batch is acknowledged.
+    /// Set if the write displaced a later write of its own batch, which is lost with this cause when the
+    /// batch is acknowledged.
     pub displaces: Option<LossCause>,
-    /// The copies that it is owed to, and those at which it has taken effect.
+    /// The derived stores that must receive the write. `marked` has those at which it has taken effect.
     pub owed: Copies,
     pub marked: Copies,
-    /// By copy: how many of the writes that it stands for have taken effect there.
+    /// For each derived store, how many of the writes merged into this history entry have taken effect there.
     pub applied: Vec<u32>,
 }
 
 #[derive(Clone)]
 pub(super) struct Entry {
     pub id: u64,
-    /// The version that its store gave it last. Zero if no store has.
+    /// The latest version that a store gave the write, or zero if no store has applied it.
     pub version: u64,
-    /// When its client sent it; until it is acknowledged, when the ledger first heard of it.
+    /// When the client sent the write. Until the acknowledgement, when the ledger first saw it.
     pub invoked: SimTime,
-    /// [`SimTime::MAX`] until it is acknowledged.
+    /// When the write was acknowledged, or [`SimTime::MAX`] until then.
     pub acknowledged: SimTime,
-    /// The buffers that are known to hold it. Kept up to date only while it is not safe.
-    pub held_by: Places,
-    /// The acknowledged writes that survive if it does: itself, and forgotten ones that it supersedes.
+    /// The buffers that are known to hold the write. Maintained only until a store has the write or one that
+    /// supersedes it.
+    pub held_by: HolderSet,
+    /// Number of acknowledged writes that survive if this entry does: its own, and compacted writes that it
+    /// supersedes.
     pub weight: u32,
-    /// When its store applied it last, or a later write passed it while it waited.
+    /// The write's latest position in the order in which stores applied writes. If a later write was applied
+    /// while it waited, the position at which that happened.
     pub turn: Turn,
-    /// The part and the shard that gave the version.
+    /// The index of the store that gave the write its version, in shard `shard`.
     pub store: u8,
     pub shard: u16,
-    /// A store's table has it, or a write that supersedes it.
+    /// Whether a store's table has this write, or a write that supersedes it.
     pub is_safe: bool,
     pub effect: Effect,
     pub marks: Marks,
     pub extra: Option<Box<Extra>>,
 }
 
-/// Facts about a write's past.
+/// Bit flags that record a write's history.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Marks(u8);
 
 impl Marks {
-    /// It has been in a log, a queue or a buffer, which may deliver it again.
+    /// Flag: the write has been in a log, queue or buffer, which may deliver it again.
     pub const BUFFERED: u8 = 1;
-    /// It has taken the place of the write before it in that buffer.
+    /// Flag: the write replaced the previous write of its row in a merging buffer.
     pub const MERGED: u8 = 2;
-    /// It is an addition, and the store has gone on without it.
+    /// Flag: the write is an addition, and the store has applied later writes without it.
     pub const PASSED_OVER: u8 = 4;
-    /// A crash has taken it from its store, so a restore would bring it back.
+    /// Flag: a crash removed the write from its store, so a restore from backup would bring it back.
     pub const RESTORABLE: u8 = 8;
-    /// It is a delete, and a replica has dropped its tombstone.
+    /// Flag: the write is a delete whose tombstone a replica has purged.
     pub const PURGED: u8 = 16;
-    /// The last compaction had to remember it.
+    /// Flag: the last compaction of the row's history had to keep the write.
     pub const PINNED: u8 = 32;
 
     pub fn has(self, mark: u8) -> bool {
@@ -116,19 +124,19 @@ impl Entry {
     }
 
     #[inline]
-    pub fn trouble(&self) -> Option<Trouble> {
-        self.extra.as_ref()?.trouble
+    pub fn loss_state(&self) -> Option<LossState> {
+        self.extra.as_ref()?.loss_state
     }
 
     pub fn doubt(&self) -> Option<Incident> {
-        match self.trouble() {
-            Some(Trouble::Doubt(incident)) => Some(incident),
-            Some(Trouble::Gone(_)) | None => None,
+        match self.loss_state() {
+            Some(LossState::Doubt(incident)) => Some(incident),
+            Some(LossState::Gone(_)) | None => None,
         }
     }
 
     pub fn is_gone(&self) -> bool {
-        matches!(self.trouble(), Some(Trouble::Gone(_)))
+        matches!(self.loss_state(), Some(LossState::Gone(_)))
     }
 
     pub fn take_turn(&mut self, turn: Turn) {
@@ -142,22 +150,25 @@ impl Entry {
         self.extra.as_ref().and_then(|extra| extra.first_turn).unwrap_or(self.turn)
     }
 
-    /// Whether it is in doubt because its holders have failed, and not because another write has won.
+    /// Returns whether the write is possibly lost because the nodes that held it failed, and not because
+    /// another write won.
     pub fn is_missed(&self) -> bool {
         self.doubt().is_some_and(|incident| !incident.cause.is_by_another_write())
     }
 
-    /// Whether the store had it, or it waited, when a turn came. Zero stands for a merge in a buffer.
+    /// Returns whether the write applied as number `turn` could supersede this one, which was then stored or
+    /// waiting and not suspected lost. Zero means a merge in a buffer.
     pub fn was_superseded_in(&self, turn: Turn) -> bool {
         turn == 0 || self.first_turn() <= turn && !self.was_doubted_before(turn)
     }
 
-    /// Whether it was in doubt already when a turn came. Then the write of that turn has not taken its place.
+    /// Returns whether this write was already suspected lost before the write numbered `turn` was applied, in
+    /// which case that write did not supersede it.
     pub fn was_doubted_before(&self, turn: Turn) -> bool {
-        self.extra.as_ref().is_some_and(|extra| extra.trouble.is_some() && extra.doubted_in < turn)
+        self.extra.as_ref().is_some_and(|extra| extra.loss_state.is_some() && extra.doubted_in < turn)
     }
 
-    /// Whether it is neither in its store nor gone.
+    /// Returns whether the write is neither in its store nor lost.
     pub fn is_unsettled(&self) -> bool {
         !self.is_safe && !self.is_gone()
     }
@@ -174,12 +185,12 @@ impl Entry {
         self.extra.as_ref().map_or(&[], |extra| &extra.applied)
     }
 
-    /// Whether it was acknowledged before the other write was sent.
+    /// Returns whether this write was acknowledged before `other` was sent.
     pub fn precedes(&self, other: &Entry) -> bool {
         other.is_acknowledged() && self.acknowledged < other.invoked
     }
 
-    /// Whether it supersedes a write that stands before it in the store's order.
+    /// Returns whether this write supersedes `earlier`, which comes before it in the store's order.
     pub fn supersedes(&self, earlier: &Entry) -> bool {
         !earlier.marks.has(Marks::PASSED_OVER) && (self.effect == Effect::Add || !self.precedes(earlier))
     }
@@ -189,7 +200,7 @@ impl Entry {
         self.is_acknowledged().then_some(Evidence { key, id, invoked, acknowledged })
     }
 
-    /// Stands for an earlier write from now on, which is forgotten.
+    /// Takes over the counts of an earlier write, so that it can be dropped from the row's history.
     pub fn absorb(&mut self, earlier: &Entry) {
         self.weight = self.weight.saturating_add(earlier.weight);
         for (copy, count) in earlier.applied().iter().enumerate().filter(|(_, count)| **count > 0) {

@@ -1,10 +1,13 @@
-//! The writes of all rows of a store, and which of them survive.
+//! A book: the write history of every row of a store, and which of those writes survive.
 //!
-//! One book follows the sources of truth. Each copy that keeps rows has a further one, in which a write counts as acknowledged
-//! when the copy stores it: what that book loses, the copy lacks.
+//! One book tracks the sources of truth. Each derived copy that keeps rows has its own book, in which a write
+//! counts as acknowledged when the copy stores it. A write that such a book loses is missing from the copy.
 //!
-//! `storing` takes in what stores apply, `acknowledging` what clients are told, `deciding` what holders give up, and
-//! `compacting` forgets.
+//! A write is *safe* while a store's table has it, or has a write that supersedes it. It is *in doubt* while
+//! it has no known holder, until a survey finds it again or declares it lost.
+//!
+//! `storing` records the writes that stores apply, `acknowledging` those that clients are told of, and
+//! `deciding` those that holders release. `compacting` forgets old writes.
 
 mod accounts;
 mod acknowledging;
@@ -26,28 +29,28 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 pub(crate) use storing::Applied;
 
-/// A shorter row is not compacted.
+/// Minimum number of entries at which a row's write history is compacted.
 const COMPACTED_MIN: u32 = 4;
 
-/// What became of the acknowledged writes. Each is counted under one heading.
+/// The number of acknowledged writes by outcome. Each write is counted under exactly one outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Balance {
     pub acknowledged: u64,
-    /// It is the value of its row, or a part of a counter.
+    /// Number of writes that are their row's current value, or part of a counter.
     pub kept: u64,
-    /// A later write has superseded it.
+    /// Number of writes that a later write has superseded.
     pub overwritten: u64,
-    /// It stands beside siblings.
+    /// Number of writes that survive in conflict with concurrent writes, such as siblings.
     pub conflicted: u64,
-    /// It is on its way to its store, or only in a backup.
+    /// Number of writes that are still on the way to their store, or exist only in a backup.
     pub waiting: u64,
-    /// Its row has expired by the store's own setting.
+    /// Number of writes whose row has expired by the store's own time to live.
     pub expired: u64,
     pub lost: u64,
 }
 
-/// What a write that is about to be sent builds upon.
+/// What a client read before an upcoming write, kept until the write enters its row's history.
 #[derive(Clone, Default)]
 struct Intent {
     at: SimTime,
@@ -59,24 +62,28 @@ struct Intent {
 #[derive(Clone)]
 pub(crate) struct Book {
     rows: PagedVec<Option<Rc<Row>>>,
-    /// The rows that have an entry.
+    /// The keys of all rows that have at least one recorded write.
     written: PagedVec<KeyId>,
-    /// The rows that are due to be compacted.
+    /// The rows whose write histories are due to be compacted.
     crowded: Vec<KeyId>,
-    /// By write, until it has an entry.
+    /// What clients read before the writes that are in no row's history yet, by write id.
     intents: BTreeMap<u64, Intent>,
-    /// Whether a write counts as acknowledged when it is stored.
+    /// Whether this write history is that of a derived store, where a write counts as acknowledged once it is
+    /// stored.
     is_of_copy: bool,
-    /// Entries added since the last compaction.
+    /// Number of writes added to the history since its last compaction.
     pub added: usize,
     pub accounts: Accounts,
 }
 
 impl Book {
-    /// For the sources of truth of a design with so many copies.
+    /// Creates the write history for the sources of truth of a design with `copies` derived stores.
     pub fn of_sources(keys: usize, copies: usize) -> Book {
-        let accounts =
-            Accounts { ghosts: vec![0; copies], changes: (copies > 0).then(Vec::new), ..Accounts::default() };
+        let accounts = Accounts {
+            orphans: vec![0; copies],
+            changes: (copies > 0).then(Vec::new),
+            ..Accounts::default()
+        };
         Book { is_of_copy: false, accounts, ..Book::of_copy(keys) }
     }
 
@@ -96,7 +103,7 @@ impl Book {
         self.rows.get(key as usize)?.as_deref()
     }
 
-    /// A row that has an entry, to be changed, with the accounts.
+    /// Returns mutable access to a row's history and to the totals, or `None` if the row has no entry.
     #[inline]
     fn open(&mut self, key: KeyId) -> Option<(&mut Row, &mut Accounts)> {
         Some((Rc::make_mut(self.rows.get_mut(key as usize)?.as_mut()?), &mut self.accounts))
@@ -131,7 +138,7 @@ impl Book {
         self.written.iter().copied()
     }
 
-    /// How many writes it remembers.
+    /// Returns the number of writes that the history tracks individually.
     pub fn len(&self) -> usize {
         self.written().filter_map(|key| self.row(key)).map(|row| row.entries.len()).sum::<usize>()
             + self.intents.len()
@@ -149,48 +156,50 @@ impl Book {
         self.entry(key, id).is_some_and(Entry::is_unsettled)
     }
 
-    /// Whether a store has applied a write, or a client was told that it is done.
+    /// Returns whether a store has applied a write, or a client was told that it is done.
     pub fn is_committed(&self, key: KeyId, id: u64) -> bool {
         self.entry(key, id).is_some_and(|entry| entry.version > 0 || entry.is_acknowledged())
     }
 
-    /// Whether the store will never have a write, because its holders have failed.
+    /// Returns whether a write is lost because the nodes that held it failed, and not because another write
+    /// won.
     pub fn has_lost(&self, key: KeyId, id: u64) -> bool {
-        let trouble = self.entry(key, id).and_then(Entry::trouble);
-        matches!(trouble, Some(entry::Trouble::Gone(incident)) if !incident.cause.is_by_another_write())
+        let loss_state = self.entry(key, id).and_then(Entry::loss_state);
+        matches!(loss_state, Some(entry::LossState::Gone(incident)) if !incident.cause.is_by_another_write())
     }
 
-    /// Whether a write to the row is neither in its store nor gone.
+    /// Returns whether some write to the row is neither in its store nor lost.
     pub fn is_unsettled(&self, key: KeyId) -> bool {
         self.row(key).is_some_and(|row| row.entries.iter().any(Entry::is_unsettled))
     }
 
-    /// The copies that are owed the newest write of a row. None if the store has no write of it.
+    /// Returns the derived stores that must receive a row's newest write, or `None` if the source of truth
+    /// has no write to the row.
     pub fn owed_of_head(&self, key: KeyId) -> Option<Copies> {
         self.row(key)?.head().map(|head| head.extra.as_ref().map_or(0, |extra| extra.owed))
     }
 
-    /// Whether a row has been absent at some time from `since` until now, because it had expired.
+    /// Returns whether a row was absent through expiry at any time from `since` to `now`.
     pub fn was_expired(&self, home: &Home, key: KeyId, since: SimTime, now: SimTime) -> bool {
         self.row(key).is_some_and(|row| has_expired(home, row, now) || row.renewed_at > since)
     }
 
-    /// Notes the copies that a write is owed to, and those at which it has taken effect.
+    /// Records which derived stores must receive a write, and at which it has taken effect.
     pub fn mark_copies(&mut self, key: KeyId, id: u64, owed: Copies, applied: Copies) {
         let Some((row, accounts)) = self.open(key) else { return };
         let Some(entry) = row.position(id).map(|place| &mut row.entries[place]) else { return };
         entry.extra_mut().owed |= owed;
-        let is_ghost = matches!(entry.trouble(), Some(entry::Trouble::Gone(incident)) if !incident.cause.is_by_another_write());
+        let is_orphan = matches!(entry.loss_state(), Some(entry::LossState::Gone(incident)) if !incident.cause.is_by_another_write());
         for copy in crate::plan::each_of(applied) {
             if entry.extra_mut().marked >> copy & 1 == 0 {
                 entry.extra_mut().marked |= 1 << copy;
                 *entry.applied_at(copy) += 1;
-                accounts.ghosts[copy] += u64::from(is_ghost);
+                accounts.orphans[copy] += u64::from(is_orphan);
             }
         }
     }
 
-    /// Goes through all rows.
+    /// Counts the acknowledged writes by outcome. This scans all rows.
     pub fn balance<'h>(&self, home_of: impl Fn(KeyId) -> &'h Home, now: SimTime) -> Balance {
         let Accounts { acknowledged, waiting, expired, lost, .. } = self.accounts;
         let mut balance =

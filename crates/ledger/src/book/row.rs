@@ -12,33 +12,36 @@ use faultline_engine::custody::Effect;
 use faultline_workload::operation::{DERIVED, Versioned};
 use std::collections::BTreeSet;
 
-/// A longer row has an index of its identities.
+/// Maximum length of a row's write history that is searched linearly. A longer history keeps an index of its
+/// write ids.
 const SEARCHED_MAX: usize = 32;
 
 #[derive(Clone, Default)]
 pub(super) struct Row {
-    /// The writes that the store has applied or passed, in its order, and then those that wait, as they were first buffered.
+    /// The row's writes: first those that the store has applied or skipped, in its order, then the waiting
+    /// ones in buffering order.
     pub entries: Vec<Entry>,
-    /// How many are of the first sort.
+    /// Number of writes at the start of the row's history that the store has applied or skipped.
     pub stored: usize,
-    /// Tells at once that a write is new.
+    /// The write ids of a long history, which show without a scan that a write is new.
     ids: BTreeSet<u64>,
-    /// Whether a write among the stored ones may be unsettled.
+    /// Whether some applied write may have vanished from the store without yet being declared lost.
     pub has_exposed: bool,
-    /// The latest time at which an acknowledged write among the stored ones was sent.
+    /// The latest send time among the row's stored, acknowledged writes.
     pub last_invoked: SimTime,
-    /// Where timestamps decide: the version and the identity of the write that wins.
+    /// The version and id of the winning write, in a last-write-wins store.
     pub winner: (u64, u64),
-    /// When the store last wrote it, and when it last did so after the row had expired.
+    /// When the store last wrote the row. `renewed_at` is when it last did so after the row had expired.
     pub written_at: SimTime,
     pub renewed_at: SimTime,
-    /// The length at which it is compacted next.
+    /// The length at which the row's write history is next compacted.
     pub compact_at: u32,
     pub is_crowded: bool,
 }
 
 impl Row {
-    /// Finds a write. Most are near the last stored one or near the end, so the search spreads from there.
+    /// Returns the index of write `id`. The search spreads out from the last stored entry and from the end,
+    /// where most lookups hit.
     #[inline]
     pub fn position(&self, id: u64) -> Option<usize> {
         let (entries, len) = (&self.entries, self.entries.len());
@@ -49,10 +52,10 @@ impl Row {
             return None;
         }
         let near = |step: usize| [len - 1 - step, self.stored.wrapping_sub(step + 1), self.stored + step];
-        (0..len).flat_map(near).find(|place| entries.get(*place).is_some_and(|entry| entry.id == id))
+        (0..len).flat_map(near).find(|position| entries.get(*position).is_some_and(|entry| entry.id == id))
     }
 
-    /// Appends a write that waits, and returns its position.
+    /// Appends a write that has not reached the store yet to the row's history, and returns its index.
     pub fn push(&mut self, entry: Entry) -> usize {
         // Most rows have few writes, and there are many rows.
         if self.entries.len() < 4 {
@@ -68,13 +71,14 @@ impl Row {
         self.entries.len() - 1
     }
 
-    /// Builds the index anew.
+    /// Rebuilds the row's index of write ids.
     pub fn index(&mut self) {
         let indexed = if self.entries.len() > SEARCHED_MAX { &self.entries[..] } else { &[] };
         self.ids = indexed.iter().map(|entry| entry.id).collect();
     }
 
-    /// Moves a write among the stored ones, to stand before what is at `to` now. Returns its new position.
+    /// Moves the write at index `from` into the applied section of the row's history, just before the entry
+    /// now at `to`. Returns its new index.
     pub fn move_to(&mut self, from: usize, to: usize) -> usize {
         self.stored += usize::from(from >= self.stored);
         if from < to {
@@ -86,15 +90,16 @@ impl Row {
         }
     }
 
-    /// The number of stored writes up to the last one that is not newer than this.
+    /// Returns the number of stored entries up to and including the last one that is not newer than
+    /// `content`.
     pub fn count_up_to(&self, content: &Versioned) -> usize {
         let is_older = |entry: &Entry| {
             entry.version > 0 && (entry.version, entry.id) <= (content.version, content.value)
         };
-        self.entries[..self.stored].iter().rposition(is_older).map_or(0, |place| place + 1)
+        self.entries[..self.stored].iter().rposition(is_older).map_or(0, |position| position + 1)
     }
 
-    /// Finds the write that made a state of the row, also if another store has sent it here.
+    /// Returns the index of the write that produced a row state, even if another store forwarded that write.
     pub fn position_of(&self, content: &Versioned) -> Option<usize> {
         let first = self.position(content.value).or_else(|| self.position(content.value & !DERIVED))?;
         // An addition that was applied twice is there twice.
@@ -105,12 +110,12 @@ impl Row {
         }
     }
 
-    /// The newest write in the store's table.
+    /// Returns the row's newest write that is in the store's table.
     pub fn head(&self) -> Option<&Entry> {
         self.entries[..self.stored].iter().rev().find(|entry| entry.is_safe && entry.version > 0)
     }
 
-    /// By entry: whether one of these states of the row is that write, or supersedes it.
+    /// Returns, for each entry, whether one of the row states in `states` is that write or supersedes it.
     pub fn covered_by(&self, order: Order, states: &[Versioned]) -> Vec<bool> {
         let mut covered = vec![false; self.entries.len()];
         match order {
@@ -122,8 +127,8 @@ impl Row {
                 // A later state covers what an earlier one does, except the few writes that it has overtaken.
                 for (top, is_exact) in tops.iter().rev().take(REPLICAS_COMPARED) {
                     let holder = &self.entries[*top];
-                    for (place, covered) in covered[..self.stored].iter_mut().enumerate() {
-                        *covered |= self.stands_for(*top, place);
+                    for (position, covered) in covered[..self.stored].iter_mut().enumerate() {
+                        *covered |= self.stands_for(*top, position);
                     }
                     covered[*top] |= *is_exact || !holder.marks.has(Marks::PASSED_OVER);
                 }
@@ -155,23 +160,26 @@ impl Row {
         covered
     }
 
-    /// Where writes have a total order: whether one stored write has superseded another, and so keeps it alive.
-    pub fn stands_for(&self, holder: usize, place: usize) -> bool {
-        let (own, entry) = (&self.entries[holder], &self.entries[place]);
+    /// Returns whether the stored write at index `holder` superseded the one at `position`, which then does
+    /// not count as lost. Applies only to totally ordered writes.
+    pub fn stands_for(&self, holder: usize, position: usize) -> bool {
+        let (own, entry) = (&self.entries[holder], &self.entries[position]);
         // A write that was applied again stands after those that superseded it the first time.
-        let is_earlier = place < holder
-            || place > holder && entry.first_turn() < entry.turn && entry.first_turn() <= own.turn;
+        let is_earlier = position < holder
+            || position > holder && entry.first_turn() < entry.turn && entry.first_turn() <= own.turn;
         is_earlier && own.supersedes(entry) && !entry.was_doubted_before(own.turn)
     }
 
-    /// The last stored write that a state stands for, and whether the state is that very write.
+    /// Returns the index of the last stored write that a replica's row equals or supersedes, and whether the
+    /// row is exactly that write.
     fn top_of(&self, state: &Versioned) -> Option<(usize, bool)> {
-        match self.position_of(state).filter(|place| *place < self.stored) {
-            Some(place) => Some((place, true)),
-            None => self.count_up_to(state).checked_sub(1).map(|place| (place, false)),
+        match self.position_of(state).filter(|position| *position < self.stored) {
+            Some(position) => Some((position, true)),
+            None => self.count_up_to(state).checked_sub(1).map(|position| (position, false)),
         }
     }
 }
 
-/// States of a row whose histories are compared in full. Older ones stand only for themselves and for what newer ones do.
+/// Maximum number of replicas' states of a row that are checked for the writes that they supersede. An older
+/// state accounts only for its own write.
 const REPLICAS_COMPARED: usize = 16;

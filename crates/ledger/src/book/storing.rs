@@ -1,16 +1,16 @@
-//! Takes in that a buffer has a write, or that a store has applied one.
+//! Records that a buffer holds a write, or that a store has applied a write.
 
 use super::accounts::{Accounts, Change};
 use super::entry::{Entry, Marks, Turn};
 use super::row::Row;
 use super::{Book, has_expired};
 use crate::loss::{Incident, LossCause};
-use crate::plan::{Home, Order, Places};
+use crate::plan::{HolderSet, Home, Order};
 use faultline_engine::custody::{Effect, Write};
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::operation::{KeyId, Versioned};
 
-/// A write as a node of a store has applied it.
+/// A write that a store's node has applied, with its version, shard and time.
 #[derive(Clone, Copy)]
 pub(crate) struct Applied {
     pub write: Write,
@@ -22,35 +22,38 @@ pub(crate) struct Applied {
 }
 
 impl Book {
-    /// Finds a write in its row, or adds it.
+    /// Returns a write's index in its row, adding an entry if the write is new.
     #[inline]
     pub(super) fn find_or_add(&mut self, write: Write, now: SimTime) -> Option<usize> {
         let known = self.row(write.key).and_then(|row| row.position(write.id));
         known.or_else(|| self.add(write.key, Entry::new(write, now)))
     }
 
-    /// A buffer holds a write from now on.
-    pub fn buffer(&mut self, write: Write, places: Places, merges: bool, now: SimTime) {
-        let Some(place) = self.find_or_add(write, now) else { return };
+    /// Records that the buffers in `places` now hold a write.
+    pub fn buffer(&mut self, write: Write, places: HolderSet, merges: bool, now: SimTime) {
+        let Some(position) = self.find_or_add(write, now) else { return };
         let Some((row, accounts)) = self.open(write.key) else { return };
-        let entry = &mut row.entries[place];
+        let entry = &mut row.entries[position];
         entry.held_by |= places;
         entry.marks.set(Marks::BUFFERED | if merges { Marks::MERGED } else { 0 }, true);
         if write.effect == Effect::Add {
             entry.effect = Effect::Add;
         }
-        if entry.trouble().is_some() {
+        if entry.loss_state().is_some() {
             accounts.clear(entry);
-            row.has_exposed |= place < row.stored;
+            row.has_exposed |= position < row.stored;
         }
     }
 
-    /// A leader that was replaced has taken a write. That counts for nothing, and it is the cause if nobody else has the write.
+    /// Records that a deposed leader accepted a write. Its copy does not count, and it is blamed for the loss
+    /// if no other node has the write.
     pub fn stray(&mut self, write: Write, node: NodeId, replaced_at: SimTime, now: SimTime) {
-        let Some(place) = self.find_or_add(write, now) else { return };
+        let Some(position) = self.find_or_add(write, now) else { return };
         let Some((row, accounts)) = self.open(write.key) else { return };
-        let (entry, incident) =
-            (&mut row.entries[place], Incident { at: replaced_at, node, cause: LossCause::ReplacedPrimary });
+        let (entry, incident) = (
+            &mut row.entries[position],
+            Incident { at: replaced_at, node, cause: LossCause::ReplacedPrimary },
+        );
         if entry.marks.has(Marks::BUFFERED) {
             entry.extra_mut().exposed_by = Some(incident);
         } else if entry.is_unsettled() && !entry.is_acknowledged() {
@@ -58,7 +61,7 @@ impl Book {
         }
     }
 
-    /// A leader that was replaced has committed a write which its successor had received before.
+    /// Records that a deposed leader committed a write that its successor had already received.
     pub fn inherit(&mut self, Applied { write, version, store, at, .. }: Applied) {
         self.adopt(write.key, &Versioned::of(write.id, version), store, at);
         if let Some((row, _)) = self.open(write.key) {
@@ -66,7 +69,7 @@ impl Book {
         }
     }
 
-    /// A store has applied a write. In a ring, a hint counts as the store.
+    /// Records that a store has applied a write. In a ring, a hint counts as stored.
     #[inline]
     pub fn store(&mut self, home: &Home, applied: Applied) {
         let Applied { write, version, at, .. } = applied;
@@ -76,29 +79,29 @@ impl Book {
         let stamp = (version, write.id);
         let row = self.row(write.key);
         let known = row.and_then(|row| Some((row, row.position(write.id)?)));
-        let place = match known.map(|(row, place)| (row, place, &row.entries[place])) {
+        let position = match known.map(|(row, position)| (row, position, &row.entries[position])) {
             // The replicas that had it have lost it, and now it reaches another one.
-            Some((row, place, entry))
+            Some((row, position, entry))
                 if home.order == Order::Timestamp && (stamp > row.winner || entry.is_missed()) =>
             {
-                Some(place)
+                Some(position)
             }
-            // A further replica has the same.
+            // Another replica reports the same write.
             Some((.., entry)) if home.order != Order::Applied && entry.version >= version => {
                 if home.order != Order::Timestamp {
-                    self.accounts.stir(write.key, applied.node);
+                    self.accounts.mark_for_survey(write.key, applied.node);
                 }
                 return;
             }
             Some((.., entry)) if entry.effect == Effect::Add && entry.is_safe => {
                 self.add(write.key, Entry::new(Write { effect: Effect::Add, ..write }, at))
             }
-            Some((_, place, _)) => Some(place),
+            Some((_, position, _)) => Some(position),
             None => self.add(write.key, Entry::new(write, at)),
         };
         let is_of_copy = self.is_of_copy;
-        let (Some(place), Some((row, accounts))) = (place, self.open(write.key)) else { return };
-        let entry = &mut row.entries[place];
+        let (Some(position), Some((row, accounts))) = (position, self.open(write.key)) else { return };
+        let entry = &mut row.entries[position];
         let is_repeated = entry.version > 0 && entry.effect != Effect::Add && !entry.is_gone();
         let rescues =
             is_repeated || entry.doubt().is_some() && (entry.version > 0 || entry.marks.has(Marks::MERGED));
@@ -106,50 +109,54 @@ impl Book {
         record(entry, accounts, applied, is_of_copy);
         match home.order {
             Order::Timestamp if stamp < row.winner => {
-                insert_by_version(row, accounts, place, rescues, applied)
+                insert_by_version(row, accounts, position, rescues, applied)
             }
             Order::Applied | Order::Timestamp => {
                 (row.winner, row.written_at) = (stamp, at);
-                advance(row, accounts, place, rescues, applied);
+                advance(row, accounts, position, rescues, applied);
             }
             Order::ReadModifyWrite | Order::Siblings | Order::Counter => {
-                if place >= row.stored {
-                    row.move_to(place, row.stored);
+                if position >= row.stored {
+                    row.move_to(position, row.stored);
                 }
-                accounts.stir(write.key, applied.node);
+                accounts.mark_for_survey(write.key, applied.node);
             }
         }
     }
 
-    /// A replicated counter has taken a write. Its version is the number of the actor's changes.
+    /// Records that a replicated counter has applied a write. The write's version is the number of changes by
+    /// `actor`.
     pub fn count(&mut self, actor: u64, applied: Applied) {
         let Applied { write, at, .. } = applied;
         let waiting = self
             .row(write.key)
-            .and_then(|row| row.position(write.id).filter(|place| !row.entries[*place].is_safe));
-        let Some(place) = waiting.or_else(|| self.add(write.key, Entry::new(write, at))) else { return };
+            .and_then(|row| row.position(write.id).filter(|position| !row.entries[*position].is_safe));
+        let Some(position) = waiting.or_else(|| self.add(write.key, Entry::new(write, at))) else { return };
         let is_of_copy = self.is_of_copy;
         let Some((row, accounts)) = self.open(write.key) else { return };
-        record(&mut row.entries[place], accounts, applied, is_of_copy);
-        row.entries[place].extra_mut().bases = vec![actor];
-        row.move_to(place, row.stored);
+        record(&mut row.entries[position], accounts, applied, is_of_copy);
+        row.entries[position].extra_mut().bases = vec![actor];
+        row.move_to(position, row.stored);
     }
 
-    /// Takes in a state of a row that no primary has reported, such as the last transaction that a promoted replica had received.
+    /// Records a row state that no primary has reported, such as the last transaction that a promoted replica
+    /// had received.
     pub(super) fn adopt(&mut self, key: KeyId, state: &Versioned, store: usize, now: SimTime) {
         let known = self.row(key).and_then(|row| Some((row, row.position_of(state)?)));
-        let place = match known {
-            Some((row, place)) if row.entries[place].version > 0 || row.entries[place].is_gone() => return,
-            Some((_, place)) => Some(place),
+        let position = match known {
+            Some((row, position)) if row.entries[position].version > 0 || row.entries[position].is_gone() => {
+                return;
+            }
+            Some((_, position)) => Some(position),
             None => self.add(key, Entry::new(Write { key, id: state.value, effect: Effect::Set }, now)),
         };
-        let (Some(place), Some((row, accounts))) = (place, self.open(key)) else { return };
+        let (Some(position), Some((row, accounts))) = (position, self.open(key)) else { return };
         let to = row.count_up_to(state);
-        let entry = &mut row.entries[place];
+        let entry = &mut row.entries[position];
         (entry.version, entry.store) = (state.version, store as u8);
         entry.marks.set(Marks::PASSED_OVER, false);
         accounts.note(Change::Stored { key, id: entry.id, store });
-        row.move_to(place, to);
+        row.move_to(position, to);
     }
 
     /// Closes the history of a row that has expired: its writes are neither kept nor lost.
@@ -166,14 +173,14 @@ impl Book {
     }
 }
 
-/// Gives a write its version, and makes it safe.
+/// Gives an applied write its version and sequence number, and marks it as safely stored.
 #[inline]
 fn record(entry: &mut Entry, accounts: &mut Accounts, applied: Applied, is_of_copy: bool) {
     let Applied { write, version, store, shard, .. } = applied;
     if entry.version == 0 || entry.is_gone() {
         accounts.note(Change::Stored { key: write.key, id: write.id, store });
         if is_of_copy {
-            accounts.weigh(entry);
+            accounts.count_acknowledgement(entry);
         }
     }
     (entry.version, entry.store, entry.shard) = (version, store as u8, shard);
@@ -187,17 +194,17 @@ fn record(entry: &mut Entry, accounts: &mut Accounts, applied: Applied, is_of_co
     accounts.set_safe(entry, true);
 }
 
-/// Makes a write the newest in its store. It supersedes those that wait before it. Writes that were sent after it was
-/// acknowledged are overtaken. If it comes again or was in doubt, `rescues` has its former turn, and the writes that it stood for
-/// then are safe again.
+/// Makes a write the newest in its store. It supersedes the waiting writes before it, and overtakes writes
+/// that were sent after it was acknowledged. If the write is reapplied or was suspected lost, `rescues` is
+/// its former sequence number, and the writes that it superseded then count as stored again.
 #[inline]
-fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: Option<Turn>, applied: Applied) {
-    let overtakes = row.entries[place].acknowledged < row.last_invoked;
+fn advance(row: &mut Row, accounts: &mut Accounts, position: usize, rescues: Option<Turn>, applied: Applied) {
+    let overtakes = row.entries[position].acknowledged < row.last_invoked;
     let from = if row.has_exposed || overtakes || rescues.is_some() { 0 } else { row.stored };
-    if place < row.stored {
-        row.move_to(place, row.stored);
+    if position < row.stored {
+        row.move_to(position, row.stored);
     } else {
-        row.stored = place + 1;
+        row.stored = position + 1;
     }
     let Some((head, earlier)) = row.entries[..row.stored].split_last_mut() else { return };
     row.has_exposed &= from > 0;
@@ -207,7 +214,7 @@ fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: Option
         }
         // A buffer has merged it only with the writes that came before it.
         let is_included =
-            rescues.is_some_and(|turn| (turn > 0 || index < place) && entry.was_superseded_in(turn));
+            rescues.is_some_and(|turn| (turn > 0 || index < position) && entry.was_superseded_in(turn));
         if entry.effect == Effect::Add && !entry.is_safe && !is_included {
             entry.marks.set(Marks::PASSED_OVER, true);
         }
@@ -232,20 +239,20 @@ fn advance(row: &mut Row, accounts: &mut Accounts, place: usize, rescues: Option
     }
 }
 
-/// Takes in a write whose timestamp loses against one that the store has already.
+/// Inserts a write whose timestamp loses to a write that the store already has.
 fn insert_by_version(
     row: &mut Row,
     accounts: &mut Accounts,
-    place: usize,
+    position: usize,
     rescues: Option<Turn>,
     applied: Applied,
 ) {
     let Applied { write, version, .. } = applied;
-    row.entries[place].version = 0;
+    row.entries[position].version = 0;
     let to = row.count_up_to(&Versioned::of(write.id, version));
-    let place = row.move_to(place, to);
-    row.entries[place].version = version;
-    let (earlier, later) = row.entries[..row.stored].split_at_mut(place + 1);
+    let position = row.move_to(position, to);
+    row.entries[position].version = version;
+    let (earlier, later) = row.entries[..row.stored].split_at_mut(position + 1);
     let Some((own, earlier)) = earlier.split_last_mut() else { return };
     let Some(winner) = later.iter().rev().find(|other| other.is_safe && other.version > 0) else { return };
     let is_rescued = |entry: &&mut Entry| {

@@ -1,4 +1,5 @@
-//! The entry point: takes in acknowledgements and reports, and answers for the figures.
+//! The ledger's entry point: receives acknowledgements and custody reports, and provides the resulting
+//! figures.
 
 mod reports;
 mod surveys;
@@ -17,34 +18,34 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use surveys::Schedule;
 
-/// A client was told that a write is done.
+/// The acknowledgement of a write, as received by its client.
 #[derive(Clone, Copy, Debug)]
 pub struct Acknowledgement {
     pub write: Write,
-    /// The version in the answer.
+    /// The version that the store returned with the acknowledgement.
     pub version: u64,
     pub invoked: SimTime,
     /// The node that the client had asked.
     pub node: NodeId,
 }
 
-/// A write that is lost by the time that it is acknowledged.
+/// A write that is already lost when it is acknowledged.
 #[derive(Clone, Copy, Debug)]
 pub struct LostAtOnce {
     pub cause: LossCause,
-    /// A replaced primary has taken it, although it was sent after the new one was in office.
+    /// Whether a deposed primary accepted the write although it was sent after the new primary's promotion.
     pub was_sent_after_promotion: bool,
 }
 
-/// Follows the writes of one cluster.
+/// Tracks every write of one cluster, to detect lost writes and the state of derived copies.
 #[derive(Clone)]
 pub struct WriteLedger {
     plan: Rc<Plan>,
     authorities: Authorities,
     sources: Book,
-    /// The books of the copies that keep rows, each with the index of its copy.
+    /// The write history of each derived copy that keeps rows, with the copy's index.
     mirrors: Vec<(usize, Book)>,
-    /// None without derived copies.
+    /// The writes that must reach derived stores such as search indexes, or `None` if the design has none.
     deliveries: Option<Deliveries>,
     delays: Vec<(usize, SimDuration)>,
     schedule: Schedule,
@@ -68,7 +69,7 @@ impl WriteLedger {
         &self.plan
     }
 
-    /// Takes in an acknowledgement. Says so if the write is lost already.
+    /// Records a write's acknowledgement. Returns the cause if the write is already lost.
     #[inline]
     pub fn acknowledge(&mut self, told: Acknowledgement, now: SimTime) -> Option<LostAtOnce> {
         let home = self.plan.home_of(told.write.key);
@@ -83,7 +84,8 @@ impl WriteLedger {
         lost
     }
 
-    /// A client has the answer to a read. If a service has published an event about that read, the copies are owed it from now on.
+    /// Records that a client has the answer to a read. Any event that a service published about this read
+    /// must now reach the derived stores.
     pub fn answer_read(&mut self, id: u64, now: SimTime) {
         if let Some(deliveries) = &mut self.deliveries
             && self.plan.copies.iter().any(|copy| copy.has_read_events)
@@ -93,12 +95,13 @@ impl WriteLedger {
         }
     }
 
-    /// A client is about to write a value that builds upon one that it has read: the first of these, or a further sibling.
+    /// Records that the upcoming write `id` is based on the value `basis` that its client read. `is_first` is
+    /// false for further sibling values of the same read.
     pub fn builds_upon(&mut self, key: KeyId, id: u64, basis: u64, is_first: bool, now: SimTime) {
         self.sources.builds_upon(key, id, basis, is_first, now);
     }
 
-    /// A request is about to write a row in which it has seen this.
+    /// Records the value that a request read from a row before its write `id`.
     pub fn has_seen(&mut self, key: KeyId, id: u64, seen: Versioned, now: SimTime) {
         match self.plan.home_of(key).order.builds_upon_reads() {
             true => self.sources.builds_upon(key, id, seen.value, true, now),
@@ -106,7 +109,8 @@ impl WriteLedger {
         }
     }
 
-    /// A write has taken effect in a part, as that part or the one that wrote it says.
+    /// Records that a write has taken effect in the derived store `part`, as reported by the component `by`
+    /// (that store or its writer).
     pub fn applied(&mut self, (part, by): (usize, usize), key: KeyId, id: u64, now: SimTime) {
         let is_meant = |copy: &DerivedCopy| {
             copy.part == part && copy.via.unwrap_or(part) == by && copy.copying != Copying::DualWrite
@@ -125,12 +129,14 @@ impl WriteLedger {
         }
     }
 
-    /// Takes the first effects at copies since the last call: the index of the copy, and how long the write was owed.
+    /// Drains the delays of deliveries to derived stores since the last call, as (index in [`Plan::copies`],
+    /// time for which the store awaited the write).
     pub fn take_delays(&mut self) -> impl Iterator<Item = (usize, SimDuration)> + '_ {
         self.delays.drain(..)
     }
 
-    /// Tells the copies what the sources of truth have stored and lost.
+    /// Updates the deliveries to derived copies with the writes that the sources of truth have stored or
+    /// lost.
     #[inline]
     fn pass_on_changes(&mut self, now: SimTime) {
         let (Some(deliveries), Some(changes)) = (&mut self.deliveries, &mut self.sources.accounts.changes)
@@ -161,7 +167,8 @@ impl WriteLedger {
         }
     }
 
-    /// The books, each with the home of a row in it, as far as it has that row.
+    /// Returns each write history that may track a row, with the [`Home`] that says how the row is stored
+    /// there.
     fn books_of<'l>(
         plan: &'l Plan,
         sources: &'l mut Book,
@@ -177,7 +184,7 @@ impl WriteLedger {
 
     // Figures.
 
-    /// Acknowledged writes that are lost. The number never falls.
+    /// Returns the number of acknowledged writes that are lost. The number never falls.
     pub fn lost(&self) -> u64 {
         self.sources.accounts.lost.iter().sum()
     }
@@ -190,12 +197,12 @@ impl WriteLedger {
         self.sources.accounts.acknowledged
     }
 
-    /// Acknowledged writes that are neither in their store nor lost.
+    /// Returns the number of acknowledged writes that are neither in their store nor lost.
     pub fn waiting(&self) -> u64 {
         self.sources.accounts.waiting
     }
 
-    /// All losses. Their writes add up to [`WriteLedger::lost`].
+    /// Returns all loss events. Their writes add up to [`WriteLedger::lost`].
     pub fn losses(&self) -> &[Loss] {
         &self.sources.accounts.losses.0
     }
@@ -205,12 +212,12 @@ impl WriteLedger {
         !self.sources.accounts.news.0.is_empty()
     }
 
-    /// Takes the losses that were decided since the last call.
+    /// Removes and returns the write losses that were confirmed since the last call.
     pub fn take_news(&mut self) -> Vec<Loss> {
         std::mem::take(&mut self.sources.accounts.news.0)
     }
 
-    /// What became of the acknowledged writes. It goes through all rows.
+    /// Counts the acknowledged writes by outcome. This scans all rows.
     pub fn balance(&self, now: SimTime) -> Balance {
         let mut balance = self.sources.balance(|key| self.plan.home_of(key), now);
         // Of two writes in conflict, the one that the ledger heard of first would count as overwritten.
@@ -220,17 +227,18 @@ impl WriteLedger {
         balance
     }
 
-    /// Pairs of writes to one row at two primaries, neither of which knew of the other.
+    /// Returns the number of pairs of concurrent writes to one row at two primaries.
     pub fn conflicts(&self) -> u64 {
         self.deliveries.as_ref().map_or(0, |deliveries| deliveries.conflicts)
     }
 
-    /// Whether the oldest writes that a copy has applied were forgotten, so that a late repeat of one would be missed.
+    /// Returns whether the oldest writes that a derived store has applied were forgotten, so that a late
+    /// duplicate of one would go undetected.
     pub fn has_dropped_effects(&self) -> bool {
         self.deliveries.as_ref().is_some_and(Deliveries::has_dropped_effects)
     }
 
-    /// Whether a write has taken effect in a part that is a derived copy.
+    /// Returns whether a write has taken effect in the derived copy `part`.
     pub fn has_applied(&self, part: usize, write: u64) -> bool {
         let applied = self.deliveries.as_ref().map_or(0, |deliveries| deliveries.applied_at(write));
         self.plan
@@ -240,36 +248,37 @@ impl WriteLedger {
             .any(|(index, copy)| copy.part == part && applied >> index & 1 == 1)
     }
 
-    /// How a copy stands, by its index in the plan.
+    /// Returns the delivery counts of a derived copy, by its index in the plan.
     pub fn copy(&self, copy: usize) -> CopyCounts {
         let counts = self.deliveries.as_ref().map(|deliveries| deliveries.counts(copy)).unwrap_or_default();
         let own = self.mirrors.iter().filter(|(index, _)| *index == copy);
         let lost: u64 = own.flat_map(|(_, book)| book.accounts.lost).sum();
-        CopyCounts { missing: counts.missing + lost, orphaned: self.sources.accounts.ghosts[copy], ..counts }
+        CopyCounts { missing: counts.missing + lost, orphaned: self.sources.accounts.orphans[copy], ..counts }
     }
 
-    /// When the write became owed that has waited longest for a copy.
+    /// Returns since when a derived store has awaited its oldest outstanding write, or `None` if it awaits
+    /// none.
     pub fn oldest_waiting(&self, copy: usize) -> Option<SimTime> {
         self.deliveries.as_ref()?.oldest_waiting(copy)
     }
 
-    /// Whether a row has been absent at some time from `since` until now, because it had expired.
+    /// Returns whether a row was absent through expiry at any time from `since` to `now`.
     pub fn was_expired(&self, key: KeyId, since: SimTime, now: SimTime) -> bool {
         self.sources.was_expired(self.plan.home_of(key), key, since, now)
     }
 
-    /// Whether a write is on its way to its store.
+    /// Returns whether a write is still on the way to its store.
     pub fn is_waiting(&self, key: KeyId, id: u64) -> bool {
         self.sources.is_waiting(key, id)
     }
 
-    /// How many writes it remembers one by one.
+    /// Returns the number of writes that the ledger tracks individually, a measure of its memory use.
     pub fn remembered(&self) -> usize {
         let mirrored: usize = self.mirrors.iter().map(|(_, book)| book.len()).sum();
         self.sources.len() + mirrored + self.deliveries.as_ref().map_or(0, Deliveries::len)
     }
 
-    /// The newest state of a row at the nodes of a part that count.
+    /// Returns the newest state of a row among a store's authoritative nodes.
     pub fn row_at(&self, seen: Observed, part: usize, key: KeyId) -> Versioned {
         let mut newest = Versioned::default();
         self.authorities.visit_row(&self.plan, seen, part, key, &mut |held: Held| {
@@ -280,7 +289,7 @@ impl WriteLedger {
         newest
     }
 
-    /// The number in a row at a store. That of a counter is the sum of each actor's newest share.
+    /// Returns a row's numeric value at a store. For a counter, it is the sum of each actor's newest share.
     fn number_at(&self, seen: Observed, part: usize, key: KeyId) -> i64 {
         if !self.plan.counters.contains(&part) {
             return self.row_at(seen, part, key).number.unwrap_or(0).into();
@@ -295,7 +304,8 @@ impl WriteLedger {
         shares.values().filter_map(|share| share.number).map(i64::from).sum()
     }
 
-    /// Reads the value that people see in a row: that of its source of truth, or that of the latest write that waits to replace it.
+    /// Returns a function that reads a row's user-visible value: that of the latest waiting write, or else
+    /// that of the source of truth.
     pub fn values<'l>(&'l self, seen: Observed<'l>) -> impl Fn(KeyId) -> Option<Number> + 'l {
         let is_waiting = |key: KeyId| self.sources.is_unsettled(key);
         let survey =
@@ -330,8 +340,9 @@ impl WriteLedger {
         }
     }
 
-    /// Rows that a copy has otherwise than the source of truth. A row does not count while a write to it is under way, nor at a
-    /// copy that is not owed its latest write. None if no copy keeps the same rows.
+    /// Counts the rows in which a derived store differs from the source of truth. Skips rows with a write in
+    /// flight, and stores that are not meant to get the row's latest write. Returns `None` if no derived
+    /// store keeps the same rows.
     pub fn diverged_rows(&self, seen: Observed) -> Option<u64> {
         let plan = &*self.plan;
         let compared = || {

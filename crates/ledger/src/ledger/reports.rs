@@ -1,17 +1,18 @@
-//! Sorts the nodes' reports into the books and the deliveries.
+//! Dispatches the nodes' custody reports to the books and to the deliveries of derived copies.
 
 use super::WriteLedger;
 use crate::book::Applied;
 use crate::loss::{Incident, LossCause};
 use crate::nodes::Observed;
-use crate::plan::{Copying, DerivedCopy, Order, Places, Seat, place_of_feed, place_of_part};
+use crate::plan::{Copying, DerivedCopy, HolderSet, NodeLocation, Order, place_of_feed, place_of_part};
 use faultline_engine::custody::{Release, Report, Write};
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::holding::Holder;
 use faultline_workload::operation::{DERIVED, KeyId};
 
 impl WriteLedger {
-    /// Takes in the reports of one event or fault, and decides what is due. The world is as that event has left it.
+    /// Processes one event's or fault's reports on held writes, leaders and stopped processes, and searches
+    /// for lost writes if that is due. `seen` is the world after that event.
     pub fn observe(&mut self, reports: &[(NodeId, Report)], seen: Observed) {
         let now = seen.world.now();
         // A fault can end several processes at once.
@@ -20,16 +21,18 @@ impl WriteLedger {
         }
         let mut examined = 0;
         for (node, report) in reports {
-            self.take_in(*node, *report, seen, &mut examined);
+            self.handle_report(*node, *report, seen, &mut examined);
             self.pass_on_changes(now);
         }
         self.schedule_doubts(now);
         self.survey_if_due(seen);
     }
 
-    /// `examined` has the parts whose rows were all examined since a process ended.
+    /// Updates the ledger with one report from a node, such as that it stored a write or crashed. A crash can
+    /// make the ledger scan all rows of the node's store for lost writes. `examined` holds the stores already
+    /// scanned during this event, so that several simultaneous crashes cause only one scan per store.
     #[inline]
-    fn take_in(&mut self, node: NodeId, report: Report, seen: Observed, examined: &mut Places) {
+    fn handle_report(&mut self, node: NodeId, report: Report, seen: Observed, examined: &mut HolderSet) {
         let (now, seat) = (seen.world.now(), self.plan.seats[node.index()]);
         let incident = |cause: LossCause| Incident { at: now, node, cause };
         let applied = |write: Write, shard: u16, version: u64| Applied {
@@ -147,8 +150,9 @@ impl WriteLedger {
         }
     }
 
-    /// Where a node's own buffer is, and the feed that it reads. A consumer that lets an event go has also moved past it.
-    fn places_of(&self, seat: Seat) -> Places {
+    /// Returns the places where a node holds writes: its own buffer, and the unread events of the log that it
+    /// consumes. A consumer that releases an event has also moved past it in the log.
+    fn places_of(&self, seat: NodeLocation) -> HolderSet {
         let reads = self.plan.feeds.iter().any(|feed| feed.reader == seat.part && feed.log != seat.part);
         seat.place | if reads { place_of_feed(seat.part) } else { 0 }
     }
@@ -212,7 +216,8 @@ impl WriteLedger {
         }
     }
 
-    /// A store has applied a write. If callers write to it besides the source of truth, nobody else reports that effect.
+    /// Records an applied write as delivered if its store is the second target of dual writes, for which no
+    /// other component reports deliveries.
     #[inline]
     fn dual_write(&mut self, store: usize, Write { key, id, .. }: Write, now: SimTime) {
         let (Some(deliveries), plan) = (&self.deliveries, &*self.plan) else { return };
@@ -242,11 +247,11 @@ impl WriteLedger {
         self.passed(seat.part, if is_leader { places } else { 0 }, write, now);
     }
 
-    /// A write has reached a part, and is owed to the copies that the wires lead to from there.
-    fn passed(&mut self, part: usize, places: Places, write: Write, now: SimTime) {
+    /// Records that a write has reached a component, and so must reach the derived stores downstream of it.
+    fn passed(&mut self, part: usize, places: HolderSet, write: Write, now: SimTime) {
         let Some(deliveries) = &mut self.deliveries else { return };
         let (key, id) = (write.key, write.id & !DERIVED);
-        // Nothing is owed of a row that was made of another write, and a database passes on only what its connector has read.
+        // A derived row is owed to no copy, and a database passes on only what its connector has read.
         let is_own = write.id == id && places != place_of_feed(part);
         let reach = if is_own { self.plan.owed[part][self.plan.kind_of(key)].of(id) } else { 0 };
         let is_new = reach & !deliveries.reach_of(id) != 0;
@@ -267,8 +272,9 @@ impl WriteLedger {
         keys
     }
 
-    /// A node may have lost anything that it had buffered, and with `has_rows` anything that its part had stored.
-    fn changed(&mut self, seat: Seat, has_rows: bool, incident: Incident, seen: Observed) {
+    /// Handles an incident in which a node may have lost any buffered write and, with `has_rows`, any stored
+    /// row.
+    fn changed(&mut self, seat: NodeLocation, has_rows: bool, incident: Incident, seen: Observed) {
         let places = seat.place | self.plan.feeds_of(seat.part);
         let has_rows = has_rows && seat.place == place_of_part(seat.part);
         for key in self.written_rows() {
@@ -283,7 +289,7 @@ impl WriteLedger {
         self.schedule.hurry();
     }
 
-    fn row_changed(&mut self, seat: Seat, key: KeyId, incident: Incident, seen: Observed) {
+    fn row_changed(&mut self, seat: NodeLocation, key: KeyId, incident: Incident, seen: Observed) {
         for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
             if home.stores.contains(&seat.part) {
                 book.examine(home, key, self.authorities.tables(&self.plan, seen, home, key), incident);

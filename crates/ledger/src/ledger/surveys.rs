@@ -1,6 +1,8 @@
-//! Decides when every node and message is asked: to settle doubts, and to forget old writes.
+//! Schedules surveys, in which every node and message is asked what it holds, to settle doubts and to forget
+//! old writes.
 //!
-//! The moments follow from the trace alone. A survey only decides a loss; the loss keeps the time at which its last holder let go.
+//! The schedule depends only on the trace. A survey only confirms a loss, which keeps the time at which its
+//! last holder released the write.
 
 use super::WriteLedger;
 use crate::book::{Book, Pins};
@@ -14,26 +16,30 @@ use faultline_workload::operation::{KeyId, Versioned};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A survey is followed by a pause of this for each write and event that it has looked at, so that surveys stay a small part of a run.
+/// The simulated pause after a search for lost writes, per write and event inspected. It keeps these searches
+/// a small share of a run's cost.
 const PAUSE_PER_ITEM: SimDuration = SimDuration(20_000);
-/// A write that a message carries is looked for again after this, and then after twice as long each time.
+/// The first delay before a possibly lost write that a message still carries is checked again. The delay
+/// doubles each time.
 const RECHECK_FIRST: SimDuration = SimDuration::from_ms(1);
 const RECHECK_MAX: SimDuration = SimDuration::from_ms(64);
-/// Writes that are added between two compactions at least.
+/// Minimum number of writes added between two compactions of the write history.
 const COMPACT_EVERY_MIN: usize = 1_024;
-/// The same where writes build upon each other, because every survey then goes through all that a row remembers.
+/// Minimum number of writes between history compactions if writes build upon each other. It is lower, because
+/// every search for lost writes then scans a row's whole history.
 const COMPACT_LINEAGE_EVERY_MIN: usize = 64;
 
 #[derive(Clone)]
 pub(super) struct Schedule {
-    /// When doubts are looked into next.
+    /// When the next search of all nodes for possibly lost writes is due.
     due: SimTime,
-    /// The end of the pause after the last survey.
+    /// The earliest time for the next search for lost writes, which limits the rate of searches.
     earliest: SimTime,
     recheck: SimDuration,
-    /// Whether the next survey is the last of the run, so that no crash follows.
+    /// Whether the next search for lost writes is the last of the run, so that no later crash can bring a
+    /// write back.
     is_final: bool,
-    /// How many writes have to be added until the next compaction.
+    /// Number of writes to add before the write history is next compacted.
     compact_every: usize,
 }
 
@@ -50,14 +56,15 @@ impl Default for Schedule {
 }
 
 impl Schedule {
-    /// Ends the pause: a crash or an election is rare, and its losses are told at once.
+    /// Allows the next search for lost writes at once, so that the losses of a rare crash or election are
+    /// reported promptly.
     pub fn hurry(&mut self) {
         self.earliest = SimTime::ZERO;
     }
 }
 
 impl WriteLedger {
-    /// Whether [`WriteLedger::observe`] has something to do even without reports.
+    /// Returns whether [`WriteLedger::observe`] has work to do even if no node has reported anything.
     #[inline]
     pub fn is_due(&self, now: SimTime) -> bool {
         now >= self.schedule.due
@@ -87,14 +94,14 @@ impl WriteLedger {
         }
     }
 
-    /// Looks into the newest doubts without waiting for the end of a pause. It is called before a fault, which can erase what the
-    /// nodes held when a doubt began.
+    /// Schedules an immediate search for writes that are newly suspected lost. Call it before a fault, which
+    /// can erase what the nodes held when the suspicion arose.
     pub fn end_pause(&mut self, now: SimTime) {
         self.schedule.hurry();
         self.schedule_doubts(now);
     }
 
-    /// Decides now what can be decided. At the end of a run, no loss is left for a later survey.
+    /// Schedules a final search for lost writes now, so that no loss stays undecided at the end of a run.
     pub fn hurry(&mut self) {
         if self.schedule.due != SimTime::MAX {
             (self.schedule.due, self.schedule.is_final) = (SimTime::ZERO, true);
@@ -186,7 +193,8 @@ impl WriteLedger {
     }
 }
 
-/// Decides the doubts about one row, as far as they can be decided.
+/// Decides which of a row's suspect writes are lost or safe, as far as the search of all nodes and messages
+/// allows.
 fn settle_row(
     book: &mut Book,
     home: &Home,
@@ -224,7 +232,8 @@ fn settle_row(
     }
 }
 
-/// Notes the states of a row in a node's memory and on its disk.
+/// Keeps the versions of a row in a node's memory and on its disk from being compacted out of the write
+/// history.
 fn pin_states(pins: &mut Pins, seen: Observed, node: NodeId, key: KeyId) {
     let (role, body) = (seen.role(node), seen.world.body(node));
     let before = pins.held.len();
@@ -242,8 +251,8 @@ fn pin_states(pins: &mut Pins, seen: Observed, node: NodeId, key: KeyId) {
     }
 }
 
-/// By part and shard: the oldest version that a server can still pass through. It begins where the server that is furthest behind
-/// stands, and no earlier than a log or a backup reaches back.
+/// Returns, by component and shard, the oldest version that a server can still reach. That is the position of
+/// the furthest-behind server, but no earlier than logs and backups reach back.
 fn floors(plan: &Plan, seen: Observed) -> BTreeMap<(usize, u16), u64> {
     let mut spans: BTreeMap<(usize, u16), Span> = BTreeMap::new();
     for node in seen.world.node_ids() {

@@ -7,19 +7,19 @@ use faultline_engine::PagedVec;
 use faultline_workload::operation::KeyId;
 use std::ops::Range;
 
-/// What one actor has added to a counter in one operation.
+/// One actor's addition to a replicated counter, in one operation.
 #[derive(Clone, Copy)]
 pub struct Addition {
     pub actor: u64,
     pub count: u32,
-    /// The actor's share after it.
+    /// The total that this actor has contributed to the counter, after the addition.
     pub share: u32,
 }
 
 #[derive(Clone, Default)]
 struct Counter {
     unacknowledged: Vec<Addition>,
-    /// Each actor's share after its latest acknowledged addition.
+    /// The total that each actor had contributed to the counter after its latest acknowledged addition.
     acknowledged: Vec<(u64, u32)>,
     dropped: u32,
 }
@@ -30,7 +30,8 @@ impl Counter {
     }
 }
 
-/// The rows of sums in one store, where they are replicated counters.
+/// Tracks acknowledged additions to one store's rows of aggregated counts, where those rows are replicated
+/// counters.
 #[derive(Clone)]
 pub struct CounterRows {
     keys: Range<KeyId>,
@@ -42,7 +43,7 @@ impl CounterRows {
         CounterRows { counters: PagedVec::default(), keys }
     }
 
-    /// Records an addition. Rows that are no sums are ignored.
+    /// Records an addition to a replicated counter. Ignores rows that hold no aggregated counts.
     pub fn add(&mut self, key: KeyId, addition: Addition) {
         if !self.keys.contains(&key) {
             return;
@@ -59,7 +60,7 @@ impl CounterRows {
         counter.unacknowledged.push(addition);
     }
 
-    /// Marks the latest addition of this size as acknowledged. Earlier ones are attempts that have timed out.
+    /// Marks a row's latest addition of `count` as acknowledged. Earlier ones are attempts that timed out.
     pub fn acknowledge(&mut self, key: KeyId, count: u32) {
         let Some(counter) = self.counter(key) else { return };
         let Some(place) = counter.unacknowledged.iter().rposition(|addition| addition.count == count) else {
@@ -76,7 +77,8 @@ impl CounterRows {
         self.counters.get_mut(key.checked_sub(self.keys.start)? as usize)
     }
 
-    /// The rows that have dropped a part of their acknowledged count, each with that part. `shares_now` reads a row's shares by actor.
+    /// Returns each row that has lost part of its acknowledged count, with the amount lost. `shares_now`
+    /// reads a row's shares by actor.
     pub fn dropped(
         &self,
         shares_now: impl Fn(KeyId) -> Vec<(u64, i64)>,

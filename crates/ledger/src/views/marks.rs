@@ -1,7 +1,7 @@
-//! Four bits for each view.
+//! Four status bits for each video view: offered, acknowledged, counted and held.
 //!
-//! The operations of a client are numbered in turn, so 64 views share one entry. Each window has a map of its own, and copies of a
-//! run share the maps of past windows.
+//! A client's operations are numbered consecutively, so 64 views share one entry. Each time window has its
+//! own map, and clones of a run share the maps of past windows.
 
 use super::Event;
 use faultline_engine::random::mix;
@@ -12,21 +12,22 @@ use std::rc::Rc;
 pub(super) enum Mark {
     Offered,
     Acknowledged,
-    /// Some worker has counted it.
+    /// Some worker has counted the event.
     Counted,
-    /// It is in the state of its partition's owner.
+    /// The event is included in the counts of the worker that owns its partition.
     Held,
 }
 
 type Words = [u64; 4];
 
-/// The number of entries that are found without a search. The views of a moment are in about one for each client.
+/// Size of the cache of recently used entries, which avoids map lookups. At any moment, about one entry for
+/// each client is in use.
 const RECENT: usize = 64;
 
 #[derive(Clone)]
 struct Window {
     words: Vec<Words>,
-    /// The place in `words` of each group of 64 identities.
+    /// The index in `words` of the flags for each group of 64 event ids.
     places: BTreeMap<u64, usize>,
     recent: [Option<(u64, usize)>; RECENT],
 }
@@ -82,7 +83,8 @@ impl MarksOfView<'_> {
         self.words[mark as usize] & self.bit != 0
     }
 
-    /// Returns false if the mark was set.
+    /// Sets a progress flag, such as acknowledged or counted, on the event. Returns false if it was already
+    /// set.
     pub fn set(&mut self, mark: Mark) -> bool {
         let is_new = !self.has(mark);
         self.words[mark as usize] |= self.bit;

@@ -1,11 +1,12 @@
-//! Follows the events that workers add up (views) by their identities, from their acknowledgement into a sum.
+//! Tracks each aggregated event (a view) by its id, from its acknowledgement into a sum.
 //!
-//! A sum does not say which views are in it. A duplicate, or a view whose sender got no answer, can make up for a lost view in the
-//! same sum. So workers report each view that they count, and the trail keeps which views are in the state that their checkpoints
-//! pass on. An acknowledged view outside that state and outside the log is lost, whatever the sums say.
+//! A sum does not say which views it includes. A duplicate, or a view whose sender got no answer, can mask a
+//! lost view in the same sum. Workers therefore report each view that they count, and the trail records which
+//! views are in the state that their checkpoints pass on. An acknowledged view that is neither in that state
+//! nor in the log is lost, whatever the sums say.
 //!
-//! A loss after counting, as when a store drops a write, shows only as a sum that is too low. If that sum also has duplicates or
-//! unacknowledged views, the number of lost views is known only within [bounds](Lost).
+//! A loss after counting, as when a store drops a write, shows only as a sum that is too low. If that sum
+//! also has duplicates or unacknowledged views, the number of lost views is known only within [bounds](Lost).
 
 mod counters;
 mod marks;
@@ -20,7 +21,7 @@ use marks::{Mark, Marks};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-/// One view.
+/// An event that workers count, such as a video view: its id, key and time window.
 #[derive(Clone, Copy, Debug)]
 pub struct Event {
     pub id: u64,
@@ -28,26 +29,29 @@ pub struct Event {
     pub window: u32,
 }
 
-/// The views of one key in one window.
+/// The numbers of events for one key and time window that have reached each stage of aggregation.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Sum {
-    /// Different views that were acknowledged.
+    /// Number of distinct events that were acknowledged to their senders.
     acknowledged: u32,
-    /// Those of them that no worker has ever counted.
+    /// Number of acknowledged events that no worker has ever counted.
     pub uncounted: u32,
-    /// Those of them that are not in the workers' state: never counted, or only by a worker whose work was dropped.
+    /// Number of acknowledged events that are not in the workers' state: never counted, or counted only in
+    /// discarded work.
     unheld: u32,
-    /// What the workers' state adds up to, including duplicates and unacknowledged views.
+    /// The count in the workers' state, including duplicates and unacknowledged events.
     pub total: u32,
-    /// What workers have counted and did not pass on in a checkpoint. The store can have some of it.
+    /// Number of events that workers counted but did not pass on in a checkpoint. The store may have some of
+    /// them.
     abandoned: u32,
-    /// Different views that workers have ever counted. A view that is published twice is two of them.
+    /// Number of distinct events that workers have ever counted. An event that is published twice counts
+    /// twice.
     pub distinct: u32,
-    /// Those of them that were first counted after the latest write of this sum was sent. No store can have them.
+    /// Number of events first counted after the count was last sent to the store. No store can have them yet.
     pub unsent: u32,
 }
 
-/// The bounds of a number of lost views.
+/// Lower and upper bounds on the number of acknowledged events that are missing from the counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lost {
     pub at_least: u64,
@@ -55,8 +59,9 @@ pub struct Lost {
 }
 
 impl Sum {
-    /// The acknowledged views that are lost if the holders add up to `held`, and if the store has dropped `dropped` of what it
-    /// acknowledged. `adds` says whether workers add to rows, so that a repeated write raises them.
+    /// Returns bounds on the number of lost acknowledged events. `held` is the count that still exists, and
+    /// `dropped` is the acknowledged count that the store has lost. `adds` says whether workers increment
+    /// rows, so that a repeated write inflates them.
     pub fn lost(&self, held: u64, dropped: u64, adds: bool) -> Lost {
         let (acknowledged, unheld) = (u64::from(self.acknowledged), u64::from(self.unheld));
         let lacking = u64::from(self.total).saturating_sub(held).max(dropped);
@@ -68,7 +73,7 @@ impl Sum {
     }
 }
 
-/// A view that the owner of a partition has counted since its last checkpoint.
+/// An event that the worker owning a partition has counted since its last checkpoint.
 #[derive(Clone, Copy)]
 struct Unsaved {
     event: Event,
@@ -77,24 +82,26 @@ struct Unsaved {
 
 #[derive(Clone, Default)]
 struct Partition {
-    /// The worker that has resumed it in the latest generation.
+    /// The latest generation in which the partition was resumed, and the worker that resumed it.
     owner: Option<(u64, NodeId)>,
-    /// The views before this offset have been counted for good. A recount reads them again.
+    /// The log offset below which events are durably counted. Only a recount reads them again.
     saved: u32,
     unsaved: VecDeque<Unsaved>,
 }
 
-/// What has become of the views of one aggregator.
+/// Tracks which of one aggregator's events were acknowledged, counted and checkpointed.
 #[derive(Clone)]
 pub struct ViewTrail {
     keys: u32,
-    /// Window by window, so that the sums which change lie together.
+    /// The counts of every key, ordered by window so that those which change are adjacent.
     sums: PagedVec<Sum>,
     marks: Marks,
-    /// By window and identity, how many more times than once the workers' state has a view.
+    /// Number of duplicate counts of an event that are still in the workers' state, by time window and event
+    /// id.
     repeats: Rc<BTreeMap<(u32, u64), u32>>,
     partitions: Vec<Partition>,
-    /// Whether a new owner counts again what came after the checkpoint. It does not if delivery is at most once.
+    /// Whether a partition's new owner recounts the events after the checkpoint. False with at-most-once
+    /// delivery.
     replays: bool,
     is_closed: bool,
 }
@@ -116,13 +123,14 @@ impl ViewTrail {
         self.sums.get((window * self.keys + key) as usize).copied().unwrap_or_default()
     }
 
-    /// Each key and window that has an acknowledged view.
+    /// Returns the key, time window and event counts wherever at least one event was acknowledged.
     pub fn acknowledged_sums(&self) -> impl Iterator<Item = (KeyId, u32, &Sum)> {
         let sums = (0..).zip(self.sums.iter()).filter(|(_, sum)| sum.acknowledged > 0);
         sums.map(|(index, sum)| (index % self.keys, index / self.keys, sum))
     }
 
-    /// The views that the latest owner of a partition has counted since its checkpoint. A new owner would count them again.
+    /// Returns the events that the latest owner of a partition has counted since its checkpoint. A new owner
+    /// would count them again.
     pub fn unsaved(&self, partition: u16) -> impl Iterator<Item = Event> {
         self.partitions[usize::from(partition)].unsaved.iter().map(|unsaved| unsaved.event)
     }
@@ -132,7 +140,7 @@ impl ViewTrail {
         self.sums.get_mut(index).expect("the key and the window are those of the run")
     }
 
-    /// A view is about to be sent.
+    /// Records that an event is about to be sent for aggregation.
     pub fn offer(&mut self, event: Event) {
         if !self.marks.of(event).set(Mark::Offered) {
             self.sum_mut(event).distinct += 1;
@@ -154,12 +162,12 @@ impl ViewTrail {
         }
     }
 
-    /// Ignores all later acknowledgements.
+    /// Stops recording the acknowledgements of events.
     pub fn close(&mut self) {
         self.is_closed = true;
     }
 
-    /// A worker has added a view to a sum in its memory.
+    /// Records that a worker has added an event to a count in its memory.
     pub fn count(&mut self, node: NodeId, (partition, offset): (u16, u32), event: Event) {
         let Partition { owner, saved, .. } = self.partitions[usize::from(partition)];
         // The checkpoints of a worker that has lost its partition are refused.
@@ -176,12 +184,13 @@ impl ViewTrail {
         }
     }
 
-    /// Takes a view that a worker has yet to read as counted.
+    /// Treats an event that a worker has yet to read as already counted.
     pub fn expect(&mut self, event: Event) {
         self.mark(event, true, true);
     }
 
-    /// Returns whether the view has raised the total.
+    /// Flags an event as counted and, if `holds`, as part of its worker's current state. Returns whether the
+    /// event raised the total for its key and window.
     fn mark(&mut self, event: Event, holds: bool, is_first_reading: bool) -> bool {
         let mut marks = self.marks.of(event);
         let is_acknowledged = marks.has(Mark::Acknowledged);
@@ -200,12 +209,12 @@ impl ViewTrail {
         is_in_total
     }
 
-    /// A worker sends a row of a sum to its store.
+    /// Records that a worker has sent the count of a key and time window to its store.
     pub fn send(&mut self, key: KeyId, window: u32) {
         self.sum_mut(Event { id: 0, key, window }).unsent = 0;
     }
 
-    /// A worker's checkpoint at an offset was accepted.
+    /// Records that a worker's checkpoint at `offset` was accepted.
     pub fn checkpoint(&mut self, node: NodeId, partition: u16, offset: u32) {
         let partition = &mut self.partitions[usize::from(partition)];
         if self.replays && partition.owner.is_some_and(|(_, owner)| owner == node) {
@@ -214,7 +223,8 @@ impl ViewTrail {
         }
     }
 
-    /// A worker goes on from the checkpoint at an offset. What the previous owner has counted after that is dropped.
+    /// Records that a worker resumes a partition from the checkpoint at `offset`. Events that the previous
+    /// owner counted after it are discarded.
     pub fn resume(&mut self, node: NodeId, number: u16, generation: u64, offset: u32) {
         let partition = &mut self.partitions[usize::from(number)];
         if partition.owner.is_some_and(|(latest, _)| latest > generation) {
@@ -223,7 +233,7 @@ impl ViewTrail {
         partition.owner = Some((generation, node));
         self.checkpoint(node, number, offset);
         for Unsaved { event, .. } in std::mem::take(&mut self.partitions[usize::from(number)].unsaved) {
-            // A queue can have given it to another worker meanwhile.
+            // A queue may have redelivered the view to another worker meanwhile.
             let repeats = Rc::make_mut(&mut self.repeats).get_mut(&(event.window, event.id));
             let is_still_held =
                 repeats.filter(|repeats| **repeats > 0).map(|repeats| *repeats -= 1).is_some();

@@ -9,15 +9,16 @@ use std::ops::Range;
 
 #[derive(Clone, Copy, Default)]
 struct Row {
-    /// The count after the latest addition, and after the latest write that was acknowledged.
+    /// The row's count after the latest addition. `acknowledged` is its count after the latest acknowledged
+    /// write.
     latest: u32,
     acknowledged: u32,
-    /// A server that is no longer the primary has applied the latest addition.
+    /// Whether a deposed primary applied the row's latest addition.
     is_astray: bool,
     dropped: u32,
 }
 
-/// The rows of sums in one store.
+/// Tracks the aggregated counts that one store has acknowledged, to detect when it loses some.
 #[derive(Clone)]
 pub struct SumRows {
     keys: Range<KeyId>,
@@ -37,7 +38,8 @@ impl SumRows {
         self.rows.get_mut((key - self.keys.start) as usize).expect("the row is one of the sums")
     }
 
-    /// The store has added to a row, which now counts `total`. That need not be known while the store cannot have lost anything.
+    /// Records that the store added `count` to a row, giving `total`. `total` may be `None` while the store
+    /// cannot have lost anything.
     pub fn add(&mut self, key: KeyId, count: u32, total: Option<u32>) {
         let row = self.row(key);
         let before = total.map_or(row.latest, |total| total.saturating_sub(count));
@@ -45,7 +47,7 @@ impl SumRows {
         (row.acknowledged, row.latest, row.is_astray) = (row.acknowledged.min(before), before + count, false);
     }
 
-    /// A replaced primary has added to a row.
+    /// Records that a deposed primary has added to a row.
     pub fn add_astray(&mut self, key: KeyId) {
         self.row(key).is_astray = true;
     }
@@ -58,13 +60,13 @@ impl SumRows {
         }
     }
 
-    /// The store has acknowledged a write of the whole count.
+    /// Records that the store acknowledged a write that sets a row's whole count.
     pub fn acknowledge_total(&mut self, key: KeyId, total: u32) {
         let row = self.row(key);
         (row.acknowledged, row.latest) = (total, total);
     }
 
-    /// The rows that have dropped a part of their acknowledged count, each with that part.
+    /// Returns each row that has lost part of its acknowledged count, with the amount lost.
     pub fn dropped(&self, count_now: impl Fn(KeyId) -> u64) -> impl Iterator<Item = (KeyId, u64)> {
         let rows = self.keys.clone().zip(self.rows.iter());
         rows.filter(|(_, row)| row.acknowledged > 0 || row.dropped > 0)

@@ -1,7 +1,7 @@
-//! One checker for all derived copies: how old each is, how many writes it lacks, and how many it has had twice.
+//! Checks derived copies: their lag, their missing writes and their duplicate writes.
 //!
-//! A write is owed to a copy from the moment at which its store is known to have it. Whoever watches the cluster says which of the owed
-//! writes are still on their way. The others are missing, unless they arrive after all.
+//! A write is owed to a copy from the moment its store is known to have it. The caller reports which owed
+//! writes are still in transit. The others count as missing unless they arrive later.
 
 use crate::latency::Latencies;
 use faultline_engine::{SimDuration, SimTime};
@@ -10,16 +10,17 @@ use faultline_workload::operation::{DERIVED, KeyId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// At least so many of the latest writes are recognised when they come again.
+/// Minimum number of recent writes that duplicate detection remembers.
 const GENERATION: usize = 32_768;
-/// Owed and missing writes of one copy that are followed at most. Further missing ones are only counted.
+/// Maximum number of pending or missing writes tracked per derived store, such as a search index. Further
+/// missing writes are only counted.
 const FOLLOWED_MAX: usize = 500_000;
-/// Writes whose outcome is unknown that are remembered at most.
+/// Maximum number of tracked writes with an unknown outcome.
 const DOUBTS_MAX: usize = 4_096;
-/// A write that is younger may be in a message between two nodes.
+/// Grace period during which a write may still be in a message between two nodes.
 const GRACE: SimDuration = SimDuration::from_ms(500);
 
-/// The latest identities of writes.
+/// A bounded set of recent write ids.
 #[derive(Clone, Default)]
 struct Latest {
     newer: BTreeSet<u64>,
@@ -31,7 +32,7 @@ impl Latest {
         self.newer.contains(&write) || self.older.contains(&write)
     }
 
-    /// False if it was there.
+    /// Inserts a write id. Returns `false` if it was already present.
     fn insert(&mut self, write: u64) -> bool {
         if self.newer.len() == GENERATION {
             self.older = Rc::new(std::mem::take(&mut self.newer));
@@ -43,19 +44,21 @@ impl Latest {
 #[derive(Clone)]
 pub struct DerivedCopy {
     pub part: usize,
-    /// The part that reports what it writes there; none if the copy reports that itself.
+    /// The component that reports which writes reach this derived store, or `None` if the store reports them
+    /// itself.
     pub via: Option<usize>,
     kinds: Carried,
-    /// By identity: since when, and of which row.
+    /// The writes that this derived store has yet to receive, by id, each with its time and key.
     owed: BTreeMap<u64, (SimTime, KeyId)>,
     gone: BTreeMap<u64, SimTime>,
     settled: Latest,
-    /// The rows that it has had, if it reports that itself.
+    /// The keys that the derived store has received. Filled only if the store itself reports the writes that
+    /// it applies.
     pub rows: BTreeSet<KeyId>,
     pub applied: u64,
     pub twice: u64,
     pub missing: u64,
-    /// From a write until it took effect here.
+    /// Delay from each write until this derived store applied it.
     pub ages: Latencies,
 }
 
@@ -76,17 +79,18 @@ impl DerivedCopy {
         }
     }
 
-    /// The writes that have not arrived and are not known to be missing: identity, time and row.
+    /// Returns the id, time and key of each write that has neither arrived nor been declared missing.
     pub fn owed(&self) -> impl ExactSizeIterator<Item = (u64, SimTime, KeyId)> + '_ {
         self.owed.iter().map(|(write, (at, key))| (*write, *at, *key))
     }
 
-    /// Those of them that would have to be at some node by now.
+    /// Returns the outstanding writes that are past the grace period, and so should be held by some node.
     pub fn overdue(&self, now: SimTime) -> impl Iterator<Item = u64> + '_ {
         self.owed().filter(move |(_, at, _)| now.since(*at) > GRACE).map(|(write, ..)| write)
     }
 
-    /// Nobody has this write for the copy any more.
+    /// Marks a write as missing from this derived store, because no node that could deliver it holds it any
+    /// more.
     pub fn lacks(&mut self, write: u64) {
         let Some((at, _)) = self.owed.remove(&write) else { return };
         self.missing += 1;
@@ -101,11 +105,11 @@ impl DerivedCopy {
 pub struct CopyLedger {
     data: Kinds,
     pub copies: Vec<DerivedCopy>,
-    /// Writes that their store may have.
+    /// Writes with an unknown outcome, which the store may have applied.
     doubts: BTreeMap<u64, (SimTime, KeyId)>,
-    /// By row and identity: the database that has taken a write which another one has not got yet.
+    /// For each (key, write id), the origin database of a write that its peer has not yet received.
     captured: BTreeMap<(KeyId, u64), usize>,
-    /// Pairs of writes to one row at two primaries, neither of which knew of the other.
+    /// Number of concurrent write pairs to the same row at two primaries.
     pub conflicts: u64,
 }
 
@@ -114,7 +118,7 @@ impl CopyLedger {
         CopyLedger { data, copies, doubts: BTreeMap::new(), captured: BTreeMap::new(), conflicts: 0 }
     }
 
-    /// A store has a write. That can be said more than once.
+    /// Records that a store has a write. Idempotent.
     pub fn written(&mut self, key: KeyId, write: u64, at: SimTime) {
         let kind = self.data.of(key);
         self.doubts.remove(&write);
@@ -128,7 +132,7 @@ impl CopyLedger {
         }
     }
 
-    /// A client does not know whether its write was done.
+    /// Records a write whose outcome the client does not know.
     pub fn in_doubt(&mut self, key: KeyId, write: u64, now: SimTime) {
         if self.doubts.len() == DOUBTS_MAX {
             self.doubts.pop_first();
@@ -136,7 +140,7 @@ impl CopyLedger {
         self.doubts.insert(write, (now, key));
     }
 
-    /// Such writes: identity, time and row.
+    /// Returns the id, time and key of each write with an unknown outcome.
     pub fn doubts(&self) -> impl Iterator<Item = (u64, SimTime, KeyId)> + '_ {
         self.doubts.iter().map(|(write, (at, key))| (*write, *at, *key))
     }
@@ -145,7 +149,8 @@ impl CopyLedger {
         self.copies.iter().any(|copy| copy.part == part && copy.owed.contains_key(&write))
     }
 
-    /// The connector of a database has read a write there. If that database is a copy of another one too, it is not owed this write.
+    /// Records that a database's change-data-capture connector picked up a write. If that database is itself
+    /// a derived store, the write is not expected to reach it again.
     pub fn captured(&mut self, database: usize, key: KeyId, write: u64, now: SimTime) {
         let mut is_peer = false;
         for copy in self.copies.iter_mut().filter(|copy| copy.part == database) {
@@ -161,7 +166,7 @@ impl CopyLedger {
         }
     }
 
-    /// A write has taken effect in a part, as another one or that part itself says.
+    /// Records that the component `part` applied a write, as reported by the component `by`.
     pub fn applied(&mut self, (part, by): (usize, usize), key: KeyId, write: u64, now: SimTime) {
         let write = write & !DERIVED;
         let Some(copy) =

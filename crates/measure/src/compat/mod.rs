@@ -1,4 +1,4 @@
-//! Former ledgers, which no run uses. They stay for programs that use the library.
+//! Deprecated ledgers that runs no longer use, kept for library compatibility.
 #![allow(deprecated)]
 
 pub mod copies;

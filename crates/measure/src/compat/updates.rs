@@ -1,20 +1,18 @@
-//! Lost updates of a ring: acknowledged writes that nothing which is left builds upon.
+//! Detects lost updates in a ring: acknowledged writes on which no surviving value is based.
 //!
-//! A client that counts in a store which cannot reads a row, adds to it, and writes
-//! that back: what it writes builds upon what it has read, and that upon what was
-//! read before. An acknowledged update is lost if neither it nor anything that
-//! builds upon it is left anywhere. (Kingsbury's Jepsen looks for the same in a set
-//! to which every client adds: "Riak", aphyr.com 2013.) So are siblings judged.
-//! In a ring of counters nobody reads first: there more changes were acknowledged
-//! than are left.
+//! In a store without counters, a client increments by read-modify-write, so each write is based on an
+//! earlier one. An acknowledged update is lost if neither it nor any of its descendants survives. Siblings
+//! are judged the same way. (Jepsen tests this with a set to which every client adds: Kingsbury, "Riak",
+//! aphyr.com 2013.) Native counters need no read, and there the loss is the number of acknowledged changes
+//! minus the surviving ones.
 //!
 //! ```text
 //! 1 ◄─ 2 ◄─ 4 ◄─ 6    left is 6: 3 and 5 are lost
 //!      └── 3 ◄─ 5
 //! ```
 //!
-//! Of a key the latest [`WORDS_MAX`] words are remembered; whether older updates
-//! are lost is settled when they are forgotten.
+//! The ledger keeps the last [`WORDS_MAX`] words per key. Whether older updates are lost is decided when they
+//! are evicted.
 
 use faultline_engine::PagedVec;
 use faultline_ring::row::Row;
@@ -22,26 +20,27 @@ use faultline_workload::client_event::Completed;
 use faultline_workload::operation::{KeyId, OperationKind};
 use std::rc::Rc;
 
-/// Updates and what they build upon, of one key.
+/// Maximum number of 64-bit words per key for storing read-modify-write updates and the values that they
+/// read.
 pub const WORDS_MAX: usize = 4_096;
 
-/// A word is an update's name; those that it builds upon follow, marked.
+/// Flag bit that marks a stored word as a value read by the preceding update, and not as an update id.
 const BASIS: u64 = 1 << 63;
 const ACKNOWLEDGED: u64 = 1 << 62;
 const NAME: u64 = ACKNOWLEDGED - 1;
 
-/// What happened to one key.
+/// The update history of one key.
 #[derive(Clone, Default)]
 struct Updates {
     words: Vec<u64>,
-    /// Lost, among those that are forgotten.
+    /// Number of lost updates among those already evicted from the key's history.
     lost: u64,
-    /// In a ring of counters: changes that were acknowledged, up and down.
+    /// For counters, the number of acknowledged increments and decrements.
     added: u64,
     taken: u64,
 }
 
-/// What was acknowledged of every key, and what it builds upon.
+/// Lost-update checker that tracks each key's acknowledged updates and the values that they read.
 #[derive(Clone)]
 #[deprecated = "the write ledger of a run does this"]
 pub struct UpdateLedger {
@@ -58,11 +57,12 @@ impl UpdateLedger {
         self.keys.get_mut(key as usize).map(|place| Rc::make_mut(place.get_or_insert_with(Default::default)))
     }
 
-    /// An update is about to be sent, having read a value: the first of those that it read, or a further one.
+    /// Records a value that an update read, before the update is sent. `is_first` starts a new list of such
+    /// values, replacing that of an earlier attempt.
     pub fn basis(&mut self, key: KeyId, update: u64, value: u64, is_first: bool) {
         if let Some(updates) = self.of(key) {
             if is_first {
-                // An earlier attempt was refused.
+                // Drop an earlier attempt that was refused.
                 if let Some(place) = updates.place(update) {
                     let end = updates.end(place);
                     updates.words.drain(place..end);
@@ -73,7 +73,7 @@ impl UpdateLedger {
         }
     }
 
-    /// An update was acknowledged.
+    /// Records an acknowledged update.
     pub fn acknowledged(&mut self, done: &Completed) {
         self.acknowledged += 1;
         if let Some(updates) = self.of(done.key) {
@@ -85,12 +85,12 @@ impl UpdateLedger {
         }
     }
 
-    /// How many updates were acknowledged.
+    /// Returns the number of acknowledged updates.
     pub fn count(&self) -> u64 {
         self.acknowledged
     }
 
-    /// Acknowledged updates that are lost, given what is left of each key.
+    /// Returns the number of lost updates. `left` gives the surviving row of each key.
     pub fn lost(&mut self, left: impl Fn(KeyId) -> Row) -> u64 {
         let mut lost = 0;
         for key in 0..self.keys.len() as KeyId {
@@ -107,7 +107,7 @@ impl UpdateLedger {
         lost
     }
 
-    /// A lost update, with its key, and another that builds upon the same as it did.
+    /// Returns an example of a lost update: its key, its id, and a competing update that read the same value.
     pub fn example(&self, left: impl Fn(KeyId) -> Row) -> Option<(KeyId, u64, Option<u64>)> {
         let keys = (0..self.keys.len() as KeyId).rev();
         let mut examples = keys.filter_map(|key| {
@@ -119,25 +119,25 @@ impl UpdateLedger {
 }
 
 impl Updates {
-    /// Where an update stands, looked for from the end.
+    /// Returns the index of an update in the key's packed history, searching from the end.
     fn place(&self, update: u64) -> Option<usize> {
         self.words.iter().rposition(|word| word & BASIS == 0 && word & NAME == update)
     }
 
-    /// Where the words of the update at a place end.
+    /// Returns the index in the key's packed history just past the update that starts at `place`.
     fn end(&self, place: usize) -> usize {
         let after = self.words[place + 1..].iter().position(|word| word & BASIS == 0);
         after.map_or(self.words.len(), |steps| place + 1 + steps)
     }
 
-    /// Lost updates among the first so many words.
+    /// Returns the number of lost updates in the first `first` words of the key's packed history.
     fn lost_of(&self, left: &Row, first: usize) -> u64 {
         let mut lost = self.lost_changes(left);
         self.each_lost(left, |place| lost += u64::from(place < first));
         lost
     }
 
-    /// Changes of a counter that it does not have.
+    /// Returns the number of acknowledged changes that the surviving counter lacks.
     fn lost_changes(&self, left: &Row) -> u64 {
         let (added, taken) = match left {
             Row::Counter(counter) => (counter.added(), counter.taken()),
@@ -146,7 +146,7 @@ impl Updates {
         self.added.saturating_sub(added) + self.taken.saturating_sub(taken)
     }
 
-    /// The latest lost update, and another one that builds upon a value that it built upon.
+    /// Returns the most recent lost update, and a competing update that read the same value.
     fn example(&self, left: &Row) -> Option<(u64, Option<u64>)> {
         let mut latest = None;
         self.each_lost(left, |place| latest = latest.max(Some(place)));
@@ -161,7 +161,7 @@ impl Updates {
         Some((self.words[lost] & NAME, rival))
     }
 
-    /// Where each acknowledged update stands that is lost, the latest first.
+    /// Calls `found` with each lost acknowledged update's index in the key's packed history, newest first.
     fn each_lost(&self, left: &Row, mut found: impl FnMut(usize)) {
         let mut builds_upon: Vec<u64> = Vec::new();
         match left {
@@ -171,7 +171,7 @@ impl Updates {
             }
             Row::Counter(_) => {}
         }
-        // An update was written before whatever builds upon it: one way back finds them all.
+        // An update precedes its descendants, so one backward pass finds them all.
         let mut end = self.words.len();
         while let Some(place) = self.words[..end].iter().rposition(|word| word & BASIS == 0) {
             let word = self.words[place];
@@ -191,8 +191,8 @@ impl Updates {
         }
     }
 
-    /// Forgets the older half; which of it are lost is settled by what is left now. Where the half ends within an
-    /// update, what that built upon stays behind, and is nobody's.
+    /// Evicts the older half of a key's packed history, first counting its lost updates against the surviving
+    /// row. If that splits an update's entry, the rest of the entry is orphaned.
     fn forget(&mut self, left: &Row) {
         let half = self.words.len() / 2;
         self.lost += self.lost_of(left, half) - self.lost_of(left, 0);

@@ -1,5 +1,5 @@
-//! Counts lost writes from the history alone, as a recorder without a write ledger does. No run uses this. It stays for programs
-//! that feed a [`Recorder`] themselves.
+//! Deprecated detection of lost writes from the history alone, without a write ledger. Kept for programs that
+//! feed a [`Recorder`] themselves.
 #![allow(deprecated)]
 
 use super::{Recorder, Rows};
@@ -14,9 +14,9 @@ use faultline_workload::operation::{KeyId, OperationId, Versioned};
 #[derive(Clone, Default)]
 pub(super) struct Former {
     pub is_counting: bool,
-    /// For rings whose writes build upon each other.
+    /// The lost-update checker for leaderless stores with read-modify-write updates.
     updates: Option<UpdateLedger>,
-    /// Where requests read rows before they write them.
+    /// The lost-update checker for requests that read a row before writing it.
     unseen: Option<Unseen>,
 }
 
@@ -27,8 +27,8 @@ impl Former {
 }
 
 impl Recorder {
-    /// For a cluster over so many keys, some of which may be written later than their writes are taken. It counts lost writes from
-    /// the history, which finds only some of them.
+    /// Creates a recorder for `keys` keys that detects lost writes from the history alone, and so misses
+    /// some. `behind` tracks rows that are written behind.
     #[deprecated = "the recorder of a run takes its losses from the write ledger"]
     pub fn new(keys: usize, rows: Rows, behind: Option<WritesBehind>) -> Recorder {
         let updates = matches!(rows, Rows::Counters | Rows::BuiltUpon | Rows::Siblings)
@@ -39,7 +39,7 @@ impl Recorder {
         }
     }
 
-    /// Counts what an acknowledged write loses, and returns whether it is lost itself.
+    /// Counts the losses that an acknowledged write causes, and returns whether the write itself is lost.
     pub(super) fn count_by_history(
         &mut self,
         write: &Completed,
@@ -70,13 +70,13 @@ impl Recorder {
         lost
     }
 
-    /// Looks from now on for writes that were overwritten by whoever had not seen them.
+    /// Enables detection of writes overwritten by a request that had not read them.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn look_for_unseen(&mut self) {
         self.former.unseen = Some(Unseen::new(self.acknowledged.key_count()));
     }
 
-    /// A request is about to write a row in which it has seen this.
+    /// Records the row version that a request read before it writes the row.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn builds_upon(&mut self, id: OperationId, key: KeyId, seen: Versioned) {
         let seen = self.in_order(key, seen);
@@ -90,19 +90,20 @@ impl Recorder {
         self.former.unseen.as_ref()
     }
 
-    /// Whether there are such rows.
+    /// Returns whether any rows are written through a write-behind cache or an event log.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn has_behind(&self) -> bool {
         self.behind.is_some()
     }
 
-    /// What is known of the writes to such rows.
+    /// Returns the tracker of writes accepted by a write-behind cache or an event log.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn behind(&self) -> Option<&WritesBehind> {
         self.behind.as_ref()
     }
 
-    /// An update is about to be sent that builds upon a value, the first or a further one.
+    /// Records a value that an update read, before the update is sent. `is_first` starts a new list of such
+    /// values, replacing that of an earlier attempt.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn basis(&mut self, key: KeyId, update: u64, value: u64, is_first: bool) {
         if let Some(updates) = &mut self.former.updates {
@@ -110,13 +111,14 @@ impl Recorder {
         }
     }
 
-    /// What updates build upon, where they do.
+    /// Returns the ledger of read-modify-write updates, if the cluster has one.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn updates(&mut self) -> Option<&mut UpdateLedger> {
         self.former.updates.as_mut()
     }
 
-    /// A node of a SQL cluster became primary; returns how many acknowledged writes that lost, and the evidence of one.
+    /// Records the promotion of a SQL node. Returns the number of acknowledged writes lost, and evidence for
+    /// one of them.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn promoted(&mut self, shard: usize, epoch: u32, base: u64) -> (u64, Option<Violation>) {
         let Some(promotions) = &mut self.promotions else { return (0, None) };
@@ -124,7 +126,8 @@ impl Recorder {
         self.count_lost(lost, last, Broken::Failover { writes: lost })
     }
 
-    /// The same, of a shard whose servers have all lost their disks.
+    /// Records that all servers of a shard lost their disks. Returns the number of acknowledged writes lost,
+    /// and evidence for one of them.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn wiped(&mut self, shard: usize) -> (u64, Option<Violation>) {
         let Some(promotions) = &mut self.promotions else { return (0, None) };
@@ -147,7 +150,7 @@ impl Recorder {
         (lost, violation)
     }
 
-    /// The evidence of lost updates: one of them, and another that built upon the same.
+    /// Returns evidence of a lost update: the update, and a competing one that read the same value.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn lost_update(
         &self,

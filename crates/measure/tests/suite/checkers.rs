@@ -1,4 +1,4 @@
-//! Each checker by itself: histories of a few operations that break its rule, and ones that don't.
+//! Unit tests of each checker, on short histories that do and do not violate its rule.
 
 #![expect(deprecated, reason = "released checkers keep their tests")]
 
@@ -103,7 +103,7 @@ fn an_update_is_lost_if_nothing_that_is_left_builds_upon_it() {
     assert_eq!(ledger.lost(left(8)), 0, "it merged both");
 }
 
-/// A ledger of updates of row 7: each with the values that it builds upon.
+/// Builds a ledger of acknowledged updates to key 7, each given with its base values.
 fn updates(all: &[(u64, &[u64])]) -> UpdateLedger {
     let mut ledger = UpdateLedger::new(8);
     for (update, bases) in all {
@@ -116,7 +116,7 @@ fn updates(all: &[(u64, &[u64])]) -> UpdateLedger {
     ledger
 }
 
-/// What is left of row 7, and nothing of the others.
+/// Returns a lookup of surviving rows in which key 7 holds `value` and all other keys are empty.
 fn left(value: u64) -> impl Fn(KeyId) -> Row {
     move |key| {
         let content = Versioned::of(if key == 7 { value } else { 0 }, 1);

@@ -1,4 +1,5 @@
-//! Hands what an aggregator receives to the half of it that is meant: the worker that counts, or the consumer that writes.
+//! Dispatches an aggregator's events to one of its two halves: the worker that counts, or the consumer that
+//! writes.
 
 use super::Role;
 use crate::message::{Control, Message, Timer, Token};

@@ -1,4 +1,4 @@
-//! Tells callers of connections that a machine has refused or reset.
+//! Dispatches refused and reset connections to the calling role.
 
 use super::{Role, any_server};
 use crate::message::Message;
@@ -7,7 +7,7 @@ use faultline_front::message::FrontMessage;
 use faultline_sql::message::SqlMessage;
 use faultline_workload::operation::{Put, Request};
 
-/// No process listened at `from` for a message of this node.
+/// Handles a message of this node that was refused because no process is listening at `from`.
 pub(super) fn on_refused(role: &mut Role, from: NodeId, refused: &Message, ctx: &mut Context<Role>) {
     match (role, refused) {
         (role, Message::Request(request) | Message::Put(Put { request, .. })) => {
@@ -25,7 +25,7 @@ pub(super) fn on_refused(role: &mut Role, from: NodeId, refused: &Message, ctx: 
             Role::LoadBalancer(balancer),
             Message::Front(FrontMessage::Check { round } | FrontMessage::Connect { round }),
         ) => balancer.on_checked(from, *round, false, ctx),
-        // Without its counter, a rate limit lets a request pass.
+        // A rate limit fails open when its counter is unreachable.
         (role, Message::Front(FrontMessage::Count { ticket, .. })) => {
             super::deliver(
                 role,
@@ -45,7 +45,7 @@ pub(super) fn on_refused(role: &mut Role, from: NodeId, refused: &Message, ctx: 
         (Role::Service(service), Message::Front(question)) => {
             service.on_refused_by_cache(from, *question, ctx)
         }
-        // Producers and consumers have one connection to a broker, and ask the next broker whatever has ended it.
+        // Producers and consumers have one connection per broker, and try the next broker however it ended.
         (role, Message::Log(_) | Message::Feed(_)) => on_reset(role, from, ctx),
         _ => {}
     }
@@ -65,7 +65,8 @@ fn on_request_refused(role: &mut Role, from: NodeId, request: &Request, ctx: &mu
     }
 }
 
-/// The process at `from` is gone. It names every role, so that the compiler asks what a new one does about that.
+/// Handles a connection reset from `from`. The match is exhaustive, so that every new role must decide how to
+/// react.
 pub(super) fn on_reset(role: &mut Role, from: NodeId, ctx: &mut Context<Role>) {
     match role {
         Role::Client(client) => client.on_reset(from, ctx),
@@ -86,7 +87,7 @@ pub(super) fn on_reset(role: &mut Role, from: NodeId, ctx: &mut Context<Role>) {
         Role::Edge(edge) => edge.on_reset(from, ctx),
         any_server!() => role.server_mut().reset(from, ctx),
         Role::Autoscaler(_) => {}
-        // As Cassandra's nodes and Kafka's controller do, they wait for their time-outs and failure detectors.
+        // Like Cassandra's nodes and Kafka's controller, these roles rely on timeouts and failure detectors.
         Role::Ring(_) | Role::Broker(_) | Role::Config(_) | Role::BackupStore(_) | Role::ObjectStore(_) => {}
     }
 }

@@ -1,7 +1,7 @@
-//! Hands each message to the handler of the node that receives it.
+//! Dispatches each message to the handler of the receiving role.
 //!
-//! The matches name every message, so that the compiler asks who receives a new one. A role that is not named for a message
-//! drops it, as a server drops a packet that it cannot parse.
+//! The matches list every message, so the compiler requires a receiver for each new one. A role drops any
+//! message that it is not listed for, as a server drops a packet that it cannot parse.
 
 use super::{Role, any_server, connection};
 use crate::message::Message;
@@ -145,7 +145,8 @@ fn on_front_message(role: &mut Role, from: NodeId, message: FrontMessage, ctx: &
     }
 }
 
-/// It names every role, so that the compiler leads whoever adds one to this file.
+/// Dispatches a request to a role's handler. The match is exhaustive, so that adding a role causes a compile
+/// error here.
 fn on_request(role: &mut Role, from: NodeId, request: Request, ctx: &mut Context<Role>) {
     match role {
         Role::Ring(node) => node.on_request(from, request, ctx),
@@ -175,7 +176,7 @@ fn on_sql_message(role: &mut Role, from: NodeId, message: SqlMessage, ctx: &mut 
     match (role, message) {
         (Role::MySql(server), message) => on_mysql_message(server, from, message, ctx),
         (Role::Config(config), message) => config.on_message(from, message, ctx),
-        // Whoever has a driver of its own logs in where a server asks for it.
+        // Roles with their own database driver answer a server's greeting with a login.
         (
             Role::Client(_) | Role::Service(_) | Role::Cache(_) | Role::Consumer(_),
             SqlMessage::Greeting { ticket },
@@ -267,7 +268,8 @@ fn on_ring_message(node: &mut RingNode, from: NodeId, message: RingMessage, ctx:
     }
 }
 
-/// It names every SQL message, also those of other roles, so that a new one does not compile without a receiver.
+/// Dispatches a SQL message to a MySQL server. The match lists other roles' messages too, so that a new one
+/// does not compile without a receiver.
 fn on_mysql_message(server: &mut MySql, from: NodeId, message: SqlMessage, ctx: &mut Context<Role>) {
     match message {
         SqlMessage::Login { ticket } => server.on_login(ticket, ctx),

@@ -1,4 +1,4 @@
-//! Passes the questions of [`Holder`] on to each role, with the part of the disk image that is its own.
+//! Dispatches the queries of [`Holder`] to each role, with that role's part of the disk image.
 
 use super::{Role, any_server};
 use crate::message::{Image, Message};
@@ -8,8 +8,8 @@ use faultline_workload::holding::{
 };
 use faultline_workload::operation::{KeyId, Put, Versioned};
 
-/// Evaluates `$ask` with `$holder` bound to the role and `$own` to its medium. A node that is down and has nothing on its disk
-/// answers with the default.
+/// Evaluates `$ask` with `$holder` bound to the concrete role and `$own` to its memory or disk. Yields the
+/// default for a disk query if the role has nothing on disk.
 macro_rules! ask {
     ($role:expr, $medium:expr, |$holder:ident, $own:ident| $ask:expr) => {{
         macro_rules! on_disk {
@@ -44,13 +44,13 @@ macro_rules! ask {
             Role::Cache(cache) => in_memory!(cache),
             Role::Edge(edge) => in_memory!(edge),
             Role::ThirdParty(provider) => in_memory!(provider),
-            // The provider's arm stands above, because it has no disk.
+            // The provider is matched above, because it has no disk.
             #[allow(unreachable_patterns)]
             any_server!() => match &$role.server().holder() {
                 Some(holder) => on_disk!(holder, Journal),
                 None => Default::default(),
             },
-            // Events that are added up have a checker of their own.
+            // Aggregated events have their own checker.
             Role::Collector(_) | Role::Worker(_) | Role::Aggregator(_) | Role::Reader(_) => {
                 Default::default()
             }
@@ -59,10 +59,10 @@ macro_rules! ask {
     }};
 }
 
-/// For the questions that do not depend on a medium.
+/// The memory-or-disk argument for `Holder` queries that do not depend on it.
 const RUNNING: Medium<Image> = Medium::Memory;
 
-/// Ties the type of an unused medium to its holder.
+/// Returns `holder` unchanged. The unused medium argument lets the compiler infer its disk type.
 fn only<'h, H: Holder + ?Sized>(holder: &'h H, _medium: Medium<H::Disk>) -> &'h H {
     holder
 }
@@ -116,7 +116,7 @@ impl Holder for Role {
 }
 
 impl Role {
-    /// Visits the writes that a message to this node carries.
+    /// Visits the writes carried by a message addressed to this node.
     pub fn visit_carried(&self, message: &Message, visit: Visit) {
         match message {
             Message::Request(request) | Message::Put(Put { request, .. }) => {
@@ -130,7 +130,7 @@ impl Role {
             }
             Message::Log(message) => message.carried(visit),
             Message::Feed(message) => message.carried(visit),
-            // Whoever gets a refusal still holds what it had sent, or has lost it already.
+            // The receiver of a refusal either still holds what it sent, or has already lost it.
             Message::Refused(_)
             | Message::Reset
             | Message::Response(_)

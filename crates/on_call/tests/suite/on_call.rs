@@ -1,15 +1,16 @@
-//! On call: every incident can be told from its signals, answers are judged by the run, and files are checked.
+//! On call: every incident can be diagnosed from its signals, answers are graded by the run, and files are
+//! validated.
 
 use faultline_on_call::bundled::{self, INCIDENTS};
-use faultline_on_call::cause::{Cause, Hidden, Kind, Place};
+use faultline_on_call::cause::{Cause, CauseKind, Hidden, Location};
 use faultline_on_call::difficulty::{Difficulty, telling};
 use faultline_on_call::file::Incident;
 use faultline_on_call::harm::{Damage, Harm};
 use faultline_on_call::monitoring::{Look, Monitoring};
-use faultline_on_call::night::Night;
 use faultline_on_call::proof::flaws;
-use faultline_on_call::shift::{Deed, Shift, Verdict};
+use faultline_on_call::shift::{GradedDiagnosis, PlayerAction, Shift};
 use faultline_on_call::signal::{Dashboard, Metric};
+use faultline_on_call::variant::Variant;
 use faultline_session::Session;
 use faultline_session::link::ShareLink;
 use serde_json::{Value, json};
@@ -18,15 +19,15 @@ fn incident(name: &str) -> Incident {
     Incident::parse(bundled::find(name).expect(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
-fn night(name: &str, seed: u32) -> Night {
-    Night::draw(&incident(name), seed).unwrap_or_else(|error| panic!("{name}, seed {seed}: {error}"))
+fn night(name: &str, seed: u32) -> Variant {
+    Variant::draw(&incident(name), seed).unwrap_or_else(|error| panic!("{name}, seed {seed}: {error}"))
 }
 
 fn machine<'a>(monitoring: &'a Monitoring, name: &str) -> &'a Dashboard {
     &monitoring.machines.iter().find(|(own, _)| own == name).expect(name).1
 }
 
-/// The shop with one field changed.
+/// Returns the text of the incident `the-shop` with one field changed.
 fn changed(pointer: &str, value: Value) -> String {
     let mut tree: Value = serde_json::from_str(bundled::find("the-shop").unwrap()).unwrap();
     *tree.pointer_mut(pointer).expect(pointer) = value;
@@ -139,7 +140,8 @@ fn a_crash_and_a_pause_differ_in_age_and_pings_and_chance_alone_tells_nothing() 
 fn a_diagnosis_is_judged_answer_by_answer_and_faults_come_in_any_order() {
     let case = night("the-bank", 1).case;
     let mut causes: Vec<Cause> = case.hidden.iter().rev().map(Hidden::cause).collect();
-    let score = |causes: &[Cause], harm| Verdict::of(&case, causes, harm).map(|verdict| verdict.score());
+    let score =
+        |causes: &[Cause], harm| GradedDiagnosis::of(&case, causes, harm).map(|verdict| verdict.score());
     assert_eq!(score(&causes, Harm::Lost), Some((5, 5)));
     assert_eq!(score(&causes, Harm::OldAnswers), Some((4, 5)), "more happened than old reads");
     assert_eq!(score(&causes[..1], Harm::Lost), None, "a fault has no answer");
@@ -148,7 +150,7 @@ fn a_diagnosis_is_judged_answer_by_answer_and_faults_come_in_any_order() {
         Some((4, 5)),
         "a place counts once"
     );
-    causes[0] = Cause { place: Place::Users, kind: Kind::Spike };
+    causes[0] = Cause { place: Location::Users, kind: CauseKind::Spike };
     assert_eq!(score(&causes, Harm::Lost), Some((3, 5)));
 }
 
@@ -156,7 +158,7 @@ fn a_diagnosis_is_judged_answer_by_answer_and_faults_come_in_any_order() {
 fn a_second_look_is_free() {
     let mut shift = Shift::default();
     for look in [Look::Machine(0), Look::Audit, Look::Machine(0)] {
-        shift.add(Deed::Look(look));
+        shift.add(PlayerAction::Look(look));
     }
     assert_eq!(shift.minutes(), 13);
 }
@@ -186,10 +188,11 @@ fn a_night_that_cannot_be_drawn_says_why() {
     for (pointer, value, expected) in [
         ("/design/parts/shop/service/nodes", json!(30), "at most 24"),
         ("/faults", json!([{"kinds": ["clock"], "in_all": 1}]), "the promise held"),
-        ("/mends/0/design", json!({}), "no mend keeps"),
+        ("/mends/0/design", json!({}), "no fix keeps"),
         ("/promise", json!("p99-below:1ms"), "must hold without any"),
     ] {
-        let error = Night::draw(&Incident::parse(&changed(pointer, value)).unwrap(), 1).err().expect(pointer);
+        let error =
+            Variant::draw(&Incident::parse(&changed(pointer, value)).unwrap(), 1).err().expect(pointer);
         assert!(error.to_string().contains(expected), "{pointer}: {error}");
     }
 }

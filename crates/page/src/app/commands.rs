@@ -1,11 +1,11 @@
-//! What people do: transport, faults, inspecting, sharing.
+//! Handlers for user commands: playback, faults, inspecting and sharing.
 
 use super::{App, Clip, Message, NodeAddress, Page, Popup};
 use crate::board::Boards;
 use crate::clipboard;
 use crate::dialog::Anchor;
 use crate::playground::Question;
-use crate::route;
+use crate::sharing;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::protocol::ToWorker;
@@ -17,7 +17,7 @@ impl App {
         self.forget_refusal()
     }
 
-    /// What was refused at another moment of the run may be possible now.
+    /// Dismisses an error notice, because the rejected command may be valid at the run's new time.
     pub(super) fn forget_refusal(&mut self) -> bool {
         self.notice.take_if(|notice| notice.is_refusal).is_some()
     }
@@ -42,14 +42,15 @@ impl App {
         false
     }
 
-    /// Copies the link of the run, or on other pages their address.
+    /// Copies the run's share link, or the page's URL if no run is shown.
     pub(super) fn share(&mut self) -> bool {
         if self.page != Page::Playground || self.player.run.is_none() {
-            self.copy(Clip::Address, route::address());
+            clipboard::reserve();
+            self.copy_when_ready(Clip::Address, sharing::address());
             return false;
         }
         clipboard::reserve();
-        self.tell(ToWorker::Share)
+        self.send_to_worker(ToWorker::Share)
     }
 
     pub(super) fn ask(&mut self, question: Question) -> bool {
@@ -69,10 +70,15 @@ impl App {
         false
     }
 
-    /// Puts a text on the clipboard, and says so.
+    /// Writes `text` to the clipboard and reports the result with [`Message::Copied`].
     pub(super) fn copy(&self, what: Clip, text: String) {
+        self.copy_when_ready(what, std::future::ready(text));
+    }
+
+    fn copy_when_ready(&self, what: Clip, text: impl Future<Output = String> + 'static) {
         let send = self.send.clone();
         yew::platform::spawn_local(async move {
+            let text = text.await;
             let done = clipboard::write(&text).await;
             send.emit(Message::Copied { what, refused: (!done).then_some(text) });
         });
@@ -89,7 +95,7 @@ impl App {
             Clip::EmbedCode => text!("app.embed-code-copied"),
             Clip::TraceHash => text!("app.trace-copied"),
         };
-        self.say(text, false);
+        self.show_notice(text, false);
         if what == Clip::Link {
             const SEEN_MS: u32 = 20_000;
             self.notice.iter_mut().for_each(|notice| notice.offers_embedding = true);
@@ -103,12 +109,12 @@ impl App {
         self.popup = None;
         self.is_drawing = false;
         self.forget_refusal();
-        // A drawing does not show zones, so the lanes take its place, unless somebody is at work on it.
+        // A board does not show zones, so switch to the zone lanes, unless the user is editing.
         let is_at_work = self.shows_palette || self.boards.sought.is_some() || self.running.has_draft();
         if fault.names_places() && !is_at_work && !self.is_interviewed && self.challenge.is_none() {
             self.boards = Boards::one(None, None);
         }
-        self.tell(ToWorker::Act(Command::Begin { fault, for_ms }));
+        self.send_to_worker(ToWorker::Act(Command::Begin { fault, for_ms }));
         show_pictures();
         true
     }
@@ -130,8 +136,8 @@ impl App {
     pub(super) fn inspect(&mut self, address: Option<NodeAddress>) -> bool {
         self.popup = None;
         match address.as_ref().and_then(|address| Some((address.cluster, *address.nodes.first()?))) {
-            Some((cluster, node)) => self.tell(ToWorker::Inspect { cluster, node }),
-            None => self.tell(ToWorker::InspectNothing),
+            Some((cluster, node)) => self.send_to_worker(ToWorker::Inspect { cluster, node }),
+            None => self.send_to_worker(ToWorker::InspectNothing),
         };
         self.inspected = address;
         true
@@ -139,7 +145,7 @@ impl App {
 
     pub(super) fn open_popup(&mut self, popup: Popup, anchor: Anchor) -> bool {
         if let Popup::Bill(cluster) = popup {
-            self.tell(ToWorker::Bill { cluster: Some(cluster) });
+            self.send_to_worker(ToWorker::Bill { cluster: Some(cluster) });
         }
         self.popup = Some((popup, anchor));
         true
@@ -148,7 +154,7 @@ impl App {
     pub(super) fn close_popup(&mut self) -> bool {
         let closed = self.popup.take();
         if let Some((Popup::Bill(_), _)) = closed {
-            self.tell(ToWorker::Bill { cluster: None });
+            self.send_to_worker(ToWorker::Bill { cluster: None });
         }
         closed.is_some()
     }
@@ -166,9 +172,10 @@ impl App {
     }
 }
 
-/// Where pictures stand above the page's controls, on a phone, what was broken is brought into sight.
+/// Scrolls the pictures into view on a phone, where they are above the controls, so that a new fault is
+/// visible.
 fn show_pictures() {
-    /// So much of them may be above the window, in px.
+    /// How far the pictures may extend above the window without causing a scroll, in px.
     const ABOVE_MAX: f64 = 40.0;
     let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
     let place = |selector| {

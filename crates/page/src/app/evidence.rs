@@ -1,21 +1,22 @@
-//! Looking closer at a moment of the run.
+//! Opens the space-time diagram of a moment in the run.
 
 use super::{App, Message, Popup};
 use faultline_session::protocol::ToWorker;
 use faultline_session::question::Sight;
 
-/// Operations that are seen at first.
+/// Approximate number of operations that a space-time diagram shows initially.
 const OPERATIONS: f64 = 12.0;
-/// The shortest and the longest time for them, in seconds.
+/// Minimum and maximum time span of the initial diagram, in seconds.
 const SECONDS: (f64, f64) = (0.002, 10.0);
 
 impl App {
     pub(super) fn look(&mut self, sight: Sight) -> bool {
-        self.told = None;
+        self.worker_answer = None;
         self.open_popup(Popup::Evidence(sight), None)
     }
 
-    /// At what has just happened; in the first cluster, whence a list leads to the others.
+    /// Pauses and opens the diagram of the first cluster's latest operations. The dialog links to the other
+    /// clusters.
     pub(super) fn look_closer(&mut self) -> bool {
         let Some(run) = &self.player.run else { return false };
         let rate = run.clusters.first().map_or(0.0, |cluster| cluster.figures.throughput_per_second);

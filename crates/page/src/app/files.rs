@@ -1,6 +1,6 @@
-//! Files that somebody opens: the way there, and the way back.
+//! Opens the user's files, and leaves the current run in a way that lets Back return to it.
 
-use super::{App, Message, Page, Replay, Then, from_outside, saving};
+use super::{App, Deferred, Message, Page, Replay, browser_events, saving};
 use crate::finder::Finder;
 use crate::later::later;
 use crate::opening;
@@ -20,10 +20,10 @@ impl App {
     }
 
     pub(super) fn open_files(&mut self, files: Vec<File>) -> bool {
-        // A text that was dropped, or a dialog that was cancelled.
+        // No file: text was dropped, or the file dialog was cancelled.
         let Some(file) = files.first() else { return false };
         self.popup = None;
-        self.say(text!("open.reading", file = file.name()), false);
+        self.show_notice(text!("open.reading", file = file.name()), false);
         let send = self.send.clone();
         yew::platform::spawn_local(async move {
             match opening::load().await {
@@ -35,7 +35,7 @@ impl App {
     }
 
     pub(super) fn refuse(&mut self, why: String) -> bool {
-        self.say(why, true);
+        self.show_notice(why, true);
         true
     }
 
@@ -55,7 +55,8 @@ impl App {
         true
     }
 
-    /// Replays the traffic that waits, unless a run is on its way, such as that of a file which was opened just before.
+    /// Starts a pending traffic replay, unless a run is still loading, such as one from a file opened just
+    /// before.
     pub(super) fn replay_if_due(&mut self) -> bool {
         let is_on_its_way = self.then.is_some()
             || self.said.is_some()
@@ -64,61 +65,62 @@ impl App {
             return false;
         };
         self.traffic = Some((file_name, text));
-        self.leave_for(Then::Replay(link))
+        self.leave_for(Deferred::Replay(link))
     }
 
-    /// The recorded traffic of the run that is shown, and the name of its file.
+    /// Returns the file name and text of the recorded traffic that the current run replays.
     pub(super) fn replayed(&self) -> Option<&(String, Rc<str>)> {
         self.traffic.as_ref().filter(|_| matches!(Route::current(), Route::Traffic(_)))
     }
 
-    /// Goes on once the run that is open stands in the address, if there is one: Back leads to it.
-    pub(super) fn leave_for(&mut self, then: Then) -> bool {
+    /// Performs `then` after writing the open run, if any, to the URL, so that Back returns to the run.
+    pub(super) fn leave_for(&mut self, then: Deferred) -> bool {
         let is_shown = self.page == Page::Playground;
-        let needs_link = is_shown || matches!(then, Then::Replay(_));
+        let needs_link = is_shown || matches!(then, Deferred::Replay(_));
         if needs_link && self.player.run.is_some() {
             self.then = Some(then);
-            return self.tell(ToWorker::Share);
+            return self.send_to_worker(ToWorker::Share);
         }
-        self.go_on(then, None)
+        self.run_deferred(then, None)
     }
 
-    /// With the link of the run that is open, unless it can't have one: it replays traffic, which has its own address.
-    pub(super) fn go_on(&mut self, then: Then, link: Option<String>) -> bool {
-        let comes_back_by_itself = matches!(then, Then::ByHand { .. }) && Route::current().keeps_board();
+    /// Performs `then`. `link` is the open run's share link, or `None` if there is none, as in a traffic
+    /// replay, which has its own URL.
+    pub(super) fn run_deferred(&mut self, then: Deferred, link: Option<String>) -> bool {
+        let comes_back_by_itself = matches!(then, Deferred::ByHand { .. }) && Route::current().keeps_board();
         let is_left = self.page == Page::Playground
             && !self.is_interviewed
-            && !matches!(then, Then::TakePicture)
+            && !matches!(then, Deferred::TakePicture)
             && !comes_back_by_itself;
         if let Some(link) = link.as_ref().filter(|_| is_left) {
             route::replace_with_link(link);
         }
         let hash = match then {
-            Then::TakePicture => {
+            Deferred::TakePicture => {
                 saving::take_picture(&link.unwrap_or_default());
                 return false;
             }
-            Then::Speak(tag) => {
+            Deferred::Speak(tag) => {
                 crate::language::choose(&tag);
                 return false;
             }
-            Then::Leave => {
-                from_outside::tell_left();
+            Deferred::Leave => {
+                browser_events::signal_ready_to_reload();
                 return false;
             }
-            Then::GoTo { hash, said } => {
+            Deferred::GoTo { hash, said } => {
                 self.said = Some(said);
                 self.files += 1;
                 hash
             }
-            Then::ByHand { has_script } => {
+            Deferred::ByHand { has_script } => {
                 let Some(link) = link else { return self.refuse(text!("hand.no-link").to_string()) };
                 if has_script {
                     route::replace_with_link(&format!("{BY_HAND}{link}"));
                 }
                 format!("{BY_HAND}{link}")
             }
-            Then::Replay(first) => route::traffic_over(&match (link, Route::current()) {
+            Deferred::Replay(first) => route::traffic_over(&match (link, Route::current()) {
                 (Some(link), _) | (None, Route::Traffic(link)) => link,
                 _ => first,
             }),

@@ -1,6 +1,6 @@
-//! What the worker says.
+//! Handles messages from the simulation worker.
 
-use super::{App, Clip, Page, Popup, Then};
+use super::{App, Clip, Deferred, Page, Popup};
 use crate::route::{self, Route};
 use crate::running::Running;
 use crate::shared::Shared;
@@ -11,9 +11,9 @@ use faultline_texts::text;
 use std::rc::Rc;
 
 impl App {
-    pub(super) fn hear(&mut self, said: FromWorker) -> bool {
+    pub(super) fn receive(&mut self, said: FromWorker) -> bool {
         match said {
-            // The one worker that plays a run measures none, and reports on no other.
+            // The playback worker is never asked for measurements or for reports on other runs.
             FromWorker::Ready
             | FromWorker::Followed(_)
             | FromWorker::Measured(_)
@@ -36,13 +36,13 @@ impl App {
             FromWorker::Steps(steps) => self.store_history(&steps),
             FromWorker::Frame(frame) => self.show(*frame),
             FromWorker::Remark(what) => {
-                // It stays until it is dismissed, as refusals do.
-                self.say(what, true);
+                // Shown as an error, so that it stays until dismissed.
+                self.show_notice(what, true);
                 true
             }
             FromWorker::Link(link) => {
                 if let Some(then) = self.then.take() {
-                    return self.go_on(then, Some(link));
+                    return self.run_deferred(then, Some(link));
                 }
                 if Route::current().keeps_board() {
                     route::show_link(&link);
@@ -52,15 +52,14 @@ impl App {
                 self.copy(Clip::Link, route::address());
                 false
             }
-            // The page asks for none.
             FromWorker::Recorded { taken, skipped, first_skipped, notes } => {
                 self.notice = None;
                 self.popup = Some((Popup::Recorded { taken, skipped, first_skipped, notes }, None));
-                self.tell(ToWorker::Play);
+                self.send_to_worker(ToWorker::Play);
                 true
             }
             FromWorker::Told(answer) => {
-                self.told = Some(Rc::new(answer));
+                self.worker_answer = Some(Rc::new(answer));
                 true
             }
             FromWorker::File { name, text } => self.save_file(&name, &text),
@@ -73,7 +72,7 @@ impl App {
         gallery::set_title(&layout.title);
         let is_new = self.opening.take().is_some();
         if is_new {
-            // What was told is about another scenario.
+            // The stored scenario texts belong to the previous run.
             let Running { answers, restores, .. } = *self.running;
             self.running = Shared::new(Running { answers, restores, ..Running::default() });
             self.resume_history();
@@ -84,11 +83,11 @@ impl App {
         self.player.opened(layout);
         if has_script {
             self.opens_at = None;
-            return self.leave_for(Then::ByHand { has_script });
+            return self.leave_for(Deferred::ByHand { has_script });
         }
         self.arrives_at = self.opens_at.take();
         if let Some((time_ns, _)) = self.arrives_at {
-            self.tell(ToWorker::Seek { time_ns });
+            self.send_to_worker(ToWorker::Seek { time_ns });
         }
         true
     }
@@ -105,19 +104,19 @@ impl App {
         }
     }
 
-    /// Nothing changed, unless it was what should have been opened that was refused.
+    /// Shows the worker's refusal of a command. If a link failed to open, returns to the gallery.
     fn refused(&mut self, why: String) -> bool {
         if let Some(then) = self.then.take() {
-            return self.go_on(then, None);
+            return self.run_deferred(then, None);
         }
         (self.sizes_next, self.opens_at) = (None, None);
-        // It would wait for ever, and hide why.
+        // The diagram dialog would wait forever and hide the error.
         self.popup.take_if(|(popup, _)| matches!(popup, Popup::Evidence(_)));
         if self.opening.take().is_some() && matches!(Route::current(), Route::Link(_) | Route::Traffic(_)) {
             route::replace_with_link("/");
             self.go(Route::Gallery);
         }
-        self.say(why, true);
+        self.show_notice(why, true);
         true
     }
 

@@ -1,6 +1,6 @@
-//! The page's part of *Undo*: it stores the history that the worker keeps, so that it survives a reload and other pages.
+//! Persists the worker's undo history, so that it survives a reload or a visit to another page.
 //!
-//! The storage is that of the tab. Each board has an entry, and all other runs share one.
+//! The history is in the tab's session storage. Each board has its own entry, and all other runs share one.
 
 use super::App;
 use crate::route::{self, Route};
@@ -9,9 +9,9 @@ use web_sys::Storage;
 
 #[derive(Default)]
 pub struct Stored {
-    /// The entry of the run that is open.
+    /// Storage key of the open run's undo history.
     key: String,
-    /// Whether the run that opens next is one that right-sizing made of the last one.
+    /// Whether the next run to open is the previous run's design as resized by the cost search.
     pub is_sized: bool,
     pub can_undo: bool,
     pub can_redo: bool,
@@ -32,7 +32,7 @@ fn key_of(route: &Route) -> String {
 }
 
 impl App {
-    /// Gives the run that was just opened its history.
+    /// Sends the stored undo history to the worker for the run that was just opened.
     pub(super) fn resume_history(&mut self) {
         let route = Route::current();
         let (key, how) = match route {
@@ -44,20 +44,20 @@ impl App {
         };
         let earlier = storage().and_then(|storage| serde_json::from_str(&storage.get_item(&key).ok()??).ok());
         self.history = Stored { key: key_of(&route), ..Stored::default() };
-        self.tell(ToWorker::Resume { earlier, how });
+        self.send_to_worker(ToWorker::Resume { earlier, how });
     }
 
     pub(super) fn store_history(&mut self, steps: &Steps) -> bool {
         (self.history.can_undo, self.history.can_redo) = (steps.history.can_undo(), steps.history.can_redo());
-        // Where there is no room, the history lasts until the page is left.
+        // If storage is full, the history lasts only until the page is left.
         let _ = storage()
             .zip(serde_json::to_string(steps).ok())
             .map(|(storage, text)| storage.set_item(&self.history.key, &text));
-        // Somebody may have gone elsewhere meanwhile.
+        // The user may have navigated away meanwhile.
         if self.redrawn_at == Some(route::hash()) {
-            // A link that was shared is of the run as it was.
+            // A share link in the URL describes the run before this change.
             route::hide_link();
-            // A reload brings back what the address names. The browser's storage keeps all other boards.
+            // A reload restores the run from the URL. All other boards are restored from storage.
             if matches!(Route::current(), Route::Start | Route::Scenario(_) | Route::Link(_)) {
                 route::replace_with_link(&steps.now);
             }

@@ -1,4 +1,4 @@
-//! The keys of the whole page. Pictures and boards hear their own.
+//! Global keyboard shortcuts. Pictures and boards handle their own keys.
 
 use super::{App, Page, Popup};
 use crate::keys::{is_taken, is_within};
@@ -6,7 +6,7 @@ use faultline_session::protocol::ToWorker;
 use web_sys::KeyboardEvent;
 
 impl App {
-    pub(super) fn hear_key(&mut self, event: &KeyboardEvent) -> bool {
+    pub(super) fn handle_key(&mut self, event: &KeyboardEvent) -> bool {
         let (has_modifier, key) = (event.ctrl_key() || event.meta_key(), event.key().to_lowercase());
         if let (Some(sought), false, true) = (&self.sought, has_modifier, key.chars().count() == 1) {
             sought.borrow_mut().push_str(&event.key());
@@ -21,8 +21,8 @@ impl App {
             (false, "/") => App::find,
             (false, "?") => |app| app.open_popup(Popup::Shortcuts, None),
             _ if self.page != Page::Playground => return false,
-            (true, "z") if !event.shift_key() => |app| app.tell(ToWorker::Undo),
-            (true, "z" | "y") => |app| app.tell(ToWorker::Redo),
+            (true, "z") if !event.shift_key() => |app| app.send_to_worker(ToWorker::Undo),
+            (true, "z" | "y") => |app| app.send_to_worker(ToWorker::Redo),
             (false, " ") if !is_within(event, "button, a, summary, input, [role=button]") => {
                 App::play_or_pause
             }
@@ -37,7 +37,7 @@ impl App {
             (false, "escape") if self.inspected.is_some() => |app| app.inspect(None),
             _ => return false,
         };
-        // Or a letter would land in the search, which has the focus by then.
+        // Otherwise the key would be typed into the search field, which has the focus by then.
         event.prevent_default();
         act(self)
     }

@@ -1,13 +1,12 @@
-//! The root of the page: what it knows, and everything that can happen to it.
+//! The root component: the page's state and the messages that change it.
 //!
-//! Components read plain values and send a [`Message`]; only [`App::update`]
-//! changes anything. It is a dispatch table; what it calls stands in the files
-//! beside this one.
+//! Components read plain values and send a [`Message`]; only [`App::update`] changes state. It is a dispatch
+//! table, and the handlers are in the submodules.
 
+mod browser_events;
 mod commands;
 mod evidence;
 mod files;
-mod from_outside;
 mod from_worker;
 mod history;
 mod keys;
@@ -18,7 +17,7 @@ mod sizing;
 mod stage;
 mod view;
 
-use super::board::{Boards, Order};
+use super::board::{BoardCommand, Boards};
 use super::dialog::Anchor;
 use super::faults::Kind;
 use super::focus::FocusKeeper;
@@ -43,40 +42,40 @@ use std::rc::Rc;
 use web_sys::{File, KeyboardEvent};
 use yew::prelude::*;
 
-/// Everything that can happen to the page.
+/// An event or command for the page's root component.
 pub enum Message {
-    /// The worker said something.
-    Heard(FromWorker),
+    /// A message from the simulation worker.
+    WorkerEvent(FromWorker),
     WorkerFailed(String),
-    /// The last frame was drawn; the next may come.
+    /// The last state update from the worker has been drawn, so the worker may send the next.
     Drawn,
-    /// The address changed: a link was followed, or Back pressed.
+    /// The URL changed: the user followed a link or pressed Back.
     RouteChanged,
-    /// The names of the site's scenarios are there.
+    /// The list of bundled scenario names has loaded.
     NamesLoaded(Result<Vec<String>, String>),
-    /// The text of one scenario is there.
+    /// A bundled scenario's JSON has loaded.
     ScenarioLoaded {
         name: String,
         text: Result<String, String>,
     },
-    /// The page is about to be reloaded: its run is to stand in the address.
+    /// The page is about to reload, so the run must be written to the URL.
     Leave,
-    /// A key was pressed where nothing else wanted it.
+    /// A key press that reached the window.
     Key(KeyboardEvent),
     SystemThemeChanged,
-    /// The page speaks the language of a lesson now.
+    /// The UI language changed to that of a lesson.
     LanguageChanged,
-    /// Loads the page again in the language with this tag.
+    /// Reloads the page in the language with this tag.
     ChooseLanguage(String),
 
-    /// The design that a challenge begins with is there.
+    /// A challenge's starting scenario has loaded.
     OpenChallenge {
         name: String,
         scenario: String,
     },
-    /// The interview goes on beside a board with this scenario (JSON).
+    /// Continues the interview beside a design editor that holds this scenario (JSON).
     OpenInterviewBoard(String),
-    /// Tells the worker something that changes nothing here.
+    /// Forwards a message to the simulation worker.
     Send(ToWorker),
     PlayOrPause,
     StepBack,
@@ -85,88 +84,89 @@ pub enum Message {
     NewSeed,
     Share,
     CopyTrace,
-    /// The code that shows the shared run on somebody's page.
+    /// Copies the HTML that embeds the shared run in another site.
     CopyEmbedCode,
-    /// Saves a file of the run, by its name in `report::files`.
+    /// Downloads one of the run's export files, named as in `report::files`.
     SaveFile(String),
     SavePicture,
-    /// The clipboard took it, or did not: then here is the text.
+    /// The result of a clipboard write. `refused` holds the text if the write failed.
     Copied {
         what: Clip,
         refused: Option<String>,
     },
 
-    /// Lets somebody choose files.
+    /// Opens the file picker.
     ChooseFiles,
-    /// Finds out what files are, and brings them to where they belong.
+    /// Detects the type of each file and opens it in the matching view.
     OpenFiles(Vec<File>),
-    /// Goes to an address of the page that a file led to, and says so there.
+    /// Navigates to `hash` and shows `said` as a notice there.
     GoTo {
         hash: String,
         said: String,
     },
-    /// Replays recorded traffic in place of the clients of the run that is open.
+    /// Replays recorded traffic in place of the open run's generated workload.
     Replay(Replay),
-    /// Goes to the page on which requests are sent by hand, with the run as it stands.
+    /// Opens the current run on the page where requests are sent by hand.
     SendByHand,
-    /// Opens the search for anything.
+    /// Opens the global search.
     Find,
-    /// Shows the run large, for a projector, or no longer.
+    /// Turns presentation mode, for a projector, on or off.
     Present(bool),
-    /// Shows something above whatever is open.
+    /// Shows a dialog above the current page.
     ShowPanel(Html),
     ClosePanel,
-    /// Says why something can't be done. Nothing has changed.
+    /// Shows an error notice for an action that was rejected.
     Refuse(String),
-    /// Says why the run of an address can't be opened.
+    /// Reports why the run at a route could not be opened.
     NotOpened(Route, String),
 
-    /// Begins a fault, for so many simulated ms or until it is lifted.
+    /// Injects a fault for a duration in simulated ms, or until it is lifted if `None`.
     Begin(FaultSpec, Option<f64>),
-    /// Begins a cut between two sets of nodes: a line was drawn.
+    /// Partitions the network between two sets of nodes, after the user has drawn a line between them.
     CutBetween([Selector; 2]),
     StartDrawing,
     StopDrawing,
     Inspect(Option<NodeAddress>),
 
-    /// Opens the space-time diagram of a moment.
+    /// Opens the evidence for a violation, a narration line, a time span or a network partition.
     Look(Sight),
-    /// The link that is opened next goes to this moment and stays there, and shows this evidence.
+    /// Makes the next opened link seek to `time_ns`, pause there, and show the diagram `sight`, if any.
     OpenNextAt {
         time_ns: u64,
         sight: Option<Sight>,
     },
-    /// The same of the last moments.
+    /// Opens the space-time diagram of the most recent operations.
     LookCloser,
 
-    /// Designs are drawn otherwise: how that looks, and the scenario (JSON) to run from now on.
+    /// Applies an edit of the designs. Holds the layout to show and the scenario (JSON) to run.
     Redraw {
         layout: Shared<Layout>,
         scenario: String,
     },
-    /// Shows the parts that can be added, or no longer.
+    /// Toggles the palette of parts.
     SwitchPalette,
-    /// Shows the settings of the scenario, or no longer.
+    /// Toggles the scenario's settings panel.
     SwitchSettings,
-    /// Has the board of a design do something, and opens it for that.
-    Order(u8, Order),
-    /// Shows all of every picture.
+    /// Sends a command to the editor of the design with this index, opening the editor if necessary.
+    BoardCommand(u8, BoardCommand),
+    /// Zooms every picture to fit its panel.
     Fit,
-    /// Draws the chart of a question, and opens or closes its figures.
+    /// Selects the chart of a headline result, such as latency or cost, and expands or collapses its detailed
+    /// metrics.
     Ask(Question),
-    /// Shows the picture of this design where there is room for one only.
+    /// Selects the design to show on screens that fit only one picture.
     ShowDesign(u8),
-    /// Opens the board anew: the browser's storage has another one now.
+    /// Reopens the design editor after the design in browser storage was replaced.
     OpenBoard,
-    /// Says which designs can be changed from now on.
+    /// Sets which designs are editable.
     ShowBoards(Boards),
-    /// So many settings of the run are not as its scenario has them.
+    /// Reports the number of settings that differ from the scenario as opened.
     Changed(usize),
-    /// An item of the price sheet, and what was typed for its price.
+    /// Overrides the USD price of an item on the price sheet. `None` restores the default.
     SetPrice(String, Option<f64>),
-    /// Looks for a cheaper design of this cluster.
+    /// Starts the search for a cheaper design of the cluster with this index.
     RightSize(u8),
-    /// What it takes is there, or could not be loaded.
+    /// The code that searches for a cheaper design has loaded, or failed to load (`None`).
     SizingOpened(Option<Box<dyn AnySizing>>),
     Sizing(Act),
 
@@ -177,90 +177,90 @@ pub enum Message {
     DismissNotice,
 }
 
-/// Recorded traffic that somebody has opened.
+/// A file of recorded traffic that the user opened.
 pub struct Replay {
     pub file_name: String,
     pub text: Rc<str>,
-    /// Of the run that it is for, where none is open.
+    /// Share link of the run in which to replay the traffic if no run is open.
     pub link: String,
 }
 
-/// What goes to the clipboard.
+/// The kind of text being copied to the clipboard.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Clip {
     Link,
-    /// Of a page without a run.
+    /// The URL of a page that has no run.
     Address,
     EmbedCode,
     TraceHash,
 }
 
-/// One node, or the clients of one zone, of one cluster.
+/// Identifies one node of a cluster, or its clients in one zone.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NodeAddress {
     pub cluster: u8,
     pub nodes: Vec<u16>,
 }
 
-/// The one thing that may be open above the page.
+/// A menu or dialog above the page. At most one is open at a time.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Popup {
     Fault(Kind),
-    /// Nodes, and the key of the part that was pressed for them on a board.
+    /// The context menu of some nodes, with their component's key if it was opened in the design editor.
     Node(NodeAddress, Option<String>),
     Menu,
-    /// All faults.
+    /// The list of all fault kinds.
     Faults,
-    /// The speed, single steps, the seed and the trace hash.
+    /// The playback menu: speed, single-stepping, seed and trace hash.
     Playback,
     Charts,
-    /// What can be done to a design as a whole.
+    /// The menu of actions on a whole design.
     Design(u8),
-    /// What the marks of a picture mean.
+    /// The legend of a cluster's picture.
     Legend(u8),
-    /// The designs that the browser keeps.
+    /// The list of designs saved in the browser.
     Designs,
     Futures,
-    /// What a cluster costs, would need and asks for.
+    /// A cluster's bill and capacity estimates.
     Bill(u8),
     Shortcuts,
     Languages,
-    /// The search for what breaks a design.
+    /// The dialog that searches for faults that break a design.
     Breaking,
-    /// How recorded traffic was read.
+    /// A summary of how many recorded requests were imported and skipped.
     Recorded {
         taken: u64,
         skipped: u64,
         first_skipped: Vec<String>,
         notes: Vec<String>,
     },
-    /// How to bring recorded traffic.
+    /// Instructions and options for importing recorded traffic.
     Traffic,
-    /// What can be kept of the run, as files.
+    /// The menu of files that can be exported from the run.
     Files,
-    /// The space-time diagram of a moment.
+    /// The dialog with the evidence for a violation, a narration line, a time span or a network partition.
     Evidence(Sight),
-    /// What a word of the page means, here and in the glossary.
+    /// The explanation of a term, both in its current context and from the glossary.
     Explained {
         title: AttrValue,
         here: AttrValue,
         term: AttrValue,
     },
-    /// What the clipboard did not take.
+    /// Text that the clipboard refused, shown for manual copying.
     ByHand(Clip, AttrValue),
 }
 
-/// A few words at the foot of the page.
+/// A short notification at the bottom of the page.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Notice {
     pub text: String,
-    /// Something could not be done.
+    /// Whether the notice is an error message.
     pub is_refusal: bool,
-    /// With a way to the code that embeds the run.
+    /// Whether the notice has a button that copies the run's embed code.
     pub offers_embedding: bool,
 }
 
-/// What the page shows.
+/// The top-level view that is shown.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Page {
     First,
@@ -278,19 +278,21 @@ pub enum Page {
     Anomalies,
 }
 
-/// What the next share link of the run is for, if not for the clipboard: to come back to what is open now.
-enum Then {
+/// An action deferred until the worker returns the run's share link, which lets the user come back to the
+/// run.
+enum Deferred {
     Leave,
     TakePicture,
-    /// The page is loaded again in the language with this tag.
+    /// Reloads the page in the language with this tag.
     Speak(String),
     GoTo {
         hash: String,
         said: String,
     },
-    /// With a link for where no run is open.
+    /// Replays recorded traffic. Holds the share link to use if no run is open.
     Replay(String),
-    /// Requests by hand. A run that has a script is shown only there, so Back does not lead to it.
+    /// Opens the page for sending requests by hand. A scripted run is shown only there, so Back skips the
+    /// playground.
     ByHand {
         has_script: bool,
     },
@@ -300,80 +302,86 @@ pub struct App {
     send: Callback<Message>,
     player: Player,
     page: Page,
-    /// The part of the site that the navigation marks.
+    /// The site section highlighted in the navigation bar.
     section: Section,
-    /// See [`BoardEditors::interventions`](crate::board::BoardEditors).
+    /// Count of faults, repairs and restarts. See
+    /// [`BoardEditors::interventions`](crate::board::BoardEditors).
     interventions: u32,
     faults_begun: u32,
-    /// The site's first scenario, once that is known.
+    /// Name of the first bundled scenario, once the list has loaded.
     first_scenario: Option<String>,
-    /// Says what is being opened, until it is open.
+    /// The loading message, while a run is being opened.
     opening: Option<String>,
-    then: Option<Then>,
-    /// To be said where the page goes next.
+    then: Option<Deferred>,
+    /// A notice to show after the next navigation.
     said: Option<String>,
-    /// How many files were opened: a page that shows one reads it anew.
+    /// Count of opened files. A page that shows a file reloads it when the count changes.
     files: u32,
     running: Shared<Running>,
     boards: Boards,
     shows_palette: bool,
-    /// The last order to a board, with a number that tells it from the one before.
-    order: Option<(u32, u8, Order)>,
+    /// The latest command to the design editor, with a sequence number and the index of its design.
+    order: Option<(u32, u8, BoardCommand)>,
     history: history::Stored,
-    /// The question whose chart is drawn, and whether its figures are open.
+    /// The headline result, such as latency or cost, that is charted, and whether its detailed metrics are
+    /// expanded.
     question: (Question, bool),
-    /// The answers before the last change of a design, and the moment of the run until which they are shown.
+    /// The headline metrics before the last design change, and the simulated time in ns until which they are
+    /// shown.
     before_change: (Rc<Vec<Answers>>, u64),
-    /// The design whose picture a phone shows.
+    /// Index of the design whose picture is shown on a phone.
     shown: u8,
-    /// How often *Fit* was pressed.
+    /// Number of times the zoom-to-fit button was pressed.
     fits: u32,
-    /// The address at which the run was changed last. It follows the run from then on.
+    /// The URL fragment at the time of the user's last change to the run, such as an edit, a fault or a
+    /// restart. From then on, the URL tracks the run.
     redrawn_at: Option<String>,
-    /// Settings that the run has otherwise than its scenario.
+    /// Number of settings that differ from the scenario as opened.
     changed: usize,
     sizing: Option<Box<dyn AnySizing>>,
-    /// The cluster that is to be right-sized as soon as the run's scenario is known.
+    /// The cluster for which to search for a cheaper design, once the worker has sent the run's scenario.
     sizes_next: Option<u8>,
-    /// See [`Message::OpenNextAt`]; and the same once that run is open and on its way there.
+    /// The seek target from [`Message::OpenNextAt`]. It moves to `arrives_at` once the run is open and
+    /// seeking.
     opens_at: Option<(u64, Option<Sight>)>,
     arrives_at: Option<(u64, Option<Sight>)>,
-    /// The incident and the seed that the address names.
+    /// The incident name and seed from the URL.
     on_call: AttrValue,
-    /// Where in the interview the address leads.
+    /// The interview's sub-path from the URL.
     interview: AttrValue,
-    /// Whether the playground is the board of that interview.
+    /// Whether the playground is serving as the design editor of an interview.
     is_interviewed: bool,
-    /// Which lesson the address names.
+    /// The lesson path from the URL.
     learn: AttrValue,
-    /// The address of a plan or an exercise, and how many such addresses were opened.
+    /// The URL path of a study plan or exercise, and a count of visits to such paths.
     study: (AttrValue, u32),
-    /// What stands behind `#/walkthrough/`.
+    /// The URL path after `#/walkthrough/`.
     walkthrough: AttrValue,
-    /// The link that requests are sent by hand in, and how many such addresses were opened.
+    /// The share link open on the page for sending single requests, and a count of visits to that page.
     by_hand: (AttrValue, u32),
-    /// The challenge that is played.
+    /// Name of the challenge being played.
     challenge: Option<AttrValue>,
     popup: Option<(Popup, Anchor)>,
-    /// What the worker told last of what is looked at: an [`Answer`](faultline_session::question::Answer) that a later part reads.
-    told: Option<Rc<Vec<u8>>>,
-    /// What is typed before the search is there to take it.
+    /// The worker's latest encoded [`Answer`](faultline_session::question::Answer), which a lazily loaded
+    /// dialog decodes.
+    worker_answer: Option<Rc<Vec<u8>>>,
+    /// Buffers keystrokes typed while the search dialog is still loading.
     sought: Option<Rc<RefCell<String>>>,
-    /// A dialog of a file that was opened.
+    /// A dialog above the page, such as the search or the view of an opened file.
     panel: Option<Html>,
-    /// The parts of addresses that keys of recorded traffic are made of.
+    /// The URL components from which row keys are derived when replaying recorded HTTP requests.
     key_parts: KeyParts,
-    /// Recorded traffic that was opened last, and the name of its file.
+    /// File name and text of the most recently opened traffic recording.
     traffic: Option<(String, Rc<str>)>,
-    /// Recorded traffic that waits for its run.
+    /// Recorded traffic that is waiting for its run to open.
     to_replay: Option<Replay>,
     notice: Option<Notice>,
     notice_ends: Option<Timeout>,
     inspected: Option<NodeAddress>,
-    /// Whether the run is shown large, for a projector.
+    /// Whether presentation mode, for a projector, is on.
     is_presented: bool,
     is_drawing: bool,
-    /// The duration of a fault that was chosen last.
+    /// The most recently chosen fault duration, in ms. `None` means until lifted.
     for_ms: Option<f64>,
     theme: Theme,
     _listeners: Vec<EventListener>,
@@ -387,7 +395,7 @@ impl Component for App {
     fn create(context: &Context<Self>) -> Self {
         let send = context.link().callback(|message| message);
         let mut player = Player::new(send.reform(|()| Message::Drawn));
-        let started = player.start(send.reform(Message::Heard), send.reform(Message::WorkerFailed));
+        let started = player.start(send.reform(Message::WorkerEvent), send.reform(Message::WorkerFailed));
         if let Err(details) = started {
             super::failure::show(text!("app.not-started"), &details);
         }
@@ -427,7 +435,7 @@ impl Component for App {
             by_hand: Default::default(),
             challenge: None,
             popup: None,
-            told: None,
+            worker_answer: None,
             sought: None,
             panel: None,
             traffic: None,
@@ -440,7 +448,7 @@ impl Component for App {
             is_drawing: false,
             for_ms: None,
             theme: Theme::current(),
-            _listeners: from_outside::listen(&send),
+            _listeners: browser_events::listen(&send),
             send,
         };
         app.go(Route::current());
@@ -449,21 +457,21 @@ impl Component for App {
 
     fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
         let has_changed = match message {
-            Message::Heard(said) => self.hear(said),
+            Message::WorkerEvent(said) => self.receive(said),
             Message::WorkerFailed(details) => self.worker_failed(&details),
-            Message::Drawn => self.tell(ToWorker::Drawn),
+            Message::Drawn => self.send_to_worker(ToWorker::Drawn),
             Message::RouteChanged => self.go(Route::current()),
             Message::NamesLoaded(names) => self.names_loaded(names),
             Message::ScenarioLoaded { name, text } => self.scenario_loaded(&name, text),
             Message::Leave => self.leave(),
-            Message::Key(event) => self.hear_key(&event),
+            Message::Key(event) => self.handle_key(&event),
             Message::LanguageChanged => true,
-            Message::ChooseLanguage(tag) => self.leave_for(Then::Speak(tag)),
+            Message::ChooseLanguage(tag) => self.leave_for(Deferred::Speak(tag)),
             Message::SystemThemeChanged => self.follow_system_theme(),
 
             Message::OpenChallenge { name, scenario } => self.open_challenge(name, scenario),
             Message::OpenInterviewBoard(scenario) => self.open_interview_board(scenario),
-            Message::Send(said) => self.tell(said),
+            Message::Send(said) => self.send_to_worker(said),
             Message::PlayOrPause => self.play_or_pause(),
             Message::StepBack => self.step_back(),
             Message::StepEvent => self.step_event(),
@@ -478,12 +486,12 @@ impl Component for App {
 
             Message::ChooseFiles => self.choose_files(),
             Message::OpenFiles(files) => self.open_files(files),
-            Message::GoTo { hash, said } => self.leave_for(Then::GoTo { hash, said }),
+            Message::GoTo { hash, said } => self.leave_for(Deferred::GoTo { hash, said }),
             Message::Replay(replay) => {
                 self.to_replay = Some(replay);
                 false
             }
-            Message::SendByHand => self.leave_for(Then::ByHand { has_script: false }),
+            Message::SendByHand => self.leave_for(Deferred::ByHand { has_script: false }),
             Message::Find => self.find(),
             Message::Present(is_presented) => self.present(is_presented),
             Message::ShowPanel(panel) => self.show_panel(panel),
@@ -510,7 +518,7 @@ impl Component for App {
             Message::Redraw { layout, scenario } => self.redraw(layout, scenario),
             Message::SwitchPalette => self.switch_palette(),
             Message::SwitchSettings => self.switch_settings(),
-            Message::Order(cluster, order) => self.give_order(cluster, order),
+            Message::BoardCommand(cluster, order) => self.send_board_command(cluster, order),
             Message::Fit => self.fit(),
             Message::Ask(question) => self.ask(question),
             Message::ShowDesign(cluster) => self.show_design(cluster),
@@ -537,8 +545,8 @@ impl Component for App {
 }
 
 impl App {
-    /// Tells the worker something. Nothing has to be drawn for it.
-    fn tell(&mut self, said: ToWorker) -> bool {
+    /// Sends a message to the worker. Returns `false`, since no redraw is needed.
+    fn send_to_worker(&mut self, said: ToWorker) -> bool {
         use ToWorker::{Act, Redesign, Redo, Redraw, Restart, SwitchBranch, Undo};
         if matches!(said, Act(_) | Restart { .. } | SwitchBranch { .. } | Undo | Redo) {
             self.interventions = self.interventions.wrapping_add(1);
@@ -551,12 +559,12 @@ impl App {
             self.redrawn_at = Some(route::hash());
         }
         self.faults_begun += u32::from(matches!(said, Act(Command::Begin { .. })));
-        self.player.tell(said);
+        self.player.send_to_worker(said);
         false
     }
 
-    /// Says something at the foot of the page; a refusal stays until it is dismissed.
-    fn say(&mut self, text: impl Into<String>, is_refusal: bool) {
+    /// Shows a notice at the bottom of the page. An error stays until it is dismissed.
+    fn show_notice(&mut self, text: impl Into<String>, is_refusal: bool) {
         const SEEN_MS: u32 = 7_000;
         self.notice = Some(Notice { text: text.into(), is_refusal, offers_embedding: false });
         self.notice_ends = None;

@@ -1,4 +1,4 @@
-//! The one thing that may be open above the page.
+//! Renders the open menu or dialog. At most one is open at a time.
 
 use super::{App, Page, Popup};
 use crate::board::Designs;
@@ -94,8 +94,10 @@ impl App {
             }
             Popup::Futures => later!(panels, Futures { branches: run.branches.clone(), anchor, send }),
             Popup::Bill(cluster) => {
-                let name =
-                    layout.clusters.get(usize::from(*cluster)).map_or(String::new(), |one| one.name.clone());
+                let name = layout
+                    .clusters
+                    .get(usize::from(*cluster))
+                    .map_or(String::new(), |one| faultline_texts::name(&one.name).to_string());
                 let bill = run.bill.clone().filter(|bill| bill.cluster == *cluster);
                 later!(panels, BillPanel { name, hues: run.hues.clone(), bill, send })
             }
@@ -105,8 +107,12 @@ impl App {
                     sight: *sight,
                     marks: run.marks.clone(),
                     end_ns: run.layout.end_ns,
-                    clusters: layout.clusters.iter().map(|cluster| cluster.name.clone()).collect(),
-                    told: self.told.clone(),
+                    clusters: layout
+                        .clusters
+                        .iter()
+                        .map(|cluster| faultline_texts::name(&cluster.name).to_string())
+                        .collect(),
+                    worker_answer: self.worker_answer.clone(),
                     send,
                 }
             ),

@@ -1,7 +1,7 @@
-//! Changing the design of the run. How that is done stands in [`board`](crate::board); here is what the page keeps of it.
+//! The root component's state for design edits. The editor itself is in [`board`](crate::board).
 
 use super::{App, Popup};
-use crate::board::{Boards, Order};
+use crate::board::{BoardCommand, Boards};
 use crate::route::Route;
 use crate::running::Running;
 use crate::shared::Shared;
@@ -13,24 +13,24 @@ use serde_json::{Map, Value};
 use std::rc::Rc;
 use yew::AttrValue;
 
-/// For so much of the run after a change, the answers say what they were before it.
+/// How long the metrics from before a design change stay visible for comparison, in simulated ns.
 const COMPARED_NS: u64 = 15_000_000_000;
 
 impl App {
-    /// Shows at once what was drawn, and lets it run up to the moment that is shown.
+    /// Shows an edited design immediately, and has the worker rerun it up to the current time.
     pub(super) fn redraw(&mut self, layout: Shared<Layout>, scenario: String) -> bool {
         let Some(run) = &mut self.player.run else { return false };
-        // Of several changes in a row, the first one's answers are those before.
+        // For several changes in a row, compare with the metrics from before the first.
         if self.before_change.0.is_empty() || run.moment.leads_to_ns.is_none() {
             let answers = run.clusters.iter().map(|cluster| cluster.figures.answers).collect();
             self.before_change = (Rc::new(answers), run.moment.time_ns + COMPARED_NS);
         }
         run.lay_out(layout);
-        self.tell(ToWorker::Redraw { scenario });
+        self.send_to_worker(ToWorker::Redraw { scenario });
         true
     }
 
-    /// Opens a board if none is open: that of the design that somebody looks at.
+    /// Opens the editor for the inspected or visible design, unless an editor is already open.
     fn open_board(&mut self) {
         if let Some(run) = self.player.run.as_ref().filter(|_| self.boards.open.is_none()) {
             self.boards = Boards::open(
@@ -41,7 +41,8 @@ impl App {
         }
     }
 
-    /// A finished system shows all of its nodes again once nobody changes it.
+    /// Closes the editor of a prebuilt cluster when it is not being edited, so that all its nodes are shown
+    /// again.
     fn close_idle_board(&mut self) {
         let is_drawn =
             self.player.run.as_ref().is_some_and(|run| Boards::open(&run.layout, 0, None).are_beside);
@@ -64,7 +65,7 @@ impl App {
         true
     }
 
-    pub(super) fn give_order(&mut self, cluster: u8, order: Order) -> bool {
+    pub(super) fn send_board_command(&mut self, cluster: u8, order: BoardCommand) -> bool {
         if !self.boards.has(cluster) {
             self.show_boards(Boards::one(Some(cluster), None));
         }
@@ -85,22 +86,23 @@ impl App {
         true
     }
 
-    /// Whoever opens designs that were drawn can go on drawing, and an empty one shows what can be put there.
+    /// Opens the editor for a newly opened run whose designs are made of parts and wires. Also opens the
+    /// palette if a design is empty.
     pub(super) fn choose_board(&mut self, layout: &Layout, is_new: bool) {
         let boards = Boards::open(layout, 0, None);
-        // A bundled scenario about zones opens in lanes. People's own drawings open as they drew them.
+        // A bundled scenario about zones opens as zone lanes. A user's own design opens as drawn.
         let shows_lanes = layout.is_about_zones && matches!(Route::current(), Route::Scenario(_));
         if is_new && boards.are_beside && !shows_lanes {
             self.boards = boards;
             self.shows_palette = layout.clusters.iter().any(|cluster| cluster.parts.is_empty());
         }
-        // The last of them may have been taken away.
+        // The last design may have been removed.
         let last = layout.clusters.len().saturating_sub(1) as u8;
         self.boards.open = self.boards.open.map(|open| open.min(last));
         self.shown = self.shown.min(last);
     }
 
-    /// The worker says what runs.
+    /// Stores the running scenario and any unfinished edits, as reported by the worker.
     pub(super) fn described(&mut self, text: String, as_opened: String, kept: Kept) {
         let Kept { scenario, refusal, rest_runs, is_restored } = kept;
         let answers = self.running.answers + u32::from(!is_restored);
@@ -115,17 +117,17 @@ impl App {
             answers,
             restores,
         });
-        // Only a board says why a draft does not run.
+        // Only a board can show why a draft does not run.
         if self.running.has_draft() && !self.boards.are_there {
             self.open_board();
         }
     }
 
-    /// The worker says why a change can't be run.
+    /// Handles the worker's rejection of a design change.
     pub(super) fn change_refused(&mut self, field: String, problem: String) -> bool {
-        // No board is there to say it on.
+        // The bill dialog has no board on which to show the error.
         if matches!(self.popup, Some((Popup::Bill(_), _))) {
-            self.say(format!("{field} {problem}."), true);
+            self.show_notice(format!("{field} {problem}."), true);
             return true;
         }
         let running = (*self.running).clone();
@@ -134,7 +136,7 @@ impl App {
         true
     }
 
-    /// Runs the same scenario anew with another price of an item, or with the sheet's if none was typed.
+    /// Reruns the scenario with an item's price overridden, or reset to the price sheet's if `usd` is `None`.
     pub(super) fn set_price(&mut self, item: &str, usd: Option<f64>) -> bool {
         let mut scenario = parse_tree(&self.running.kept).unwrap_or_default();
         let Value::Object(fields) = &mut scenario else { return false };
@@ -151,8 +153,8 @@ impl App {
         }
         fields.insert("price_overrides".to_string(), Value::Array(own));
         let scenario = serde_json::to_string(&scenario).unwrap_or_default();
-        self.tell(ToWorker::Redesign { scenario });
-        self.say(text!("app.new-price"), false);
+        self.send_to_worker(ToWorker::Redesign { scenario });
+        self.show_notice(text!("app.new-price"), false);
         true
     }
 }

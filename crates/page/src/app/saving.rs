@@ -1,6 +1,6 @@
-//! From the run to files on its user's computer, and to somebody's page.
+//! Exports a run as files, as a screenshot or as embed code.
 
-use super::{App, Clip, Then};
+use super::{App, Clip, Deferred};
 use crate::download::download;
 use crate::script::Script;
 use faultline_texts::text;
@@ -8,32 +8,33 @@ use faultline_texts::text;
 const PICTURE: Script = Script { name: "picture.js", event: "faultline-picture", attribute: "data-run" };
 
 impl App {
-    /// The worker has made a file: it goes where the browser puts downloads.
+    /// Downloads a file that the worker has generated.
     pub(super) fn save_file(&mut self, name: &str, text: &str) -> bool {
         self.notice = None;
         let Some(run) = &self.player.run else { return false };
         if download(&format!("{}-{name}", run.layout.scenario_name), text).is_none() {
-            self.say(text!("files.not-saved"), true);
+            self.show_notice(text!("files.not-saved"), true);
         }
         true
     }
 
-    /// The first file of a run that is spread over several workers takes seconds.
+    /// Requests an export file from the worker. The first file of a run that is spread over several workers
+    /// takes seconds.
     pub(super) fn ask_for_file(&mut self, name: String) -> bool {
-        self.tell(faultline_session::protocol::ToWorker::File { name });
-        self.say(text!("files.preparing"), false);
+        self.send_to_worker(faultline_session::protocol::ToWorker::File { name });
+        self.show_notice(text!("files.preparing"), false);
         self.notice_ends = None;
         true
     }
 
     pub(super) fn save_picture(&mut self) -> bool {
-        // It is a picture of the page, not of the menu.
+        // Keep the menu out of the screenshot.
         self.close_popup();
-        self.leave_for(Then::TakePicture);
+        self.leave_for(Deferred::TakePicture);
         true
     }
 
-    /// The shared run, as code for the HTML of another page.
+    /// Copies an `<iframe>` snippet that embeds the shared run.
     pub(super) fn copy_embed_code(&mut self) -> bool {
         let title = self.player.run.as_ref().map_or("", |run| &run.layout.title);
         self.copy(Clip::EmbedCode, crate::presenter::iframe(title, 640));
@@ -41,7 +42,7 @@ impl App {
     }
 }
 
-/// Saves a picture of the page, which says by the link of its run what it shows; without one where there is none.
+/// Saves a screenshot of the page, tagged with the run's share link unless `link` is empty.
 pub(super) fn take_picture(link: &str) {
     PICTURE.ask(link);
 }

@@ -1,4 +1,4 @@
-//! From a run to the search for a cheaper design of it.
+//! Starts right-sizing, the search for a cheaper design, from the open run.
 
 use super::{App, Message};
 use crate::route;
@@ -8,7 +8,8 @@ use faultline_texts::text;
 use std::rc::Rc;
 
 impl App {
-    /// Takes the run's scenario along, with what was changed of it.
+    /// Opens the search for a cheaper design of one cluster of the running scenario, including the user's
+    /// edits.
     pub(super) fn right_size(&mut self, cluster: u8) -> bool {
         if self.running.text.is_empty() {
             self.sizes_next = Some(cluster);
@@ -29,10 +30,10 @@ impl App {
 
     pub(super) fn sizing_opened(&mut self, sizing: Option<Box<dyn AnySizing>>) -> bool {
         if sizing.is_none() {
-            self.say(text!("sizing.not-loaded"), true);
+            self.show_notice(text!("sizing.not-loaded"), true);
             return true;
         }
-        // The old one's workers end with it.
+        // Dropping the previous search stops its workers.
         self.sizing = sizing;
         route::go_to_sizing();
         true

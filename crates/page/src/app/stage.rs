@@ -1,4 +1,4 @@
-//! The page of a run: four questions, the pictures, the rail beside them, and time.
+//! The playground's layout: four headline questions, the pictures, the side rail and the timeline.
 
 use super::{App, Message};
 use crate::board::{BoardEditors, Boards};
@@ -7,8 +7,8 @@ use crate::faults::{FaultList, Palette};
 use crate::icon::icon;
 use crate::later::later;
 use crate::playground::{
-    Announcer, ClusterPanel, EndingPanel, InspectorPanel, Looks, Questions, Story, TimeChart, TimeTools,
-    Timeline, ToTry, ToldNow, Tools, Transport, last_begun, reached,
+    Announcer, ClusterPanel, EndingPanel, InspectorPanel, LatestEvent, Questions, Story, TimeChart,
+    TimeTools, Timeline, ToTry, Tools, Transport, ViolationButton, last_begun, reached,
 };
 use crate::route::Route;
 use crate::run::Run;
@@ -29,7 +29,7 @@ impl App {
                 { self.stage(run) }
                 if self.is_presented {
                     <section class="told-now" aria-label={text!("story.title")}>
-                        { later!(panels, ToldNow { story: run.story.clone(), hues: run.hues.clone(), names: self.player.names.clone() }) }
+                        { later!(panels, LatestEvent { story: run.story.clone(), hues: run.hues.clone(), names: self.player.names.clone() }) }
                         <button aria-label={text!("transport.present-end")} title={text!("transport.present-end")}
                             onclick={self.send.reform(|_| Message::Present(false))}>{ icon("close") }</button>
                     </section>
@@ -45,7 +45,7 @@ impl App {
             2.. if self.boards.open.is_some() && !self.boards.are_beside => "one-in-front".to_string(),
             clusters => format!("clusters-{clusters}"),
         };
-        // Drawings are wide, so two of them stand above each other.
+        // Drawn designs are wide, so two of them are stacked.
         let shows_lanes = run.layout.is_about_zones && self.boards.open.is_none();
         let are_wide = !shows_lanes && run.layout.clusters.iter().all(|cluster| cluster.kind == "design");
         let class = classes!(
@@ -66,7 +66,7 @@ impl App {
                         order: self.order.clone(), send: self.send.clone(),
                     }) }
                 }
-                // In a list of their own: one more cluster must not make the boards' editor anew.
+                // A separate list, so that adding a cluster does not recreate the board editor.
                 <div class="pictures">{ for (0..run.clusters.len()).map(|index| self.cluster(run, index)) }</div>
                 { draw(Tools {
                     shows_palette: self.shows_palette, shows_settings: self.boards.sought.is_some(), changed: self.changed, drawing: Some(Boards::open(&run.layout, self.shown, None)).filter(|boards| shows_lanes && boards.are_beside),
@@ -109,7 +109,7 @@ impl App {
 
     fn rail(&self, run: &Run) -> Html {
         let replays = self.replayed().map(|(file, _)| text!("traffic.replays", file));
-        // The figures of a run that has ended are still those of the file.
+        // After the run has ended, its metrics still describe the replayed file.
         let asks = || run.titled(None, &run.layout.question);
         let about = replays.or_else(|| (!run.moment.is_finished).then(asks)).unwrap_or_default();
         let things: Vec<String> =
@@ -146,7 +146,7 @@ impl App {
                 <section class="narrator" aria-label={text!("story.title")}>
                     <h3>{ text!("story.title") }</h3>
                     <Story story={run.story.clone()} lost={run.lost_writes()} hues={run.hues.clone()} names={self.player.names.clone()} send={self.send.clone()} />
-                    { draw(Looks { marks: run.marks.clone(), last_fault_ns: last_begun(&run.faults), send: self.send.clone() }) }
+                    { draw(ViolationButton { marks: run.marks.clone(), last_fault_ns: last_begun(&run.faults), send: self.send.clone() }) }
                 </section>
                 if !run.moment.is_finished { <ToTry {things} /> }
                 <Announcer story={run.story.clone()} />

@@ -1,4 +1,4 @@
-//! The page, put together.
+//! The root component's view: header, current page, notice and popups.
 
 use super::{App, Message, Page};
 use crate::by_hand::{AnomaliesPage, ByHandPage};
@@ -26,7 +26,7 @@ impl App {
             (self.is_presented && run.is_some()).then_some("presented")
         );
         html! {
-            // Views that have not changed are not drawn again, so another language needs a new page.
+            // Unchanged views are not re-rendered, so the key forces a rebuild when the language changes.
             <div {class} key={faultline_texts::language()}>
                 { draw(Header { section: self.section, send: self.send.clone() }) }
                 { match (self.page, run) {

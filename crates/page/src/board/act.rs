@@ -1,12 +1,12 @@
-//! Everything that can happen to a board, and where each of it is done.
+//! The board editor's messages and their dispatch.
 
-use super::compared::Said;
-use super::hand::Held;
+use super::compared::Toast;
+use super::drag::DragItem;
 use super::in_place::Typing;
 use super::selection::Selected;
 use super::state::Editor;
-use super::{BoardEditor, BoardEditors, Order, saving, start};
-use crate::design::{Change, SwitchPlace};
+use super::{BoardCommand, BoardEditor, BoardEditors, saving, start};
+use crate::design::{Change, SwitchId};
 use faultline_board::Kind;
 use faultline_board::load::type_load;
 use faultline_board::refusal::Fix;
@@ -20,84 +20,84 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent};
 
 pub enum Act {
     Resized,
-    /// Something was pressed on a board: what comes next is about its design.
+    /// Makes the design with this index the target of the following actions.
     Touch(u8),
-    Order(Order),
-    /// A new part, beside the one that is selected.
+    BoardCommand(BoardCommand),
+    /// Adds a part next to the selected part.
     Add(Kind),
     Select(Selected),
-    /// Adds a part to those that are selected, or takes it out.
+    /// Adds a part to the selection, or removes it.
     Toggle(String),
-    /// Opens the menu of a part, at a place of the window.
+    /// Opens a part's context menu at a position in the window.
     Menu(String, (f64, f64)),
     Wire(String, String),
     Unwire(String, String),
-    /// Which data a wire is for, as it was typed.
+    /// Sets the kinds of data that a connection between two components carries, from typed text.
     NameData(String, String, String),
-    /// How a service uses a cache, in the words of files.
+    /// Sets a service's caching strategy, named as in scenario files.
     SetCaching(String, String, String),
     SetMeaning(String, String, Option<Meaning>),
     SetOperations(String, String, Option<Operations>),
-    /// The percentage that takes a wire, as it was typed.
+    /// Sets the percentage of operations sent over a connection between two components, from typed text.
     SetShare(String, String, String),
-    /// How many rows workers write for each event, as it was typed.
+    /// Sets how many rows workers write per event, from typed text.
     SetFanOut(String, String, String),
-    /// The kind of data that those rows are.
+    /// Names the kind of data that workers derive from events.
     NameDerived(String, String, String),
-    /// The regions of a part, as they were typed.
+    /// Sets a part's regions, from typed text.
     SetRegions(String, String),
-    /// What people ask for, a line for each kind.
+    /// Replaces the workload's request definitions, one line per kind of request.
     WriteRequests(String),
     AddRequest(faultline_board::ready_made::ReadyMade),
-    /// How much they ask, in words.
+    /// Sets the scenario's request rate, from typed text.
     TypeLoad(String),
-    /// The same for one part of users.
+    /// Sets the request rate of one group of users, from typed text.
     TypeLoadOf(String, String),
-    /// A part of users begins or ceases to make a kind of request.
+    /// Toggles whether a group of users sends a kind of request.
     ToggleRequest(String, String),
-    /// How many nodes a part has, as it was typed.
+    /// Sets a part's node count, from typed text.
     TypeCount(String, String),
-    /// One more, or one fewer. Of users: twice or half as many requests.
+    /// Adds or removes one node of a component. For a group of users, doubles or halves the request rate.
     Count(String, i64),
     Rename(String, String),
-    /// A new note where somebody has pressed twice.
+    /// Adds a note at the position of a double click.
     AddNoteAt(MouseEvent),
     ChangeNote(usize, String),
-    /// Somebody begins to type on the board, or is done.
+    /// Starts in-place text editing on the board, or ends it with `None`.
     Type(Option<Typing>),
     Fix(Fix),
-    /// A setting of the selected part, or its search.
+    /// Changes a setting or the settings search.
     Set(Change),
-    /// Somebody found a setting, and is led there.
-    LeadTo(SwitchPlace),
-    /// The whole scenario goes back to what it was when it was opened.
+    /// Scrolls to a setting and focuses it.
+    LeadTo(SwitchId),
+    /// Resets the whole scenario to its state when opened.
     StartOver,
-    /// Saves it as a file.
+    /// Downloads the scenario as a JSON file.
     SaveScenario,
-    /// The first parts are put on an empty board.
+    /// Puts starter parts on an empty board.
     Begin(&'static [Kind]),
-    /// A scenario of the site is, by its name.
+    /// Loads the bundled scenario with this name onto the board.
     Fetch(String),
     Fetched(Result<String, String>),
-    /// Another tab has changed the same board.
+    /// Another browser tab has changed the same stored design.
     KeptElsewhere,
-    /// The site's scenarios.
+    /// The list of bundled scenarios has loaded.
     Named(Vec<crate::gallery::Listed>),
-    /// A pointer was pressed on something that can be held.
-    Press(Held, PointerEvent),
-    /// Any pointer of the page went down, moved, went up or was lost.
+    /// A pointer was pressed on something draggable.
+    Press(DragItem, PointerEvent),
+    /// A pointer down, move, up or cancel event anywhere on the page.
     Pointer(PointerEvent),
-    /// A key, on a part, on a note or on the page.
-    Key(Option<Held>, KeyboardEvent),
+    /// A key press on a part or note, or on the page if `None`.
+    Key(Option<DragItem>, KeyboardEvent),
     Dismiss,
 }
 
 impl Act {
-    /// Whether it changes a drawing that must be there.
+    /// Returns whether this action edits the drawing, and so must wait until the drawing has loaded.
     pub fn draws(&self) -> bool {
         matches!(
             self,
-            Act::Order(_)
+            Act::BoardCommand(_)
                 | Act::Add(_)
                 | Act::Wire(..)
                 | Act::Unwire(..)
@@ -112,14 +112,14 @@ impl Act {
 }
 
 impl Editor {
-    /// Whether there is something new to see.
+    /// Applies an editor action. Returns whether the view must be redrawn.
     pub(super) fn perform(&mut self, all: &BoardEditors, act: Act) -> bool {
         let props = &all.one(self.touched);
         match act {
             Act::Resized => self.measure(&all.layout),
             Act::Touch(cluster) => return self.touch(cluster),
-            Act::Order(order) => self.obey(all, props, order),
-            Act::Add(_) | Act::Select(_) | Act::Toggle(_) | Act::Type(Some(_)) if self.has_let_go() => {}
+            Act::BoardCommand(order) => self.execute(all, props, order),
+            Act::Add(_) | Act::Select(_) | Act::Toggle(_) | Act::Type(Some(_)) if self.take_drag_click() => {}
             Act::Add(kind) => self.add(props, kind, self.selected.one().map(str::to_string), None),
             Act::Select(selected) => self.selected = selected,
             Act::Toggle(key) => self.selected.toggle(key),
@@ -186,7 +186,7 @@ impl Editor {
             Act::LeadTo(place) => self.lead_to(all, place),
             Act::SaveScenario => {
                 if saving::save_scenario(&props.layout.scenario_name, &props.running.kept).is_none() {
-                    self.said = Some(Said::refusal(self.touched, "", text!("files.not-saved").to_string()));
+                    self.toast = Some(Toast::refusal(self.touched, "", text!("files.not-saved").to_string()));
                 }
             }
             Act::StartOver => {
@@ -204,38 +204,38 @@ impl Editor {
             Act::Fetched(Ok(text)) => {
                 self.apply(props, as_on_board(&parse_tree(&text).unwrap_or_default()), String::new());
             }
-            Act::Fetched(Err(why)) => self.said = Some(Said::refusal(self.touched, "", why)),
+            Act::Fetched(Err(why)) => self.toast = Some(Toast::refusal(self.touched, "", why)),
             Act::KeptElsewhere => return self.follow_other_tab(all).is_some(),
             Act::Named(names) => self.scenarios = names,
             Act::Press(held, event) => self.press(held, &event),
             Act::Pointer(event) => return self.follow_pointer(all, &event),
-            Act::Key(on, event) => return self.hear_key(props, on, &event).is_some(),
-            Act::Dismiss => self.said = None,
+            Act::Key(on, event) => return self.handle_key(props, on, &event).is_some(),
+            Act::Dismiss => self.toast = None,
         }
         true
     }
 
-    fn obey(&mut self, all: &BoardEditors, props: &BoardEditor, order: Order) {
+    fn execute(&mut self, all: &BoardEditors, props: &BoardEditor, order: BoardCommand) {
         match order {
-            Order::Settings(key) => self.show_settings(key),
-            Order::Rename(key) => self.typing = Some(Typing::Name(key)),
-            Order::Open(key, is_open) => self.draw(props, &key, |drawing| {
+            BoardCommand::Settings(key) => self.show_settings(key),
+            BoardCommand::Rename(key) => self.typing = Some(Typing::Name(key)),
+            BoardCommand::Open(key, is_open) => self.draw(props, &key, |drawing| {
                 drawing.open(&key, is_open);
                 Ok(String::new())
             }),
-            Order::Duplicate => self.duplicate_selected(props),
-            Order::Copy => self.copy_selected(props),
-            Order::Paste => self.paste(props),
-            Order::Remove => self.remove_selected(props),
-            Order::SelectAll => self.select_within(props, None),
-            Order::Tidy => self.draw(props, "", |drawing| {
+            BoardCommand::Duplicate => self.duplicate_selected(props),
+            BoardCommand::Copy => self.copy_selected(props),
+            BoardCommand::Paste => self.paste(props),
+            BoardCommand::Remove => self.remove_selected(props),
+            BoardCommand::SelectAll => self.select_within(props, None),
+            BoardCommand::Tidy => self.draw(props, "", |drawing| {
                 drawing.tidy();
                 Ok(text!("board.tidied").to_string())
             }),
-            Order::AddNote => self.add_note(props, None),
-            Order::DuplicateDesign => self.duplicate_design(all),
-            Order::RemoveDesign => self.remove_design(all),
-            Order::RenameDesign(name) => self.rename_design(props, &name),
+            BoardCommand::AddNote => self.add_note(props, None),
+            BoardCommand::DuplicateDesign => self.duplicate_design(all),
+            BoardCommand::RemoveDesign => self.remove_design(all),
+            BoardCommand::RenameDesign(name) => self.rename_design(props, &name),
         }
     }
 }

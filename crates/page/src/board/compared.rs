@@ -1,54 +1,55 @@
-//! What a change did: the figures at the same moment of the same traffic, before it and after it.
+//! Reports the effect of a design change by comparing metrics before and after it, at the same point in the
+//! same traffic.
 
-use crate::design::SwitchPlace;
+use crate::design::SwitchId;
 use crate::number;
 use faultline_board::refusal::Fix;
 use faultline_session::frame::Figures;
 use faultline_texts::text;
 
-/// Operations that must have been asked for before figures say something.
+/// Minimum number of invoked operations for metrics to be meaningful.
 const ASKED_MIN: u64 = 40;
 
-/// A few words above the board.
+/// A short message shown above a board.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Said {
-    /// The cluster whose design they are about.
+pub struct Toast {
+    /// Index of the design that the message is about.
     pub cluster: u8,
-    /// The part that they are about, by its key; empty for none.
+    /// Key of the part that the message is about, or empty.
     pub at: String,
     pub words: String,
     pub tone: Tone,
-    /// Edits that help, and a setting that the words name.
+    /// Suggested edits that would fix the problem.
     pub fixes: Vec<Fix>,
-    pub setting: Option<SwitchPlace>,
+    pub setting: Option<SwitchId>,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Tone {
-    /// Nothing was changed, and nothing is wrong.
+    /// An informational message: nothing changed and nothing is wrong.
     Remark,
     Changed,
-    /// The change was not made.
+    /// The edit was rejected.
     Refused,
-    /// The change was made, and the drawing cannot run.
+    /// The edit was applied, but the design cannot run.
     Stuck,
-    /// The same, but only because a new part has no wire yet.
+    /// The design cannot run, but only because a new component is not connected yet.
     Unfinished,
 }
 
-impl Said {
-    pub fn remark(cluster: u8, words: String) -> Said {
-        Said { cluster, at: String::new(), words, tone: Tone::Remark, fixes: Vec::new(), setting: None }
+impl Toast {
+    pub fn remark(cluster: u8, words: String) -> Toast {
+        Toast { cluster, at: String::new(), words, tone: Tone::Remark, fixes: Vec::new(), setting: None }
     }
 
-    /// Why something can't be.
-    pub fn refusal(cluster: u8, at: &str, words: String) -> Said {
-        Said { at: at.to_string(), tone: Tone::Refused, ..Said::remark(cluster, words) }
+    /// Creates a message that explains why an edit was rejected.
+    pub fn refusal(cluster: u8, at: &str, words: String) -> Toast {
+        Toast { at: at.to_string(), tone: Tone::Refused, ..Toast::remark(cluster, words) }
     }
 
-    /// What was changed, which can be taken back.
-    pub fn change(cluster: u8, words: String) -> Said {
-        Said { tone: Tone::Changed, ..Said::remark(cluster, words) }
+    /// Creates a message that describes an undoable change.
+    pub fn change(cluster: u8, words: String) -> Toast {
+        Toast { tone: Tone::Changed, ..Toast::remark(cluster, words) }
     }
 
     pub fn is_refusal(&self) -> bool {
@@ -56,11 +57,11 @@ impl Said {
     }
 }
 
-/// The figures when something was changed.
-pub struct Before {
+/// A snapshot of a design's metrics at the time of a change.
+pub struct Baseline {
     pub cluster: u8,
     what: String,
-    /// The design had no users that ran. That it answers is then the whole news.
+    /// Whether the design had no traffic before the change. If so, only the new metrics are reported.
     was_idle: bool,
     asked: u64,
     p99_ms: f64,
@@ -70,9 +71,9 @@ pub struct Before {
     standing_usd_per_month: f64,
 }
 
-impl Before {
-    pub fn new(cluster: u8, what: String, was_idle: bool, figures: &Figures) -> Before {
-        Before {
+impl Baseline {
+    pub fn new(cluster: u8, what: String, was_idle: bool, figures: &Figures) -> Baseline {
+        Baseline {
             cluster,
             what,
             was_idle,
@@ -85,18 +86,18 @@ impl Before {
         }
     }
 
-    /// Whether there was a run to compare with.
-    pub fn has_run(&self) -> bool {
+    /// Returns whether the earlier run had enough operations to compare with.
+    pub fn has_enough_operations(&self) -> bool {
         self.asked >= ASKED_MIN
     }
 
-    /// There will be so many times as many requests by the same moment.
+    /// Scales the expected operation count after the request rate changed by `factor`.
     pub fn expect(&mut self, factor: f64) {
         self.asked = (self.asked as f64 * factor * 0.9) as u64;
     }
 
-    /// What the changed design costs more. What is paid by use differs a little from run to run, whatever was changed: it counts
-    /// where it differs by more.
+    /// Returns the increase in monthly cost, in USD. Usage-based cost varies slightly between runs, so a
+    /// change in it below 5% is ignored.
     fn dollars_more(&self, now: &Figures) -> f64 {
         const BY_CHANCE: f64 = 0.05;
         let by_use = self.usd_per_month - self.standing_usd_per_month;
@@ -106,8 +107,8 @@ impl Before {
             + if is_by_chance { 0.0 } else { more_by_use }
     }
 
-    /// None until the new run has come to the moment of the old one.
-    pub fn compared(&self, now: &Figures) -> Option<Said> {
+    /// Returns the before-and-after message, or `None` until the new run has caught up with the old run.
+    pub fn compared(&self, now: &Figures) -> Option<Toast> {
         if now.invoked < self.asked.max(ASKED_MIN) {
             return None;
         }
@@ -116,14 +117,14 @@ impl Before {
             let rate = number::per_second(now.goodput_per_second);
             let answers = text!("board.answers", rate, p99 = number::milliseconds(after_ms));
             let words = if self.was_idle { answers } else { format!("{}. {answers}", self.what) };
-            return (now.ok > 0).then(|| Said::change(self.cluster, words));
+            return (now.ok > 0).then(|| Toast::change(self.cluster, words));
         }
         let mut parts = vec![text!(
             "board.p99",
             before = number::milliseconds(self.p99_ms),
             after = number::milliseconds(after_ms)
         )];
-        // What was lost stands first: who mends that may have more requests turned away.
+        // Lost writes come first: a fix for them may reject more requests.
         if now.lost_acknowledged_writes + self.lost > 0 {
             let (before, after) = (number::count(self.lost), number::count(now.lost_acknowledged_writes));
             parts.push(text!("board.lost", before, after));
@@ -138,13 +139,13 @@ impl Before {
             let usd_more = number::dollars(usd.abs());
             parts.push(text!("board.dollars", is_more = usd > 0.0, usd = usd_more));
         }
-        Some(Said::change(self.cluster, format!("{}: {}", self.what, parts.join(", "))))
+        Some(Toast::change(self.cluster, format!("{}: {}", self.what, parts.join(", "))))
     }
 }
 
-/// Of reads or writes, whichever are slower.
+/// Returns the larger of the read and write p99 latencies in ms, or NaN if nothing was answered.
 fn p99_ms(figures: &Figures) -> f64 {
-    // `max` passes over what is none.
+    // `max` ignores NaN.
     let p99 = figures.read_latency_ms_p99.max(figures.write_latency_ms_p99);
     // Nothing was answered.
     if p99 > 0.0 { p99 } else { f64::NAN }

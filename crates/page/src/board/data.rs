@@ -1,4 +1,5 @@
-//! Which kinds of data go along wires: what each store of a service has, and what a log or a CDN gets.
+//! Fields that assign kinds of data to wires: which store holds each kind, and which kinds a log or CDN
+//! receives.
 
 use super::BoardEditor;
 use super::act::Act;
@@ -11,12 +12,14 @@ use faultline_texts::text;
 use yew::prelude::*;
 
 impl Editor {
-    /// A line for each that a part asks; nothing where it asks one only.
+    /// Renders an input for the kinds of data sent to each component that `from` calls, or nothing if it
+    /// calls only one.
     pub(super) fn data_rows(&self, props: &BoardEditor, from: &str, drawing: &Drawing) -> Html {
         self.data_fields(props, from, &chosen_among(from, drawing), text!("board.data-about"), drawing)
     }
 
-    /// The lines of a wire's caller; or a line of its own, if there are kinds of data and it may carry only some.
+    /// Renders the inputs for the kinds of data that a connection carries: one for each connection of its
+    /// caller, or a single one if this connection can be limited to some kinds.
     pub(super) fn data_of_wire(
         &self,
         props: &BoardEditor,
@@ -63,7 +66,7 @@ impl Editor {
             };
             html! {
                 <label class="board-data" key={to.to_string()}>
-                    <span>{ drawing.name(to) }</span>
+                    <span>{ faultline_texts::name(&drawing.name(to)).to_string() }</span>
                     { name_field(format!("data-{from}-{to}"), field) }
                 </label>
             }
@@ -94,13 +97,13 @@ impl Editor {
     }
 }
 
-/// Whether `to` is the log or queue that the workers `from` read.
+/// Returns whether `to` is the log or queue that the worker component `from` consumes.
 fn is_read_by(from: &str, to: &str, drawing: &Drawing) -> bool {
     let is_channel = |part: &&str| drawing.kind(part).is_some_and(Kind::is_channel);
     drawing.kind(from) == Some(Kind::Workers) && drawing.called(from).into_iter().find(is_channel) == Some(to)
 }
 
-/// The parts among which `from` divides its data; none where it has no choice.
+/// Returns the components among which `from` splits its data. Empty if there is no choice.
 fn chosen_among<'d>(from: &str, drawing: &'d Drawing) -> Vec<&'d str> {
     let keeps_rows = |to: &&str| match drawing.kind(to) {
         Some(Kind::Cache) => {

@@ -1,6 +1,6 @@
-//! Several designs run beside each other, to be compared: one more of them, one fewer, and their names.
+//! Duplicates, removes and renames the designs that run side by side for comparison.
 
-use super::compared::Said;
+use super::compared::Toast;
 use super::state::Editor;
 use super::{BoardEditor, BoardEditors, Boards};
 use crate::app::Message;
@@ -10,17 +10,17 @@ use faultline_texts::text;
 use serde_json::Value;
 
 impl Editor {
-    /// What a design is called.
+    /// Returns the name of the design with this index.
     pub(super) fn name(&self, cluster: u8) -> String {
         let design = &self.design.draft["clusters"][usize::from(cluster)]["design"];
         design["name"].as_str().unwrap_or_default().to_string()
     }
 
-    /// Puts a copy beside a design. The next part that is added belongs to the copy.
+    /// Duplicates the active design and makes the copy active.
     pub(super) fn duplicate_design(&mut self, all: &BoardEditors) {
         let (of, copy) = (self.touched, self.touched + 1);
         if self.change_designs(all, copy, |scenario| duplicate_design(scenario, usize::from(of))) {
-            self.said = Some(Said::change(copy, text!("board.design-duplicated").to_string()));
+            self.toast = Some(Toast::change(copy, text!("board.design-duplicated").to_string()));
             all.send.emit(Message::ShowBoards(Boards::open(&all.layout, copy, None)));
         }
     }
@@ -29,7 +29,8 @@ impl Editor {
         let (gone, name) = (self.touched, self.name(self.touched));
         let left = self.touched.saturating_sub(1);
         if self.change_designs(all, left, |scenario| remove_design(scenario, usize::from(gone))) {
-            self.said = Some(Said::change(left, text!("board.removed", part = name)));
+            self.toast =
+                Some(Toast::change(left, text!("board.removed", part = faultline_texts::name(&name))));
         }
     }
 
@@ -37,12 +38,13 @@ impl Editor {
         let mut draft = (*self.design.draft).clone();
         match rename_design(&mut draft, usize::from(props.cluster), name) {
             Ok(()) => self.apply(props, draft, String::new()),
-            Err(why) => self.said = Some(Said::refusal(props.cluster, "", why)),
+            Err(why) => self.toast = Some(Toast::refusal(props.cluster, "", why)),
         }
     }
 
-    /// Other designs run from now on, and one of them is touched next. All of them must be able to: it is the run that says
-    /// how a design is laid out that was not there before. False if nothing has changed.
+    /// Changes the set of designs and makes design `next` active. Returns `false` if the change was rejected.
+    ///
+    /// Every design must be able to run, because a new design's layout comes from the run.
     fn change_designs(
         &mut self,
         all: &BoardEditors,
@@ -55,7 +57,7 @@ impl Editor {
             Err(_) => Err(text!("board.designs-must-run").to_string()),
         });
         if let Err(why) = changed {
-            self.said = Some(Said::refusal(self.touched, "", why));
+            self.toast = Some(Toast::refusal(self.touched, "", why));
             return false;
         }
         self.show(all, next);

@@ -1,37 +1,37 @@
-//! A field on the board, where the words stand that it changes.
+//! An inline text field on the board, placed over the text that it edits.
 
 use faultline_board::layout::Pair;
 use gloo::timers::callback::Timeout;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// After so long without a key, somebody has paused.
+/// Idle time after a keystroke that counts as a pause in typing, in ms.
 const PAUSE_MS: u32 = 600;
 
-/// What somebody types on the board.
+/// The text being edited in place on the board.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Typing {
-    /// Of a part, by its key.
+    /// The name of the part with this key.
     Name(String),
-    /// By its number.
+    /// The note with this index.
     Note(usize),
 }
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// Its upper left corner and its width, in the picture's pixels.
+    /// The field's top left corner, in the picture's pixels.
     pub at: Pair,
     pub width: f32,
     pub label: AttrValue,
-    /// What it begins with, all of it marked.
+    /// The field's initial text, which starts out selected.
     pub text: AttrValue,
     pub chars_max: usize,
-    /// The id of what gets the focus when a key ends the typing.
+    /// Id of the element to focus when a key ends the editing.
     pub back_to: AttrValue,
-    /// Hears the words in each pause. Without it, Escape puts back what the field began with.
+    /// Called with the text at each pause in typing. If `None`, Escape restores the initial text.
     #[prop_or_default]
     pub paused: Option<Callback<String>>,
-    /// Hears them after Enter, Escape or a press elsewhere.
+    /// Called with the final text after Enter, Escape or a click elsewhere.
     pub done: Callback<String>,
 }
 

@@ -1,11 +1,11 @@
-//! The selected part: what it is called, how many it has, whom it calls, and its settings. A few matter first
-//! (`Spec::main_settings`); all others stand in groups by what they are for, and can be searched.
+//! The side panel of the selected part: its name, node count, wires and settings. The main settings
+//! (`Spec::main_settings`) come first; the rest are grouped by purpose and searchable.
 
 use super::act::Act;
 use super::selection::{Selected, called};
 use super::state::Editor;
 use super::systems::RealSystems;
-use super::{BoardEditor, Order};
+use super::{BoardCommand, BoardEditor};
 use crate::design::{Change, Design, SettingRows};
 use crate::dialog;
 use crate::icon::icon;
@@ -22,7 +22,7 @@ use faultline_texts::text;
 use web_sys::{HtmlInputElement, HtmlSelectElement, MouseEvent};
 use yew::prelude::*;
 
-/// Where it is shown, beside the stage.
+/// Id of the element beside the pictures that hosts the part panel.
 const SIDE: &str = "board-side";
 
 impl Editor {
@@ -37,9 +37,9 @@ impl Editor {
                     <section class="board-part" aria-label={called(drawing, keys)}>
                         <div class="section-head"><h3>{ called(drawing, keys) }</h3>{ self.closes() }</div>
                         <div class="board-ways">
-                            { self.order(text!("board.duplicate"), Order::Duplicate) }
-                            { self.order(text!("board.copy"), Order::Copy) }
-                            { self.order(text!("board.remove"), Order::Remove) }
+                            { self.order(text!("board.duplicate"), BoardCommand::Duplicate) }
+                            { self.order(text!("board.copy"), BoardCommand::Copy) }
+                            { self.order(text!("board.remove"), BoardCommand::Remove) }
                         </div>
                     </section>
                 },
@@ -55,30 +55,30 @@ impl Editor {
             self.cluster(props).and_then(|cluster| cluster.parts.iter().find(|part| part.key == key));
         let why_idle = running.map(|part| part.why_idle.clone()).filter(|why| !why.is_empty());
         html! {
-            <section key={key.to_string()} class="board-part" aria-label={text!("board.settings-of", part = drawing.name(key))}>
+            <section key={key.to_string()} class="board-part" aria-label={text!("board.settings-of", part = faultline_texts::name(&drawing.name(key)))}>
                 { self.head(key, kind, drawing) }
                 if let Some(why) = why_idle { <p class="hint" role="status">{ why }</p> }
                 if kind != Kind::Users { { self.count_row(key, kind, drawing) } } else if !is_interview { { self.own_load(props, key) } }
                 if kind == Kind::Users && !is_interview { { super::requests::requests(&self.design.draft, true, &self.act) } }
-                { self.ways(props, key, drawing) }
+                { self.action_buttons(props, key, drawing) }
                 { self.wires(key, drawing) }
                 { self.data_rows(props, key, drawing) }
                 if !kind.counts_views() { { self.regions(key, kind, drawing) } }
-                // The traffic of an interview is the interviewer's, but for the steps of its requests.
+                // In an interview the traffic is fixed, except for the steps of its requests.
                 if !is_interview || kind != Kind::Users { { self.settings(props, key, kind) } }
                 else if !self.design.draft["workload"]["requests"].is_null() { { super::requests::requests(&self.design.draft, true, &self.act) } }
             </section>
         }
     }
 
-    /// The button that ends the selection.
+    /// Renders the button that clears the selection.
     pub(super) fn closes(&self) -> Html {
         let onclick = self.act.reform(|_| Act::Select(Selected::Nothing));
         html! { <button class="plain close" aria-label={text!("page.close")} {onclick}>{ icon("close") }</button> }
     }
 
-    pub(super) fn order(&self, words: impl Into<AttrValue>, order: Order) -> Html {
-        html! { <button onclick={self.act.reform(move |_| Act::Order(order.clone()))}>{ words.into() }</button> }
+    pub(super) fn order(&self, words: impl Into<AttrValue>, order: BoardCommand) -> Html {
+        html! { <button onclick={self.act.reform(move |_| Act::BoardCommand(order.clone()))}>{ words.into() }</button> }
     }
 
     fn head(&self, key: &str, kind: Kind, drawing: &Drawing) -> Html {
@@ -100,7 +100,7 @@ impl Editor {
         }
     }
 
-    /// A field between the buttons − and +.
+    /// Renders a number field between − and + buttons.
     fn stepped(&self, key: &str, words: &'static str, field: Html) -> Html {
         let step = |sign: &'static str, label: &'static str, step: i64| {
             let key = key.to_string();
@@ -130,7 +130,7 @@ impl Editor {
         html! { <div class="board-count"><span>{ words }</span>{ self.stepped(key, words, name_field(format!("count-{key}"), field)) }</div> }
     }
 
-    /// The load of one part of users, and the kinds of request that it makes.
+    /// Renders the request rate of a group of users and the kinds of request that it sends.
     fn own_load(&self, props: &BoardEditor, key: &str) -> Html {
         let (scenario, cluster, users) = (&*self.design.draft, usize::from(props.cluster), key.to_string());
         let field = NameField {
@@ -160,10 +160,11 @@ impl Editor {
         }
     }
 
-    /// Whom it calls, each wire to be edited or taken away, and whom it may call.
+    /// Renders a part's outgoing wires, with edit and remove buttons, and a list for adding a wire.
     fn wires(&self, key: &str, drawing: &Drawing) -> Html {
         let called = |to: &&str| {
-            let (from, to_key, name) = (key.to_string(), to.to_string(), drawing.name(to));
+            let (from, to_key, name) =
+                (key.to_string(), to.to_string(), faultline_texts::name(&drawing.name(to)).to_string());
             let label = text!("board.unwire", part = name);
             let onclick = self.act.reform(move |_: MouseEvent| Act::Unwire(from.clone(), to_key.clone()));
             let wire = Selected::Wire(key.to_string(), to.to_string());
@@ -194,7 +195,7 @@ impl Editor {
                 if !free.is_empty() {
                     <select aria-label={text!("board.wire-to")} {onchange}>
                         <option value="" selected=true disabled=true>{ text!("board.wire-to") }</option>
-                        { for free.iter().map(|part| html! { <option value={part.key.to_string()}>{ drawing.name(part.key) }</option> }) }
+                        { for free.iter().map(|part| html! { <option value={part.key.to_string()}>{ faultline_texts::name(&drawing.name(part.key)).to_string() }</option> }) }
                     </select>
                 }
             </div>
@@ -227,8 +228,8 @@ impl Editor {
         })
     }
 
-    /// What can be done to the part as a whole.
-    fn ways(&self, props: &BoardEditor, key: &str, drawing: &Drawing) -> Html {
+    /// Renders the buttons that act on a whole part: expand, break, duplicate and remove.
+    fn action_buttons(&self, props: &BoardEditor, key: &str, drawing: &Drawing) -> Html {
         let has_nodes = self.cluster(props).is_some_and(|cluster| {
             cluster.parts.iter().any(|part| part.key == key && !part.nodes.is_empty())
         });
@@ -239,16 +240,16 @@ impl Editor {
         let is_open = drawing.is_open(key);
         html! {
             <div class="board-ways">
-                { self.order(if is_open { text!("board.close-part") } else { text!("board.open-part") }, Order::Open(key.to_string(), !is_open)) }
+                { self.order(if is_open { text!("board.close-part") } else { text!("board.open-part") }, BoardCommand::Open(key.to_string(), !is_open)) }
                 if has_nodes { <button aria-haspopup="dialog" onclick={harm}>{ text!("board.break") }</button> }
-                { self.order(text!("board.duplicate"), Order::Duplicate) }
-                { self.order(text!("board.remove"), Order::Remove) }
+                { self.order(text!("board.duplicate"), BoardCommand::Duplicate) }
+                { self.order(text!("board.remove"), BoardCommand::Remove) }
             </div>
         }
     }
 }
 
-/// The load of a scenario, as people say it.
+/// Renders the text field for the scenario's request rate.
 pub fn load_field(scenario: &serde_json::Value, act: &Callback<Act>) -> Html {
     let field = NameField {
         class: "",
@@ -260,10 +261,10 @@ pub fn load_field(scenario: &serde_json::Value, act: &Callback<Act>) -> Html {
     html! { <label class="board-field"><span>{ text!("board.load") }</span>{ name_field("load".to_string(), field) }</label> }
 }
 
-/// The settings of one part: a few first, the others to fold out.
+/// The settings of one part: the main settings first, the rest in collapsible groups.
 #[derive(PartialEq)]
 struct PartSettings {
-    /// What their fields begin with.
+    /// The path prefix of the part's settings in the scenario.
     prefix: String,
     kind: &'static str,
     design: Shared<Design>,
@@ -276,13 +277,13 @@ impl View for PartSettings {
         let few = Kind::of(self.kind).map_or(&[][..], |kind| kind.spec().main_settings);
         let rows = SettingRows { design: design.clone(), send: change.clone() };
         let row = |path: &str| {
-            // Those of the workload belong to all users.
+            // Workload settings are shared by all users parts.
             let switch =
                 design.any_switch_of(path).or_else(|| design.any_switch_of(&format!("{prefix}{path}")));
             let switch = switch.filter(|switch| design.shows(switch));
             switch.map(|switch| rows.row(&switch))
         };
-        // It is a setting of the whole counting service. People look for it at those who store.
+        // `store` belongs to the whole counting service, but users look for it on the parts that store data.
         let stored = prefix.split_once("parts.").filter(|_| ["workers", "object_store"].contains(&self.kind));
         let stored = stored.map(|(design, _)| format!("{design}counting.store"));
         let scope = design.scopes.iter().position(|scope| scope.prefix() == *prefix);

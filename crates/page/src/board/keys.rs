@@ -1,41 +1,42 @@
-//! The board by keyboard.
+//! Keyboard control of the board.
 
 use super::act::Act;
-use super::hand::Held;
+use super::drag::DragItem;
 use super::in_place::Typing;
 use super::selection::Selected;
 use super::state::Editor;
-use super::{BoardEditor, Order};
+use super::{BoardCommand, BoardEditor};
 use crate::app::Message;
 use crate::keys::{is_taken, is_within};
 use faultline_board::layout::Pair;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
-/// How far an arrow key moves something, in pixels.
+/// Distance that an arrow key moves a part or note, in pixels.
 const STEP: f32 = 24.0;
 
 impl Editor {
-    /// Keys of a part or a note that has the focus, and of the page. None if it is no key of the board.
-    pub(super) fn hear_key(
+    /// Handles a key press on a focused part or note, or on the page. Returns `None` if the board does not
+    /// use the key.
+    pub(super) fn handle_key(
         &mut self,
         props: &BoardEditor,
-        on: Option<Held>,
+        on: Option<DragItem>,
         event: &KeyboardEvent,
     ) -> Option<()> {
         self.has_dropped = false;
-        // Escape also leaves a field of the panel, with the panel.
+        // Escape closes the side panel even from inside one of its fields.
         let leaves_panel = event.key() == "Escape" && is_within(event, "#board-side");
         if !props.is_open() || event.alt_key() || is_taken(event) && !leaves_panel {
             return None;
         }
         let key = event.key().to_lowercase();
         match on {
-            None if event.ctrl_key() || event.meta_key() => self.hear_command(props, &key)?,
-            None => self.hear_on_page(props, &key)?,
+            None if event.ctrl_key() || event.meta_key() => self.handle_shortcut(props, &key)?,
+            None => self.handle_page_key(props, &key)?,
             Some(_) if event.ctrl_key() || event.meta_key() => return None,
-            Some(Held::Part(part)) => self.hear_on_part(props, part, event)?,
-            Some(Held::Note(number)) => match key.as_str() {
+            Some(DragItem::Part(part)) => self.handle_part_key(props, part, event)?,
+            Some(DragItem::Note(number)) => match key.as_str() {
                 "enter" | " " | "f2" => self.typing = Some(Typing::Note(number)),
                 "delete" | "backspace" => self.change_note(props, number, |note| note.text.clear()),
                 _ => self.move_note(props, number, step(event)?),
@@ -46,24 +47,24 @@ impl Editor {
         Some(())
     }
 
-    fn hear_command(&mut self, props: &BoardEditor, key: &str) -> Option<()> {
-        // Text that somebody has marked is the browser's to copy.
+    fn handle_shortcut(&mut self, props: &BoardEditor, key: &str) -> Option<()> {
+        // Leave copying of selected text to the browser.
         let marked = web_sys::window().and_then(|window| window.get_selection().ok()?);
         let has_parts =
             !self.selected.parts().is_empty() && marked.is_none_or(|marked| marked.is_collapsed());
-        let orders: &[Order] = match key {
-            "a" => &[Order::SelectAll],
-            "v" => &[Order::Paste],
-            "c" if has_parts => &[Order::Copy],
-            "x" if has_parts => &[Order::Copy, Order::Remove],
-            "d" if has_parts => &[Order::Duplicate],
+        let orders: &[BoardCommand] = match key {
+            "a" => &[BoardCommand::SelectAll],
+            "v" => &[BoardCommand::Paste],
+            "c" if has_parts => &[BoardCommand::Copy],
+            "x" if has_parts => &[BoardCommand::Copy, BoardCommand::Remove],
+            "d" if has_parts => &[BoardCommand::Duplicate],
             _ => return None,
         };
-        orders.iter().for_each(|order| self.on(props.cluster).emit(Act::Order(order.clone())));
+        orders.iter().for_each(|order| self.on(props.cluster).emit(Act::BoardCommand(order.clone())));
         Some(())
     }
 
-    fn hear_on_page(&mut self, props: &BoardEditor, key: &str) -> Option<()> {
+    fn handle_page_key(&mut self, props: &BoardEditor, key: &str) -> Option<()> {
         match key {
             "escape" if self.selected == Selected::Nothing && props.boards.sought.is_some() => {
                 props.send.emit(Message::SwitchSettings)
@@ -79,7 +80,7 @@ impl Editor {
         Some(())
     }
 
-    fn hear_on_part(&mut self, props: &BoardEditor, part: String, event: &KeyboardEvent) -> Option<()> {
+    fn handle_part_key(&mut self, props: &BoardEditor, part: String, event: &KeyboardEvent) -> Option<()> {
         match event.key().as_str() {
             "Enter" => {
                 let seen = event.target()?.dyn_into::<Element>().ok()?.get_bounding_client_rect();
@@ -100,7 +101,7 @@ impl Editor {
     }
 }
 
-/// The way of an arrow key. With Shift the arrows move the view.
+/// Returns the offset for an arrow key. `None` with Shift, which pans the view instead.
 fn step(event: &KeyboardEvent) -> Option<Pair> {
     match event.key().as_str() {
         _ if event.shift_key() => None,

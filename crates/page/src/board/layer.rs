@@ -1,12 +1,12 @@
-//! What lies above the picture: something to hold each part and wire by, and what a pointer holds.
+//! The interactive overlay above a picture: handles for parts and wires, and drag feedback.
 
 use super::act::Act;
-use super::ground::Ground;
-use super::hand::{Hand, Held, touches};
+use super::drag::{Drag, DragItem, touches};
 use super::in_place::{InPlace, Typing};
 use super::selection::Selected;
 use super::state::Editor;
-use super::{BoardEditor, Order};
+use super::surface::Surface;
+use super::{BoardCommand, BoardEditor};
 use crate::picture::Curve;
 use faultline_board::layout::{Pair, Placed};
 use faultline_board::{Drawing, NAME_CHARS_MAX};
@@ -15,31 +15,31 @@ use faultline_session::frame::{ClusterLayout, PartLayout};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// The box that stands for a part of the palette while it is dragged.
+/// Size of the placeholder box shown while a part is dragged from the palette.
 const NEW: Pair = (124.0, 59.0);
 
 pub fn grip_id(cluster: u8, key: &str) -> String {
     format!("part-{cluster}-{key}")
 }
 
-/// What lies above one picture.
+/// The interactive overlay of one design's picture.
 pub struct Layer<'l> {
     editor: &'l Editor,
     pub props: &'l BoardEditor,
-    pub ground: &'l Ground,
+    pub surface: &'l Surface,
     drawing: Drawing,
-    /// Tells the editor which board it is about, and then what happened there.
+    /// A callback that makes this design the active one and then forwards the action to the editor.
     pub act: Callback<Act>,
     is_touched: bool,
 }
 
 impl<'l> Layer<'l> {
-    pub fn new(editor: &'l Editor, props: &'l BoardEditor, ground: &'l Ground) -> Layer<'l> {
+    pub fn new(editor: &'l Editor, props: &'l BoardEditor, surface: &'l Surface) -> Layer<'l> {
         let is_touched = props.cluster == editor.touched;
         Layer {
             editor,
             props,
-            ground,
+            surface,
             drawing: editor.drawing(props),
             act: editor.on(props.cluster),
             is_touched,
@@ -48,19 +48,19 @@ impl<'l> Layer<'l> {
 
     pub fn view(&self) -> Html {
         let Some(cluster) = self.editor.cluster(self.props) else { return Html::default() };
-        let (plan, boxes) = (&self.ground.plan, self.ground.plan.boxes());
-        // Whatever comes and goes stands apart from the grips, and they keep their order, though the run has parts in another
-        // one than the drawing: an element that is made anew or moved loses the focus, and the pointer that holds it.
+        let (plan, boxes) = (&self.surface.plan, self.surface.plan.boxes());
+        // Sort the handles by key and keep transient elements in other groups. An element that is recreated
+        // or moved loses focus and pointer capture, and the run orders parts differently from the drawing.
         let mut parts: Vec<_> = cluster.parts.iter().zip(&boxes).collect();
         parts.sort_by(|(one, _), (other, _)| one.key.cmp(&other.key));
-        let ((width, height), notes) = (self.ground.size, self.drawing.notes());
+        let ((width, height), notes) = (self.surface.size, self.drawing.notes());
         let field = self.typing().and_then(|typing| match typing {
             Typing::Name(key) => {
                 parts.iter().find(|(part, _)| part.key == *key).map(|(_, place)| self.name_field(key, place))
             }
             Typing::Note(number) => notes.get(*number).map(|note| self.note_field(*number, note)),
         });
-        // Where there is one design, everybody knows which one is meant.
+        // A single design needs no highlight.
         let is_marked = self.is_touched && self.props.layout.clusters.len() > 1;
         html! {
             <div class={classes!("board-layer", is_marked.then_some("touched"))}>
@@ -69,7 +69,7 @@ impl<'l> Layer<'l> {
                         <g aria-hidden="true">{ for (0..cluster.wires.len()).zip(&plan.wires).map(|(number, wire)| self.wire(cluster, number, wire)) }</g>
                         <g>{ for parts.iter().map(|(part, place)| self.grip(part, place)) }</g>
                         <g>{ for notes.iter().enumerate().map(|note| self.note(note)) }</g>
-                        <g class="board-hand">{ for self.hand().map(|hand| self.held(hand, &parts)) }</g>
+                        <g class="board-hand">{ for self.drag().map(|drag| self.held(drag, &parts)) }</g>
                     </svg>
                 }
                 <>{ for field }</>
@@ -77,15 +77,15 @@ impl<'l> Layer<'l> {
         }
     }
 
-    pub fn hand(&self) -> Option<&Hand> {
-        self.editor.hand.as_ref().filter(|hand| hand.is_moved && self.is_touched)
+    pub fn drag(&self) -> Option<&Drag> {
+        self.editor.drag.as_ref().filter(|drag| drag.is_moved && self.is_touched)
     }
 
     pub fn typing(&self) -> Option<&Typing> {
         self.editor.typing.as_ref().filter(|_| self.is_touched)
     }
 
-    /// Ends the typing, and passes its words on.
+    /// Returns a callback that ends in-place editing and passes the text to `then`.
     pub fn when_typed(&self, then: Callback<String>) -> Callback<String> {
         let act = self.editor.act.clone();
         Callback::from(move |words| {
@@ -104,7 +104,8 @@ impl<'l> Layer<'l> {
         }
     }
 
-    /// A wire can be pressed. The keyboard reaches it in the panel of the part that calls.
+    /// Renders the click target of a connection. Keyboard users reach the connection in the calling
+    /// component's panel.
     fn wire(&self, cluster: &ClusterLayout, number: usize, wire: &Wire) -> Html {
         let (from, to) = cluster.wires[number];
         let key = |part: u8| cluster.parts[usize::from(part)].key.clone();
@@ -120,31 +121,31 @@ impl<'l> Layer<'l> {
         }
     }
 
-    /// A part can be pressed, dragged, and changed by keys.
+    /// Renders a part's handle, which takes clicks, drags and keys.
     fn grip(&self, part: &PartLayout, place: &Placed) -> Html {
         let is_selected = self.is_touched && self.editor.selected.has(&part.key);
         let is_blamed = self
             .editor
-            .said
+            .toast
             .as_ref()
-            .is_some_and(|said| said.cluster == self.props.cluster && said.at == part.key);
+            .is_some_and(|toast| toast.cluster == self.props.cluster && toast.at == part.key);
         let (half_width, half_height) = (place.size.0 / 2.0, place.size.1 / 2.0);
-        let onclick = self.hears(part, |key, event: MouseEvent| {
+        let onclick = self.part_callback(part, |key, event: MouseEvent| {
             if event.shift_key() || event.ctrl_key() || event.meta_key() {
                 Act::Toggle(key)
             } else {
                 Act::Select(Selected::part(key))
             }
         });
-        let ondblclick = self.hears(part, |key, _| Act::Order(Order::Rename(key)));
-        let oncontextmenu = self.hears(part, |key, event: MouseEvent| {
+        let ondblclick = self.part_callback(part, |key, _| Act::BoardCommand(BoardCommand::Rename(key)));
+        let oncontextmenu = self.part_callback(part, |key, event: MouseEvent| {
             event.prevent_default();
             Act::Menu(key, (f64::from(event.client_x()), f64::from(event.client_y())))
         });
-        let onpointerdown = self.hears(part, |key, event| Act::Press(Held::Part(key), event));
-        let onkeydown = self.hears(part, |key, event| Act::Key(Some(Held::Part(key)), event));
+        let onpointerdown = self.part_callback(part, |key, event| Act::Press(DragItem::Part(key), event));
+        let onkeydown = self.part_callback(part, |key, event| Act::Key(Some(DragItem::Part(key)), event));
         let has_count = part.kind == "users" || self.drawing.count(&part.key).is_some();
-        // Within an open part, its nodes can be pressed: it is held by its title.
+        // An expanded part is dragged by its title, so that its nodes stay clickable.
         let height = if part.is_open && !part.nodes.is_empty() { CARD_HEIGHT } else { place.size.1 };
         html! {
             <g key={part.key.clone()} class={classes!("grip", is_selected.then_some("selected"), is_blamed.then_some("blamed"))}
@@ -163,13 +164,14 @@ impl<'l> Layer<'l> {
         }
     }
 
-    /// Makes an act of an event on a part.
-    fn hears<E: 'static>(&self, part: &PartLayout, act: fn(String, E) -> Act) -> Callback<E> {
+    /// Returns a callback that turns a DOM event on a part into an editor action.
+    fn part_callback<E: 'static>(&self, part: &PartLayout, act: fn(String, E) -> Act) -> Callback<E> {
         let key = part.key.clone();
         self.act.reform(move |event| act(key.clone(), event))
     }
 
-    /// + or − at the foot of a part. Keys and the part's settings do the same.
+    /// Renders the + or − button that changes a part's node count. Keys and the side panel offer the same
+    /// action.
     fn sign(&self, part: &PartLayout, path: &'static str, step: i64, (x, y): Pair) -> Html {
         let key = part.key.clone();
         let onclick = self.act.reform(move |event: MouseEvent| {
@@ -183,11 +185,11 @@ impl<'l> Layer<'l> {
         }
     }
 
-    /// From here a wire is drawn to whom the part is to call.
+    /// Renders the handle from which a new wire is dragged.
     fn wire_handle(&self, part: &PartLayout, half_width: f32) -> Html {
         let key = part.key.clone();
         let onpointerdown =
-            self.act.reform(move |event: PointerEvent| Act::Press(Held::Wire(key.clone()), event));
+            self.act.reform(move |event: PointerEvent| Act::Press(DragItem::Wire(key.clone()), event));
         html! {
             <g class="sign wire-handle" aria-hidden="true" transform={format!("translate({half_width:.1},0)")} {onpointerdown}>
                 <circle class="hit" r="14" /><circle r="7" /><path d="M-2.5 -3L1.5 0L-2.5 3" />
@@ -195,11 +197,11 @@ impl<'l> Layer<'l> {
         }
     }
 
-    /// What a pointer holds, and the parts that letting go would act on.
-    fn held(&self, hand: &Hand, parts: &[(&PartLayout, &Placed)]) -> Html {
-        let (own, way) = (
+    /// Renders the dragged item and highlights the drop targets.
+    fn held(&self, drag: &Drag, parts: &[(&PartLayout, &Placed)]) -> Html {
+        let (own, offset) = (
             |key: &str| parts.iter().find(|(part, _)| part.key == key).map(|(_, place)| **place),
-            hand.way(),
+            drag.offset(),
         );
         let targets = |area: Placed, but: &str| -> Html {
             parts
@@ -208,27 +210,30 @@ impl<'l> Layer<'l> {
                 .map(|(_, place)| outline("board-target", **place))
                 .collect()
         };
-        let tip = Placed { at: hand.at, size: (0.0, 0.0) };
-        let (targets, shown) = match &hand.held {
-            Held::Note(_) => return Html::default(),
-            Held::Area => (targets(hand.area(), ""), outline("board-area", hand.area())),
-            Held::New(_) => (targets(tip, ""), outline("board-ghost", Placed { size: NEW, ..tip })),
-            Held::Wire(key) => {
+        let tip = Placed { at: drag.at, size: (0.0, 0.0) };
+        let (targets, shown) = match &drag.held {
+            DragItem::Note(_) => return Html::default(),
+            DragItem::Area => (targets(drag.area(), ""), outline("board-area", drag.area())),
+            DragItem::New(_) => (targets(tip, ""), outline("board-ghost", Placed { size: NEW, ..tip })),
+            DragItem::Wire(key) => {
                 let line = |from: Placed| {
                     format!(
                         "M{:.0} {:.0}L{:.0} {:.0}",
                         from.at.0 + from.size.0 / 2.0,
                         from.at.1,
-                        hand.at.0,
-                        hand.at.1
+                        drag.at.0,
+                        drag.at.1
                     )
                 };
                 (targets(tip, key), html! { <path class="board-wire" d={own(key).map(line)} /> })
             }
-            Held::Part(key) => {
+            DragItem::Part(key) => {
                 let moved = self.editor.selected.with(key);
                 let ghost = |place: Placed| {
-                    outline("board-ghost", Placed { at: (place.at.0 + way.0, place.at.1 + way.1), ..place })
+                    outline(
+                        "board-ghost",
+                        Placed { at: (place.at.0 + offset.0, place.at.1 + offset.1), ..place },
+                    )
                 };
                 (
                     if moved.len() == 1 { targets(tip, key) } else { Html::default() },

@@ -1,49 +1,50 @@
-//! Changing a design where it is drawn: above the picture of a cluster that somebody drew.
+//! The design editor, which overlays the picture of a cluster.
 //!
-//! The picture below shows what runs, and what was drawn since. Here is what one holds it by: [`palette`], grips on the
-//! parts ([`layer`]), what is done to the [`selection`], the settings of the part that is selected
-//! ([`inspector`]), and those of the scenario as a whole ([`scenario`]). [`state`] is what is drawn, and [`act`] everything that can
-//! happen to it; [`run`] has it run, and [`compared`] says what a change did. A change applies at once: the run begins anew,
-//! with the same seed and the same traffic, and goes on from the moment that was shown.
+//! The picture shows the running design with any later edits. This module adds the controls: the [`palette`],
+//! handles on the parts ([`layer`]), commands on the [`selection`], the selected part's settings
+//! ([`inspector`]) and the scenario's settings ([`scenario`]). [`state`] holds the drawing and [`act`] lists
+//! the editor's messages; [`run`] sends edits to the worker, and [`compared`] reports their effect. An edit
+//! applies at once: the run restarts with the same seed and traffic, and continues from the time that was
+//! shown.
 //!
-//! Up to four designs stand beside each other, each on its [`ground`]. One editor has them all, so there is one palette. The
-//! history of edits is the worker's, which also has the faults in it.
+//! Up to four designs stand side by side, each on its own [`surface`]. They share one editor and one palette.
+//! The worker owns the undo history, which also includes faults.
 //!
-//! Every scenario has boards. One that has finished clusters is written out as parts and wires when a board of it is
-//! opened; the worker hears of it with the first change.
+//! Every scenario can be edited. Prebuilt clusters are expanded into parts and wires when a board opens, and
+//! the worker receives the expanded form with the first edit.
 //!
-//! [`start`] is how somebody begins, and the [`shelf`] shows what the browser keeps of what was built. All of it is loaded when the first
-//! board is shown.
+//! [`start`] offers starting points, and the [`saved_designs`] lists the designs saved in the browser. The module is
+//! loaded when the first board is shown.
 
 mod act;
 mod compared;
 mod data;
 mod designs;
-mod ground;
-mod hand;
+mod drag;
 mod in_place;
 mod inspector;
-pub mod keeping;
 mod keys;
 mod layer;
 mod notes;
 mod palette;
+pub mod persistence;
 mod refused;
 mod requests;
 mod run;
+mod saved_designs;
 mod saving;
 mod scenario;
 mod selection;
-mod shelf;
 pub mod start;
 mod state;
+mod surface;
 mod systems;
 mod toast;
 mod wire_panel;
 
 pub use refused::in_board_words;
+pub use saved_designs::Designs;
 pub use saving::save_drawing;
-pub use shelf::Designs;
 
 use super::app::Message;
 use super::running::Running;
@@ -55,47 +56,50 @@ use std::rc::Rc;
 use wasm_split_helpers::SplitLoaderError;
 use yew::prelude::*;
 
-/// The boards of a run, one for each design.
+/// Which of a run's designs are open for editing. Each design has its own drawing area, called a board.
 #[derive(Clone, PartialEq, Default)]
 pub struct Boards {
-    /// They come with the first that is opened, and stay: the editor knows what was done.
+    /// Whether the design editor is mounted. It stays mounted once opened, to keep its state.
     pub are_there: bool,
-    /// The design that was opened last, by its number; none if none can be changed now.
+    /// Index of the most recently opened design, or `None` if no design is editable.
     pub open: Option<u8>,
-    /// Whether the others can be changed beside it. Else they step back.
+    /// Whether all designs are editable side by side. Otherwise the open design is in front.
     pub are_beside: bool,
-    /// The field of the setting that it was opened for, or words of it, empty for any; none where nobody pressed anything.
+    /// The setting path or search text that the settings panel opens with, possibly empty. `None` if the
+    /// panel is closed.
     pub sought: Option<AttrValue>,
-    /// A changed scenario (JSON) that the board takes as its next step, which Undo takes back.
+    /// A changed scenario (JSON) that the board applies as its next undoable edit.
     pub proposed: Option<AttrValue>,
 }
 
 impl Boards {
-    /// One design in front of the others, or none.
+    /// Opens one design in front of the others, or none.
     pub fn one(open: Option<u8>, sought: Option<AttrValue>) -> Boards {
         Boards { are_there: true, open, are_beside: false, sought, proposed: None }
     }
 
-    /// The same where that is enough. Designs that were drawn are small, and stand beside each other.
+    /// Opens a design for editing. If no design is a prebuilt cluster, all are small enough to be edited side
+    /// by side.
     pub fn open(layout: &Layout, open: u8, sought: Option<AttrValue>) -> Boards {
         let are_beside = layout.clusters.iter().all(|cluster| cluster.kind == "design");
         Boards { are_there: true, open: Some(open), are_beside, sought, proposed: None }
     }
 
-    /// Whether a design can be changed now.
+    /// Returns whether the design with this index is editable.
     pub fn has(&self, cluster: u8) -> bool {
         self.open.is_some_and(|open| self.are_beside || open == cluster)
     }
 }
 
-/// What a menu or a key asks of a board. Those that name no part are about the parts that are selected.
+/// A command from a menu or shortcut to the design editor. A command that names no component applies to the
+/// selection.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Order {
-    /// Shows the settings of a part, and puts the focus there.
+pub enum BoardCommand {
+    /// Shows and focuses a part's settings.
     Settings(String),
-    /// Lets somebody type its name where it stands.
+    /// Starts editing a part's name in place.
     Rename(String),
-    /// Shows its nodes, or hides them.
+    /// Expands a part to show its nodes, or collapses it.
     Open(String, bool),
     Duplicate,
     Copy,
@@ -109,30 +113,30 @@ pub enum Order {
     RenameDesign(String),
 }
 
-/// What stands above the pictures of all designs.
+/// Properties of the editor that overlays the pictures of all designs.
 #[derive(Properties, PartialEq, Clone)]
 pub struct BoardEditors {
-    /// How often somebody has broken or mended something, or begun the run anew.
+    /// Number of times the user has injected or lifted a fault, or restarted the run.
     pub interventions: u32,
-    /// How many faults of those were begun.
+    /// Number of faults that the user has injected.
     pub faults_begun: u32,
     pub layout: Shared<Layout>,
-    /// Of each cluster.
+    /// The current metrics of each cluster.
     pub figures: Vec<Rc<Figures>>,
     pub parts: Vec<Rc<Vec<PartFrame>>>,
-    /// Which of the clusters' colours each has.
+    /// The colour index of each cluster.
     pub hues: Rc<Vec<u8>>,
-    /// Where the run goes as fast as it can, in simulated ns, and how much of the way is done, in percent.
+    /// While the run is fast-forwarding: the target time in simulated ns, and the progress in percent.
     pub progress: Option<(u64, u64)>,
     pub running: Shared<Running>,
     pub boards: Boards,
     pub shows_palette: bool,
-    /// The last order, with a number that tells it from the one before, and the design that it is for.
-    pub order: Option<(u32, u8, Order)>,
+    /// The latest command to the design editor, with a sequence number and the index of its design.
+    pub order: Option<(u32, u8, BoardCommand)>,
     pub send: Callback<Message>,
 }
 
-/// The same for one of them.
+/// The editor's properties, narrowed to one design.
 pub struct BoardEditor {
     pub cluster: u8,
     pub layout: Shared<Layout>,
@@ -171,7 +175,7 @@ impl View for BoardEditors {
     }
 }
 
-/// Opens the board that the browser has kept, or an empty one.
+/// Opens the board stored in the browser, or an empty board.
 pub type Begin = fn(Callback<Message>);
 
 in_later_part! {

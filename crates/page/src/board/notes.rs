@@ -1,8 +1,8 @@
-//! Notes on the board: they are typed where they stand, and dragged like parts.
+//! Text notes on the board, edited in place and dragged like parts.
 
 use super::BoardEditor;
 use super::act::Act;
-use super::hand::Held;
+use super::drag::DragItem;
 use super::in_place::{InPlace, Typing};
 use super::layer::Layer;
 use super::state::Editor;
@@ -12,15 +12,16 @@ use faultline_picture::lettering::wrapped;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// The widest line of a note, its letters and from one line to the next, in pixels.
+/// Maximum line width of a note on the diagram, in pixels. The next two constants are its font size and line
+/// height.
 const WIDTH: f32 = 260.0;
 const LETTERS: f32 = 13.0;
 const LINE: f32 = 17.0;
-/// So much of a note stays on the board wherever it is dragged.
+/// Minimum width and height of a note that must remain inside the drawing area, in pixels.
 const SEEN: Pair = (60.0, 20.0);
 
 impl Editor {
-    /// Puts a note at a place of the picture, or below those that were put at its upper left.
+    /// Adds a note at a position in the picture, or by default below the other notes at the top left.
     pub(super) fn add_note(&mut self, props: &BoardEditor, at: Option<Pair>) {
         let (number, size) = (self.drawing(props).notes().len(), self.size(props.cluster));
         let at = within(at.unwrap_or((20.0, 56.0 + 28.0 * number as f32)), size);
@@ -57,10 +58,12 @@ impl Layer<'_> {
     }
 
     pub(super) fn note(&self, (number, note): (usize, &Note)) -> Html {
-        let (x, y) = seen(note.at, self.ground.size);
-        let (across, down) =
-            self.hand().filter(|hand| hand.held == Held::Note(number)).map_or((0.0, 0.0), |hand| hand.way());
-        let lines = wrapped(&note.text, WIDTH.min(self.ground.size.0 - x).max(SEEN.0), LETTERS);
+        let (x, y) = seen(note.at, self.surface.size);
+        let (across, down) = self
+            .drag()
+            .filter(|drag| drag.held == DragItem::Note(number))
+            .map_or((0.0, 0.0), |drag| drag.offset());
+        let lines = wrapped(&note.text, WIDTH.min(self.surface.size.0 - x).max(SEEN.0), LETTERS);
         let widest = lines
             .iter()
             .map(|line| faultline_picture::lettering::width_of(line, LETTERS))
@@ -71,23 +74,23 @@ impl Layer<'_> {
             <g id={self.note_id(number)} class={classes!("board-note", is_typed.then_some("typed"))} transform={format!("translate({:.1},{:.1})", x + across, y + down)}
                 tabindex="0" role="button" aria-label={text!("board.note-says", words = note.text)}
                 onclick={self.act.reform(move |_| Act::Type(Some(Typing::Note(number))))}
-                onpointerdown={self.act.reform(move |event| Act::Press(Held::Note(number), event))}
-                onkeydown={self.act.reform(move |event| Act::Key(Some(Held::Note(number)), event))}>
+                onpointerdown={self.act.reform(move |event| Act::Press(DragItem::Note(number), event))}
+                onkeydown={self.act.reform(move |event| Act::Key(Some(DragItem::Note(number)), event))}>
                 <rect x="-6" y={(-LINE).to_string()} width={(widest + 12.0).to_string()} height={(LINE * lines.len() as f32 + 9.0).to_string()} rx="5" />
                 { for lines.iter().enumerate().map(line) }
             </g>
         }
     }
 
-    /// A note is often the last thing that is typed, so it is taken over in each pause, too.
+    /// Renders a note's edit field. It saves at each pause too, because a note is often the last thing typed.
     pub(super) fn note_field(&self, number: usize, note: &Note) -> Html {
-        let (x, y) = seen(note.at, self.ground.size);
+        let (x, y) = seen(note.at, self.surface.size);
         let paused = self.act.reform(move |text| Act::ChangeNote(number, text));
-        // A note in which nothing was typed is not wanted.
+        // Discard a note that still has its placeholder text.
         let done =
             paused.reform(|text: String| if text == text!("board.new-note") { String::new() } else { text });
         html! {
-            <InPlace key={number} at={((x - 7.0).min(self.ground.size.0 - WIDTH).max(0.0), y - LINE - 2.0)} width={WIDTH} label={text!("board.note", number = (number + 1))}
+            <InPlace key={number} at={((x - 7.0).min(self.surface.size.0 - WIDTH).max(0.0), y - LINE - 2.0)} width={WIDTH} label={text!("board.note", number = (number + 1))}
                 text={note.text.clone()} chars_max={NOTE_CHARS_MAX} back_to={self.note_id(number)} done={self.when_typed(done)} {paused} />
         }
     }

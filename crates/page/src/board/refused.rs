@@ -1,6 +1,6 @@
-//! Why a drawing cannot run: said with the names on the board, beside the edits that help.
+//! Explains why a design cannot run, using the names on the board, and suggests fixes.
 
-use super::compared::{Said, Tone};
+use super::compared::{Toast, Tone};
 use super::run::has_users;
 use super::selection::Selected;
 use super::state::{Editor, designs};
@@ -12,8 +12,8 @@ use faultline_scenario::document::parse_tree;
 use faultline_texts::text;
 
 impl Editor {
-    pub(super) fn say_refusal(&mut self, all: &BoardEditors) {
-        // Prices are changed elsewhere, and refused there.
+    pub(super) fn show_error(&mut self, all: &BoardEditors) {
+        // Price errors are shown in the bill dialog.
         let Some((field, problem)) = all.running.refusal.as_ref().filter(|_| all.boards.open.is_some())
         else {
             return;
@@ -32,7 +32,7 @@ impl Editor {
         let (part, place) = (drawing.name(key), blamed.as_ref().map(|switch| switch.place));
         let has_figures = designs(&self.design.running).get(usize::from(cluster)).is_some_and(has_users);
         let (wire, rest_runs) = (wire_of(field, &drawing), all.running.rest_runs);
-        let earlier = self.said.take().filter(|said| said.tone == Tone::Refused);
+        let earlier = self.toast.take().filter(|toast| toast.tone == Tone::Refused);
         let words = match (blamed, earlier) {
             (Some(switch), _) if key.is_empty() => {
                 text!("board.shared-setting-refused", setting = switch.text("label"), problem)
@@ -40,7 +40,7 @@ impl Editor {
             (Some(switch), _) => {
                 text!("board.setting-refused", setting = switch.text("label"), part, problem)
             }
-            // Why a new part has no wire says more than that it reaches nothing.
+            // The reason why a new part could not be wired is more useful than "it reaches nothing".
             (None, Some(earlier)) => earlier.words,
             _ if wire.is_some() && rest_runs => text!("board.wire-idle", problem),
             _ if key.is_empty() && field.contains(".steps[") => text!("board.steps-refused", problem),
@@ -57,11 +57,11 @@ impl Editor {
         let is_unwired = place.is_none()
             && drawing.kind(key).is_some()
             && drawing.wires().iter().all(|(from, to)| *from != key && *to != key);
-        self.said = Some(Said {
+        self.toast = Some(Toast {
             tone: if is_unwired { Tone::Unfinished } else { Tone::Stuck },
             fixes,
             setting: named.filter(|named| Some(*named) != place),
-            ..Said::refusal(cluster, key, words)
+            ..Toast::refusal(cluster, key, words)
         });
         let Some(place) = place else { return };
         let users = drawing
@@ -69,7 +69,8 @@ impl Editor {
             .into_iter()
             .find(|part| part.kind == Kind::Users)
             .filter(|_| Kind::Users.spec().main_settings.contains(&field.as_str()));
-        // Its row is at the users too, unless the settings of the scenario are in sight.
+        // The users part also shows this setting. Go there unless the scenario's settings are already
+        // visible.
         match users.filter(|_| all.boards.sought.is_none() || self.selected != Selected::Nothing) {
             Some(users) => {
                 self.selected = Selected::part(users.key.to_string());
@@ -79,7 +80,8 @@ impl Editor {
         }
     }
 
-    /// The setting that a refusal means by a path: one of the part that it blames, else of any part of the design or of the scenario.
+    /// Resolves a setting path from an error message: first in the blamed part, then in the design's other
+    /// parts and the scenario.
     fn setting_called(&self, path: &str, cluster: u8, key: &str) -> Option<Switch<'_>> {
         let mut scopes: Vec<_> = self
             .design
@@ -111,7 +113,8 @@ impl Editor {
     }
 }
 
-/// An error about a scenario (JSON) with the name of the part and of the setting in the place of its field, where it has one.
+/// Rewrites an error about a scenario (JSON), replacing its field path with the names of the part and setting
+/// where possible.
 pub fn in_board_words(error: &str, scenario: &str) -> String {
     let Some((field, problem, (cluster, key))) =
         error.split_once(": ").and_then(|(field, problem)| Some((field, problem, part_of(field)?)))
@@ -122,7 +125,7 @@ pub fn in_board_words(error: &str, scenario: &str) -> String {
         parse_tree(scenario).unwrap_or_default()["clusters"][usize::from(cluster)]["design"].clone(),
     );
     let (part, problem) = (drawing.name(key), in_words(problem, &drawing, |_| None));
-    // Behind `clusters[0].design.parts.db.database` stands the path of a setting.
+    // The setting's path follows a prefix such as `clusters[0].design.parts.db.database`.
     match field.splitn(6, '.').nth(5).map(|path| path.replace(['_', '.'], " ")) {
         Some(setting) => text!("board.setting-refused", setting, part, problem),
         None if key.is_empty() => text!("board.cannot-run", problem),

@@ -1,4 +1,4 @@
-//! Where kinds of requests are written, a line for each.
+//! The text editor for request definitions, one line per kind of request.
 
 use super::BoardEditor;
 use super::act::Act;
@@ -19,7 +19,8 @@ struct Requests {
     act: Callback<Act>,
 }
 
-/// What people ask for, and what that takes. It is drawn anew only when it is something else: somebody may be typing.
+/// Renders the request definitions and their SQL. Re-renders only when the text changes, so that typing is
+/// not interrupted.
 pub(super) fn requests(scenario: &Value, is_open: bool, act: &Callback<Act>) -> Html {
     draw(Requests { written: requests_of(scenario), sql: sql_of(scenario), is_open, act: act.clone() })
 }
@@ -32,14 +33,14 @@ impl PartialEq for Requests {
 
 impl View for Requests {
     fn view(&self) -> Html {
-        // Long lines take two.
+        // Long lines wrap onto extra rows.
         let rows = (self.written.lines().map(|line| 1 + line.len() / 34).sum::<usize>()).max(3);
         let typed = |event: Event| event.target_unchecked_into::<HtmlTextAreaElement>().value();
         let ready = |ready: ReadyMade| html! { <button onclick={self.act.reform(move |_| Act::AddRequest(ready))}>{ ready.title() }</button> };
         html! {
             <details class="board-asked" open={self.is_open || !self.written.is_empty()}>
                 <summary>{ text!("board.steps") }</summary>
-                // An interviewer takes no other requests.
+                // An interview accepts only its own kinds of request.
                 if !matches!(Route::current(), Route::Interview(_)) {
                     <div class="board-ways" role="group" aria-label={text!("board.ready")}>{ for ReadyMade::ALL.map(ready) }</div>
                 }

@@ -1,4 +1,4 @@
-//! The drawing as a picture of its own, and the scenario as a file.
+//! Exports a drawing as an image, and a scenario as a file.
 
 use crate::download::download;
 use crate::script::Script;
@@ -12,7 +12,7 @@ pub fn save_drawing(format: &str, cluster: u8) {
     DRAWING.ask(&format!("{format} {cluster}"));
 }
 
-/// Saves a scenario (JSON), indented, its fields in their order. None where the browser refuses.
+/// Downloads a scenario as indented JSON, preserving field order. Returns `None` if the browser refuses.
 pub fn save_scenario(name: &str, scenario: &str) -> Option<()> {
     let scenario = JSON::parse(scenario).ok()?;
     let text = JSON::stringify_with_replacer_and_space(&scenario, &JsValue::NULL, &JsValue::from(2)).ok()?;

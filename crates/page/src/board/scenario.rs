@@ -1,5 +1,5 @@
-//! What *Settings* shows beside the stage while no part is selected: settings of the scenario as a whole, and one search over all
-//! settings. Those of a part are changed at the part, whereto the search leads.
+//! The *Settings* panel shown while no part is selected: scenario-wide settings and a search over all
+//! settings. Results that belong to a part link to that part's panel.
 
 use super::BoardEditor;
 use super::act::Act;
@@ -22,12 +22,12 @@ const READS: &str = "workload.reads";
 
 #[derive(PartialEq)]
 struct ScenarioSettings {
-    /// The design whose board is open.
+    /// Index of the design whose board is open.
     cluster: u8,
     layout: Shared<Layout>,
     design: Shared<Design>,
     is_as_opened: bool,
-    /// Whether it is somebody's own board.
+    /// Whether this is the user's own board, built from scratch.
     is_own: bool,
     act: Callback<Act>,
     change: Callback<Change>,
@@ -59,9 +59,10 @@ impl Editor {
     }
 }
 
-/// Whoever opened a board to change something can type what.
+/// Focuses the settings search field.
 pub fn focus_search(design: &Design) {
-    // On a touch screen the field would cover the page with a keyboard. The heading brings the settings into sight, too.
+    // On a touch screen, focusing the field would raise the keyboard. Focusing the heading also scrolls the
+    // settings into view.
     let query = web_sys::window().and_then(|window| window.match_media("(pointer: coarse)").ok().flatten());
     if query.is_some_and(|query| query.matches()) {
         design::focus(HEADING.to_string());
@@ -104,7 +105,7 @@ impl ScenarioSettings {
         SettingRows { design: self.design.clone(), send: self.change.clone() }
     }
 
-    /// Switches that have what is searched for: those that all parts share, and those of parts.
+    /// Returns the settings that match the search, split into shared settings and settings of parts.
     fn switches(&self) -> (Vec<Switch<'_>>, Vec<Switch<'_>>) {
         let all = (0..self.design.scopes.len()).flat_map(|scope| self.design.found(scope));
         all.partition(|switch| {
@@ -113,11 +114,11 @@ impl ScenarioSettings {
         })
     }
 
-    /// A few matter first.
+    /// Renders the shared settings, with the most important first.
     fn common(&self) -> Html {
         let few = ["workload.rate_per_s", READS, "network.cross_zone.lognormal.median_ms", "prices"];
         let (all, _) = self.switches();
-        // The share of reads counts for nothing where it is said what each request does.
+        // The read ratio has no effect when requests are defined explicitly.
         let counts =
             |switch: &Switch| switch.path() != READS || self.design.draft["workload"]["requests"].is_null();
         let (first, others): (Vec<_>, Vec<_>) =
@@ -141,15 +142,15 @@ impl ScenarioSettings {
         html! {
             <>
                 if !of_parts.is_empty() {
-                    <ul class="board-found">{ for of_parts.iter().map(|switch| self.way_to(switch)) }</ul>
+                    <ul class="board-found">{ for of_parts.iter().map(|switch| self.link_to_setting(switch)) }</ul>
                 }
                 { self.rows().rows(&shared) }
             </>
         }
     }
 
-    /// To a setting that stands at its part.
-    fn way_to(&self, switch: &Switch) -> Html {
+    /// Renders a search result that links to a setting in a part's panel.
+    fn link_to_setting(&self, switch: &Switch) -> Html {
         let place = switch.place;
         let lead = self.act.reform(move |_: MouseEvent| Act::LeadTo(place));
         let cluster =
@@ -163,7 +164,7 @@ impl ScenarioSettings {
         }
     }
 
-    /// How far the run is from its scenario, and the way back.
+    /// Renders the count of changed settings, with the reset and save buttons.
     fn foot(&self) -> Html {
         let Design { pending, changed, .. } = *self.design;
         let status = match (pending, changed) {
@@ -174,7 +175,7 @@ impl ScenarioSettings {
         };
         let start_over = self.act.reform(|_: MouseEvent| Act::StartOver);
         let save = self.act.reform(|_: MouseEvent| Act::SaveScenario);
-        // Who builds from nothing has no scenario to go back to.
+        // A board built from scratch has no original scenario to reset to.
         if self.is_own {
             return html! { <div class="board-ways"><button onclick={save}>{ text!("design.save") }</button></div> };
         }

@@ -1,8 +1,8 @@
-//! What is selected on a board, and what can be done to all of it at once.
+//! The board's selection and the commands that act on it.
 
 use super::BoardEditor;
-use super::compared::Said;
-use super::hand::touches;
+use super::compared::Toast;
+use super::drag::touches;
 use super::layer::grip_id;
 use super::state::Editor;
 use crate::app::{Message, NodeAddress, Popup};
@@ -15,11 +15,12 @@ use faultline_texts::text;
 use std::cell::RefCell;
 
 thread_local! {
-    /// What was copied last. It outlives its board, so that it can be pasted into another design.
+    /// The most recently copied components. They outlive the editor, so they can be pasted into another
+    /// design.
     static COPIED: RefCell<Clipping> = RefCell::default();
 }
 
-/// Parts and wires are named by the keys of parts.
+/// The current selection on a board. Parts and wires are identified by part keys.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Selected {
     Nothing,
@@ -47,7 +48,7 @@ impl Selected {
         self.parts().iter().any(|other| other == key)
     }
 
-    /// The part, if it is one alone.
+    /// Returns the selected part's key if exactly one part is selected.
     pub fn one(&self) -> Option<&str> {
         match self.parts() {
             [key] => Some(key),
@@ -55,7 +56,7 @@ impl Selected {
         }
     }
 
-    /// A part, and all that are selected with it.
+    /// Returns the whole selection if it contains `key`, and otherwise only `key`.
     pub fn with(&self, key: &str) -> Vec<String> {
         if self.has(key) { self.parts().to_vec() } else { vec![key.to_string()] }
     }
@@ -65,7 +66,7 @@ impl Selected {
         *self = Selected::of(others.chain((!self.has(&key)).then(|| key.clone())).collect());
     }
 
-    /// Forgets what a drawing does not have.
+    /// Removes parts and wires that `drawing` lacks from the selection.
     pub fn keep_within(&mut self, drawing: &Drawing) {
         if !matches!(self, Selected::Wire(from, to) if drawing.has_wire(from, to)) {
             *self = Selected::of(
@@ -75,24 +76,24 @@ impl Selected {
     }
 }
 
-/// The name of one part, or the number of several.
+/// Returns a label for some parts: the name of a single part, or the number of parts.
 pub fn called(drawing: &Drawing, keys: &[String]) -> String {
     match keys {
-        [key] => drawing.name(key),
+        [key] => faultline_texts::name(&drawing.name(key)).to_string(),
         several => text!("board.several", count = several.len()),
     }
 }
 
 impl Editor {
-    /// Each part's key and box.
+    /// Returns each part's key and bounding box.
     pub(super) fn boxes(&self, props: &BoardEditor) -> Vec<(String, Placed)> {
-        let Some((cluster, ground)) = self.cluster(props).zip(self.ground(props.cluster)) else {
+        let Some((cluster, surface)) = self.cluster(props).zip(self.surface(props.cluster)) else {
             return Vec::new();
         };
-        cluster.parts.iter().map(|part| part.key.clone()).zip(ground.plan.boxes()).collect()
+        cluster.parts.iter().map(|part| part.key.clone()).zip(surface.plan.boxes()).collect()
     }
 
-    /// Selects the parts that an area touches, or all, beside those that are selected. The keys then act on them.
+    /// Adds the parts that touch `area`, or all parts if `None`, to the selection, and focuses the selection.
     pub(super) fn select_within(&mut self, props: &BoardEditor, area: Option<Placed>) {
         let is_chosen = |(key, place): &(String, Placed)| {
             self.selected.has(key) || area.is_none_or(|area| touches(&area, place))
@@ -102,7 +103,7 @@ impl Editor {
         self.focus_selected();
     }
 
-    /// Gives the focus to the first part that is selected, as soon as that is drawn.
+    /// Focuses the first selected part after the next render.
     pub(super) fn focus_selected(&mut self) {
         self.to_focus =
             self.selected.parts().first().map(|key| format!("[id='{}']", grip_id(self.touched, key)));
@@ -113,7 +114,8 @@ impl Editor {
         self.selected = Selected::part(key);
     }
 
-    /// Opens the menu of one node of a part, and of a database that of a server. The menu offers the others, and all.
+    /// Opens the context menu of a component's first node, or first server for a database. The menu also
+    /// offers the other nodes.
     pub(super) fn open_menu(&mut self, props: &BoardEditor, key: String, at: Anchor) {
         let Some(cluster) = self.cluster(props) else { return };
         let nodes = cluster.parts.iter().find(|part| part.key == key).map_or(&[][..], |part| &part.nodes);
@@ -127,7 +129,7 @@ impl Editor {
         ));
     }
 
-    /// Moves parts by so many pixels. The others stay where they are seen.
+    /// Moves parts by an offset in pixels, and pins all other parts at their current positions.
     pub(super) fn move_parts(&mut self, props: &BoardEditor, keys: &[String], (across, down): Pair) {
         let (boxes, size) = (self.boxes(props), self.size(props.cluster));
         self.draw(props, "", |drawing| {
@@ -151,7 +153,8 @@ impl Editor {
         }
     }
 
-    /// One part's copy calls whom that part calls. Several parts are copied with the wires between them.
+    /// Duplicates the selection. A single part keeps its outgoing wires; several parts keep the wires between
+    /// them.
     pub(super) fn duplicate_selected(&mut self, props: &BoardEditor) {
         let keys = self.selected.parts().to_vec();
         let what = text!("board.duplicated", part = called(&self.drawing(props), &keys));
@@ -164,7 +167,7 @@ impl Editor {
     pub(super) fn copy_selected(&mut self, props: &BoardEditor) {
         let (drawing, keys) = (self.drawing(props), self.selected.parts());
         COPIED.set(drawing.copy(keys));
-        self.said = Some(Said::remark(props.cluster, text!("board.copied", part = called(&drawing, keys))));
+        self.toast = Some(Toast::remark(props.cluster, text!("board.copied", part = called(&drawing, keys))));
     }
 
     pub(super) fn paste(&mut self, props: &BoardEditor) {
@@ -178,7 +181,7 @@ impl Editor {
         });
     }
 
-    /// Makes a change that gives the keys of new parts beside what it did, and selects these.
+    /// Applies an edit that returns the keys of new parts and a description, then selects the new parts.
     fn put_copies(
         &mut self,
         props: &BoardEditor,

@@ -1,7 +1,7 @@
-//! How somebody begins: with nothing, with a few parts, or with a scenario of the site.
+//! Starting points for a design: an empty board, a few starter parts, or a bundled scenario.
 
 use super::act::Act;
-use super::keeping::kept;
+use super::persistence::kept;
 use super::state::Editor;
 use crate::app::Message;
 use crate::route::Route;
@@ -17,26 +17,27 @@ use serde_json::json;
 use web_sys::{HtmlSelectElement, MouseEvent};
 use yew::prelude::*;
 
-/// One server, and whoever asks it.
+/// Starter design: users and a single database server.
 const SERVER: &[Kind] = &[Kind::Users, Kind::Database];
-/// What an interview ends with.
+/// Starter design: the typical final diagram of a system design interview.
 const DIAGRAM: &[Kind] = &[Kind::Users, Kind::Service, Kind::Database];
 const RING: &[Kind] = &[Kind::Users, Kind::Ring];
 
-/// The group of the site's scenarios that are offered first.
+/// The group of bundled scenarios that is offered first.
 const ARCHITECTURES: &str = "Architectures from the books";
 
-/// Opens the board that was kept, or an empty one.
+/// Opens the board stored in the browser, or an empty board.
 pub fn begin(send: Callback<Message>) {
     open(&send, kept(&Route::Build).unwrap_or_else(|| empty(text!("board.mine"))));
 }
 
-/// A scenario of the site, as it is changed here.
+/// Loads a bundled scenario and expands it into editable form.
 pub async fn read(name: &str) -> Result<String, String> {
     written_out(&site::read(&gallery::file_of(name)).await?)
 }
 
-/// The same scenario with its clusters as parts and wires, and with every setting that can be changed.
+/// Expands a scenario (JSON) into editable form: clusters become parts and wires, and every setting is
+/// explicit.
 pub fn written_out(text: &str) -> Result<String, String> {
     let mut scenario = scenario::parse(text).map_err(|error| error.to_string())?;
     draw(&mut scenario);
@@ -51,17 +52,17 @@ pub fn written_out(text: &str) -> Result<String, String> {
 }
 
 fn open(send: &Callback<Message>, scenario: String) {
-    // Somebody may have gone elsewhere meanwhile.
+    // The user may have navigated away meanwhile.
     if Route::current() == Route::Build {
         send.emit(Message::Send(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true }));
     }
 }
 
-/// Puts parts on an empty board, each joined to the one before.
+/// Puts parts on an empty board, each wired to the previous part.
 pub fn put(drawing: &mut Drawing, kinds: &[Kind]) {
     let mut last: Option<String> = None;
     for kind in kinds {
-        // There is room for a few.
+        // A few parts cannot exceed the part limit.
         last = drawing.add(*kind, last.as_deref(), None).ok().map(|added| added.key);
     }
     if kinds == DIAGRAM {
@@ -95,7 +96,7 @@ pub fn empty(name: &str) -> String {
 }
 
 impl Editor {
-    /// Makes a change that was proposed elsewhere, once.
+    /// Applies a scenario change proposed from elsewhere in the UI, and clears the proposal.
     pub(super) fn take_proposal(&self, all: &super::BoardEditors) {
         if let Some(scenario) = &all.boards.proposed {
             self.act.emit(Act::Fetched(written_out(scenario)));
@@ -103,7 +104,7 @@ impl Editor {
         }
     }
 
-    /// What stands on an empty board.
+    /// Renders the choice of starting points on an empty board.
     pub(super) fn start(&self, act: &Callback<Act>) -> Html {
         let way = |words: &'static str, kinds: &'static [Kind]| {
             let onclick = act.reform(move |_: MouseEvent| Act::Begin(kinds));
@@ -113,7 +114,7 @@ impl Editor {
         if matches!(Route::current(), Route::Interview(_)) {
             return html! { <div class="board-start"><p>{ text!("room.empty-board") }</p></div> };
         }
-        // A scenario takes the place of all designs.
+        // A bundled scenario would replace all designs.
         let is_alone = self.design.draft["clusters"].as_array().is_none_or(|clusters| clusters.len() == 1);
         let list = |words: &'static str, is_architecture: bool| {
             let listed: Vec<_> = self

@@ -1,15 +1,15 @@
-//! What is drawn, and how it is changed.
+//! The editor component: the drawing's state and the basic edits.
 
 use super::act::Act;
-use super::compared::{Before, Said};
-use super::ground::Ground;
-use super::hand::Hand;
+use super::compared::{Baseline, Toast};
+use super::drag::Drag;
 use super::in_place::Typing;
 use super::layer::Layer;
 use super::selection::Selected;
-use super::{BoardEditor, BoardEditors, Boards, keeping, scenario};
+use super::surface::Surface;
+use super::{BoardEditor, BoardEditors, Boards, persistence, scenario};
 use crate::app::Message;
-use crate::design::{self, Change, Design, SwitchPlace};
+use crate::design::{self, Change, Design, SwitchId};
 use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::{gallery, instance, route};
@@ -17,8 +17,8 @@ use faultline_board::data::forget_lost_kinds;
 use faultline_board::replication::{RAFT_FOLLOWERS, add_raft_followers};
 use faultline_board::user_groups::{follow_drawing, scale_load_of};
 use faultline_board::wire::is_way_of_events;
-use faultline_board::{Drawing, Kind, Place};
-use faultline_scenario::alike::run_alike;
+use faultline_board::{Drawing, Kind, Position};
+use faultline_scenario::equivalence::run_alike;
 use faultline_session::frame::ClusterLayout;
 use faultline_texts::text;
 use gloo::events::{EventListener, EventListenerOptions};
@@ -27,45 +27,45 @@ use serde_json::Value;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-/// How long it is to be read what a change did.
+/// How long the before-and-after comparison of an edit stays visible, in ms.
 const COMPARED_FOR_MS: u32 = 20_000;
 
 pub struct Editor {
     pub act: Callback<Act>,
-    /// The same for settings.
+    /// The callback for changes to settings.
     pub change: Callback<Change>,
-    pub grounds: Vec<Ground>,
+    pub surfaces: Vec<Surface>,
     pub watch: Option<SizeWatch>,
-    /// The cluster whose board was touched last. It is the one that is meant where nobody says which.
+    /// Index of the active design: the last one touched, and the default target of commands.
     pub touched: u8,
-    /// Its draft is the scenario as it is drawn.
+    /// The state of the scenario's settings. Its `draft` field is the scenario as edited.
     pub design: Shared<Design>,
-    /// Whether *Undo* would take back an edit of this board, and no fault.
+    /// Whether the latest undoable action is a board edit rather than a fault.
     pub is_edit_last: bool,
-    /// Changes that the worker has not answered yet.
+    /// Number of edits that the worker has not answered yet.
     pub awaited: u32,
-    /// What was pressed before the worker had said what runs.
+    /// Actions queued until the worker has sent the running scenario.
     pub too_early: Vec<Act>,
     pub selected: Selected,
     pub typing: Option<Typing>,
-    /// The CSS selector of what gets the focus once it is drawn.
+    /// CSS selector of the element to focus once it is rendered.
     pub to_focus: Option<String>,
-    pub hand: Option<Hand>,
-    /// A movement has just ended.
+    pub drag: Option<Drag>,
+    /// Whether a drag has just ended.
     pub has_dropped: bool,
-    /// The last change, until it is known what it did.
-    pub before: Option<Before>,
-    pub said: Option<Said>,
-    pub said_ends: Option<Timeout>,
-    /// Scenarios of the site, to begin with.
+    /// The metrics from before the last edit, kept until the edit's effect is known.
+    pub before: Option<Baseline>,
+    pub toast: Option<Toast>,
+    pub toast_timer: Option<Timeout>,
+    /// The bundled scenarios offered as starting points.
     pub scenarios: Vec<gallery::Listed>,
-    /// The drawing that it was opened with, if that did not run.
+    /// The unfinished design that the editor was opened with, if that design could not run.
     pub opened_draft: Option<Value>,
-    /// Whether it runs like the scenario that was opened.
+    /// Whether the edited scenario behaves like the scenario as it was opened.
     pub is_as_opened: bool,
-    /// Where the board was opened: that decides where it is kept.
+    /// The route at which the board was opened, which determines its storage key.
     pub home: route::Route,
-    /// The last change was made in another tab.
+    /// Whether the last edit came from another browser tab.
     pub follows_other_tab: bool,
     _on_storage: Option<EventListener>,
     _on_page: Vec<EventListener>,
@@ -88,10 +88,10 @@ impl Component for Editor {
             change: act.reform(Act::Set),
             watch: SizeWatch::new(act.reform(|()| Act::Resized)),
             follows_other_tab: false,
-            _on_storage: keeping::watch_other_tabs(&route::Route::current(), &act),
+            _on_storage: persistence::watch_other_tabs(&route::Route::current(), &act),
             _on_page: listen(&act),
             act,
-            grounds: Vec::new(),
+            surfaces: Vec::new(),
             touched: props.boards.open.unwrap_or_default(),
             design: Shared::new(design),
             is_edit_last: false,
@@ -100,11 +100,11 @@ impl Component for Editor {
             selected: Selected::Nothing,
             typing: None,
             to_focus: None,
-            hand: None,
+            drag: None,
             has_dropped: false,
             before: None,
-            said: None,
-            said_ends: None,
+            toast: None,
+            toast_timer: None,
             scenarios: Vec::new(),
             opened_draft: None,
             is_as_opened: true,
@@ -120,7 +120,7 @@ impl Component for Editor {
     }
 
     fn rendered(&mut self, context: &Context<Self>, _: bool) {
-        self.find_grounds(context.props().layout.clusters.len());
+        self.find_surfaces(context.props().layout.clusters.len());
         self.to_focus.take_if(|selector| crate::focus::go_to(selector).is_some());
     }
 
@@ -141,30 +141,31 @@ impl Component for Editor {
         if all.layout != old.layout {
             self.measure(&all.layout);
         }
-        // Whoever breaks something wants to read what happens, where the settings stood.
+        // After a new fault, clear the side panel so that the narration is visible.
         if all.faults_begun != old.faults_begun {
             self.selected = Selected::Nothing;
-            self.said.take_if(|said| !said.is_refusal());
+            self.toast.take_if(|toast| !toast.is_refusal());
         }
         self.is_edit_last &= all.interventions == old.interventions;
         let answers = all.running.answers.wrapping_sub(old.running.answers);
         if answers > 0 {
-            self.hear(all, answers);
+            self.handle_replies(all, answers);
         }
         if all.running.restores != old.running.restores && self.awaited == 0 {
             self.follow_history(all);
         }
-        // With other faults than before, a difference is not the change's doing.
-        self.before.take_if(|before| all.interventions != old.interventions && before.has_run());
-        let compared = |before: &Before| before.compared(&all.one(before.cluster).figures);
+        // If the faults have changed too, a difference cannot be attributed to the edit.
+        self.before
+            .take_if(|before| all.interventions != old.interventions && before.has_enough_operations());
+        let compared = |before: &Baseline| before.compared(&all.one(before.cluster).figures);
         if self.awaited == 0
-            && let Some(said) = self.before.as_ref().and_then(compared)
+            && let Some(toast) = self.before.as_ref().and_then(compared)
         {
             self.before = None;
-            self.said = Some(said);
-            // It is about this moment of the run: soon it is no longer so.
+            self.toast = Some(toast);
+            // The comparison describes this moment of the run, and soon goes stale.
             let act = self.act.clone();
-            self.said_ends = Some(Timeout::new(COMPARED_FOR_MS, move || act.emit(Act::Dismiss)));
+            self.toast_timer = Some(Timeout::new(COMPARED_FOR_MS, move || act.emit(Act::Dismiss)));
         }
         true
     }
@@ -181,36 +182,36 @@ impl Component for Editor {
         let all = context.props();
         let touched = all.one(self.touched);
         let hue = all.hues.get(usize::from(self.touched)).map(|hue| format!("k{hue}"));
-        let board = |ground: &Ground| {
-            let props = all.one(ground.cluster);
+        let board = |surface: &Surface| {
+            let props = all.one(surface.cluster);
             html! {
-                <key={ground.number}>
-                    { create_portal(Layer::new(self, &props, ground).view(), ground.layer.clone()) }
-                    { create_portal(self.words(&props), ground.words.clone()) }
+                <key={surface.number}>
+                    { create_portal(Layer::new(self, &props, surface).view(), surface.layer.clone()) }
+                    { create_portal(self.words(&props), surface.words.clone()) }
                 </>
             }
         };
         html! {
             <div class={classes!("board-edit", hue)} hidden={!all.shows_palette}>
                 { self.palette(&touched) }
-                <>{ for self.grounds.iter().map(board) }</>
+                <>{ for self.surfaces.iter().map(board) }</>
                 { self.inspector(&touched, &self.drawing(&touched)) }
             </div>
         }
     }
 }
 
-/// Hears the keys and pointers of the whole page: what is held can leave its board.
+/// Listens for key and pointer events on the whole window, because a drag can leave its board.
 fn listen(act: &Callback<Act>) -> Vec<EventListener> {
     let Some(window) = web_sys::window() else { return Vec::new() };
-    let hear = |name: &'static str| {
+    let listen_to = |name: &'static str| {
         let (act, options) = (act.clone(), EventListenerOptions::enable_prevent_default());
         EventListener::new_with_options(&window, name, options, move |event| match event.clone().dyn_into() {
             Ok(key) => act.emit(Act::Key(None, key)),
             Err(other) => other.dyn_into().into_iter().for_each(|pointer| act.emit(Act::Pointer(pointer))),
         })
     };
-    ["keydown", "pointerdown", "pointermove", "pointerup", "pointercancel"].map(hear).into()
+    ["keydown", "pointerdown", "pointermove", "pointerup", "pointercancel"].map(listen_to).into()
 }
 
 impl Editor {
@@ -218,12 +219,12 @@ impl Editor {
         props.layout.clusters.get(usize::from(props.cluster))
     }
 
-    /// What is drawn now.
+    /// Returns the current drawing of a design.
     pub fn drawing(&self, props: &BoardEditor) -> Drawing {
         Drawing::new(self.design.draft["clusters"][usize::from(props.cluster)]["design"].clone())
     }
 
-    /// Hears what happens on one of the boards.
+    /// Returns a callback that makes a design active and then forwards an action.
     pub fn on(&self, cluster: u8) -> Callback<Act> {
         let act = self.act.clone();
         Callback::from(move |done| {
@@ -232,7 +233,7 @@ impl Editor {
         })
     }
 
-    /// Whether it is another board than the one that was touched before. What was selected there is so no longer.
+    /// Makes a design active. If that changes the active design, clears the selection and returns `true`.
     pub fn touch(&mut self, cluster: u8) -> bool {
         let is_another = self.touched != cluster;
         if is_another {
@@ -242,12 +243,12 @@ impl Editor {
     }
 
     /// Puts a part on the board, and selects it.
-    pub fn add(&mut self, props: &BoardEditor, kind: Kind, beside: Option<String>, at: Option<Place>) {
+    pub fn add(&mut self, props: &BoardEditor, kind: Kind, beside: Option<String>, at: Option<Position>) {
         let (mut added, scenario) = (None, self.design.draft.clone());
         self.draw(props, "", |drawing| {
             let new = drawing.add(kind, beside.as_deref(), at)?;
             drawing.fit(&new.key, &scenario);
-            let what = text!("board.added", part = drawing.name(&new.key));
+            let what = text!("board.added", part = faultline_texts::name(&drawing.name(&new.key)));
             added = Some(new);
             Ok(what)
         });
@@ -265,19 +266,23 @@ impl Editor {
             return self.draw(props, key, |drawing| {
                 drawing.count_by(key, step)?;
                 if step > 0 && drawing.waits_for_person(key) {
-                    return Ok(text!("board.copy-alone", part = drawing.name(key)));
+                    return Ok(text!("board.copy-alone", part = faultline_texts::name(&drawing.name(key))));
                 }
-                Ok(text!("board.counted", is_more = step > 0, part = drawing.name(key)))
+                Ok(text!(
+                    "board.counted",
+                    is_more = step > 0,
+                    part = faultline_texts::name(&drawing.name(key))
+                ))
             });
         }
-        // Of users there are as many as ask.
+        // A users part is sized by its request rate.
         let factor = if step > 0 { 2.0 } else { 0.5 };
         self.change_load(props, &text!("board.asked", is_more = step > 0), |draft, cluster| {
             scale_load_of(draft, cluster, key, factor)
         });
     }
 
-    /// `change` gets the scenario and the number of the design.
+    /// Edits the request rate. `change` receives the scenario and the design's index.
     pub(super) fn change_load(
         &mut self,
         props: &BoardEditor,
@@ -301,7 +306,15 @@ impl Editor {
             drawing.wire(from, to)?;
             let (is_read, from, to) =
                 (is_way_of_events(drawing, from, to), drawing.name(from), drawing.name(to));
-            Ok(if is_read { text!("board.wired-source", from, to) } else { text!("board.wired", from, to) })
+            Ok(if is_read {
+                text!(
+                    "board.wired-source",
+                    from = faultline_texts::name(&from),
+                    to = faultline_texts::name(&to)
+                )
+            } else {
+                text!("board.wired", from = faultline_texts::name(&from), to = faultline_texts::name(&to))
+            })
         });
     }
 
@@ -311,14 +324,18 @@ impl Editor {
             let (is_read, from, to) =
                 (is_way_of_events(drawing, from, to), drawing.name(from), drawing.name(to));
             Ok(if is_read {
-                text!("board.unwired-source", from, to)
+                text!(
+                    "board.unwired-source",
+                    from = faultline_texts::name(&from),
+                    to = faultline_texts::name(&to)
+                )
             } else {
-                text!("board.unwired", from, to)
+                text!("board.unwired", from = faultline_texts::name(&from), to = faultline_texts::name(&to))
             })
         });
     }
 
-    /// Changes the drawing, and lets it run. Why something can't be is said at the part that it is about.
+    /// Edits the drawing and reruns it. An error from `change` is shown at the part with key `at`.
     pub fn draw(
         &mut self,
         props: &BoardEditor,
@@ -338,7 +355,8 @@ impl Editor {
                     if !matches!(self.home, route::Route::Challenge(_) | route::Route::Interview(_)) {
                         follow_drawing(&self.design.draft, &mut draft, props.cluster.into());
                     }
-                    // The traffic is set at the users. Without them it could not be seen, and would refuse the next drawing.
+                    // Traffic is edited on the users part. Reset it when the board is emptied, or hidden
+                    // settings could reject the next drawing.
                     if drawing.parts().is_empty()
                         && self.home == route::Route::Build
                         && designs(&draft).len() == 1
@@ -352,13 +370,14 @@ impl Editor {
         }
     }
 
-    /// Says why a change was not made. What an earlier change did is no longer reported, because it would replace these words.
+    /// Shows why an edit was rejected. Cancels the pending before-and-after comparison, which would overwrite
+    /// the message.
     fn refuse(&mut self, cluster: u8, at: &str, why: String) {
-        (self.before, self.said_ends) = (None, None);
-        self.said = Some(Said::refusal(cluster, at, why));
+        (self.before, self.toast_timer) = (None, None);
+        self.toast = Some(Toast::refusal(cluster, at, why));
     }
 
-    /// Puts another scenario in the place of the one that is drawn.
+    /// Replaces the draft scenario and reruns it, unless it is unchanged.
     pub fn apply(&mut self, props: &BoardEditor, draft: Value, what: String) {
         if draft != *self.design.draft {
             self.run(props, draft, what);
@@ -367,7 +386,7 @@ impl Editor {
 
     pub(super) fn set(&mut self, all: &BoardEditors, change: Change) {
         let (props, is_loaded) = (&all.one(self.touched), matches!(change, Change::Loaded(_)));
-        // What is no number yet has to be cleared up first.
+        // Do not apply text that is not yet a valid number.
         let is_clear = !matches!(&change, Change::Type(_, typed) if typed.number().is_none());
         let is_setting =
             matches!(change, Change::Set(..) | Change::Type(..) | Change::Reset(_) | Change::Defaults(..));
@@ -383,15 +402,15 @@ impl Editor {
             return self.apply(props, draft, what);
         }
         self.know(&props.send, design);
-        // The setting that keeps a draft from running can be found only now.
+        // The setting that blocks a draft can be located only once the settings have loaded.
         if is_loaded && self.awaited == 0 {
-            self.say_refusal(all);
+            self.show_error(all);
         }
     }
 
     fn take_order(&mut self, all: &BoardEditors) {
         if let Some((_, cluster, order)) = &all.order {
-            self.on(*cluster).emit(Act::Order(order.clone()));
+            self.on(*cluster).emit(Act::BoardCommand(order.clone()));
         }
     }
 
@@ -401,7 +420,7 @@ impl Editor {
         self.design = Shared::new(design);
     }
 
-    /// Does what a board was opened for.
+    /// Shows the setting, or runs the settings search, that the editor was opened for.
     fn seek(&mut self, all: &BoardEditors) {
         let Some(sought) = all.boards.sought.as_ref().filter(|_| all.boards.open.is_some()) else { return };
         match self.design.switch_of(sought).map(|switch| switch.place) {
@@ -417,8 +436,8 @@ impl Editor {
         }
     }
 
-    /// Leads to a setting: to its part, which may be one of another design.
-    pub(super) fn lead_to(&mut self, all: &BoardEditors, place: SwitchPlace) {
+    /// Reveals and focuses a setting, selecting its part and switching designs if necessary.
+    pub(super) fn lead_to(&mut self, all: &BoardEditors, place: SwitchId) {
         let scope = &self.design.scopes[place.0];
         let (part, cluster) = (scope.part.clone(), scope.number as u8);
         if part.is_some() {
@@ -433,7 +452,7 @@ impl Editor {
         self.set(all, Change::Reveal(place));
     }
 
-    /// Touches a board, which is opened if it stepped back.
+    /// Makes a design active, and brings its board to the front if necessary.
     pub fn show(&mut self, all: &BoardEditors, cluster: u8) {
         self.touch(cluster);
         if !all.boards.has(cluster) {

@@ -1,4 +1,5 @@
-//! Beside a part: the real systems that it is a model of, their defaults by one press, and how it differs from them.
+//! The section of a part's panel on the real systems that it models: their defaults, applied with one click,
+//! and how they differ.
 
 use crate::design::{Change, Design};
 use crate::playground::marked;
@@ -13,7 +14,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub kind: &'static str,
-    /// The part's place among the scopes of the design.
+    /// Index of this component's group of settings within the design.
     pub scope: usize,
     pub design: Shared<Design>,
     pub change: Callback<Change>,
@@ -21,7 +22,7 @@ pub struct Props {
 
 type Loaded = Result<Vec<Rc<System>>, String>;
 
-/// Its file is read when it is folded out.
+/// A collapsible list of the real systems that a part models, loaded when expanded.
 pub struct RealSystems(Loaded);
 
 impl Component for RealSystems {

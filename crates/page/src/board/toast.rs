@@ -1,8 +1,9 @@
-//! The words above a board: what the last change did, or why it cannot run, with the buttons that follow from that.
+//! The message above a board: the effect of the last edit or why it cannot run, with buttons to fix or undo
+//! it.
 
 use super::BoardEditor;
 use super::act::Act;
-use super::compared::{Said, Tone};
+use super::compared::{Toast, Tone};
 use super::state::Editor;
 use crate::app::Message;
 use crate::icon::icon;
@@ -19,7 +20,7 @@ impl Editor {
         html! {
             <>
                 if is_empty { { self.start(&self.on(props.cluster)) } }
-                { for self.said.iter().filter(|said| said.cluster == props.cluster).map(|said| self.toast(props, said)) }
+                { for self.toast.iter().filter(|toast| toast.cluster == props.cluster).map(|toast| self.toast(props, toast)) }
                 if let Some((moment_ns, percent)) = props.progress.filter(|_| props.cluster == self.touched) {
                     <label class="board-progress">
                         { text!("board.runs-up-to", moment = number::seconds(moment_ns), percent) }
@@ -30,35 +31,47 @@ impl Editor {
         }
     }
 
-    fn toast(&self, props: &BoardEditor, said: &Said) -> Html {
+    fn toast(&self, props: &BoardEditor, toast: &Toast) -> Html {
         let (act, drawing) = (self.on(props.cluster), self.drawing(props));
         let fix = |fix: &Fix| {
             let words = match fix {
                 Fix::Wire { from, to } => {
-                    text!("board.fix-wire", from = drawing.name(from), to = drawing.name(to))
+                    text!(
+                        "board.fix-wire",
+                        from = faultline_texts::name(&drawing.name(from)),
+                        to = faultline_texts::name(&drawing.name(to))
+                    )
                 }
-                Fix::Unwire { to, .. } => text!("board.unwire", part = drawing.name(to)),
+                Fix::Unwire { to, .. } => {
+                    text!("board.unwire", part = faultline_texts::name(&drawing.name(to)))
+                }
                 Fix::Mean { to, meaning, .. } => {
-                    text!("board.fix-mean", to = drawing.name(to), meaning = meaning.words().0)
+                    text!(
+                        "board.fix-mean",
+                        to = faultline_texts::name(&drawing.name(to)),
+                        meaning = meaning.words().0
+                    )
                 }
                 Fix::Add { kind, .. } => text!("board.fix-add", part = kind.title()),
                 Fix::QueryProxy(_) => text!("board.fix-proxy").to_string(),
-                Fix::Remove(key) => text!("board.design-remove", design = drawing.name(key)),
+                Fix::Remove(key) => {
+                    text!("board.design-remove", design = faultline_texts::name(&drawing.name(key)))
+                }
             };
             let fix = fix.clone();
             html! { <button onclick={act.reform(move |_| Act::Fix(fix.clone()))}>{ words }</button> }
         };
-        let setting = said.setting.and_then(|place| self.design.switch_at(place)).map(|switch| {
+        let setting = toast.setting.and_then(|place| self.design.switch_at(place)).map(|switch| {
             let place = switch.place;
             html! { <button onclick={act.reform(move |_| Act::LeadTo(place))}>{ text!("board.fix-setting", setting = switch.text("label")) }</button> }
         });
         let can_go_back =
-            self.is_edit_last && matches!(said.tone, Tone::Changed | Tone::Stuck | Tone::Unfinished);
+            self.is_edit_last && matches!(toast.tone, Tone::Changed | Tone::Stuck | Tone::Unfinished);
         html! {
-            <div class={classes!("board-toast", (said.is_refusal() && said.tone != Tone::Unfinished).then_some("refusal"))}>
-                <p role={if said.is_refusal() { "alert" } else { "status" }}>{ marked(&said.words) }</p>
+            <div class={classes!("board-toast", (toast.is_refusal() && toast.tone != Tone::Unfinished).then_some("refusal"))}>
+                <p role={if toast.is_refusal() { "alert" } else { "status" }}>{ marked(&toast.words) }</p>
                 { for setting }
-                { for said.fixes.iter().map(fix) }
+                { for toast.fixes.iter().map(fix) }
                 if can_go_back { <button class="plain" onclick={props.send.reform(|_| Message::Send(ToWorker::Undo))}>{ text!("board.take-back") }</button> }
                 <button class="plain dismiss" aria-label={text!("app.dismiss")} onclick={act.reform(|_| Act::Dismiss)}>{ icon("close") }</button>
             </div>

@@ -1,8 +1,8 @@
-//! The selected wire: what it does, what goes along it, and how a cache at its end is used.
+//! The side panel of the selected wire: its meaning, the data it carries and its caching strategy.
 
 use super::act::Act;
 use super::state::Editor;
-use super::{BoardEditor, Order};
+use super::{BoardCommand, BoardEditor};
 use crate::name_field::{NameField, name_field};
 use faultline_board::{Drawing, Kind};
 use faultline_scenario::meaning::{Meaning, Operations, meanings};
@@ -17,21 +17,25 @@ impl Editor {
         (from, to): (&str, &str),
         drawing: &Drawing,
     ) -> Html {
-        let title = text!("board.wire-title", from = drawing.name(from), to = drawing.name(to));
+        let title = text!(
+            "board.wire-title",
+            from = faultline_texts::name(&drawing.name(from)),
+            to = faultline_texts::name(&drawing.name(to))
+        );
         let running = self.cluster(props).and_then(|cluster| {
             let key = |part: u8| cluster.parts[usize::from(part)].key.as_str();
             cluster.wire_meanings
                 [cluster.wires.iter().position(|wire| (key(wire.0), key(wire.1)) == (from, to))?]
         });
-        // A wire that cannot do what it says does not run.
+        // A wire whose stated meaning is impossible is not in the run.
         let stated = drawing
             .said_on((from, to), "as")
             .and_then(|name| meanings_of((from, to), drawing).iter().find(|meaning| name == meaning.name()));
-        // The wire that closes a loop can do nothing else.
+        // A wire that closes a loop can only requeue.
         let closes_loop = running == Some(Meaning::Requeues) && stated != Some(&Meaning::Requeues);
         let meaning = stated.copied().filter(|_| !closes_loop).or(running);
         let possible = if closes_loop { &[] } else { meanings_of((from, to), drawing) };
-        // Narrowing a wire may be what lets it run.
+        // Offer the scope fields even for an idle wire, since narrowing it may let it run.
         let scoped = meaning.or(meanings_of((from, to), drawing).first().copied());
         html! {
             <section key={format!("{from} {to}")} class="board-part" aria-label={title.clone()}>
@@ -44,14 +48,14 @@ impl Editor {
                 { for scoped.zip(drawing.kind(from)).map(|(meaning, kind)| self.scope((from, to), meaning, kind, drawing)) }
                 { self.data_of_wire(props, (from, to), drawing) }
                 <div class="board-ways">
-                    { self.order(text!("board.remove-wire"), Order::Remove) }
-                    { self.order(text!("board.settings-of", part = drawing.name(from)), Order::Settings(from.to_string())) }
+                    { self.order(text!("board.remove-wire"), BoardCommand::Remove) }
+                    { self.order(text!("board.settings-of", part = faultline_texts::name(&drawing.name(from))), BoardCommand::Settings(from.to_string())) }
                 </div>
             </section>
         }
     }
 
-    /// What the wire does, and what else it could do.
+    /// Renders what a connection between two components does, with a list of the alternatives.
     fn meaning(
         &self,
         wire: (&str, &str),
@@ -79,7 +83,7 @@ impl Editor {
         }
     }
 
-    /// The operations that the wire applies to, and its share of them.
+    /// Renders the inputs for which operations use a connection, and for the share of them that do.
     fn scope(&self, wire: (&str, &str), meaning: Meaning, kind: Kind, drawing: &Drawing) -> Html {
         let usual = if meaning == Meaning::Notifies || meaning == Meaning::Instead {
             Operations::Writes
@@ -114,7 +118,8 @@ impl Editor {
             text: share.map(|share| format!("{} %", (share * 1e4).round() / 1e2)).unwrap_or_default(),
             done: self.act.reform(move |typed| Act::SetShare(from.clone(), to.clone(), typed)),
         };
-        // A log or a queue that takes the writes is told of them instead, once its wire is for reads or for a share.
+        // A wire that sends writes to a log or queue becomes a notification once it is limited to reads or to
+        // a share.
         let can_notify =
             meaning == Meaning::Instead && kind == Kind::Service && drawing.said_on(wire, "as").is_none();
         html! {
@@ -164,7 +169,7 @@ impl Editor {
             ("write_behind", text!("board.caching.write-behind")),
             ("expire", text!("board.caching.expire")),
         ];
-        // A cache that calls a store writes to it later.
+        // A cache that calls a store defaults to write-behind.
         let chosen = drawing.caching(wire).unwrap_or(if drawing.called(wire.1).is_empty() {
             "aside"
         } else {

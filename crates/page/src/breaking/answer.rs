@@ -1,7 +1,7 @@
-//! How far a search is, and what it found.
+//! Renders the progress and result of a fault search.
 
 use super::dialog::{Act, SCHEDULES};
-use super::hunt::Hunt;
+use super::fault_search::FaultSearch;
 use crate::app::Message;
 use crate::icon::icon;
 use crate::number;
@@ -9,7 +9,7 @@ use crate::playground::marked;
 use faultline_quantity::Unit;
 use faultline_scenario::fault::ScheduledFault;
 use faultline_search::remedies::Weighed;
-use faultline_search::stage::end_ms;
+use faultline_search::setup::end_ms;
 use faultline_search::words::steps;
 use faultline_search::{Break, Finding};
 use faultline_session::question::Sight;
@@ -18,12 +18,12 @@ use faultline_texts::text;
 use std::cmp::Reverse;
 use yew::prelude::*;
 
-pub fn progress(hunt: &Hunt) -> Html {
-    let search = &hunt.search;
+pub fn progress(fault_search: &FaultSearch) -> Html {
+    let search = &fault_search.search;
     let (tried, most) = (search.schedules(), search.schedules_max());
     let trying = search.trying().filter(|faults| !faults.is_empty());
     let now = match trying {
-        _ if !hunt.is_under_way() => text!("break.stopped").to_string(),
+        _ if !fault_search.is_under_way() => text!("break.stopped").to_string(),
         Some(faults) => text!("break.trying", steps = steps(search.stage(), faults)),
         None => text!("break.calm").to_string(),
     };
@@ -34,13 +34,18 @@ pub fn progress(hunt: &Hunt) -> Html {
     html! {
         <>
             <label class="progress"><progress max={most.to_string()} value={value.to_string()} />{ words }</label>
-            <p class="hint trying">{ hunt.titles.put_into(&now) }</p>
+            <p class="hint trying">{ fault_search.titles.put_into(&now) }</p>
         </>
     }
 }
 
-pub fn answer(hunt: &Hunt, finding: &Finding, act: &Callback<Act>, send: &Callback<Message>) -> Html {
-    let (is_broken, titles) = (finding.broken.is_some(), &hunt.titles);
+pub fn answer(
+    fault_search: &FaultSearch,
+    finding: &Finding,
+    act: &Callback<Act>,
+    send: &Callback<Message>,
+) -> Html {
+    let (is_broken, titles) = (finding.broken.is_some(), &fault_search.titles);
     let (class, mark, title) = match () {
         () if is_broken => ("broken", "bad", text!("break.yes")),
         () if finding.has_held() => ("held", "ok", text!("break.not-yet")),
@@ -58,9 +63,9 @@ pub fn answer(hunt: &Hunt, finding: &Finding, act: &Callback<Act>, send: &Callba
                 if !broken.story.is_empty() { { story(broken, titles) } }
                 <div class="form-foot">
                     { open_at_moment(broken, send) }
-                    if hunt.remedies.is_empty() { <button onclick={act.reform(|_| Act::Remedies)}>{ text!("break.remedies") }</button> }
+                    if fault_search.remedies.is_empty() { <button onclick={act.reform(|_| Act::Remedies)}>{ text!("break.remedies") }</button> }
                 </div>
-                if !hunt.remedies.is_empty() { { remedies(hunt, act, send) } }
+                if !fault_search.remedies.is_empty() { { remedies(fault_search, act, send) } }
             } else {
                 if let Some(closest) = &finding.closest { <p>{ titles.put_into(&closest.sentence) }</p> }
                 <div class="form-foot">
@@ -92,7 +97,7 @@ fn open_at_moment(broken: &Break, send: &Callback<Message>) -> Html {
     html! { <button class="primary" {onclick}>{ icon("play") }{ text!("break.open") }</button> }
 }
 
-/// Each fault as a band in time, and the moment at which the promise broke.
+/// Renders each fault as a bar on a time axis, and marks when the guarantee was violated.
 fn bands(broken: &Break, titles: &Titles) -> Html {
     let until_ms = broken.faults.iter().map(end_ms).fold(broken.at_ms, f64::max) * 1.05;
     let row = |words: String, when: String, from_ms: f64, for_ms: f64| {
@@ -125,11 +130,11 @@ fn story(broken: &Break, titles: &Titles) -> Html {
     }
 }
 
-fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html {
-    let pairs = hunt.pairs.iter().map(|pair| (pair.label.clone(), Some(pair.clone())));
-    let waiting = hunt.firsts.first().map(|_| (text!("break.two-at-once").to_string(), None));
+fn remedies(fault_search: &FaultSearch, act: &Callback<Act>, send: &Callback<Message>) -> Html {
+    let pairs = fault_search.pairs.iter().map(|pair| (pair.label.clone(), Some(pair.clone())));
+    let waiting = fault_search.firsts.first().map(|_| (text!("break.two-at-once").to_string(), None));
     let all: Vec<(String, Option<Weighed>)> =
-        hunt.remedies.iter().cloned().chain(pairs).chain(waiting).collect();
+        fault_search.remedies.iter().cloned().chain(pairs).chain(waiting).collect();
     let row = |(number, (label, weighed)): (usize, &(String, Option<Weighed>))| {
         let Some((weighed, unchanged)) = weighed.as_ref().zip(all[0].1.as_ref()) else {
             return html! { <li>{ icon("open") }<div><b>{ label.clone() }</b><p class="hint">{ text!("break.waits") }</p></div></li> };
@@ -147,7 +152,7 @@ fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html 
                 { icon(mark) }
                 <details>
                     <summary><b>{ label.clone() }</b>{ " " }<span>{ outcome }{ " · " }{ text!("break.price", usd = number::dollars(weighed.usd_per_month)) }</span></summary>
-                    <p>{ hunt.titles.put_into(&weighed.verdict) }</p>
+                    <p>{ fault_search.titles.put_into(&weighed.verdict) }</p>
                     <dl>{ for figures }</dl>
                 </details>
                 <div class="ways">
@@ -163,12 +168,12 @@ fn remedies(hunt: &Hunt, act: &Callback<Act>, send: &Callback<Message>) -> Html 
     };
     let none_holds =
         all.iter().all(|(_, weighed)| weighed.as_ref().is_some_and(|weighed| !weighed.holds_further));
-    // What holds goes first, but only once all are weighed: until then no row moves.
+    // Sort working remedies first, but only once all are evaluated, so that rows do not jump.
     let mut ranked: Vec<_> = all.iter().enumerate().collect();
     let mut in_vain = Vec::new();
     if all.iter().all(|(_, weighed)| weighed.is_some()) {
         ranked.sort_by_key(|(number, (_, weighed))| {
-            // Of those that hold, the one that answers most is the best, and then the cheapest.
+            // Among working remedies, prefer the highest answer rate, then the lowest cost.
             let rank = |weighed: &Weighed| {
                 let answered = weighed.answered_percent.unwrap_or(0.0).round() as u8;
                 (!weighed.holds_further, !weighed.holds, Reverse(answered), weighed.usd_per_month as u64)

@@ -1,15 +1,16 @@
-//! A search that begins as soon as it is shown, says how far it is, and hands its answer to its owner.
+//! An embedded fault search that starts when shown, displays its progress and passes the result to its
+//! parent.
 
 use super::answer::progress;
-use super::hunt::Hunt;
-use crate::worker_pool::Heard;
-use faultline_search::{Finding, Quest};
+use super::fault_search::FaultSearch;
+use crate::worker_pool::WorkerEvent;
+use faultline_search::{Finding, SearchRequest};
 use std::rc::Rc;
 use yew::prelude::*;
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct Attacked {
-    pub quest: Rc<Quest>,
+    pub request: Rc<SearchRequest>,
     pub on_found: Callback<Result<Finding, String>>,
 }
 
@@ -19,32 +20,36 @@ impl crate::view::View for Attacked {
     }
 }
 
-/// None once the owner has the answer.
-struct Attacking(Option<Hunt>);
+/// The component that runs an embedded fault search. Holds `None` once the result has been delivered.
+struct Attacking(Option<FaultSearch>);
 
 impl Component for Attacking {
-    type Message = Heard;
+    type Message = WorkerEvent;
     type Properties = Attacked;
 
     fn create(context: &Context<Self>) -> Attacking {
-        let Attacked { quest, on_found } = context.props();
-        let mut attacked =
-            Attacking(Hunt::new(Quest::clone(quest)).map_err(|why| on_found.emit(Err(why))).ok());
-        attacked.0.iter_mut().for_each(|hunt| hunt.go_on(&context.link().callback(|heard| heard)));
+        let Attacked { request, on_found } = context.props();
+        let mut attacked = Attacking(
+            FaultSearch::new(SearchRequest::clone(request)).map_err(|why| on_found.emit(Err(why))).ok(),
+        );
+        attacked
+            .0
+            .iter_mut()
+            .for_each(|fault_search| fault_search.resume(&context.link().callback(|heard| heard)));
         attacked.hand_over(on_found);
         attacked
     }
 
     fn changed(&mut self, context: &Context<Self>, old: &Attacked) -> bool {
-        if context.props().quest != old.quest {
+        if context.props().request != old.request {
             *self = Component::create(context);
         }
         true
     }
 
-    fn update(&mut self, context: &Context<Self>, heard: Heard) -> bool {
-        let Some(hunt) = &mut self.0 else { return false };
-        hunt.hear(heard);
+    fn update(&mut self, context: &Context<Self>, heard: WorkerEvent) -> bool {
+        let Some(fault_search) = &mut self.0 else { return false };
+        fault_search.receive(heard);
         self.hand_over(&context.props().on_found);
         true
     }
@@ -56,8 +61,8 @@ impl Component for Attacking {
 
 impl Attacking {
     fn hand_over(&mut self, on_found: &Callback<Result<Finding, String>>) {
-        if let Some(hunt) = self.0.take_if(|hunt| !hunt.is_under_way()) {
-            on_found.emit(hunt.finding.ok_or(hunt.failure.unwrap_or_default()));
+        if let Some(fault_search) = self.0.take_if(|fault_search| !fault_search.is_under_way()) {
+            on_found.emit(fault_search.finding.ok_or(fault_search.failure.unwrap_or_default()));
         }
     }
 }

@@ -1,16 +1,16 @@
-//! The question: which design, which promise, and what may happen.
+//! The fault search form: the design, the promise to test and the fault model.
 
 use super::dialog::Act;
 use crate::icon::icon;
 use crate::number_field::NumberField;
-use crate::playground::bring_card;
+use crate::playground::load_model_card;
 use faultline_quantity::typed::{Field, Typed};
 use faultline_report::promises::misfit;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::fault_model::{FAULTS_MAX, FaultModel, Kind, LONGEST_MS_MAX};
 use faultline_scenario::promise::{LIMIT_MS_MAX, Promise};
-use faultline_search::{Quest, likely_promise};
+use faultline_search::{SearchRequest, likely_promise};
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -24,7 +24,7 @@ pub enum Change {
     Number(Number, Typed),
 }
 
-/// The numbers that can be typed.
+/// The numeric fields of the fault search form.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Number {
     Limit,
@@ -38,12 +38,13 @@ pub struct Form {
     cluster: usize,
     promise: Promise,
     model: FaultModel,
-    /// Fields in which no usable number stands.
+    /// The fields whose text is not a valid number.
     unclear: Vec<(Number, Typed)>,
 }
 
 impl Form {
-    /// A design that was only changed is asked the same as before.
+    /// Creates the fault search form, reusing the previous guarantee and fault model if the scenario has the
+    /// same name.
     pub fn new(scenario: Scenario, cluster: usize, before: Option<Form>) -> Form {
         let cluster = cluster.min(scenario.clusters.len() - 1);
         let (promise, model) = match before.filter(|before| before.scenario.name == scenario.name) {
@@ -94,14 +95,14 @@ impl Form {
         }
     }
 
-    pub fn quest(&self, schedules: u32) -> Result<Quest, String> {
+    pub fn request(&self, schedules: u32) -> Result<SearchRequest, String> {
         if let Some((number, _)) = self.unclear.first() {
             return Err(text!("break.unclear", field = number.label()));
         }
-        Ok(Quest {
+        Ok(SearchRequest {
             schedules,
             pass: faultline_search::Pass::Whole,
-            ..Quest::new(self.scenario.clone(), self.cluster, self.promise, self.model.clone())
+            ..SearchRequest::new(self.scenario.clone(), self.cluster, self.promise, self.model.clone())
         })
     }
 
@@ -113,7 +114,12 @@ impl Form {
         let design = self.design();
         let clusters = self.scenario.clusters.iter().enumerate();
         let clusters = clusters.map(|(place, one)| {
-            chip(one.name().to_string(), place == self.cluster, Change::Cluster(place), act)
+            chip(
+                faultline_texts::name(one.name()).to_string(),
+                place == self.cluster,
+                Change::Cluster(place),
+                act,
+            )
         });
         let fitting = Promise::ALL
             .into_iter()
@@ -137,7 +143,7 @@ impl Form {
                 { group(text!("break.model"), models.collect()) }
                 <p class="hint">{ self.model.describe() }</p>
                 <details><summary>{ text!("break.own-model") }</summary>{ self.own_model(&design, act) }</details>
-                <details ontoggle={bring_card("fault-model")}><summary>{ text!("break.card") }</summary><p class="model-card"></p></details>
+                <details ontoggle={load_model_card("fault-model")}><summary>{ text!("break.card") }</summary><p class="model-card" lang="en"></p>{ crate::language::english_note() }</details>
                 <div class="form-foot">
                     <button class="primary" onclick={act.reform(|_| Act::Begin)}>{ icon("inspect") }{ text!("break.begin") }</button>
                 </div>
@@ -156,7 +162,7 @@ impl Form {
             .filter(|part| !matches!(part.content, Content::Users(_) | Content::ObjectStore(_)));
         let parts = parts.map(|part| {
             chip(
-                part.name().to_string(),
+                faultline_texts::name(part.name()).to_string(),
                 model.spare.contains(&part.key),
                 Change::Spare(part.key.clone()),
                 act,

@@ -1,13 +1,13 @@
-//! "Can it be broken?": a search for the fewest faults that break a promise of the design that is open.
+//! "Can it be broken?": a search for the fewest faults that break a promise of the open design.
 //!
-//! [`hunt`] does a search in a pool of workers. [`dialog`] holds what is asked ([`form`]) and what came of it ([`answer`]).
-//! [`attacked`] is a search that a task asks for.
+//! [`fault_search`] runs the search on a worker pool. [`dialog`] shows the [`form`] and the [`answer`]. [`attacked`]
+//! is a search embedded in a task.
 
 mod answer;
 mod attacked;
 mod dialog;
+mod fault_search;
 mod form;
-mod hunt;
 
 pub use attacked::Attacked;
 
@@ -18,12 +18,12 @@ use super::view::View;
 use faultline_session::frame::Layout;
 use yew::prelude::*;
 
-/// The dialog.
+/// Properties of the "Can it be broken?" dialog.
 #[derive(Clone, PartialEq, Properties)]
 pub struct BreakPanel {
     pub running: Shared<Running>,
     pub layout: Shared<Layout>,
-    /// The design that is in front.
+    /// Index of the design that is selected initially.
     pub cluster: u8,
     pub send: Callback<Message>,
 }

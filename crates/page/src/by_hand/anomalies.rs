@@ -1,15 +1,15 @@
 //! The table of anomalies against isolation levels. A worker plays the script of each cell, and a press opens it.
 
-use crate::errand::Errand;
 use crate::icon::icon;
 use crate::view::View;
+use crate::worker_task::WorkerTask;
 use faultline_by_hand::anomalies::{Anomaly, Cell, ENGINES, Ending, levels};
 use faultline_session::protocol::FromWorker;
 use faultline_session::question::Question;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// `#/isolation`
+/// The page at `#/isolation`: a table of anomalies against isolation levels.
 #[derive(PartialEq)]
 pub struct AnomaliesPage {}
 
@@ -25,8 +25,8 @@ impl View for AnomaliesPage {
 }
 
 struct Tables {
-    errand: Errand,
-    /// None until the worker has answered.
+    worker_task: WorkerTask,
+    /// The table's rows, or `None` until the worker has answered.
     rows: Option<Result<Vec<Anomaly>, String>>,
 }
 
@@ -35,9 +35,9 @@ impl Component for Tables {
     type Properties = ();
 
     fn create(context: &Context<Self>) -> Tables {
-        let (link, mut errand) = (context.link(), Errand::default());
-        let failure = errand.begin(&Question::Anomalies, link.callback(Ok), link.callback(Err)).err();
-        Tables { errand, rows: failure.map(Err) }
+        let (link, mut worker_task) = (context.link(), WorkerTask::default());
+        let failure = worker_task.begin(&Question::Anomalies, link.callback(Ok), link.callback(Err)).err();
+        Tables { worker_task, rows: failure.map(Err) }
     }
 
     fn update(&mut self, _: &Context<Self>, heard: Self::Message) -> bool {
@@ -46,7 +46,7 @@ impl Component for Tables {
             Ok(FromWorker::Refused(why)) | Err(why) => Err(why),
             Ok(_) => return false,
         });
-        self.errand.end();
+        self.worker_task.end();
         true
     }
 

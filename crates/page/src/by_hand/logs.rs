@@ -1,11 +1,12 @@
-//! The servers of a Raft group, one below the other: role, term, vote, timer, and the log with its committed part.
+//! A table of a Raft group's servers: role, term, vote, election timer, and the log with its committed
+//! prefix.
 
 use super::picture::hue;
 use faultline_by_hand::playback::{Group, LogEntry, ServerLog};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// `expire` hears the name of a server whose timer is to run out.
+/// Renders the Raft logs. `expire` is called with a server's name to force its election timeout.
 pub fn logs(groups: &[Group], expire: Option<&Callback<String>>) -> Html {
     let group = |group: &Group| {
         let indexes =

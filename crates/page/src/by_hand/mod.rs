@@ -1,7 +1,9 @@
-//! Requests by hand: a few rows, message by message. It is a page of its own, a figure of a lesson, and the view of one write of a large run.
+//! Requests sent by hand: a few rows, followed message by message. Used as a page, as a lesson figure, and to
+//! trace one write of a large run.
 //!
-//! Every press adds a step to a script, which a worker plays anew (`faultline_by_hand`). Going through the scenes needs no worker.
-//! [`view`] puts it together from the [`picture`] and the [`panel`]; [`tools`] are those of the page.
+//! Each action appends a step to a script, which a worker replays from the start (`faultline_by_hand`).
+//! Stepping through scenes needs no worker. [`view`] combines the [`picture`] and the [`panel`]; [`tools`] is
+//! the standalone page's toolbar.
 
 mod anomalies;
 mod logs;
@@ -15,7 +17,7 @@ mod view;
 pub use anomalies::AnomaliesPage;
 
 use crate::design::{self, Change, Design};
-use crate::figure::{self, Came, Sight};
+use crate::figure::{self, FigureOutcome, VisibilityWatch};
 use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::view::View;
@@ -23,7 +25,7 @@ use crate::worker_link::WorkerLink;
 use crate::{gallery, instance, presenter, route};
 use faultline_by_hand::edit;
 use faultline_by_hand::fitting::Fitted;
-use faultline_by_hand::playback::{Place, Playback};
+use faultline_by_hand::playback::{Playback, ScriptPosition};
 use faultline_learn::figure::Figure;
 use faultline_learn::task::Attempt;
 use faultline_learn::trial::resumed;
@@ -32,7 +34,7 @@ use faultline_scenario::script::{Action, Step, Verb};
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_session::link::ShareLink;
 use faultline_session::packed::BY_HAND;
-use faultline_session::protocol::{FromWorker, Standing, ToWorker};
+use faultline_session::protocol::{FromWorker, RunStatus, ToWorker};
 use faultline_session::question::{Answer, Question};
 use faultline_texts::text;
 use std::collections::BTreeMap;
@@ -40,16 +42,16 @@ use std::rc::Rc;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-/// Presses that can be undone.
+/// Maximum number of undo steps.
 const UNDO_MAX: usize = 200;
 
-/// What is shown at first.
+/// The source of the request script, or of the recorded playback, that the step-by-step view shows.
 #[derive(Clone, PartialEq)]
 pub enum Source {
-    /// A share link: everything can be done, and the address follows.
+    /// A share link. All controls are available, and the URL tracks the changes.
     Link(AttrValue),
     Figure(Rc<figure::Props>),
-    /// A playback as bytes, which can only be looked at.
+    /// An encoded, read-only playback of one traced write.
     Followed(Rc<Vec<u8>>),
 }
 
@@ -58,11 +60,11 @@ pub struct Props {
     pub source: Source,
 }
 
-/// `#/by-hand/<link>`
+/// The page at `#/by-hand/<link>`, where requests are sent by hand.
 #[derive(PartialEq)]
 pub struct ByHandPage {
     pub link: AttrValue,
-    /// Counts the addresses that were opened: the same link can be opened again after it was changed.
+    /// A visit counter, so that reopening the same link discards edits.
     pub visit: u32,
 }
 
@@ -80,7 +82,7 @@ impl View for ByHandPage {
     fn view(&self) -> Html {
         html! {
             <main class={classes!("hand-page", presenter::PRESENTABLE)} data-alone="">
-                { presenter::way_out() }
+                { presenter::exit_button() }
                 <ByHand key={self.visit} source={Source::Link(self.link.clone())} />
             </main>
         }
@@ -103,47 +105,47 @@ enum Act {
     Seen(bool),
     Resized,
     Read(Box<Result<Scenario, String>>),
-    Heard(FromWorker),
+    WorkerEvent(FromWorker),
     Failed(String),
-    Go(Place),
-    /// Adds a step at the scene that is shown.
+    Go(ScriptPosition),
+    /// Adds a step to the request script at the current playback position.
     Do(Action),
-    /// Goes on with another scenario, at the same place.
+    /// Switches to an edited scenario, keeping the playback position.
     Change(Box<Result<Scenario, ScenarioError>>),
     Undo,
     StartOver,
-    /// What is typed as a client's next value.
+    /// Sets the text of the next value for the client with this index.
     Type(usize, String),
-    /// The name of the node that faults are aimed at.
+    /// Selects the node that faults target, by name.
     Aim(String),
-    /// The key that requests are about.
+    /// Selects the key that requests use, by index.
     Choose(usize),
     Design(Change),
     ShowSettings,
 }
 
-/// Where a playback is shown once it has come.
+/// The position at which to show a playback when it arrives from the worker.
 #[derive(Clone, Copy)]
 enum Arrival {
-    At(Place),
-    /// Where its last step is sent.
+    At(ScriptPosition),
+    /// The playback position at which the script's last step is sent.
     LastStep,
     End,
 }
 
 /// A scenario with its playback.
 struct Open {
-    /// None of a followed write.
+    /// The scenario, or `None` for the playback of a traced write.
     scenario: Option<Rc<Scenario>>,
     playback: Playback,
-    places: Vec<Place>,
-    place: Place,
-    /// By design.
+    places: Vec<ScriptPosition>,
+    place: ScriptPosition,
+    /// The geometry of each design's diagram, fitted to the available space.
     fitted: Vec<Fitted>,
     arrangement: room::Arrangement,
-    /// By client.
+    /// The kinds of request that each client can send.
     verbs: Vec<Vec<Verb>>,
-    /// Whether each write is one event, and has no value to type.
+    /// Whether each write is a counted event, with no value to enter.
     counts_events: bool,
 }
 
@@ -152,19 +154,19 @@ struct ByHand {
     change: Callback<Change>,
     element: NodeRef,
     next_button: NodeRef,
-    _watches: (Option<Sight>, Option<SizeWatch>),
-    /// The width of the whole, and the height of the window, for which the pictures were laid out.
+    _watches: (Option<VisibilityWatch>, Option<SizeWatch>),
+    /// The component width and window height for which the pictures were laid out.
     size: (i32, i32),
     is_reading: bool,
-    /// Whether the keyboard goes to *Next* when it is drawn: the button that was pressed may be gone.
+    /// Whether to focus *Next* after rendering, because the pressed button may have been removed.
     moves_focus: bool,
     worker: Option<WorkerLink>,
     /// The scenario as it was opened.
     first: Option<Rc<Scenario>>,
     open: Option<Open>,
-    /// What the worker plays, and whether *Undo* leads back from it.
+    /// The pending playback request: its scenario, the position to show, and whether it is undoable.
     asked: Option<(Rc<Scenario>, Arrival, bool)>,
-    earlier: Vec<(Rc<Scenario>, Place)>,
+    earlier: Vec<(Rc<Scenario>, ScriptPosition)>,
     is_reported: bool,
     design: Shared<Design>,
     shows_settings: bool,
@@ -211,7 +213,7 @@ impl Component for ByHand {
             Source::Figure(_) => {}
             Source::Followed(bytes) => {
                 let playback = Playback::from_bytes(bytes).unwrap_or_default();
-                hand.show(None, playback, Arrival::At(Place::default()));
+                hand.show(None, playback, Arrival::At(ScriptPosition::default()));
             }
         }
         hand
@@ -220,7 +222,7 @@ impl Component for ByHand {
     fn rendered(&mut self, _: &Context<Self>, first: bool) {
         if let Some(element) = self.element.cast::<Element>().filter(|_| first) {
             let size = SizeWatch::of(&element, self.send.reform(|()| Act::Resized));
-            self._watches = (Sight::watch(&element, self.send.reform(Act::Seen)), size);
+            self._watches = (VisibilityWatch::watch(&element, self.send.reform(Act::Seen)), size);
         }
         if self.asked.is_none() && std::mem::take(&mut self.moves_focus) {
             let _ = self.next_button.cast::<HtmlElement>().map(|button| button.focus());
@@ -237,9 +239,9 @@ impl Component for ByHand {
             Act::Seen(is_seen) => return self.see(source, is_seen),
             Act::Resized => return self.fit(),
             Act::Read(scenario) => self.begin(source, *scenario),
-            Act::Heard(FromWorker::Told(answer)) => self.hear(source, &answer),
-            Act::Heard(FromWorker::Refused(why)) => (self.asked, self.problem) = (None, Some(why)),
-            Act::Heard(_) => return false,
+            Act::WorkerEvent(FromWorker::Told(answer)) => self.receive(source, &answer),
+            Act::WorkerEvent(FromWorker::Refused(why)) => (self.asked, self.problem) = (None, Some(why)),
+            Act::WorkerEvent(_) => return false,
             Act::Failed(details) => {
                 self.worker.take().iter().for_each(WorkerLink::stop);
                 (self.asked, self.problem) = (None, Some(text!("figure.broke", details)));
@@ -253,7 +255,7 @@ impl Component for ByHand {
                 self.read_switches();
             }
             Act::Design(change) => self.change_design(change),
-            // The press was made at a scene that is about to be replaced.
+            // Ignore actions on a scene that is about to be replaced.
             _ if self.asked.is_some() => return false,
             Act::Do(action) => self.add(action),
             Act::Change(scenario) => self.replace(*scenario),
@@ -274,7 +276,7 @@ impl Component for ByHand {
 }
 
 impl ByHand {
-    /// A figure begins when it is first seen, and gives its worker back when it is not.
+    /// Starts a lesson figure when it first scrolls into view, and stops its idle worker when it is hidden.
     fn see(&mut self, source: &Source, is_seen: bool) -> bool {
         match source {
             Source::Figure(props) if is_seen && !self.is_reading => self.read(&props.figure),
@@ -331,15 +333,20 @@ impl ByHand {
                 route::is_kept()
             }
         };
-        self.play(scenario, if is_at_end { Arrival::End } else { Arrival::At(Place::default()) }, false);
+        self.play(
+            scenario,
+            if is_at_end { Arrival::End } else { Arrival::At(ScriptPosition::default()) },
+            false,
+        );
     }
 
-    /// A figure gets its own steps back, and keeps its switches. The page begins without any steps.
+    /// Resets the request script. A lesson figure returns to its original steps and keeps its settings; the
+    /// standalone page clears all steps.
     fn start_over(&mut self, source: &Source) {
         let (Some(first), Some(now)) = (&self.first, self.scenario()) else { return };
         let steps = if matches!(source, Source::Figure(_)) { steps_of(first).to_vec() } else { Vec::new() };
         let arrival = if steps.iter().any(|step| !step.say.is_empty()) {
-            Arrival::At(Place::default())
+            Arrival::At(ScriptPosition::default())
         } else {
             Arrival::End
         };
@@ -354,7 +361,7 @@ impl ByHand {
 
     fn add(&mut self, action: Action) {
         let (Some(open), Some(now)) = (&self.open, self.scenario()) else { return };
-        // A list that was just used keeps the keyboard.
+        // A dropdown that was just used keeps the focus.
         let moves_focus = !matches!(action, Action::Ask { .. });
         let script =
             now.script.as_ref().map(|script| edit::with_step(script, &open.playback, open.place, action));
@@ -391,7 +398,7 @@ impl ByHand {
     fn play(&mut self, scenario: Rc<Scenario>, arrival: Arrival, can_undo: bool) {
         self.problem = None;
         let started = self.worker.take().map_or_else(
-            || WorkerLink::start(self.send.reform(Act::Heard), self.send.reform(Act::Failed)),
+            || WorkerLink::start(self.send.reform(Act::WorkerEvent), self.send.reform(Act::Failed)),
             Ok,
         );
         match started {
@@ -404,7 +411,7 @@ impl ByHand {
         }
     }
 
-    fn hear(&mut self, source: &Source, answer: &[u8]) {
+    fn receive(&mut self, source: &Source, answer: &[u8]) {
         let Ok(Answer::Played(bytes)) = postcard::from_bytes(answer) else { return };
         let (Some(playback), Some((scenario, arrival, can_undo))) =
             (Playback::from_bytes(&bytes), self.asked.take())
@@ -431,7 +438,7 @@ impl ByHand {
         }
     }
 
-    /// What is otherwise now than the figure has it.
+    /// Returns the reader's changes to a figure's settings and steps.
     fn attempt(&self, figure: &Figure) -> Attempt {
         let (Some(now), Some(first)) = (self.scenario(), &self.first) else { return Attempt::default() };
         Attempt {
@@ -476,7 +483,7 @@ impl ByHand {
         let has_changed = element.client_width() != self.size.0;
         if has_changed {
             let height = web_sys::window().and_then(|window| window.inner_height().ok()?.as_f64());
-            // A figure that is shown large is magnified.
+            // A figure in presentation mode is zoomed.
             let zoom = element.get_bounding_client_rect().width() / f64::from(element.client_width().max(1));
             self.size = (element.client_width(), (height.unwrap_or(720.0) / zoom.max(1.0)).round() as i32);
             self.lay_out();
@@ -490,7 +497,7 @@ impl ByHand {
         }
     }
 
-    /// Tells a lesson what came of the script, once its reader has seen the last step end.
+    /// Reports the script's outcome to the lesson, once the reader has seen the last step finish.
     fn report(&mut self, source: &Source) {
         let Source::Figure(props) = source else { return };
         if let (Some(on_still), Some(_)) = (&props.on_still, &self.problem) {
@@ -506,8 +513,8 @@ impl ByHand {
         let Playback { report, end_ns, trace_hash, .. } = &open.playback;
         let (report, time_ns, trace_hash) = (report.clone(), *end_ns, *trace_hash);
         let Attempt { changes, steps, .. } = self.attempt(&props.figure);
-        let came = Rc::new(Came {
-            standing: Standing {
+        let outcome = Rc::new(FigureOutcome {
+            standing: RunStatus {
                 report,
                 seed: now.seed,
                 commands: Vec::new(),
@@ -524,9 +531,9 @@ impl ByHand {
         match &props.on_still {
             Some(on_still) => {
                 self.worker.take().iter().for_each(WorkerLink::stop);
-                on_still.emit(Some(came));
+                on_still.emit(Some(outcome));
             }
-            None => props.on_report.emit(came),
+            None => props.on_report.emit(outcome),
         }
     }
 }

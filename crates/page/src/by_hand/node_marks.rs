@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 const INSET: f64 = TEXT_INSET as f64;
 
-/// A text that is too wide for its room ends in an ellipsis, and has all of it as its tooltip.
+/// Renders SVG text. Text wider than `room` is cut with an ellipsis and gets a tooltip.
 fn words(class: &'static str, text: &str, (x, y): Point, room: f64) -> Html {
     let mut kept = text.to_string();
     let is_too_wide = text_width(text) > room + 1.0;
@@ -31,7 +31,7 @@ pub(super) fn chip(chip: &Chip, centre: Point, is_outline: bool) -> Html {
     }
 }
 
-/// A value with its key and its note, from `left` on.
+/// Renders a value with its key and note, starting at `left`.
 fn row(row: &Row, (left, y): Point, width: f64) -> Html {
     if row.chip.text.is_empty() {
         return words("note", &row.note, (left, y), width);
@@ -47,7 +47,7 @@ fn row(row: &Row, (left, y): Point, width: f64) -> Html {
     }
 }
 
-/// A padlock in the colour of its client, with that client's initial. That of a shared lock is hollow.
+/// Renders a lock as a padlock with its client's colour and initial. A shared lock is hollow.
 fn lock(design: &Played, lock: &Row, centre: Point) -> Html {
     let client = lock.chip.hue.and_then(|client| design.nodes.get(usize::from(client)));
     let initial = client.and_then(|client| client.title.rsplit(' ').next()?.chars().next());
@@ -67,7 +67,7 @@ pub(super) fn server(design: &Played, node: &Node, shown: &Shown, rect: Rect, sh
     let (values, room) = (Vec::from_iter(shown.values().filter(|_| shows_values)), rect.width - 2.0 * INSET);
     let value = |(index, own): (usize, &&Row)| {
         let y = HEAD + ROW * (index as f64 + 0.5);
-        // Locks stand at the first value of their key.
+        // Locks are drawn beside the first value of their key.
         let is_first = values[..index].iter().all(|earlier| earlier.key != own.key);
         let locks = (1..).zip(shown.locks_on(&own.key).filter(|_| is_first));
         let place = |number: u8| {

@@ -1,4 +1,4 @@
-//! What can be done at a scene: requests of each client, decisions about messages, faults, and time.
+//! The controls for a scene: each client's requests, decisions on messages, faults, and waiting.
 
 use super::picture::hue;
 use super::{Act, ByHand, Open, steps_of};
@@ -14,13 +14,14 @@ use std::collections::BTreeMap;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-/// The last requests of a client that are listed, and the messages of a design.
+/// Number of recent requests listed per client. The next two constants limit the statements and messages
+/// listed.
 const REQUESTS_SHOWN: usize = 3;
 const STATEMENTS_SHOWN: usize = 5;
 const MESSAGES_SHOWN: usize = 12;
 
 impl ByHand {
-    /// A figure offers what it lists. Without one, everything is offered.
+    /// Renders the control panel. A lesson figure limits the controls to those it lists.
     pub(super) fn panel(&self, open: &Open, figure: Option<&Figure>) -> Html {
         let (Some(script), Some(first)) = (
             open.scenario.as_ref().and_then(|scenario| scenario.script.as_ref()),
@@ -28,7 +29,8 @@ impl ByHand {
         ) else {
             return Html::default();
         };
-        let designs: Vec<&str> = open.playback.designs.iter().map(|design| design.name.as_str()).collect();
+        let designs: Vec<&str> =
+            open.playback.designs.iter().map(|design| faultline_texts::name(&design.name)).collect();
         let clients = (0..first.nodes.len()).filter(|node| first.nodes[*node].hue.is_some());
         html! {
             <div class="hand-panel">
@@ -41,7 +43,7 @@ impl ByHand {
         }
     }
 
-    /// The switches of a figure, and the ways back.
+    /// Renders a figure's settings and its undo and reset buttons.
     pub(super) fn below_figure(&self, figure: &Figure) -> Html {
         html! {
             <div class="hand-below">
@@ -66,14 +68,15 @@ impl ByHand {
         html! { <button {disabled} {onclick}>{ words.into() }</button> }
     }
 
-    /// One of several buttons with the same words. Its accessible name adds what it acts on.
+    /// Renders a button whose accessible name includes `subject`, to distinguish it from buttons with the
+    /// same label.
     fn button_for(&self, words: &'static str, subject: &str, action: Option<Action>) -> Html {
         let disabled = action.is_none();
         let onclick = action.map(|action| self.send.reform(move |_: MouseEvent| Act::Do(action.clone())));
         html! { <button {disabled} {onclick} aria-label={format!("{words}: {subject}")}>{ words }</button> }
     }
 
-    /// A list whose entries are told apart by their index.
+    /// Renders a dropdown that reports the selected index.
     fn choice(
         &self,
         label: String,
@@ -84,7 +87,8 @@ impl ByHand {
         let onchange = self.send.reform(move |event: Event| {
             act(event.target_unchecked_into::<HtmlSelectElement>().selected_index().max(0) as usize)
         });
-        // A browser keeps what its user chose. By the key, an option is made anew when it is chosen otherwise.
+        // The browser keeps the user's selection, so the key recreates an option whose selected state
+        // changes.
         let option = |(index, entry): (usize, String)| html! { <option key={format!("{index} {}", index == chosen)} selected={index == chosen}>{ entry }</option> };
         html! { <select aria-label={label} {onchange}>{ for entries.into_iter().enumerate().map(option) }</select> }
     }
@@ -142,7 +146,7 @@ impl ByHand {
             Verb::Commit | Verb::Abort | Verb::ReadForUpdate => is_open,
             _ => true,
         };
-        // Until somebody has used a transaction, Begin is one of the further verbs.
+        // Until a transaction has been used, Begin is listed under "More".
         let is_in_head = |verb: &&Verb| !verb.has_key() && (figure.is_some() || script.has_transactions());
         let (in_head, verbs): (Vec<&Verb>, Vec<&Verb>) = open
             .verbs
@@ -205,7 +209,7 @@ impl ByHand {
         }
     }
 
-    /// The choice of the node that a client asks, where there are several.
+    /// Renders the dropdown for the node that a client contacts, if there are several.
     fn asks(&self, open: &Open, client: usize, waits: bool) -> Html {
         let first = &open.playback.designs[0];
         let node = &first.nodes[client];
@@ -242,7 +246,7 @@ impl ByHand {
                 let label = if has_other_keys { format!("{} {}", message.label, message.key) } else { message.label.clone() };
                 let (before, what) = if values.is_empty() { (String::new(), label) } else { (label + " ", values.join(", ")) };
                 let way = text!("hand.way", from = design.nodes[message.from].title, to = design.nodes[message.to].title);
-                let subject = if is_several { format!("{before}{what} {way} ({})", design.name) } else { format!("{before}{what} {way}") };
+                let subject = if is_several { format!("{before}{what} {way} ({})", faultline_texts::name(&design.name)) } else { format!("{before}{what} {way}") };
                 let named = || edit::selector(design, all, index);
                 let buttons = match message.state {
                     MessageState::Travels => [self.button_for(text!("hand.hold"), &subject, Some(Action::Hold(named()))), self.button_for(text!("hand.lose"), &subject, Some(Action::Lose(named())))],
@@ -251,7 +255,7 @@ impl ByHand {
                     MessageState::Cut => [html! { <span class="quiet">{ text!("hand.is-cut") }</span> }, Html::default()],
                     MessageState::Lost => return None,
                 };
-                Some(html! { <li><span>{ before }<b class={hue(message.hue)}>{ what }</b>{ " " }{ way }if is_several { <span class="quiet">{ format!(" ({})", design.name) }</span> }</span>{ for buttons }</li> })
+                Some(html! { <li><span>{ before }<b class={hue(message.hue)}>{ what }</b>{ " " }{ way }if is_several { <span class="quiet">{ format!(" ({})", faultline_texts::name(&design.name)) }</span> }</span>{ for buttons }</li> })
             };
             all.iter().enumerate().take(MESSAGES_SHOWN).filter_map(line)
         });
@@ -278,7 +282,8 @@ impl ByHand {
             .iter()
             .flat_map(|design| design.targets.iter().map(move |target| (target, design)))
             .collect();
-        // The nodes of the picture come first. A name or a title that several designs have is listed once, and is hit in all.
+        // Nodes in the picture come first. A name or title shared by several designs is listed once, and
+        // targeted in all.
         targets.sort_by_key(|(target, design)| design.nodes.iter().all(|node| node.name != target.name));
         let all = targets.clone();
         let is_alike = |one: &Target, other: &Target| one.name == other.name || one.title == other.title;
@@ -320,7 +325,7 @@ impl ByHand {
             )
         });
         let lasting = scene.faults.iter().map(|(step, words)| {
-            // The steps that are kept stand in the order in which they were sent.
+            // The script stores its steps in the order in which they were sent.
             let step = designs[0].order.iter().position(|sent| sent == step).unwrap_or(*step);
             html! { <li><span>{ words.clone() }</span>{ self.button(text!("hand.lift"), Some(Action::Lift(Lifted::Step(step)))) }</li> }
         });
@@ -344,7 +349,8 @@ impl ByHand {
     }
 }
 
-/// A value that no row has had, and that no other client is offered: 12 for the first client and 15 for the second, at first.
+/// Returns a default value for a client's next write that no row has held and no other client is offered:
+/// initially 12 for the first client and 15 for the second.
 fn unused_value(script: &Script, client: usize) -> Number {
     let written = script.requests().filter_map(|request| {
         if let Verb::Write(value) | Verb::Insert(value) = request.verb { Some(value) } else { None }

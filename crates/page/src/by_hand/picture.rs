@@ -7,12 +7,12 @@ use faultline_by_hand::playback::{Message, MessageState, Node, Played, Scene, Sh
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// Messages on one line that are drawn. The panel lists all.
+/// Maximum number of messages drawn on one link. The panel lists the rest.
 const MESSAGES_MAX: usize = 3;
 /// How far an arrow of the wait-for graph bends aside.
 const WAIT_BEND: f64 = 26.0;
 
-/// The class that gives a client's colour, or that of values which no client of the script wrote.
+/// Returns the CSS class of a client's colour. `None` is for values that no scripted client wrote.
 pub fn hue(hue: Option<u8>) -> &'static str {
     hue.map_or("initial", |hue| ["client-1", "client-2", "client-3", "client-4"][usize::from(hue) % 4])
 }
@@ -25,7 +25,7 @@ pub(super) fn at((x, y): Point) -> String {
     format!("translate({x:.1} {y:.1})")
 }
 
-/// `aim` hears the name of a node that is pressed.
+/// Renders a design's diagram at one playback step. `aim` is called with the name of a clicked node.
 pub fn picture(
     design: &Played,
     Fitted { geometry, shows_values, .. }: &Fitted,
@@ -61,7 +61,7 @@ pub fn picture(
     }
 }
 
-/// What the picture shows, for those who hear the page.
+/// Describes a design's state at one playback step in text, for screen readers.
 fn in_words(design: &Played, scene: &Scene) -> String {
     let node = |(node, shown): (&Node, &Shown)| {
         let locks = shown.rows.iter().filter(|row| row.lock.is_some()).map(|row| &row.note);
@@ -91,7 +91,7 @@ fn line(curve: &Curve, is_cut: bool) -> Html {
     }
 }
 
-/// An arrow from a client to the one whose lock it waits for. Two opposite ones bend to different sides.
+/// Renders an arrow from a waiting client to the lock's holder. Opposite arrows bend to different sides.
 fn wait(Wait { waiter, holder, key, is_deadlock, .. }: &Wait, nodes: &[Rect]) -> Html {
     let (one, other) = (nodes[*waiter], nodes[*holder]);
     let is_down = (other.centre.1 - one.centre.1).abs() > (other.centre.0 - one.centre.0).abs();
@@ -143,7 +143,7 @@ fn message(message: &Message, curve: Curve, offset: Point, index: u32) -> Html {
     };
     let (middle, heading) = (curve.at(0.5), degrees(curve.from, curve.to));
     let is_stopped = message.state != MessageState::Travels;
-    // Several that are stopped on one line would cover each other with the same word.
+    // Several stopped messages on one link would overlap with the same label.
     let has_label = if is_stopped {
         index == 0 || message.state == MessageState::Held
     } else {
@@ -161,7 +161,7 @@ fn message(message: &Message, curve: Curve, offset: Point, index: u32) -> Html {
         <g key={format!("{} {} {} {index}", message.from, message.to, message.label)} class={classes!("hand-message", state, hue(message.hue))}>
             <path class="way" d={path(&curve)} />
             { head(&curve) }
-            // The style sheet moves it along the x axis, which is turned to its way here.
+            // The style sheet animates along the x axis, so rotate that axis to the message's direction.
             <g transform={format!("{} rotate({heading:.1})", at((middle.0 + offset.0, middle.1 + offset.1)))}><g class="moves"><g transform={format!("rotate({:.1})", -heading)}>
                 if message.chips.is_empty() {
                     <rect class="pill" x={px(-pill / 2.0)} y="-11" width={px(pill)} height="22" rx="11" />

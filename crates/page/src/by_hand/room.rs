@@ -1,17 +1,20 @@
-//! Shares the room of a figure among its designs, so that a picture, *Next* and the sentence are on one screen.
+//! Divides a figure's space among its designs, so that a picture, *Next* and the narration fit on one screen.
 
 use faultline_by_hand::fitting::{Fitted, fit};
 use faultline_by_hand::playback::Played;
 
-/// From this width on, the panel stands beside the pictures and takes so much. The style sheet has the same figures.
+/// Minimum width, in px, at which the panel goes beside the pictures. This and the panel's width must match
+/// the style sheet.
 const PANEL_FROM: i32 = 760;
 const PANEL_WIDTH: i32 = 316;
-/// Below this width, several designs are always tabs.
+/// Width, in px, below which several designs are always shown as tabs.
 const NARROW: i32 = 560;
 const PADDING: f64 = 20.0;
-/// The height of a task's line, *Next* and the sentence: on a wide screen, and on a narrow one.
+/// Height reserved for the task line, *Next* and the narration, in px: on a wide screen and on a narrow
+/// screen.
 const AROUND: (i32, i32) = (220, 330);
-/// The height of a design's name, of the head and the legend of a table of Raft logs, and of each of its rows.
+/// Height of a design's name, in px. The next constant has the heights of a Raft log table's header (with
+/// legend) and of each row.
 const NAME_HEIGHT: f64 = 24.0;
 const LOG_HEIGHTS: (f64, f64) = (60.0, 38.0);
 
@@ -32,7 +35,8 @@ impl Arrangement {
     }
 }
 
-/// `width` is that of the whole figure, and `height` that of the window.
+/// Chooses how to arrange the designs and fits each picture, given the figure's width and the window's
+/// height.
 pub fn arrange(designs: &[Played], (width, height): (i32, i32)) -> (Arrangement, Vec<Fitted>) {
     let is_narrow = width < NARROW;
     let width = f64::from(if width >= PANEL_FROM { width - PANEL_WIDTH } else { width });

@@ -1,4 +1,5 @@
-//! What only the page has: traffic, a second design, more clients and rows, all settings, and saving.
+//! The standalone page's toolbar: background traffic, a second design, more clients and rows, all settings,
+//! and saving.
 
 use super::{Act, ByHand, Open};
 use crate::design::{Change, Design, SettingRows};
@@ -33,13 +34,13 @@ impl ByHand {
             .any(|node| node.kind == "event_log");
         let saved = scenario.clone();
         let save = move |_: MouseEvent| {
-            // Where the browser refuses, it says so itself.
+            // The browser shows its own error if the download fails.
             let _ = download(
                 &format!("{}-script.json", saved.name),
                 &serde_json::to_string_pretty(&*saved).unwrap_or_default(),
             );
         };
-        // A scenario with a workload asks about that, and not about its script.
+        // In a scenario with a workload, the question is about the workload and not the script.
         let is_about_script = !scenario.question.is_empty()
             && self.first.as_deref().is_some_and(|first| !super::steps_of(first).is_empty());
         let about = if is_about_script { scenario.question.clone() } else { text!("hand.about").to_string() };
@@ -83,7 +84,8 @@ fn close_menu(event: &Event) {
     }
 }
 
-/// A view of its own, so that going through the scenes does not draw it anew.
+/// The list of all settings. It is a separate view so that stepping through the playback does not re-render
+/// it.
 #[derive(PartialEq)]
 struct AllSettings {
     design: Shared<Design>,
@@ -99,6 +101,7 @@ impl View for AllSettings {
             let design = clusters
                 .get(scope.number)
                 .and_then(|cluster| cluster["design"]["name"].as_str())
+                .map(faultline_texts::name)
                 .filter(|_| clusters.len() > 1);
             let title =
                 design.map_or_else(|| scope.name.clone(), |design| format!("{design}: {}", scope.name));

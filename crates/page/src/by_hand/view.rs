@@ -1,4 +1,4 @@
-//! The whole of it: the pictures beside the panel, and below them *Back*, *Next* and the sentence of the scene.
+//! The by-hand layout: pictures beside the panel, with *Back*, *Next* and the scene's narration below.
 
 use super::logs::logs;
 use super::picture::{hue, picture};
@@ -6,7 +6,7 @@ use super::room::Arrangement;
 use super::{Act, ByHand, Open, Source, steps_of};
 use crate::design_tabs::DesignTabs;
 use crate::icon::icon;
-use faultline_by_hand::playback::{Place, Played};
+use faultline_by_hand::playback::{Played, ScriptPosition};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::script::{Action, Step};
 use faultline_session::titles::Titles;
@@ -64,7 +64,7 @@ impl ByHand {
         let one = |(index, design): (usize, &Played)| {
             html! {
                 <div class="hand-design">
-                    if designs.len() > 1 { <p class="name">{ design.name.clone() }</p> }
+                    if designs.len() > 1 { <p class="name">{ faultline_texts::name(&design.name).to_string() }</p> }
                     <div class="hand-scroll" tabindex={(!open.fitted[index].fits).then_some("0")}>
                         { picture(design, &open.fitted[index], design.scene_at(open.place), aim.as_ref(), &self.target) }
                     </div>
@@ -72,7 +72,7 @@ impl ByHand {
                 </div>
             }
         };
-        // Paper has no tabs.
+        // A printed figure cannot have tabs.
         let arrangement = if is_still && open.arrangement == Arrangement::Tabs {
             Arrangement::Above
         } else {
@@ -80,13 +80,13 @@ impl ByHand {
         };
         html! {
             <div class={classes!("hand-pictures", arrangement.class())}>
-                if arrangement == Arrangement::Tabs { <DesignTabs names={Vec::from_iter(designs.iter().map(|design| design.name.clone()))} /> }
+                if arrangement == Arrangement::Tabs { <DesignTabs names={Vec::from_iter(designs.iter().map(|design| faultline_texts::name(&design.name).to_string()))} /> }
                 <div class="hand-designs">{ for designs.iter().enumerate().map(one) }</div>
             </div>
         }
     }
 
-    /// The arrow keys go back and forth, unless a field has them.
+    /// Returns the handler that steps through the playback with the arrow keys, unless a field has the focus.
     fn keys(&self, open: &Open) -> Callback<KeyboardEvent> {
         let (send, (back, next)) = (self.send.clone(), neighbours(open));
         Callback::from(move |event: KeyboardEvent| {
@@ -104,14 +104,14 @@ impl ByHand {
 
     fn foot(&self, open: &Open) -> Html {
         let (back, next) = neighbours(open);
-        // A disabled button would lose the keyboard.
-        let go = |to: Option<Place>| {
+        // Use `aria-disabled`, since a disabled button would lose the focus.
+        let go = |to: Option<ScriptPosition>| {
             self.send.reform({
                 let place = open.place;
                 move |_: MouseEvent| Act::Go(to.unwrap_or(place))
             })
         };
-        let off = |to: Option<Place>| to.is_none().then_some("true");
+        let off = |to: Option<ScriptPosition>| to.is_none().then_some("true");
         let number = open.places.partition_point(|place| *place <= open.place);
         let (playback, is_several) = (&open.playback, open.playback.designs.len() > 1);
         let caption = playback.caption_at(open.place).filter(|_| self.design.changed == 0);
@@ -119,14 +119,15 @@ impl ByHand {
             let scene = &design.scenes[design.scene_at(open.place)];
             html! {
                 <p class={classes!((caption.is_some() || scene.place != open.place).then_some("quiet"))}>
-                    if is_several { <span class="quiet">{ format!("{}: ", design.name) }</span> }
+                    if is_several { <span class="quiet">{ format!("{}: ", faultline_texts::name(&design.name)) }</span> }
                     { coloured(&scene.sentence, design) }
                 </p>
             }
         };
         let is_over = playback.is_over(open.place);
         let findings = |design: &Played| {
-            let name = if is_several { format!("{}: ", design.name) } else { String::new() };
+            let name =
+                if is_several { format!("{}: ", faultline_texts::name(&design.name)) } else { String::new() };
             let finding = |finding: &String| html! { <p class="hand-finding">{ name.clone() }{ coloured(finding, design) }</p> };
             design.findings.iter().map(finding).collect::<Html>()
         };
@@ -150,7 +151,8 @@ impl ByHand {
         }
     }
 
-    /// The steps as a list, where nobody can go through them. Before the first step it has no captions, which would give a prediction away.
+    /// Renders the script as a static list. Steps not yet sent omit their captions, which would give away a
+    /// prediction.
     fn story(&self, open: &Open) -> Html {
         let steps = open.scenario.as_deref().map_or(&[][..], steps_of);
         let titles = titles(open);
@@ -169,7 +171,7 @@ impl ByHand {
     }
 }
 
-/// What the pictures call nodes and clients.
+/// Returns the display names that the pictures use for nodes and clients.
 pub(super) fn titles(open: &Open) -> Titles {
     let targets = open.playback.designs.iter().rev().flat_map(|design| &design.targets);
     let clients = open
@@ -184,12 +186,12 @@ pub(super) fn titles(open: &Open) -> Titles {
     Titles::from_iter(names.map(|(name, title)| (name.clone(), title.clone())))
 }
 
-fn neighbours(open: &Open) -> (Option<Place>, Option<Place>) {
+fn neighbours(open: &Open) -> (Option<ScriptPosition>, Option<ScriptPosition>) {
     let mut places = open.places.iter().copied();
     (places.clone().rfind(|place| *place < open.place), places.find(|place| *place > open.place))
 }
 
-/// A caption, in which the names of clients are bold, and what its author has put between `**`.
+/// Renders a caption, with client names and text between `**` in bold.
 fn captioned(caption: &str, design: &Played) -> Html {
     let marked = |(index, piece): (usize, &str)| {
         if index % 2 == 1 { piece.to_string() } else { with_names(piece, design) }
@@ -198,7 +200,7 @@ fn captioned(caption: &str, design: &Played) -> Html {
     coloured(&pieces.join("**"), design)
 }
 
-/// Plain words with the names of clients between `**`.
+/// Wraps each client name in a caption in `**`.
 fn with_names(caption: &str, design: &Played) -> String {
     let is_client = |word: &str| {
         design.nodes.iter().any(|node| node.hue.is_some() && node.title == word && word.len() > 1)
@@ -210,7 +212,7 @@ fn with_names(caption: &str, design: &Played) -> String {
     caption.split_inclusive(|sign: char| !sign.is_alphanumeric()).map(marked).collect()
 }
 
-/// What stands between `**` is bold, and a client has its colour.
+/// Renders text between `**` in bold, and client names in their colours.
 fn coloured(sentence: &str, design: &Played) -> Html {
     let piece = |(index, piece): (usize, &str)| {
         let client = design.nodes.iter().find(|node| node.title == piece).and_then(|node| node.hue);

@@ -15,7 +15,7 @@ pub struct Entry {
     about: String,
 }
 
-/// None until they are there.
+/// The list of challenges. Holds `None` while the index is loading.
 pub struct List(Option<Result<Vec<Entry>, String>>);
 
 impl Component for List {
@@ -54,6 +54,7 @@ impl Component for List {
                 <div class="gallery-head">
                     <h1>{ text!("challenge.title") }</h1>
                     <p>{ text!("challenge.about") }</p>
+                    { crate::language::english_note() }
                 </div>
                 { content }
             </main>
@@ -68,8 +69,8 @@ fn card((place, entry): (usize, &Entry)) -> Html {
             <p class={classes!("challenge-number", is_won.then_some("won"))}>
                 if is_won { { icon("ok") }{ text!("challenge.won") } } else { { place + 1 } }
             </p>
-            <h2><a href={format!("#/challenge/{}", entry.name)}>{ entry.title.clone() }</a></h2>
-            <p class="question">{ entry.about.clone() }</p>
+            <h2 lang="en"><a href={format!("#/challenge/{}", entry.name)}>{ entry.title.clone() }</a></h2>
+            <p class="question" lang="en">{ entry.about.clone() }</p>
         </li>
     }
 }

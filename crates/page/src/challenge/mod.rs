@@ -1,15 +1,16 @@
-//! Challenges: a list of them (`#/challenges`), and each as a design to mend on the board (`#/challenge/old-prices`).
+//! Challenges: the list (`#/challenges`), and each challenge as a design to fix on the board
+//! (`#/challenge/old-prices`).
 //!
-//! What a challenge is, and how an attempt is judged, stands in [`challenge`](faultline_challenge). [`panel`] says beside the board
-//! what is asked, and lets the worker judge what is drawn; [`list`] shows all, and [`won`] is what the browser keeps. All of it
-//! is loaded with the board.
+//! [`challenge`](faultline_challenge) defines challenges and how attempts are judged. [`panel`] shows the
+//! goals beside the board and has a worker judge the design; [`list`] shows all challenges, and [`won`]
+//! stores which were won. The module is loaded with the board.
 
 mod list;
 mod panel;
 pub mod won;
 
 use super::app::Message;
-use super::board::keeping::kept;
+use super::board::persistence::kept;
 use super::route::Route;
 use super::running::Running;
 use super::shared::Shared;
@@ -23,7 +24,7 @@ use yew::prelude::*;
 
 const FOLDER: &str = "static/challenges";
 
-/// All challenges, to choose one from.
+/// The page that lists all challenges.
 #[derive(PartialEq)]
 pub struct ChallengeList {}
 
@@ -33,7 +34,7 @@ impl View for ChallengeList {
     }
 }
 
-/// What stands beside the board while a challenge is played.
+/// The panel beside the board while a challenge is played.
 #[derive(Properties, PartialEq, Clone)]
 pub struct ChallengePanel {
     pub name: AttrValue,
@@ -47,7 +48,7 @@ impl View for ChallengePanel {
     }
 }
 
-/// Opens the board of a challenge as it was left, or with the design that it begins with.
+/// Opens a challenge's board as the user left it, or with the starting design.
 pub type Begin = fn(String, Callback<Message>);
 
 in_later_part! {
@@ -73,7 +74,7 @@ fn opening(challenge: &Challenge) -> Result<String, String> {
     serde_json::to_string(&scenario).map_err(|error| error.to_string())
 }
 
-/// A challenge of the site, as text and as what it says.
+/// Loads a bundled challenge, and returns its JSON text and parsed form.
 async fn read(name: &str) -> Result<(String, Challenge), String> {
     if !super::gallery::is_name(name) {
         return Err(text!("challenge.none-such", name));

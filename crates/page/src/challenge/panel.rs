@@ -1,12 +1,12 @@
-//! What a challenge asks, and what the worker says of the design that is drawn.
+//! Shows a challenge's goals and the worker's verdict on the current design.
 
 use super::{ChallengePanel, opening, read, won};
 use crate::app::Message;
 use crate::board::Boards;
-use crate::errand::Errand;
 use crate::icon::icon;
+use crate::worker_task::WorkerTask;
 use faultline_challenge::file::{Challenge, Goal};
-use faultline_challenge::verdict::{Judged, Verdict, asked};
+use faultline_challenge::verdict::{AttemptResult, Judged, asked};
 use faultline_session::protocol::FromWorker;
 use faultline_session::question::{Answer, Question};
 use faultline_texts::text;
@@ -16,23 +16,23 @@ use yew::prelude::*;
 pub enum Act {
     Loaded(Result<(String, Challenge), String>),
     Hint,
-    /// Puts the design that the challenge begins with on the board. Undo takes that back.
+    /// Restores the challenge's starting design, as an undoable edit.
     StartOver,
     Judge,
     Cancel,
-    Heard(FromWorker),
+    WorkerEvent(FromWorker),
     Failed(String),
 }
 
 pub struct Panel {
-    /// The file and what it says; none until it is there.
+    /// The challenge's JSON text and parsed form, or `None` while loading.
     challenge: Option<(String, Challenge)>,
-    /// Hints that were asked for.
+    /// Number of hints revealed.
     hints: usize,
-    errand: Errand,
-    /// Runs of this attempt that are over.
+    worker_task: WorkerTask,
+    /// Number of finished runs in the current attempt.
     runs: u32,
-    verdict: Option<Verdict>,
+    verdict: Option<AttemptResult>,
     /// The scenario that the verdict is about.
     judged: Rc<String>,
     failure: Option<String>,
@@ -49,7 +49,7 @@ impl Component for Panel {
         Panel {
             challenge: None,
             hints: 0,
-            errand: Errand::default(),
+            worker_task: WorkerTask::default(),
             runs: 0,
             verdict: None,
             judged: Rc::default(),
@@ -73,12 +73,12 @@ impl Component for Panel {
                 self.judged = Rc::clone(&context.props().running.text);
                 let question = Question::Attempt { challenge: text.clone(), design: self.judged.to_string() };
                 let (heard, failed) =
-                    (context.link().callback(Act::Heard), context.link().callback(Act::Failed));
+                    (context.link().callback(Act::WorkerEvent), context.link().callback(Act::Failed));
                 (self.verdict, self.runs) = (None, 0);
-                self.failure = self.errand.begin(&question, heard, failed).err();
+                self.failure = self.worker_task.begin(&question, heard, failed).err();
             }
-            Act::Cancel => self.errand.end(),
-            Act::Heard(FromWorker::Told(answer)) => {
+            Act::Cancel => self.worker_task.end(),
+            Act::WorkerEvent(FromWorker::Told(answer)) => {
                 let Ok(Answer::Attempted { runs, verdict }) = postcard::from_bytes(&answer) else {
                     return false;
                 };
@@ -89,8 +89,8 @@ impl Component for Panel {
                     Some(Err(why)) => self.fail(crate::board::in_board_words(&why, &self.judged)),
                 }
             }
-            Act::Heard(FromWorker::Refused(why)) | Act::Failed(why) => self.fail(why),
-            Act::Heard(_) => return false,
+            Act::WorkerEvent(FromWorker::Refused(why)) | Act::Failed(why) => self.fail(why),
+            Act::WorkerEvent(_) => return false,
         }
         true
     }
@@ -112,15 +112,16 @@ impl Component for Panel {
         let has_changed = self.verdict.is_some() && self.judged != running.kept;
         html! {
             <section class="challenge" aria-label={text!("challenge.one")}>
-                <div class="section-head"><h2>{ challenge.title.clone() }</h2><a href="#/challenges">{ text!("challenge.all") }</a></div>
+                <div class="section-head"><h2 lang="en">{ challenge.title.clone() }</h2><a href="#/challenges">{ text!("challenge.all") }</a></div>
+                { crate::language::english_note() }
                 <details open={true}>
                     <summary>{ text!("challenge.brief") }</summary>
-                    { for challenge.brief.iter().map(|paragraph| html! { <p>{ paragraph.clone() }</p> }) }
+                    { for challenge.brief.iter().map(|paragraph| html! { <p lang="en">{ paragraph.clone() }</p> }) }
                 </details>
                 <ul class="goals">{ for challenge.goals.iter().map(|goal| self.goal(goal)) }</ul>
-                { for challenge.hints.iter().take(self.hints).map(|hint| html! { <p class="hint">{ hint.clone() }</p> }) }
+                { for challenge.hints.iter().take(self.hints).map(|hint| html! { <p class="hint" lang="en">{ hint.clone() }</p> }) }
                 <div class="chips">
-                    if self.errand.is_under_way() {
+                    if self.worker_task.is_under_way() {
                         <p role="status">{ match (self.runs as usize).checked_sub(challenge.runs.len()) {
                             Some(done) => text!("challenge.searching", run = done + 1),
                             None => text!("challenge.runs", run = self.runs + 1, runs = challenge.runs.len()),
@@ -147,8 +148,8 @@ impl Component for Panel {
 
 impl Panel {
     fn judge(&mut self, verdict: &str) {
-        self.errand.end();
-        match serde_json::from_str::<Verdict>(verdict) {
+        self.worker_task.end();
+        match serde_json::from_str::<AttemptResult>(verdict) {
             Ok(verdict) => {
                 if verdict.is_won {
                     won::keep(&verdict.challenge);
@@ -160,11 +161,11 @@ impl Panel {
     }
 
     fn fail(&mut self, why: String) {
-        self.errand.end();
+        self.worker_task.end();
         self.failure = Some(why);
     }
 
-    /// What is asked, and what became of it if the design was judged.
+    /// Renders a goal, with its result if the design has been judged.
     fn goal(&self, goal: &Goal) -> Html {
         let judged = self
             .verdict
@@ -173,14 +174,14 @@ impl Panel {
         let state = judged.map(|judged| if judged.is_met { "met" } else { "missed" });
         html! {
             <li class={classes!(state)}>
-                <span>{ goal.label.clone() }</span><b>{ asked(goal) }</b>
+                <span lang="en">{ goal.label.clone() }</span><b>{ asked(goal) }</b>
                 if let Some(judged) = judged { { measured(judged) } }
             </li>
         }
     }
 }
 
-/// What each run measured.
+/// Renders whether a goal was met, with each run's measurement.
 fn measured(judged: &Judged) -> Html {
     let runs: Vec<&str> = judged.runs.iter().map(|run| run.said.as_str()).collect();
     let (mark, word) = match judged.is_met {
@@ -195,8 +196,8 @@ fn measured(judged: &Judged) -> Html {
     }
 }
 
-/// What that means.
-fn said(verdict: &Verdict) -> Html {
+/// Renders the verdict on a challenge attempt: the key idea if it was won, or else the missed goals.
+fn said(verdict: &AttemptResult) -> Html {
     if let Some(idea) = &verdict.idea {
         return html! { <><p><b>{ text!("challenge.is-won") }</b></p><p>{ idea.clone() }</p></> };
     }

@@ -1,4 +1,4 @@
-//! Which challenges were won: the browser keeps an entry of each.
+//! Records won challenges in local storage, one entry each.
 
 use faultline_texts::text;
 use web_sys::Storage;
@@ -11,7 +11,7 @@ pub fn is_won(name: &str) -> bool {
 
 pub fn keep(name: &str) {
     if let Some(storage) = storage() {
-        // Where there is no room, it can be won again.
+        // If storage is full, the win is not recorded.
         let _ = storage.set_item(&format!("{KEPT}{name}"), text!("challenge.won"));
     }
 }

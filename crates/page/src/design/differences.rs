@@ -7,7 +7,7 @@ use serde_json::Value;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Two scenarios with one drawn design each, under the headings of their columns.
+/// Properties of the comparison table: two scenarios with one drawn design each, and their column headings.
 #[derive(Clone, PartialEq, Properties)]
 pub struct Differences {
     pub scenarios: [(&'static str, Rc<Value>); 2],
@@ -19,7 +19,7 @@ impl View for Differences {
     }
 }
 
-/// Holds the list of switches, once it has been read.
+/// The comparison table component. Holds the list of settings once it has loaded.
 struct Table(Option<Result<Rc<Vec<Value>>, String>>);
 
 impl Component for Table {
@@ -58,7 +58,8 @@ impl Component for Table {
     }
 }
 
-/// What differs, with its value in each scenario. Parts of one kind are paired by name, and then in order.
+/// Returns a row for each difference: its label and both values. Parts of one kind are paired by name, then
+/// in order.
 fn rows(switches: &[Value], first: &Value, second: &Value) -> Vec<[String; 3]> {
     let parts = |scenario| Vec::from_iter(Scope::all(scenario).into_iter().filter(|one| one.part.is_some()));
     let (mut left, mut right, mut rows) = (parts(first), parts(second), Vec::new());
@@ -76,7 +77,7 @@ fn rows(switches: &[Value], first: &Value, second: &Value) -> Vec<[String; 3]> {
     rows
 }
 
-/// The row of one switch, if it applies to both parts and has different values.
+/// Returns the table row for a setting, if it applies to both parts and the values differ.
 fn setting(entry: &Value, parts: [(&Scope, &Value); 2]) -> Option<[String; 3]> {
     let [first, second] = parts.map(|(scope, scenario)| {
         let switch = Switch { entry, scope, place: (0, 0) };

@@ -1,10 +1,9 @@
-//! Settings of a scenario: each is a switch, which is changed where it stands.
+//! Editable scenario settings. The control for one setting is called a switch.
 //!
-//! What can be changed is data: a list of switches, `static/switches.json`, which is made from what is written
-//! at the settings (`crates/scenario/src/switches.rs`), and loaded when the first of them is shown. Here stands how a switch finds its
-//! value in a scenario ([`scope`], [`switch`]), what was changed and does not run yet ([`state`]), and how a row of it
-//! looks ([`row`]). Boards show them ([`board`](super::board)), and so do live figures. The worker says whether a
-//! scenario can be run.
+//! The switches are data: `static/switches.json` is generated from the settings' declarations
+//! (`crates/scenario/src/switches.rs`) and loaded on first use. [`scope`] and [`switch`] locate a switch's
+//! value in a scenario, [`state`] tracks edits that are not running yet, and [`row`] renders a switch. Both
+//! [`board`](super::board) and live figures show switches. The worker decides whether a scenario can run.
 
 mod differences;
 mod row;
@@ -22,15 +21,15 @@ pub use differences::Differences;
 pub use row::{SettingRows, focus};
 pub use scope::Scope;
 pub use state::{Change, Design};
-pub use switch::{Place as SwitchPlace, Switch};
+pub use switch::{Switch, SwitchId};
 
 const FILE: &str = "static/switches.json";
 
-/// The site's switches, in order.
+/// Loads the definitions of all editable settings, in display order.
 pub async fn read_switches() -> Result<Rc<Vec<Value>>, String> {
     type Switches = Rc<Vec<Value>>;
     thread_local! {
-        /// The file is large, and every board and every figure needs it.
+        /// The parsed file and its language, cached because it is large and every board and figure needs it.
         static READ: RefCell<Option<(&'static str, Switches)>> = const { RefCell::new(None) };
     }
     if let Some((_, switches)) = READ.with_borrow(Clone::clone).filter(|(read_in, _)| *read_in == language())

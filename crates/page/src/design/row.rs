@@ -1,4 +1,4 @@
-//! A row for each switch: its name, its control, what it does, and what it is elsewhere.
+//! Renders a setting as a row: label, control, help text and reference values.
 
 use super::state::{Change, Design, differs};
 use super::switch::Switch;
@@ -13,14 +13,14 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
-/// Draws rows of one design.
+/// Renders the setting rows of one design.
 pub struct SettingRows {
     pub design: Shared<Design>,
     pub send: Callback<Change>,
 }
 
 impl SettingRows {
-    /// Several switches, in groups by what they are for. The groups are folded unless somebody searches.
+    /// Renders settings in groups by purpose. The groups are collapsed unless a search is active.
     pub fn rows(&self, switches: &[Switch]) -> Html {
         let mut purposes: Vec<&str> = Vec::new();
         for purpose in switches.iter().map(|switch| switch.text("part")) {
@@ -35,7 +35,7 @@ impl SettingRows {
                 .filter(|switch| switch.text("part") == purpose)
                 .map(|switch| self.row(switch))
                 .collect();
-            // Where another row comes or goes, what somebody is at keeps its place and the focus.
+            // Keyed, so that a row keeps its position and focus when others appear or disappear.
             html! {
                 <details key={format!("{purpose} {is_searched}")} class="setting-group" open={is_searched}>
                     <summary>{ purpose.to_string() }<span aria-hidden="true">{ rows.len() }</span></summary>
@@ -46,7 +46,7 @@ impl SettingRows {
         purposes.into_iter().map(group).collect()
     }
 
-    /// One switch, with what it does.
+    /// Renders one setting with its help text.
     pub fn row(&self, switch: &Switch) -> Html {
         let Design { as_opened, running, draft, refusal, .. } = &*self.design;
         let id = self.design.element_id(switch.place);
@@ -75,7 +75,8 @@ impl SettingRows {
         }
     }
 
-    /// What the switch is elsewhere, where that is not what it is here.
+    /// Lists a setting's values in the run, the original scenario, the defaults and a real system, where they
+    /// differ from the draft.
     fn notes(&self, switch: &Switch, is_pending: bool) -> String {
         let Design { as_opened, running, draft, .. } = &*self.design;
         let mut notes = String::new();
@@ -111,7 +112,7 @@ impl SettingRows {
     fn control(&self, switch: &Switch, id: &str, is_refused: bool) -> Html {
         let value = switch.value(&self.design.draft);
         let place = switch.place;
-        // A list has a value as a field has; only a box can be checked.
+        // A `<select>` has `value` just like an `<input>`; `checked` matters only for a checkbox.
         let onchange = self.send.reform(move |event: Event| {
             let control = event.target_unchecked_into::<HtmlInputElement>();
             Change::Set(place, control.value(), control.checked())
@@ -144,7 +145,7 @@ impl SettingRows {
             value => value.as_f64().into(),
         };
         let unit = switch.text("unit");
-        // The worker writes 5 for what is counted, and 5.0 for what is measured.
+        // The worker serialises integer settings as 5, and float settings as 5.0.
         let is_whole = switch.value(&self.design.running).is_i64();
         let on_typed = self.send.reform(move |typed| Change::Type(place, typed));
         html! {
@@ -154,8 +155,8 @@ impl SettingRows {
     }
 }
 
-/// Puts the focus on a control that is drawn within a moment: one that is there already may move before. What it is folded
-/// into folds out.
+/// Focuses the control with this id once it is rendered, expanding any collapsed group around it. The first
+/// try is delayed, since the control may still move.
 pub fn focus(id: String) {
     const TRIES: u32 = 500;
     try_to_focus(id, TRIES);

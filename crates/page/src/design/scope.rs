@@ -1,33 +1,35 @@
-//! A part of a design, a cluster, or what all clusters share: where the paths of switches begin.
+//! The roots of setting paths: a part, a cluster, or the settings that all clusters share.
 
 use faultline_board::{Drawing, Kind, OF_COUNTING_WORKERS};
 use faultline_scenario::aggregation::section_adds_up;
 use faultline_texts::text;
 use serde_json::Value;
 
-/// The settings of workers that those of a counting service lack, and those that other workers lack while they add events up.
+/// Settings of worker components that do not apply in a counting service. The next constant lists those that
+/// do not apply to other event aggregators.
 const NOT_OF_COUNTING_SERVICE: [&str; 4] = ["task", "attempts", "one_thread", "threads"];
 const NOT_OF_AGGREGATORS: [&str; 4] = ["attempts", "one_thread", "hot_windows", "enrichment"];
 
 pub struct Scope {
     pub name: String,
-    /// Whose switches it has, as the list calls it; empty for what all clusters share.
+    /// The `cluster` value under which `switches.json` lists this group of settings. Empty for settings
+    /// shared by all clusters.
     pub kind: String,
-    /// The key of the part that it is, if it is one.
+    /// The component's key, if these settings belong to one component.
     pub part: Option<String>,
-    /// What the paths of its switches begin with in the list, and not here: there the parts of a counting service stand
-    /// in one section.
+    /// The prefix to strip from setting paths in `switches.json`, which lists all components of a counting
+    /// service in one section.
     stem: &'static str,
-    /// Settings of the list that such a part on its own has not.
+    /// Settings in `switches.json` that do not apply to this cluster or component.
     without: &'static [&'static str],
-    /// Where it is found in its cluster.
+    /// The JSON path from the cluster to the object that holds these settings.
     path: Vec<String>,
-    /// Of the cluster.
+    /// Index of the cluster that these settings belong to.
     pub number: usize,
 }
 
 impl Scope {
-    /// Every cluster, then what they share.
+    /// Returns the groups of settings of every cluster, followed by the group that all clusters share.
     pub fn all(scenario: &Value) -> Vec<Scope> {
         let mut scopes = Vec::new();
         let clusters = scenario["clusters"].as_array().map_or(&[][..], Vec::as_slice);
@@ -53,7 +55,7 @@ impl Scope {
         scopes
     }
 
-    /// A finished cluster, and the counting service in front of it.
+    /// Returns the groups of settings of a prebuilt cluster and of the counting service in front of it.
     fn finished(kind: &str, section: &Value, number: usize) -> [Scope; 2] {
         let name = section["name"].as_str().unwrap_or_default();
         let scope = |name: String, kind: &str, path: &[&str]| Scope {
@@ -69,7 +71,7 @@ impl Scope {
         [scope(name.to_string(), kind, &[kind]), scope(service, "service", &[kind, "service"])]
     }
 
-    /// The parts of a design that was drawn.
+    /// Returns a group of settings for each component of a user-drawn design.
     fn parts(design: &Value, number: usize) -> Vec<Scope> {
         let Some(parts) = design["parts"].as_object() else { return Vec::new() };
         let counts_views = Drawing::new(design.clone()).counts_views();
@@ -91,7 +93,7 @@ impl Scope {
         parts.iter().filter_map(part).collect()
     }
 
-    /// What the parts of a counting service have in common.
+    /// Returns the group of settings shared by a counting service's components.
     fn counting(number: usize) -> Scope {
         Scope {
             name: text!("board.counting-service").to_string(),
@@ -104,8 +106,8 @@ impl Scope {
         }
     }
 
-    /// Whether it is a part of a design that somebody drew. Such a part begins simpler than a finished cluster, whose
-    /// defaults are those of the switches.
+    /// Returns whether these settings belong to a user-drawn design. Its components have simpler defaults
+    /// than those in `switches.json`, which describe prebuilt clusters.
     pub fn is_drawn(&self) -> bool {
         self.path.first().is_some_and(|field| field == "design")
     }
@@ -115,12 +117,14 @@ impl Scope {
         self.path.last() == other.path.last()
     }
 
-    /// Whether it is the workers of a counting service, for which no real system stands.
+    /// Returns whether these settings belong to a counting service's workers, which have no real-system
+    /// presets.
     pub fn counts_views(&self) -> bool {
         self.without == NOT_OF_COUNTING_SERVICE
     }
 
-    /// Where a path of the list leads from here; none if it belongs to another scope.
+    /// Converts a path from `switches.json` to a path relative to this group of settings. Returns `None` if
+    /// it belongs to another group.
     pub fn path_of<'p>(&self, path: &'p str) -> Option<&'p str> {
         let is_of_parts = |path: &&str| self.is_drawn() && self.part.is_none() && path.contains('.');
         let is_without = |path: &&str| {
@@ -129,7 +133,8 @@ impl Scope {
         path.strip_prefix(self.stem).filter(|path| !is_of_parts(path) && !is_without(path))
     }
 
-    /// What messages about a scenario call it: `clusters[0].sharded_sql.`
+    /// Returns the path prefix of these settings as written in scenario errors, such as
+    /// `clusters[0].sharded_sql.`
     pub fn prefix(&self) -> String {
         if self.kind.is_empty() {
             String::new()
@@ -154,7 +159,7 @@ impl Scope {
     }
 }
 
-/// Where the list has the switches of a part: whose they are, and what their paths begin with.
+/// Returns the `cluster` value and path prefix under which `switches.json` lists a kind of part.
 fn switches_of(kind: Kind) -> (&'static str, &'static str) {
     match kind {
         Kind::Collectors => ("service", "collectors."),

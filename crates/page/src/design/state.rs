@@ -1,7 +1,7 @@
-//! What a scenario's settings are, were, and are about to be.
+//! Tracks a scenario's settings as opened, as running and as edited.
 
 use super::scope::Scope;
-use super::switch::{Place, Switch, written};
+use super::switch::{Switch, SwitchId, written};
 use faultline_quantity::typed::Typed;
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::systems::System;
@@ -9,62 +9,63 @@ use faultline_texts::text;
 use serde_json::Value;
 use std::rc::Rc;
 
-/// Three scenarios with the same clusters: as it was opened, as it runs, and with what was changed since.
+/// Three versions of a scenario with the same clusters: as opened, as running, and the edited draft.
 #[derive(Clone, Default)]
 pub struct Design {
-    /// Tells its switches from those of other designs on the page.
+    /// A unique number that distinguishes this design's element ids from those of other designs on the page.
     pub number: u32,
-    /// The site's list of switches, once it was asked for.
+    /// The definitions of all settings, or `None` until loaded.
     pub switches: Option<Result<Rc<Vec<Value>>, String>>,
     pub scopes: Rc<Vec<Scope>>,
     pub as_opened: Rc<Value>,
     pub running: Rc<Value>,
-    /// The same, as the worker wrote it.
+    /// The running scenario as the worker serialised it.
     pub running_text: Rc<String>,
     pub draft: Rc<Value>,
     pub search: String,
-    /// See [`Change::Reveal`].
-    pub revealed: Option<Place>,
+    /// A setting that is shown even though it does not apply. See [`Change::Reveal`].
+    pub revealed: Option<SwitchId>,
     pub refusal: Option<Refusal>,
-    /// Settings that the draft has otherwise than the run.
+    /// Number of settings in which the draft differs from the running scenario.
     pub pending: usize,
-    /// Settings that the run has otherwise than the scenario as it was opened.
+    /// Number of settings in which the running scenario differs from the scenario as opened.
     pub changed: usize,
 }
 
-/// Why the draft can't be run.
+/// The reason why the edited scenario cannot run.
 #[derive(Clone)]
 pub struct Refusal {
-    /// The switch that is to blame, where it is one.
-    pub place: Option<Place>,
+    /// The setting that caused the error, if known.
+    pub place: Option<SwitchId>,
     pub words: String,
-    /// The same with the name of the setting, for where its switch is not shown.
+    /// The error message prefixed with the setting's name, for use where the setting is not shown.
     pub named: String,
 }
 
-/// What can happen to a design.
+/// An update to a design's settings state.
 pub enum Change {
-    /// The site's list of switches is there.
+    /// The definitions of the settings have loaded.
     Loaded(Result<Rc<Vec<Value>>, String>),
     Search(String),
-    /// Ends the search, and shows a switch even where it means nothing yet: a message asks for it.
-    Reveal(Place),
-    /// What now stands in a switch's control, and whether it is checked.
-    Set(Place, String, bool),
-    /// The same of a field for a number.
-    Type(Place, Typed),
-    /// A switch goes back to the scenario as it was opened.
-    Reset(Place),
-    /// The part of a scope gets the defaults of a real system.
+    /// Clears the search and shows a setting that an error refers to, even if it does not currently apply.
+    Reveal(SwitchId),
+    /// Sets a toggle or dropdown from its control's value and checked state.
+    Set(SwitchId, String, bool),
+    /// Sets a numeric setting from typed input.
+    Type(SwitchId, Typed),
+    /// Resets a setting to its value in the scenario as opened.
+    Reset(SwitchId),
+    /// Applies a real system's defaults to the group of settings with this index.
     Defaults(usize, Rc<System>),
-    /// The worker says what runs: because it was asked, or because that is another one now.
+    /// The worker has reported the running scenario, on request or because it changed.
     Opened {
         running: String,
         as_opened: String,
     },
-    /// A scenario was opened with this on its board.
+    /// Restores the unfinished edits that were stored with an opened scenario.
     Drafted(Value),
-    /// The draft can't be run: which field (`clusters[0].sharded_sql.replicas`), and how its sentence goes on.
+    /// The worker rejected the draft. `field` is a path such as `clusters[0].sharded_sql.replicas`, and
+    /// `problem` completes the sentence.
     Refused {
         field: String,
         problem: String,
@@ -72,7 +73,7 @@ pub enum Change {
 }
 
 impl Change {
-    /// Whether somebody has set a switch to a value that can be run with. What is no number yet has to be cleared up first.
+    /// Returns whether this is a user's edit of a setting, excluding text that is not yet a valid number.
     pub fn is_by_reader(&self) -> bool {
         match self {
             Change::Type(_, typed) => !matches!(typed, Typed::Unclear(_)),
@@ -107,26 +108,26 @@ impl Design {
         self.count();
     }
 
-    pub fn switch_at(&self, place: Place) -> Option<Switch<'_>> {
+    pub fn switch_at(&self, place: SwitchId) -> Option<Switch<'_>> {
         let (scope, Some(Ok(switches))) = (self.scopes.get(place.0)?, &self.switches) else { return None };
         Some(Switch { entry: switches.get(place.1)?, scope, place })
     }
 
-    fn write(&mut self, place: Place, value: impl FnOnce(&Switch, &Design) -> Value) {
+    fn write(&mut self, place: SwitchId, value: impl FnOnce(&Switch, &Design) -> Value) {
         let Some(switch) = self.switch_at(place) else { return };
         let mut draft = (*self.draft).clone();
         switch.write(&mut draft, value(&switch, self));
         self.draft = Rc::new(draft);
     }
 
-    /// What was changed and does not run yet is kept only if it is still the same scenario that runs.
+    /// Records the running scenario. Pending edits are kept only if the running scenario is unchanged.
     fn opened(&mut self, running: String, as_opened: &str) {
         let tree = |text: &str| Rc::new(parse_tree(text).unwrap_or_default());
         let before = std::mem::replace(&mut self.as_opened, tree(as_opened));
         if running == *self.running_text {
             return;
         }
-        // Whoever types while the run of their last change is made: what is no number yet was not asked for.
+        // Preserve half-typed numbers: the user may be typing while the previous edit is applied.
         let mut unclear: Vec<(String, Value)> = Vec::new();
         self.each(|switch| {
             if let (Value::String(typed), "number") = (switch.value(&self.draft), switch.text("control")) {
@@ -146,11 +147,12 @@ impl Design {
         }
     }
 
-    /// The message goes to the switch of its field; else to one that was changed, inside of the field or around it.
+    /// Attaches an error to the setting at `field`, or else to an edited setting that contains the field or
+    /// lies within it.
     fn refused(&mut self, field: &str, problem: &str) {
-        // Whatever is to blame must be on the screen.
+        // Clear the search, so that the blamed setting is visible.
         self.search.clear();
-        let mut blamed: Option<(bool, Place)> = None;
+        let mut blamed: Option<(bool, SwitchId)> = None;
         self.each(|switch| {
             let own = switch.field();
             let is_near = is_within(field, &own) || is_within(&own, field);
@@ -169,7 +171,7 @@ impl Design {
         self.refusal = Some(Refusal { place, words, named: format!("`{name}` {problem}.") });
     }
 
-    /// The settings that would be otherwise with the defaults of a system, each in words.
+    /// Describes each setting that applying a real system's defaults would change.
     pub fn changed_by(&self, scope: usize, system: &Rc<System>) -> Vec<String> {
         let mut with = self.clone();
         with.change(Change::Defaults(scope, Rc::clone(system)));
@@ -186,29 +188,30 @@ impl Design {
             .collect()
     }
 
-    /// Of the control of a switch.
-    pub fn element_id(&self, (scope, entry): Place) -> String {
+    /// Returns the DOM id of a setting's control.
+    pub fn element_id(&self, (scope, entry): SwitchId) -> String {
         format!("switch-{}-{scope}-{entry}", self.number)
     }
 
-    /// The switch of a field, such as `clusters[0].gossip_ring.r`.
+    /// Returns the applicable setting at a path such as `clusters[0].gossip_ring.r`.
     pub fn switch_of(&self, field: &str) -> Option<Switch<'_>> {
         let switches = (0..self.scopes.len()).flat_map(|scope| self.switches(scope));
         let mut shown = switches.filter(|switch| switch.is_shown(&self.draft));
         shown.find(|switch| switch.field() == field)
     }
 
-    /// The switch of a field, also one that appears only when another setting is changed.
+    /// Returns the setting at a path, even if it is hidden until another setting changes.
     pub fn any_switch_of(&self, field: &str) -> Option<Switch<'_>> {
         (0..self.scopes.len()).flat_map(|scope| self.switches(scope)).find(|switch| switch.field() == field)
     }
 
-    /// Whether a switch has a row: it means something, or a message has asked for it.
+    /// Returns whether a setting is shown: it applies to the edited scenario, or it was revealed because an
+    /// error refers to it.
     pub fn shows(&self, switch: &Switch) -> bool {
         switch.is_shown(&self.draft) || self.revealed == Some(switch.place)
     }
 
-    /// The switches of a scope that mean anything and have every word that is searched for, in the order of the file.
+    /// Returns the visible settings of one group that match every search word, in file order.
     pub fn found(&self, scope: usize) -> Vec<Switch<'_>> {
         let search = self.search.to_ascii_lowercase();
         let all = self.switches(scope);
@@ -247,15 +250,15 @@ impl Design {
     }
 }
 
-/// Whether a switch stands otherwise in one scenario than in another. What comes and goes with another switch
-/// does not count.
+/// Returns whether a setting differs between two scenarios. A setting hidden in either scenario does not
+/// count.
 pub fn differs(switch: &Switch, one: &Value, other: &Value) -> bool {
     switch.is_shown(one)
         && switch.is_shown(other)
         && switch.words(switch.value(one)) != switch.words(switch.value(other))
 }
 
-/// Whether every word that is searched for is there; a switch is also found by those that come with it.
+/// Returns whether a setting, or a setting that depends on it, matches every search word.
 fn is_found(switch: &Switch, all: &[Switch], search: &str) -> bool {
     let path = switch.text("path");
     let has_it = |switch: &Switch| {
@@ -270,7 +273,7 @@ fn is_found(switch: &Switch, all: &[Switch], search: &str) -> bool {
     has_it(switch) || all.iter().filter(comes_with_it).any(has_it)
 }
 
-/// Whether a field is inside of another: `shards[1].from` of `shards`.
+/// Returns whether `field` is nested in `outer`, as `shards[1].from` is in `shards`.
 fn is_within(field: &str, outer: &str) -> bool {
     field.strip_prefix(outer).is_some_and(|rest| matches!(rest.as_bytes().first(), Some(b'.' | b'[')))
 }

@@ -1,17 +1,18 @@
-//! One switch: the value of a scenario that it stands for, in words, and what it writes there.
+//! A switch is the control for one setting. It reads, formats and writes one value of a scenario.
 //!
-//! An entry of the file has
+//! An entry of `switches.json` has:
 //!
-//! - `cluster`: the kind of cluster it belongs to; none: it is the scenario's;
-//! - `part`: the part of the architecture that it is shown under;
-//! - `path`: from the cluster's section, or from the scenario, to the value;
+//! - `cluster`: the kind of cluster that it belongs to, or none for a scenario-wide setting;
+//! - `part`: the heading that it is shown under;
+//! - `path`: the path to the value from the cluster's section, or from the scenario;
 //! - `label`, `help`, `default`;
 //! - `control`: `number` (with `unit`, `step`), `toggle` (which writes `on` or `off`), or `choice` of
-//!   `choices` (which writes a `value`; one that is known by a field, whatever that holds, names it in `has`);
-//! - `real`: of a time, a real system and its default;
-//! - `when`: it is shown only where there is something at this path, other than null, false and 0.
+//!   `choices` (each writes a `value`; a choice recognised by the presence of a field names that field in
+//!   `has`);
+//! - `real`: for a duration, a real system and its default;
+//! - `when`: a path; the switch is shown only if the value there is not null, false or 0.
 //!
-//! An object of several fields stands for those fields only: others beside them are left as they are.
+//! Writing an object with several fields sets only those fields, and leaves the others unchanged.
 
 use super::scope::Scope;
 use faultline_learn::translation::SETTINGS;
@@ -20,39 +21,42 @@ use faultline_scenario::document::fits;
 use faultline_texts::{content, text};
 use serde_json::Value;
 
-/// A scope and an entry of the file, by number: unique on the page.
-pub type Place = (usize, usize);
+/// Identifies a setting by the index of its group (a cluster, a component or the whole scenario) and of its
+/// entry in `switches.json`.
+pub type SwitchId = (usize, usize);
 
-/// An entry of the file, in one place of a scenario.
+/// One editable setting: an entry of `switches.json`, bound to a cluster, a component or the whole scenario.
 #[derive(Clone, Copy)]
 pub struct Switch<'a> {
     pub entry: &'a Value,
     pub scope: &'a Scope,
-    pub place: Place,
+    pub place: SwitchId,
 }
 
 impl<'a> Switch<'a> {
-    /// A field of the entry that is text; empty where there is none.
+    /// Returns a text field of the setting's definition, or an empty string if it is missing.
     pub fn text(&self, field: &str) -> &'a str {
         self.entry[field].as_str().unwrap_or_default()
     }
 
-    /// Its unit as people read it.
+    /// Returns the setting's translated unit.
     pub fn unit(&self) -> &'a str {
         content(SETTINGS, self.text("unit"))
     }
 
-    /// From its scope to its value.
+    /// Returns the setting's path relative to the cluster, component or scenario that owns it.
     pub fn path(&self) -> &'a str {
         self.scope.path_of(self.text("path")).unwrap_or_default()
     }
 
-    /// What messages about a scenario call it: `clusters[0].sharded_sql.replicas`.
+    /// Returns the setting's full path as written in scenario errors, such as
+    /// `clusters[0].sharded_sql.replicas`.
     pub fn field(&self) -> String {
         format!("{}{}", self.scope.prefix(), self.path())
     }
 
-    /// Its value in a scenario; null where there is none.
+    /// Returns the setting's value in a scenario. A missing setting gives `false` if it is a flag whose off
+    /// value is `false`, and null otherwise.
     pub fn value<'s>(&self, scenario: &'s Value) -> &'s Value {
         match self.at(scenario, self.path()) {
             // A flag that is off may be left out.
@@ -65,7 +69,7 @@ impl<'a> Switch<'a> {
         path.split('.').fold(self.scope.section(scenario), |value, field| &value[field])
     }
 
-    /// Whether it means anything in this scenario.
+    /// Returns whether the setting applies to this scenario.
     pub fn is_shown(&self, scenario: &Value) -> bool {
         // A cluster may have no service.
         if self.scope.section(scenario).is_null() {
@@ -85,7 +89,7 @@ impl<'a> Switch<'a> {
         self.entry["choices"].as_array().map_or(&[], Vec::as_slice)
     }
 
-    /// Which of the choices a value is.
+    /// Returns the index of the choice that matches `value`.
     pub fn choice_of(&self, value: &Value) -> Option<usize> {
         self.choices().iter().position(|choice| match choice["has"].as_str() {
             Some(field) => !value[field].is_null(),
@@ -93,7 +97,7 @@ impl<'a> Switch<'a> {
         })
     }
 
-    /// A value as people read it. Two values that read alike are the same to this switch.
+    /// Formats a setting's value for display. Values with the same display text count as equal.
     pub fn words(&self, value: &Value) -> String {
         match self.text("control") {
             "toggle" => if self.is_on(value) { text!("design.on") } else { text!("design.off") }.to_string(),
@@ -102,14 +106,14 @@ impl<'a> Switch<'a> {
                     self.choice_of(value).and_then(|choice| self.choices()[choice]["label"].as_str());
                 choice.unwrap_or(text!("design.other")).to_string()
             }
-            // Beside a control stands what it may be: `0 to 1` is no unit.
+            // A unit such as `0 to 1` is a range hint, so do not append it.
             _ if self.text("unit").starts_with(|first: char| first.is_ascii_digit()) => number(value),
             _ => format!("{} {}", number(value), self.unit()),
         }
     }
 
-    /// What is written for what somebody did to a toggle or a choice. `known` are scenarios whose own values are
-    /// taken where they have what is asked for: better than what is usual elsewhere.
+    /// Returns the value to write after a toggle or dropdown changed. A matching value from the `known`
+    /// scenarios is preferred to the generic default.
     pub fn written(&self, typed: String, is_checked: bool, known: [&Value; 2]) -> Value {
         match self.text("control") {
             "choice" => {
@@ -129,14 +133,14 @@ impl<'a> Switch<'a> {
         }
     }
 
-    /// What this switch is set to in a scenario, to be written into another.
+    /// Returns the setting's value in a scenario, in a form that can be written to another scenario.
     pub fn taken_from(&self, scenario: &Value) -> Value {
         let value = self.value(scenario);
         let choice = self.choice_of(value).map(|choice| &self.choices()[choice]);
         choice.filter(|choice| choice["has"].is_null()).map_or(value, |choice| &choice["value"]).clone()
     }
 
-    /// Sets it. Where the object around it is missing, nothing happens.
+    /// Writes the setting's value to a scenario. Does nothing if the enclosing object is missing.
     pub fn write(&self, scenario: &mut Value, value: Value) {
         let Some(mut around) = self.scope.section_mut(scenario) else { return };
         let mut path = self.path();
@@ -158,7 +162,8 @@ impl<'a> Switch<'a> {
     }
 }
 
-/// A number without needless zeros, or what was typed in its place; nothing for anything else.
+/// Formats a number without trailing zeros. A string is returned as is, and any other value gives an empty
+/// string.
 pub fn number(value: &Value) -> String {
     match value {
         Value::Number(number) => number.as_f64().unwrap_or(f64::NAN).to_string(),
@@ -167,7 +172,7 @@ pub fn number(value: &Value) -> String {
     }
 }
 
-/// What is written for a typed number. What is none yet stays as it was typed, for the worker to refuse.
+/// Converts typed input to JSON. Invalid input stays a string, for the worker to reject.
 pub fn written(typed: Typed) -> Value {
     match typed {
         Typed::Nothing => Value::String(String::new()),

@@ -1,11 +1,12 @@
-//! A history of any store that was dropped on the page: whether it is linearizable, and the operations that say so.
+//! Checks an imported history from any store for linearizability, and shows the operations that support the
+//! verdict.
 
 use super::{save, show};
 use crate::app::Message as AppMessage;
 use crate::dialog::Dialog;
-use crate::errand::Errand;
 use crate::icon::icon;
 use crate::view::View;
+use crate::worker_task::WorkerTask;
 use faultline_session::protocol::FromWorker;
 use faultline_session::question::{Answer, Picture, Question};
 use faultline_texts::text;
@@ -13,10 +14,10 @@ use std::rc::Rc;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-/// What a history can be of, as the command line calls it.
+/// The data models that a history can be checked against, named as on the command line.
 const MODELS: [&str; 5] = ["register", "cas-register", "counter", "set", "kv"];
 
-/// A dialog that checks it, for as long as it is open.
+/// A dialog that checks an imported history. Closing the dialog cancels the check.
 #[derive(PartialEq)]
 pub struct HistoryPanel {
     pub file_name: String,
@@ -41,16 +42,17 @@ struct Props {
 }
 
 enum Act {
-    /// As a history of this; by what its operations tell without.
+    /// Checks the history against the named model, or infers the model from the operations if `None`.
     Check(Option<String>),
-    /// With this start value, and this meaning of a failed compare-and-set.
+    /// Rechecks the history with this initial value, and with whether a failed compare-and-set counts as a
+    /// comparison.
     Assume(String, bool),
-    Heard(FromWorker),
+    WorkerEvent(FromWorker),
     Failed(String),
 }
 
 struct Checker {
-    errand: Errand,
+    worker_task: WorkerTask,
     model: String,
     initial: String,
     failed_cas_compared: bool,
@@ -69,8 +71,9 @@ impl Checker {
             initial: self.initial.clone(),
             failed_cas_compared: self.failed_cas_compared,
         };
-        let (heard, failed) = (context.link().callback(Act::Heard), context.link().callback(Act::Failed));
-        self.failure = self.errand.begin(&question, heard, failed).err();
+        let (heard, failed) =
+            (context.link().callback(Act::WorkerEvent), context.link().callback(Act::Failed));
+        self.failure = self.worker_task.begin(&question, heard, failed).err();
     }
 }
 
@@ -81,7 +84,7 @@ impl Component for Checker {
     fn create(context: &Context<Self>) -> Checker {
         context.link().send_message(Act::Check(None));
         Checker {
-            errand: Errand::default(),
+            worker_task: WorkerTask::default(),
             model: String::new(),
             initial: String::new(),
             failed_cas_compared: false,
@@ -91,7 +94,7 @@ impl Component for Checker {
     }
 
     fn changed(&mut self, context: &Context<Self>, _: &Props) -> bool {
-        // Another file was dropped on the open one.
+        // Another file was dropped while the dialog was open.
         self.check(context, None);
         true
     }
@@ -106,18 +109,18 @@ impl Component for Checker {
                 (self.initial, self.failed_cas_compared) = (initial, failed_cas_compared);
                 self.check(context, Some(self.model.clone()));
             }
-            Act::Heard(FromWorker::Told(answer)) => {
+            Act::WorkerEvent(FromWorker::Told(answer)) => {
                 let Ok(Answer::Checked { model, picture }) = postcard::from_bytes(&answer) else {
                     return false;
                 };
-                self.errand.end();
+                self.worker_task.end();
                 (self.model, self.picture) = (model, Some(Rc::new(picture)));
             }
-            Act::Heard(FromWorker::Refused(why)) | Act::Failed(why) => {
-                self.errand.end();
+            Act::WorkerEvent(FromWorker::Refused(why)) | Act::Failed(why) => {
+                self.worker_task.end();
                 self.failure = Some(why);
             }
-            Act::Heard(_) => return false,
+            Act::WorkerEvent(_) => return false,
         }
         true
     }

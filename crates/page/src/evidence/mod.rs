@@ -1,7 +1,7 @@
-//! What went wrong, and what went on: the space-time diagram of a moment, drawn by the worker (`report::space_time`).
+//! Space-time diagrams of a moment in the run, drawn by the worker (`report::space_time`).
 //!
-//! It opens above the page for a broken promise or for any stretch of time ([`EvidencePanel`]), looks for a smaller run that
-//! breaks the same promise ([`smaller`]), and shows the verdict on a history that was dropped on the page ([`HistoryPanel`]).
+//! [`EvidencePanel`] shows a broken promise or any time range. [`smaller`] looks for a smaller run that
+//! breaks the same promise. [`HistoryPanel`] shows the verdict on an imported history.
 
 mod history;
 mod panel;
@@ -21,13 +21,13 @@ use yew::prelude::*;
 pub use history::HistoryPanel;
 pub use panel::EvidencePanel;
 
-/// The style sheet of diagrams, which files of them bring along.
+/// The style sheet of space-time diagrams, which exported diagrams embed.
 const STYLE: &str = "space-time.css";
 
-/// So many steps in words are in sight without being asked for.
+/// Maximum number of steps that a space-time diagram may have for its text version to start expanded.
 const READ_AT_ONCE: usize = 12;
 
-/// The sentence, the diagram and the same in words.
+/// Renders a space-time diagram with its summary sentence and its steps as text.
 pub fn show(picture: &Picture, legend: &'static str) -> Html {
     let steps = picture.steps.iter().map(|(at, what)| {
         html! { <li>if !at.is_empty() { <time>{ at.clone() }</time> }<span>{ what.clone() }</span></li> }
@@ -50,7 +50,7 @@ pub fn show(picture: &Picture, legend: &'static str) -> Html {
             }
             if !picture.parts.is_empty() { { bar(&picture.parts) } }
             if let Some((head, rows)) = picture.table.split_first() { { table(head, rows) } }
-            // A few lines are read sooner than the diagram.
+            // A short list of steps is quicker to read than the diagram.
             <details class="evidence-steps" open={picture.steps.len() <= READ_AT_ONCE}><summary>{ text!("evidence.steps") }</summary><ol>{ for steps }</ol></details>
         </>
     }
@@ -75,7 +75,7 @@ fn table(head: &[String], rows: &[Vec<String>]) -> Html {
 }
 
 fn save(picture: &Picture) {
-    // Where the browser refuses, it says so itself.
+    // The browser shows its own error if the download fails.
     let name = if picture.svg.is_empty() { "writes.csv" } else { "space-time.svg" };
     let _ = download(name, &picture.file);
 }

@@ -1,4 +1,4 @@
-//! The panel of a moment: from one broken promise to the next, or earlier, later, closer and farther.
+//! The space-time diagram dialog, with controls to step between violations, or to pan and zoom in time.
 
 use super::smaller::Smaller;
 use super::{save, show};
@@ -16,22 +16,22 @@ use std::rc::Rc;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-/// The shortest and the longest time that is looked at, in nanoseconds.
+/// Minimum time span of a space-time diagram, in ns. The next constant is the maximum.
 const SHORTEST_NS: u64 = 100_000;
 const LONGEST_NS: u64 = 20_000_000_000;
-/// How long before the first operation of a violation the run is taken up again.
+/// How far before a violation's first operation the run resumes, in ns.
 const BEFORE_NS: u64 = 100_000_000;
 
 #[derive(PartialEq)]
 pub struct EvidencePanel {
     pub sight: Sight,
-    /// All broken promises that were found.
+    /// All violations of guarantees found in the run.
     pub marks: Rc<Vec<MarkFrame>>,
     /// The names of the clusters.
     pub clusters: Vec<String>,
     pub end_ns: u64,
-    /// An [`Answer`], as the worker sent it; none until then.
-    pub told: Option<Rc<Vec<u8>>>,
+    /// The worker's encoded [`Answer`], or `None` until it arrives.
+    pub worker_answer: Option<Rc<Vec<u8>>>,
     pub send: Callback<Message>,
 }
 
@@ -43,16 +43,17 @@ impl View for EvidencePanel {
             Sight::Stretch { .. } => text!("evidence.closer"),
             Sight::Cut { .. } => text!("cut.title"),
         };
-        let told = self.told.as_ref().and_then(|told| postcard::from_bytes(told).ok());
-        let picture = match told {
+        let worker_answer =
+            self.worker_answer.as_ref().and_then(|worker_answer| postcard::from_bytes(worker_answer).ok());
+        let picture = match worker_answer {
             Some(Answer::Seen(picture)) => Some(Rc::new(picture)),
             _ => None,
         };
         let onkeydown = {
-            let (send, sights) = (self.send.clone(), self.ways());
+            let (send, sights) = (self.send.clone(), self.nav_controls());
             Callback::from(move |event: KeyboardEvent| {
-                let way = sights.iter().find(|way| way.keys.contains(&event.key().as_str()));
-                if let Some(sight) = way.and_then(|way| way.to) {
+                let control = sights.iter().find(|control| control.keys.contains(&event.key().as_str()));
+                if let Some(sight) = control.and_then(|control| control.to) {
                     event.prevent_default();
                     send.emit(Message::Look(sight));
                 }
@@ -81,7 +82,7 @@ struct AskerProps {
     send: Callback<Message>,
 }
 
-/// Asks the worker for what is to be seen, now and whenever that is something else.
+/// Requests the evidence to display from the worker, initially and whenever the selection (`sight`) changes.
 #[component]
 fn Asker(props: &AskerProps) -> Html {
     let send = props.send.clone();
@@ -91,17 +92,17 @@ fn Asker(props: &AskerProps) -> Html {
     Html::default()
 }
 
-/// A way to another moment, by a button and by keys.
-struct Way {
+/// A navigation control for the diagram: a button and its keyboard shortcuts.
+struct NavControl {
     icon: &'static str,
     words: &'static str,
     keys: [&'static str; 2],
-    /// None where it leads nowhere.
+    /// The diagram to navigate to, or `None` if the control is disabled.
     to: Option<Sight>,
 }
 
 impl EvidencePanel {
-    fn ways(&self) -> Vec<Way> {
+    fn nav_controls(&self) -> Vec<NavControl> {
         match self.sight {
             Sight::Mark { .. } => {
                 let place = self.place();
@@ -110,13 +111,13 @@ impl EvidencePanel {
                     Some(Sight::Mark { cluster, at_ns })
                 };
                 vec![
-                    Way {
+                    NavControl {
                         icon: "step-back",
                         words: text!("evidence.previous"),
                         keys: ["ArrowLeft", "PageUp"],
                         to: to(place.checked_sub(1)),
                     },
-                    Way {
+                    NavControl {
                         icon: "step",
                         words: text!("evidence.next"),
                         keys: ["ArrowRight", "PageDown"],
@@ -132,22 +133,22 @@ impl EvidencePanel {
                     let sight = Sight::Stretch { cluster, from_ns, to_ns: from_ns + length };
                     (sight != self.sight).then_some(sight)
                 };
-                let way = |icon, words, keys, to| Way { icon, words, keys, to };
+                let control = |icon, words, keys, to| NavControl { icon, words, keys, to };
                 vec![
-                    way(
+                    control(
                         "step-back",
                         text!("evidence.earlier"),
                         ["ArrowLeft", "PageUp"],
                         to(middle.saturating_sub(length / 2), length),
                     ),
-                    way(
+                    control(
                         "step",
                         text!("evidence.later"),
                         ["ArrowRight", "PageDown"],
                         to(middle + length / 2, length),
                     ),
-                    way("zoom-in", text!("evidence.zoom-in"), ["+", "="], to(middle, length / 2)),
-                    way("zoom-out", text!("evidence.zoom-out"), ["-", "_"], to(middle, length * 2)),
+                    control("zoom-in", text!("evidence.zoom-in"), ["+", "="], to(middle, length / 2)),
+                    control("zoom-out", text!("evidence.zoom-out"), ["-", "_"], to(middle, length * 2)),
                 ]
             }
             Sight::Turn { .. } | Sight::Cut { .. } => Vec::new(),
@@ -161,21 +162,21 @@ impl EvidencePanel {
         }
     }
 
-    /// Which of the broken promises is looked at.
+    /// Returns the index of the violation that is shown.
     fn place(&self) -> usize {
         let is_it = |mark: &MarkFrame| self.sight == Sight::Mark { cluster: mark.cluster, at_ns: mark.at_ns };
         self.marks.iter().position(is_it).unwrap_or(0)
     }
 
     fn tools(&self) -> Html {
-        let button = |way: Way| {
+        let button = |control: NavControl| {
             let onclick = {
-                let (send, to) = (self.send.clone(), way.to);
+                let (send, to) = (self.send.clone(), control.to);
                 Callback::from(move |_: MouseEvent| {
                     to.into_iter().for_each(|to| send.emit(Message::Look(to)));
                 })
             };
-            html! { <button aria-label={way.words} title={way.words} disabled={way.to.is_none()} {onclick}>{ icon(way.icon) }</button> }
+            html! { <button aria-label={control.words} title={control.words} disabled={control.to.is_none()} {onclick}>{ icon(control.icon) }</button> }
         };
         let where_we_are = match self.sight {
             Sight::Mark { .. } => text!("evidence.place", number = self.place() + 1, all = self.marks.len()),
@@ -186,14 +187,14 @@ impl EvidencePanel {
         };
         html! {
             <div class="evidence-tools">
-                { for self.ways().into_iter().map(button) }
+                { for self.nav_controls().into_iter().map(button) }
                 <span>{ where_we_are }</span>
                 { self.choose_cluster() }
             </div>
         }
     }
 
-    /// What went on can be looked at in each cluster; a broken promise is that of one.
+    /// Renders the cluster selector. A violation belongs to one cluster, so it gets only that cluster's name.
     fn choose_cluster(&self) -> Html {
         let chosen = self.sight.cluster();
         if matches!(self.sight, Sight::Mark { .. } | Sight::Turn { .. }) || self.clusters.len() < 2 {

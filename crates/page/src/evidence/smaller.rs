@@ -1,7 +1,8 @@
-//! Looks for a smaller run that breaks the same promise, in a worker of its own, which is ended with this.
+//! Shrinks a failing run to a smaller run that breaks the same promise, in a dedicated worker that stops with
+//! the component.
 
-use crate::errand::Errand;
 use crate::icon::icon;
+use crate::worker_task::WorkerTask;
 use faultline_check::violation::Broken;
 use faultline_session::protocol::FromWorker;
 use faultline_session::question::{Answer, Question, Shrinking};
@@ -10,7 +11,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// To the run.
+    /// Share link of the run to shrink.
     pub link: String,
     pub cluster: u8,
     pub broken: Broken,
@@ -19,13 +20,13 @@ pub struct Props {
 pub enum Act {
     Begin,
     Cancel,
-    Heard(FromWorker),
+    WorkerEvent(FromWorker),
     Failed(String),
 }
 
-/// A button, then how far it is, then the way to what was found.
+/// The control for shrinking a run: a start button, then progress, then a link to the result.
 pub struct Smaller {
-    errand: Errand,
+    worker_task: WorkerTask,
     told: Option<Shrinking>,
     failure: Option<String>,
 }
@@ -35,7 +36,7 @@ impl Component for Smaller {
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Smaller {
-        Smaller { errand: Errand::default(), told: None, failure: None }
+        Smaller { worker_task: WorkerTask::default(), told: None, failure: None }
     }
 
     fn update(&mut self, context: &Context<Self>, act: Act) -> bool {
@@ -45,22 +46,22 @@ impl Component for Smaller {
                 self.told = None;
                 let question = Question::Shrink { link: link.clone(), cluster: *cluster, broken: *broken };
                 let (heard, failed) =
-                    (context.link().callback(Act::Heard), context.link().callback(Act::Failed));
-                self.failure = self.errand.begin(&question, heard, failed).err();
+                    (context.link().callback(Act::WorkerEvent), context.link().callback(Act::Failed));
+                self.failure = self.worker_task.begin(&question, heard, failed).err();
             }
-            Act::Cancel => self.errand.end(),
-            Act::Heard(FromWorker::Told(answer)) => {
+            Act::Cancel => self.worker_task.end(),
+            Act::WorkerEvent(FromWorker::Told(answer)) => {
                 let Ok(Answer::Shrinking(told)) = postcard::from_bytes(&answer) else { return false };
                 if told.link.is_some() {
-                    self.errand.end();
+                    self.worker_task.end();
                 }
                 self.told = Some(told);
             }
-            Act::Heard(FromWorker::Refused(why)) | Act::Failed(why) => {
-                self.errand.end();
+            Act::WorkerEvent(FromWorker::Refused(why)) | Act::Failed(why) => {
+                self.worker_task.end();
                 self.failure = Some(why);
             }
-            Act::Heard(_) => return false,
+            Act::WorkerEvent(_) => return false,
         }
         true
     }
@@ -71,7 +72,7 @@ impl Component for Smaller {
         let found = self.told.as_ref().and_then(|told| told.link.as_deref()).filter(|link| !link.is_empty());
         html! {
             <section class="smaller" aria-label={text!("smaller.title")}>
-                if self.errand.is_under_way() {
+                if self.worker_task.is_under_way() {
                     <p role="status">{ self.told.as_ref().map_or_else(|| text!("smaller.begins").to_string(), progress) }</p>
                     <button onclick={cancel}>{ text!("smaller.cancel") }</button>
                 } else if let Some(link) = found {
@@ -92,7 +93,7 @@ fn progress(told: &Shrinking) -> String {
     text!("smaller.runs", runs = told.runs, most = told.runs_max)
 }
 
-/// How large the run was and is.
+/// Renders a table of the run's size before and after shrinking.
 fn table(told: &Shrinking) -> Html {
     let names = [
         text!("smaller.faults"),

@@ -1,4 +1,4 @@
-//! One exercise: its question, its picture, the answers, and then the verdict with the worked solution.
+//! One exercise: its question, diagram and answer fields, and then the verdict with the worked solution.
 
 use super::diagram::diagram;
 use super::fields::Form;
@@ -18,11 +18,11 @@ use yew::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Mode {
-    /// The card checks its own answers.
+    /// The exercise card has a Check button and grades its own answers.
     Practice,
-    /// It only takes answers. The verdict comes from outside, and paper gets none.
+    /// The card only collects answers. The exam grades them later, and a printed sheet is not graded.
     Exam,
-    /// It shows the solution.
+    /// The card shows the solution.
     Solved,
 }
 
@@ -30,13 +30,13 @@ pub enum Mode {
 pub struct Props {
     pub draw: Draw,
     pub mode: Mode,
-    /// The small line above the question.
+    /// The small label above the question.
     pub place: AttrValue,
     #[prop_or_default]
     pub response: Response,
     #[prop_or_default]
     pub on_change: Callback<Response>,
-    /// Buttons that follow the verdict.
+    /// Buttons shown after the verdict.
     #[prop_or_default]
     pub children: Html,
 }
@@ -50,7 +50,7 @@ pub fn Card(props: &Props) -> Html {
     let outcome = use_node_ref();
     let was_checked = use_mut_ref(|| false);
     {
-        // The button that had the keyboard is gone.
+        // The Check button has been removed, so move the focus to the outcome.
         let (outcome, was_checked) = (outcome.clone(), was_checked.clone());
         use_effect(move || {
             if let Some(outcome) = outcome.cast::<HtmlElement>().filter(|_| was_checked.replace(false)) {
@@ -129,7 +129,7 @@ pub fn Card(props: &Props) -> Html {
     }
 }
 
-/// Says what to enter in the first field that has no readable answer.
+/// Returns an error message for the first field whose answer cannot be parsed.
 fn unreadable(exercise: &Exercise, answers: &Answers) -> Option<String> {
     exercise.fields.iter().find_map(|field| {
         let why = field.judge(answers).err()?;
@@ -139,7 +139,7 @@ fn unreadable(exercise: &Exercise, answers: &Answers) -> Option<String> {
 
 fn address_of_run(exercise: &Exercise) -> Option<String> {
     let mut scenario = from_tree(exercise.run.as_ref()?, None).ok()?;
-    // The run opens in another tab, so it repeats the question, with the case if that fits.
+    // The run opens in another tab, so it repeats the question, with the diagram's text if that fits.
     let asked = exercise.question.rsplit('\n').next().unwrap_or_default();
     let case = exercise.diagram.iter().flat_map(|diagram| diagram.text.iter().map(String::as_str));
     let texts = [Vec::from_iter(case.chain([asked])).join(" "), asked.to_string()];

@@ -7,7 +7,8 @@ use faultline_exercise::Diagram;
 use faultline_exercise::diagram::{Anchor, Item, Shape, Tone};
 use yew::prelude::*;
 
-/// The height of a text box, and the length and half the width of an arrow's head.
+/// Height of a text box in an exercise's diagram. The next constants give an arrowhead's length and
+/// half-width.
 const ENTRY_HEIGHT: f32 = 26.0;
 const HEAD: (f32, f32) = (9.0, 4.0);
 
@@ -87,7 +88,7 @@ fn listed(points: &[(f32, f32)]) -> String {
     points.iter().map(|(x, y)| format!("{x:.1},{y:.1}")).collect::<Vec<String>>().join(" ")
 }
 
-/// The corners of the head at a line's end.
+/// Returns the corners of the arrowhead at the end of a line.
 fn head(points: &[(f32, f32)]) -> Option<[(f32, f32); 3]> {
     let [.., from, tip] = points else { return None };
     let length = libm::hypotf(tip.0 - from.0, tip.1 - from.1).max(0.1);

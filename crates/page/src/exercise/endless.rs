@@ -1,4 +1,4 @@
-//! One exercise after the other, with a choice of kind and level.
+//! An endless series of exercises, with a choice of kind and level.
 
 use super::card::{Card, Mode};
 use super::log;
@@ -18,7 +18,7 @@ pub fn level_name(level: Level) -> &'static str {
     }
 }
 
-/// A new exercise at the level that the student had last.
+/// Picks a random exercise of this kind, at the level that the student last used.
 pub fn fresh(kind: &'static Kind) -> Draw {
     Draw { kind, level: log().record(kind).level.unwrap_or(Level::Easy), seed: random_seed() }
 }
@@ -26,10 +26,10 @@ pub fn fresh(kind: &'static Kind) -> Draw {
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub first: Draw,
-    /// Whether the other kinds of the same lesson are offered.
+    /// Whether to offer the other kinds of exercise that belong to the same lesson.
     #[prop_or_default]
     pub offers_kinds: bool,
-    /// Hears each exercise that is shown.
+    /// Called with each exercise that is shown.
     #[prop_or_default]
     pub on_draw: Callback<Draw>,
 }

@@ -1,4 +1,4 @@
-//! The controls that answer an exercise, and their marks once the answers are final.
+//! An exercise's answer controls, and their right or wrong marks once the answers are final.
 
 use crate::icon::icon;
 use faultline_exercise::answer::{Choice, Input};
@@ -8,7 +8,7 @@ use faultline_texts::text;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// The longest typed answer.
+/// Maximum length of a typed answer, in characters.
 const TYPED_CHARS_MAX: &str = "40";
 
 /// An exercise with the answers so far.
@@ -17,9 +17,9 @@ pub struct Form<'a> {
     pub answers: &'a Answers,
     /// Whether the right answers are shown.
     pub is_final: bool,
-    /// Tells this card's radio buttons from those of others.
+    /// A unique number that separates this card's radio buttons from those of other cards.
     pub id: u32,
-    /// Hears a field's id and its new answer.
+    /// Called with a field's id and its new answer.
     pub on_answer: Callback<(String, String)>,
 }
 
@@ -36,7 +36,7 @@ impl Form<'_> {
         self.answer(field).split(',').any(|chosen| chosen == option)
     }
 
-    /// Chooses an option. In a field of several, it takes a chosen one back.
+    /// Returns a callback that selects an option, or toggles it in a multiple-choice field.
     pub fn toggle(&self, field: &str, option: &str) -> Callback<()> {
         let answer = match self.field(field).map(|field| &field.input) {
             Some(Input::Many { options, .. }) => {
@@ -49,7 +49,7 @@ impl Form<'_> {
         self.on_answer.reform(move |()| (field.clone(), answer.clone()))
     }
 
-    /// The text box of a field.
+    /// Renders the text box of the field with this id.
     pub fn entry(&self, id: &str) -> Html {
         let Some(field) = self.field(id) else { return Html::default() };
         let id = id.to_string();
@@ -70,7 +70,7 @@ impl Form<'_> {
         }
     }
 
-    /// All fields. One that is typed in the picture appears here only to correct a wrong answer.
+    /// Renders all answer fields. A field inside the diagram appears here only to correct a wrong answer.
     pub fn fields(&self) -> Html {
         let field = |field: &Field| match &field.input {
             Input::One { options, .. } | Input::Many { options, .. } => self.options(field, options),

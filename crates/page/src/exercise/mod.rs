@@ -1,7 +1,8 @@
-//! Generated exercises on the page. The kinds are in [`faultline_exercise`]; nothing here knows any of them.
+//! The UI for generated exercises. It is generic over the kinds, which are in [`faultline_exercise`].
 //!
-//! A [`card`] shows one exercise with its [`diagram`] and its [`fields`]. [`endless`] draws one card after the other, [`pages`]
-//! has the pages below `#/exercise`, and [`sheet`] prints. This file keeps the student's results.
+//! A [`card`] shows one exercise with its [`diagram`] and [`fields`]. [`endless`] shows one card after
+//! another, [`pages`] has the pages under `#/exercise`, and [`sheet`] prints. This file stores the student's
+//! results.
 
 mod card;
 mod diagram;
@@ -20,7 +21,7 @@ use faultline_learn::practice::{Draw, PracticeLog};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// The browser's entry with the [`PracticeLog`].
+/// Storage key of the [`PracticeLog`].
 pub const LOG: &str = "faultline-exercises";
 
 fn log() -> PracticeLog {
@@ -31,7 +32,7 @@ fn now_s() -> u64 {
     (js_sys::Date::now() / 1e3) as u64
 }
 
-/// Keeps the result of an exercise.
+/// Records the result of an exercise in the practice log.
 pub fn note(draw: Draw, is_right: bool) {
     let mut log = log();
     log.note(draw, is_right, now_s());
@@ -42,7 +43,7 @@ pub fn is_begun() -> bool {
     storage::read_text(LOG).is_some()
 }
 
-/// A link to the missed kinds whose time has come, if there are any.
+/// Renders a link to the missed exercises that are due for repetition, if there are any.
 pub fn repeats_due() -> Html {
     let count = log().repeats().iter().filter(|(_, repeat)| repeat.due_s <= now_s()).count();
     html! { if count > 0 { <a class="button repeat" href="#/exercise/repeat">{ text!("exercises.repeat-due", count) }</a> } }

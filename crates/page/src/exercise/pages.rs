@@ -14,14 +14,14 @@ use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The number of exercises on the printed sheet of one kind.
+/// Number of exercises on a printed worksheet for one kind of exercise.
 const ON_A_SHEET: u32 = 4;
 
 fn to_kinds() -> (AttrValue, AttrValue) {
     (text!("exercises.all").into(), "#/exercise".into())
 }
 
-/// All kinds, by the chapter of their lesson.
+/// The page that lists all kinds of exercise, grouped by their lesson's chapter.
 #[component]
 pub fn KindsPage() -> Html {
     let Some(lessons) = use_loaded(|| async { Rc::new(read_entries().await.unwrap_or_default()) }) else {
@@ -67,11 +67,11 @@ pub fn KindsPage() -> Html {
 
 #[derive(Properties, PartialEq)]
 pub struct KindProps {
-    /// What stands behind `#/exercise/`.
+    /// The URL path after `#/exercise/`.
     pub path: String,
 }
 
-/// The exercise that an address names, and the name of the sheet that follows it.
+/// Parses a URL path into an exercise and an optional sheet name (`worksheet` or `answers`).
 fn read_path(path: &str) -> Result<(Draw, Option<&str>), String> {
     let mut steps = path.split('/');
     let name = steps.next().unwrap_or_default();
@@ -126,7 +126,8 @@ pub fn KindPage(props: &KindProps) -> Html {
     }
 }
 
-/// One new exercise of each kind that was missed: those that are due, or all if none is.
+/// The review page, with a new exercise of each kind that the student got wrong: the kinds due for review, or
+/// all of them if none is due.
 #[component]
 pub fn RepeatPage() -> Html {
     let state = use_state(|| {

@@ -1,4 +1,4 @@
-//! Exercises on paper, with or without their solutions.
+//! Printable exercise sheets, with or without solutions.
 
 use super::card::{Card, Mode};
 use crate::paper::Paper;
@@ -12,11 +12,12 @@ use yew::prelude::*;
 #[derive(Clone, PartialEq, Properties)]
 pub struct ExerciseSheet {
     pub title: AttrValue,
-    /// The address of the page that it belongs to.
+    /// The URL of the sheet's Back link.
     pub back: AttrValue,
-    /// The exercises for the seed of a student's name, or for nobody in particular. Each has the heading of its section.
+    /// Generates the exercises, each with its section heading, from the seed of a student's name (`None` for
+    /// a generic sheet).
     pub draws: Callback<Option<u64>, Vec<(String, Draw)>>,
-    /// The name that is filled in at first.
+    /// The initial value of the student's name field.
     pub student: String,
     pub has_answers: bool,
     pub offers_answers: bool,
@@ -38,7 +39,7 @@ fn Printed(props: &ExerciseSheet) -> Html {
         name.set(event.target_unchecked_into::<HtmlInputElement>().value().trim().to_string())
     };
     let toggle = move |event: Event| answers.set(event.target_unchecked_into::<HtmlInputElement>().checked());
-    let ways = html! {
+    let toolbar = html! {
         <>
             <a href={props.back.clone()}>{ text!("exercises.sheet-back") }</a>
             <label>
@@ -61,7 +62,7 @@ fn Printed(props: &ExerciseSheet) -> Html {
         }
     };
     html! {
-        <Paper {ways}>
+        <Paper {toolbar}>
             <article class="lesson exercise-sheet">
                 <div class="lesson-head">
                     if *has_answers { <p class="for-teacher">{ text!("print.answers") }</p> }

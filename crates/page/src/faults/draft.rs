@@ -1,45 +1,46 @@
-//! A fault while somebody puts it together: what was answered so far.
+//! The state of the fault form, and its conversion to a fault.
 
-use super::kind::{Kind, Lasts, Whom};
+use super::kind::{DefaultDuration, Kind, TargetKind};
 use super::target::{self, Target};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::frame::Layout;
 use faultline_texts::text;
 
-/// How long a fault lasts, in simulated ms; without a number, until it is lifted.
+/// The fault durations on offer, in simulated ms. `None` means until the fault is lifted.
 pub const DURATIONS_MS: [Option<f64>; 5] =
     [None, Some(2_000.0), Some(5_000.0), Some(10_000.0), Some(30_000.0)];
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Draft {
     pub kind: Kind,
-    /// Values of target lists.
+    /// The value selected in the list of fault targets.
     pub target: String,
-    /// Or where a shard is split, into which it is merged, how far back it goes, who replaces a node.
+    /// The sender of the messages that a network fault affects. Other faults reuse this field for a split
+    /// key, merge target, restore point or replacement node.
     pub from: String,
     pub to: String,
     pub amount: f64,
     pub disk_lost: bool,
-    /// A cut by zone: those on one side.
+    /// The zones on one side of a partition by zone.
     pub zones: Vec<String>,
-    /// A cut node by node: those on one side.
+    /// The nodes on one side of a partition by node.
     pub cut_nodes: Vec<String>,
-    /// A cut by region: those on one side.
+    /// The regions on one side of a partition by region.
     pub regions: Vec<String>,
-    pub line: Line,
+    pub line: Granularity,
     pub for_ms: Option<f64>,
 }
 
-/// What the two sides of a cut are made of.
+/// The granularity of a network partition: regions, zones or nodes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Line {
+pub enum Granularity {
     Regions,
     Zones,
     Nodes,
 }
 
 impl Draft {
-    /// What is most often wanted.
+    /// Creates a fault draft with the most common choices.
     pub fn new(kind: Kind, layout: &Layout, for_ms: Option<f64>) -> Draft {
         let questions = kind.questions();
         let first_zone = layout.zones.first().cloned().unwrap_or_default();
@@ -47,21 +48,25 @@ impl Draft {
         let ring = nodes.filter(|node| node.role == "ring-node");
         let ring: Vec<String> = ring.map(|node| format!("node:{}", node.name)).collect();
         let first_of_ring = ring.first().cloned().unwrap_or_default();
-        // Spares stand last.
+        // Spare nodes are listed last.
         let spare = ring.last().cloned().unwrap_or_default();
-        let target = match questions.whom {
-            Whom::Spare => spare.clone(),
-            Whom::RingNode | Whom::RingNodeAndSpare => first_of_ring,
-            Whom::Given | Whom::Sides | Whom::Nodes | Whom::Way | Whom::WayFromZone => {
+        let target = match questions.target_kind {
+            TargetKind::Spare => spare.clone(),
+            TargetKind::RingNode | TargetKind::RingNodeAndSpare => first_of_ring,
+            TargetKind::Given
+            | TargetKind::Sides
+            | TargetKind::Nodes
+            | TargetKind::Link
+            | TargetKind::LinkFromZone => {
                 let any = || target::groups(layout, false).into_iter().flat_map(|group| group.targets).next();
                 let first = target::first(layout).or_else(any);
                 first.map(|target| target.value).unwrap_or_default()
             }
         };
-        let from = match (questions.whom, questions.place) {
+        let from = match (questions.target_kind, questions.place) {
             (_, Some(place)) => place.default.to_string(),
-            (Whom::RingNodeAndSpare, None) => spare,
-            (Whom::WayFromZone, None) => format!("zone:{first_zone}"),
+            (TargetKind::RingNodeAndSpare, None) => spare,
+            (TargetKind::LinkFromZone, None) => format!("zone:{first_zone}"),
             _ => "all".to_string(),
         };
         Draft {
@@ -74,21 +79,21 @@ impl Draft {
             zones: vec![first_zone],
             cut_nodes: Vec::new(),
             regions: layout.regions.iter().take(1).map(|(name, _)| name.clone()).collect(),
-            line: Line::Zones,
-            for_ms: match questions.lasts {
-                Lasts::AsBefore => for_ms,
-                Lasts::Ms(ms) => Some(ms),
-                Lasts::NotAtAll => None,
+            line: Granularity::Zones,
+            for_ms: match questions.default_duration {
+                DefaultDuration::AsBefore => for_ms,
+                DefaultDuration::Ms(ms) => Some(ms),
+                DefaultDuration::NotAtAll => None,
             },
         }
     }
 
-    /// The fault, or what is still missing, in words.
+    /// Builds the fault, or returns a message that says which input is missing.
     pub fn fault(&self, layout: &Layout) -> Result<FaultSpec, &'static str> {
         (self.kind.questions().fault)(self, layout)
     }
 
-    /// The nodes that it acts on.
+    /// Returns the nodes that the fault targets.
     pub fn nodes(&self, layout: &Layout) -> Result<Selector, &'static str> {
         if layout.clusters.iter().all(|cluster| cluster.nodes.is_empty()) {
             return Err(text!("faults.no-effect"));
@@ -96,29 +101,30 @@ impl Draft {
         find(layout, false, &self.target).ok_or(text!("faults.choose-target"))
     }
 
-    /// From where to where the messages go that it acts on.
+    /// Returns the senders and receivers of the messages that the fault affects.
     pub fn way(&self, layout: &Layout) -> Result<(Selector, Selector), &'static str> {
         let from = find(layout, true, &self.from).ok_or(text!("faults.choose-from"))?;
         let to = find(layout, true, &self.to).ok_or(text!("faults.choose-to"))?;
         Ok((from, to))
     }
 
-    /// The name of the ring's node that it acts on.
+    /// Returns the name of the targeted ring node.
     pub fn ring_node(&self) -> Result<String, &'static str> {
         node_named(&self.target)
     }
 
-    /// The name of the one that takes its place.
+    /// Returns the name of the spare node that replaces the target.
     pub fn spare(&self) -> Result<String, &'static str> {
         node_named(&self.from)
     }
 
-    /// The amount, where it is percent.
+    /// Returns the chosen percentage as a fraction from 0 to 1.
     pub fn share(&self) -> f64 {
         self.amount / 100.0
     }
 
-    /// Within the zone that is cut off, messages still pass: "anywhere" means the other zones.
+    /// Narrows a network fault's destination from "anywhere" to the zones other than the sender's, so that
+    /// messages within that zone still pass.
     pub fn apart_from(&self, layout: &Layout, to: Selector) -> Selector {
         match self.from.strip_prefix("zone:") {
             Some(zone) if to.all => target::other_zones(layout, &[zone.to_string()]),
@@ -126,9 +132,9 @@ impl Draft {
         }
     }
 
-    /// Who is on which side of a cut.
+    /// Returns the two sides of a network partition.
     pub fn sides(&self, layout: &Layout) -> Result<Vec<Selector>, &'static str> {
-        if self.line == Line::Regions {
+        if self.line == Granularity::Regions {
             let all = layout.regions.iter().map(|(name, _)| name.clone());
             let (own, others): (Vec<String>, Vec<String>) = all.partition(|name| self.regions.contains(name));
             if own.is_empty() || others.is_empty() {
@@ -136,7 +142,7 @@ impl Draft {
             }
             return Ok([own, others].map(|regions| Selector { regions, ..Selector::default() }).into());
         }
-        if self.line == Line::Nodes {
+        if self.line == Granularity::Nodes {
             let mut others: Vec<String> = node_names(layout);
             others.retain(|name| !self.cut_nodes.contains(name));
             if self.cut_nodes.is_empty() || others.is_empty() {
@@ -159,12 +165,12 @@ fn find(layout: &Layout, with_everything: bool, value: &str) -> Option<Selector>
     targets.find(|target: &Target| target.value == value).map(|target| target.selector)
 }
 
-/// The name in a value of a target list.
+/// Extracts the node name from a target value such as `node:db-1`.
 fn node_named(value: &str) -> Result<String, &'static str> {
     value.strip_prefix("node:").map(str::to_string).ok_or(text!("faults.choose-ring-node"))
 }
 
-/// Of all clusters, each once.
+/// Returns the distinct node names of all clusters.
 fn node_names(layout: &Layout) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
     for node in layout.clusters.iter().flat_map(|cluster| &cluster.nodes) {

@@ -1,7 +1,7 @@
-//! The few questions that a fault asks before it begins.
+//! The form that asks for a fault's parameters before injecting it.
 
-use super::draft::{DURATIONS_MS, Draft, Line};
-use super::kind::{Kind, Lasts, Whom};
+use super::draft::{DURATIONS_MS, Draft, Granularity};
+use super::kind::{DefaultDuration, Kind, TargetKind};
 use super::target::{self, TargetList};
 use crate::app::Message;
 use crate::dialog::{Anchor, Dialog};
@@ -18,9 +18,9 @@ pub struct FaultForm {
     pub kind: Kind,
     pub layout: Shared<Layout>,
     pub anchor: Anchor,
-    /// Names of the databases that take writes now.
+    /// Names of the current primary databases.
     pub primaries: Vec<String>,
-    /// The duration that was chosen last.
+    /// The most recently chosen fault duration, in ms.
     pub for_ms: Option<f64>,
     pub send: Callback<Message>,
 }
@@ -31,17 +31,17 @@ impl View for FaultForm {
     }
 }
 
-/// It has a state of its own: what was answered so far.
+/// The fault form component, which holds the draft in its state.
 #[component]
 fn Form(props: &FaultForm) -> Html {
     let layout = use_memo((), |()| {
         Shared::new(target::affected_by(props.kind, target::at_present(&props.layout, &props.primaries)))
     });
     let draft = use_state(|| Draft {
-        line: if layout.regions.len() > 1 { Line::Regions } else { Line::Zones },
+        line: if layout.regions.len() > 1 { Granularity::Regions } else { Granularity::Zones },
         ..Draft::new(props.kind, &layout, props.for_ms)
     });
-    // Changes one thing of the draft.
+    // Returns a callback that changes one field of the draft.
     let change = |apply: fn(&mut Draft, String)| {
         let draft = draft.clone();
         Callback::from(move |value: String| {
@@ -69,17 +69,17 @@ fn Form(props: &FaultForm) -> Html {
                }
     };
     html! {
-        <Dialog title={props.kind.face().title} anchor={props.anchor} on_close={props.send.reform(|()| Message::ClosePopup)}>
+        <Dialog title={props.kind.appearance().title} anchor={props.anchor} on_close={props.send.reform(|()| Message::ClosePopup)}>
             <form class="fault-form" {onsubmit}>
                 <p>{ questions.meaning }</p>
-                if questions.whom == Whom::Sides { { sides(props, &draft, &change) } }
-                if matches!(questions.whom, Whom::Nodes | Whom::Spare | Whom::RingNode | Whom::RingNodeAndSpare) {
+                if questions.target_kind == TargetKind::Sides { { sides(props, &draft, &change) } }
+                if matches!(questions.target_kind, TargetKind::Nodes | TargetKind::Spare | TargetKind::RingNode | TargetKind::RingNodeAndSpare) {
                     { target_list(text!("faults.which"), false, &draft.target, change(|draft, value| draft.target = value)) }
                 }
-                if questions.whom == Whom::RingNodeAndSpare {
+                if questions.target_kind == TargetKind::RingNodeAndSpare {
                     { target_list(text!("faults.by-which"), false, &draft.from, change(|draft, value| draft.from = value)) }
                 }
-                if matches!(questions.whom, Whom::Way | Whom::WayFromZone) {
+                if matches!(questions.target_kind, TargetKind::Link | TargetKind::LinkFromZone) {
                     { target_list(text!("faults.sent-by"), true, &draft.from, change(|draft, value| draft.from = value)) }
                     { target_list(text!("faults.meant-for"), true, &draft.to, change(|draft, value| draft.to = value)) }
                 }
@@ -104,7 +104,7 @@ fn Form(props: &FaultForm) -> Html {
                 if props.kind == Kind::Crash {
                     { check(text!("faults.disk-lost"), draft.disk_lost, change(|draft, _| draft.disk_lost = !draft.disk_lost)) }
                 }
-                if questions.lasts != Lasts::NotAtAll {
+                if questions.default_duration != DefaultDuration::NotAtAll {
                     { choices(
                         "duration",
                         text!("faults.how-long"),
@@ -116,7 +116,7 @@ fn Form(props: &FaultForm) -> Html {
                 if let Err(missing) = &fault { <p class="hint" role="status">{ *missing }</p> }
                 <div class="form-foot">
                     <button type="submit" class="primary" disabled={fault.is_err()} autofocus=true>{ text!("faults.begin") }</button>
-                    if questions.whom == Whom::Sides {
+                    if questions.target_kind == TargetKind::Sides {
                         <button type="button" onclick={props.send.reform(|_| Message::StartDrawing)}>{ text!("faults.draw") }</button>
                     }
                 </div>
@@ -139,7 +139,7 @@ fn duration_words(duration: Option<f64>) -> String {
     })
 }
 
-/// A few choices beside each other.
+/// Renders a row of radio buttons.
 fn choices(
     name: &'static str,
     question: &'static str,
@@ -167,7 +167,7 @@ fn check(words: &str, checked: bool, on_change: Callback<String>) -> Html {
     html! { <label class="check"><input type="checkbox" {checked} {onchange} /><span>{ words.to_string() }</span></label> }
 }
 
-/// Who is on which side of a cut.
+/// Renders the controls that assign regions, zones or nodes to the sides of a partition.
 fn sides(
     props: &FaultForm,
     draft: &Draft,
@@ -192,7 +192,11 @@ fn sides(
         lane((zone, text!("picture.zone", zone)), &[index], (&draft.zones, &toggle_zone))
     };
     let region = |(region, zones): &(String, Vec<u8>)| {
-        lane((region, text!("faults.region", region)), zones, (&draft.regions, &toggle_region))
+        lane(
+            (region, text!("faults.region", region = faultline_texts::name(region))),
+            zones,
+            (&draft.regions, &toggle_region),
+        )
     };
     let lines = [
         ("region", text!("faults.between-regions")),
@@ -210,7 +214,7 @@ fn sides(
         html! { <label class="chip-choice"><input type="checkbox" {checked} {onchange} /><span>{ titles.put_into(name) }</span></label> }
     };
     let cluster = |(clusters, names): (Vec<&str>, Vec<String>)| {
-        html! { <><h3>{ clusters.join(", ") }</h3><div class="chips">{ for names.iter().map(node) }</div></> }
+        html! { <><h3>{ Vec::from_iter(clusters.into_iter().map(faultline_texts::name)).join(", ") }</h3><div class="chips">{ for names.iter().map(node) }</div></> }
     };
     html! {
         <>
@@ -218,14 +222,14 @@ fn sides(
                 "sides",
                 text!("faults.which-line"),
                 lines.map(|(value, words)| (value.to_string(), words.to_string())),
-                match draft.line { Line::Regions => "region", Line::Zones => "zone", Line::Nodes => "node" },
-                change(|draft, value| draft.line = match value.as_str() { "region" => Line::Regions, "zone" => Line::Zones, _ => Line::Nodes }),
+                match draft.line { Granularity::Regions => "region", Granularity::Zones => "zone", Granularity::Nodes => "node" },
+                change(|draft, value| draft.line = match value.as_str() { "region" => Granularity::Regions, "zone" => Granularity::Zones, _ => Granularity::Nodes }),
             ) }
             <fieldset class="field">
                 <legend>{ text!("faults.cut-off") }</legend>
-                if draft.line == Line::Nodes {
+                if draft.line == Granularity::Nodes {
                     <div class="node-sides">{ for target::by_clusters(&props.layout).into_iter().map(cluster) }</div>
-                } else if draft.line == Line::Regions {
+                } else if draft.line == Granularity::Regions {
                     <div class="zone-lanes">{ for props.layout.regions.iter().map(region) }</div>
                 } else {
                     <div class="zone-lanes">{ for (0..).zip(&props.layout.zones).map(zone) }</div>
@@ -243,7 +247,7 @@ fn toggle(list: &mut Vec<String>, entry: String) {
     }
 }
 
-/// By the browser's own reader of numbers.
+/// Parses a finite number with the browser's `parseFloat`.
 fn finite(text: &str) -> Option<f64> {
     Some(js_sys::parse_float(text)).filter(|number| number.is_finite())
 }

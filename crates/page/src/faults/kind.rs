@@ -1,6 +1,7 @@
-//! The faults that people choose from: what each is called and looks like, whom it can hit, and what it asks.
+//! The catalogue of faults: each fault's name, icon, possible targets and parameters.
 //!
-//! The first page draws [`Kind::face`]; [`Kind::questions`] belongs to the form, which is loaded when it opens.
+//! The initial download includes [`Kind::appearance`]; [`Kind::questions`] belongs to the form, which is loaded
+//! when it opens.
 
 use super::draft::Draft;
 use faultline_engine::Distribution;
@@ -9,42 +10,42 @@ use faultline_scenario::names::{BROKER, READER};
 use faultline_session::frame::Layout;
 use faultline_texts::text;
 
-/// What is seen of a fault before it is chosen.
+/// How a fault appears in menus: its category, icon and title.
 #[derive(Clone, Copy)]
-pub struct Face {
-    pub shelf: Shelf,
+pub struct Appearance {
+    pub category: Category,
     pub effect: Effect,
-    /// Its name in scenario files.
+    /// The fault's name in scenario files.
     pub name: &'static str,
     pub icon: &'static str,
     pub title: &'static str,
 }
 
-/// Where it is offered.
+/// The menu category in which a fault is listed.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Shelf {
-    /// What happens to machines and processes.
+pub enum Category {
+    /// Faults of machines and processes.
     Nodes,
-    /// What happens to messages and to the load.
+    /// Faults of the network and changes in load.
     Traffic,
-    /// What somebody does on purpose.
+    /// Deliberate operator actions.
     Operators,
-    /// Offered only where a cluster has a counting service.
+    /// Faults offered only for a cluster with a counting service.
     Service,
 }
 
-/// What it does by itself.
+/// Whether a fault is a failure or a planned change.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Effect {
     Breaks,
-    /// An operator asks for it, and nothing has to stop for it.
+    /// A planned change that need not interrupt anything.
     Changes,
 }
 
-/// One row a fault, in the order in which they are offered.
+/// Defines the fault kinds from a table with one row per fault, in menu order.
 macro_rules! kinds {
-    ($($kind:ident: $shelf:ident, $effect:ident, $name:literal, $icon:literal, $title:expr;)*) => {
-        /// One thing that can be done to a run.
+    ($($kind:ident: $category:ident, $effect:ident, $name:literal, $icon:literal, $title:expr;)*) => {
+        /// A kind of fault or operator action that the user can inject into a run.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum Kind {
             $($kind,)*
@@ -53,11 +54,11 @@ macro_rules! kinds {
         impl Kind {
             const ALL: &[Kind] = &[$(Kind::$kind),*];
 
-            /// What it is called and looks like.
-            pub fn face(self) -> Face {
+            /// Returns the fault's category, name, icon and title.
+            pub fn appearance(self) -> Appearance {
                 match self {
-                    $(Kind::$kind => Face {
-                        shelf: Shelf::$shelf, effect: Effect::$effect, name: $name, icon: $icon, title: $title,
+                    $(Kind::$kind => Appearance {
+                        category: Category::$category, effect: Effect::$effect, name: $name, icon: $icon, title: $title,
                     },)*
                 }
             }
@@ -107,58 +108,59 @@ kinds! {
     AddField: Service, Changes, "add_field", "schema_change", text!("faults.add-field");
 }
 
-/// What a fault asks before it begins, and what becomes of the answers.
+/// The inputs of a fault's form, and the function that builds the fault from them.
 pub struct Questions {
-    /// What it means, in one sentence.
+    /// A one-sentence explanation of the fault.
     pub meaning: &'static str,
-    pub whom: Whom,
+    pub target_kind: TargetKind,
     pub amounts: Option<Amounts>,
-    pub place: Option<Place>,
-    pub lasts: Lasts,
-    /// The fault, or what is still missing, in words.
+    pub place: Option<ExtraChoice>,
+    pub default_duration: DefaultDuration,
+    /// Builds the fault, or returns a message that says which input is missing.
     pub fault: fn(&Draft, &Layout) -> Result<FaultSpec, &'static str>,
 }
 
-/// Whom it can hit.
+/// The kind of target that a fault's form asks for.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Whom {
-    /// That is no question.
+pub enum TargetKind {
+    /// The form asks for no target.
     Given,
-    /// Two sides that do not reach each other.
+    /// The two sides of a network partition.
     Sides,
-    /// Some nodes.
+    /// A set of nodes.
     Nodes,
-    /// Messages from somewhere to somewhere; at first from anywhere.
-    Way,
-    /// The same; at first from the first zone.
-    WayFromZone,
-    /// A node of a ring, at first one that stands by.
+    /// The fault targets messages between chosen senders and receivers, by default any node.
+    Link,
+    /// The fault targets messages between chosen senders and receivers, with the first zone as the default
+    /// sender.
+    LinkFromZone,
+    /// The fault targets a node of a hash ring, by default a spare.
     Spare,
-    /// A node of a ring.
+    /// The fault targets a node of a hash ring.
     RingNode,
-    /// A node of a ring, and who takes its place.
+    /// A ring node and the spare that replaces it.
     RingNodeAndSpare,
 }
 
-/// How long it lasts, as the form proposes it.
+/// The default duration in a fault's form.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Lasts {
-    /// As long as the fault before it.
+pub enum DefaultDuration {
+    /// The duration chosen for the previous fault.
     AsBefore,
     Ms(f64),
-    /// It is over as soon as it is done.
+    /// The fault is instantaneous and has no duration.
     NotAtAll,
 }
 
-/// What else has to be chosen of a shard that changes: the question, what can be answered, which comes first.
+/// An extra choice for a shard operation, such as the split key: its prompt, options and default.
 #[derive(Clone, Copy)]
-pub struct Place {
+pub struct ExtraChoice {
     pub question: &'static str,
     pub choices: &'static [&'static str],
     pub default: &'static str,
 }
 
-/// Amounts to choose from: their unit, the amounts, and which comes first.
+/// A fault's numeric parameter: its prompt, options, default and unit.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Amounts {
     pub question: &'static str,
@@ -169,12 +171,12 @@ pub struct Amounts {
 }
 
 impl Kind {
-    /// Those of a shelf.
-    pub fn on(shelf: Shelf) -> impl Iterator<Item = Kind> {
-        Kind::ALL.iter().copied().filter(move |kind| kind.face().shelf == shelf)
+    /// Returns the fault kinds in a menu category.
+    pub fn on(category: Category) -> impl Iterator<Item = Kind> {
+        Kind::ALL.iter().copied().filter(move |kind| kind.appearance().category == category)
     }
 
-    /// Those on the shelf of counting that can happen in a run whose workers count.
+    /// Returns the counting-service faults that apply to this layout.
     pub fn of_counting(layout: &Layout) -> Vec<Kind> {
         let has = |role: &str| {
             layout.clusters.iter().flat_map(|cluster| &cluster.nodes).any(|node| node.role == role)
@@ -184,15 +186,15 @@ impl Kind {
             Kind::Rebalance => has(BROKER),
             _ => true,
         };
-        Kind::on(Shelf::Service).filter(applies).collect()
+        Kind::on(Category::Service).filter(applies).collect()
     }
 
-    /// The one that is meant by a name of scenario files.
+    /// Returns the first fault kind with this name in scenario files.
     pub fn named(name: &str) -> Option<Kind> {
-        Kind::ALL.iter().copied().find(|kind| kind.face().name == name)
+        Kind::ALL.iter().copied().find(|kind| kind.appearance().name == name)
     }
 
-    /// What its form asks.
+    /// Returns the definition of the fault's form.
     pub fn questions(self) -> Questions {
         // Shards and devices are numbers without a unit.
         let numbers = |question, choices, default| amounts(question, choices, default, "", "");
@@ -200,28 +202,30 @@ impl Kind {
         let percent = |question, choices, default| amounts(question, choices, default, "", " %");
         let shard = || numbers(text!("faults.which-shard"), &[1.0, 2.0, 3.0, 4.0], 1.0);
         match self {
-            Kind::Partition => ask(text!("faults.partition-about"), Whom::Sides, |draft, layout| {
+            Kind::Partition => ask(text!("faults.partition-about"), TargetKind::Sides, |draft, layout| {
                 Ok(FaultSpec::Partition { groups: draft.sides(layout)? })
             }),
-            Kind::Crash => ask(text!("faults.crash-about"), Whom::Nodes, |draft, layout| {
+            Kind::Crash => ask(text!("faults.crash-about"), TargetKind::Nodes, |draft, layout| {
                 Ok(FaultSpec::Crash { nodes: draft.nodes(layout)?, disk_lost: draft.disk_lost })
             }),
-            Kind::Kill => ask(text!("faults.kill-about"), Whom::Nodes, |draft, layout| {
+            Kind::Kill => ask(text!("faults.kill-about"), TargetKind::Nodes, |draft, layout| {
                 Ok(FaultSpec::Kill { nodes: draft.nodes(layout)? })
             }),
-            Kind::Pause => ask(text!("faults.pause-about"), Whom::Nodes, |draft, layout| {
+            Kind::Pause => ask(text!("faults.pause-about"), TargetKind::Nodes, |draft, layout| {
                 Ok(FaultSpec::Pause { nodes: draft.nodes(layout)? })
             }),
-            Kind::SlowMachine => ask(text!("faults.slow-machine-about"), Whom::Nodes, |draft, layout| {
-                Ok(FaultSpec::SlowMachine { nodes: draft.nodes(layout)?, factor: draft.amount })
-            })
-            .with(slower(&[2.0, 5.0, 10.0, 50.0], 10.0)),
-            Kind::Loss => ask(text!("faults.loss-about"), Whom::Way, |draft, layout| {
+            Kind::SlowMachine => {
+                ask(text!("faults.slow-machine-about"), TargetKind::Nodes, |draft, layout| {
+                    Ok(FaultSpec::SlowMachine { nodes: draft.nodes(layout)?, factor: draft.amount })
+                })
+                .with(slower(&[2.0, 5.0, 10.0, 50.0], 10.0))
+            }
+            Kind::Loss => ask(text!("faults.loss-about"), TargetKind::Link, |draft, layout| {
                 let (from, to) = draft.way(layout)?;
                 Ok(FaultSpec::Loss { from, to, probability: draft.share() })
             })
             .with(percent(text!("faults.how-many-lost"), &[1.0, 5.0, 20.0, 50.0], 20.0)),
-            Kind::ClockSkew => ask(text!("faults.clock-skew-about"), Whom::Nodes, |draft, layout| {
+            Kind::ClockSkew => ask(text!("faults.clock-skew-about"), TargetKind::Nodes, |draft, layout| {
                 Ok(FaultSpec::ClockSkew { nodes: draft.nodes(layout)?, offset_ms: draft.amount })
             })
             .with(amounts(
@@ -231,46 +235,50 @@ impl Kind {
                 "+",
                 " ms",
             )),
-            Kind::ClockDrift => ask(text!("faults.clock-drift-about"), Whom::Nodes, |draft, layout| {
+            Kind::ClockDrift => ask(text!("faults.clock-drift-about"), TargetKind::Nodes, |draft, layout| {
                 Ok(FaultSpec::ClockDrift { nodes: draft.nodes(layout)?, rate: draft.amount })
             })
             .with(amounts(text!("faults.how-fast"), &[0.1, 0.5, 2.0, 10.0], 0.1, "×", "")),
             Kind::ElectionTimeout => {
-                ask(text!("faults.election-timeout-about"), Whom::Nodes, |draft, layout| {
+                ask(text!("faults.election-timeout-about"), TargetKind::Nodes, |draft, layout| {
                     Ok(FaultSpec::ElectionTimeout { nodes: draft.nodes(layout)? })
                 })
-                .lasting(Lasts::NotAtAll)
+                .lasting(DefaultDuration::NotAtAll)
             }
-            Kind::RemoveVoter => ask(text!("faults.remove-voter-about"), Whom::Nodes, |draft, layout| {
-                let node =
-                    draft.nodes(layout)?.nodes.into_iter().next().ok_or(text!("faults.choose-server"))?;
-                Ok(FaultSpec::RemoveVoter { node })
-            }),
-            Kind::LoadSpike => ask(text!("faults.load-spike-about"), Whom::Given, |draft, _| {
+            Kind::RemoveVoter => {
+                ask(text!("faults.remove-voter-about"), TargetKind::Nodes, |draft, layout| {
+                    let node =
+                        draft.nodes(layout)?.nodes.into_iter().next().ok_or(text!("faults.choose-server"))?;
+                    Ok(FaultSpec::RemoveVoter { node })
+                })
+            }
+            Kind::LoadSpike => ask(text!("faults.load-spike-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::LoadSpike { factor: draft.amount })
             })
             .with(amounts(text!("faults.how-much-more"), &[2.0, 4.0, 8.0, 16.0], 4.0, "×", "")),
-            Kind::HotKey => ask(text!("faults.hot-key-about"), Whom::Given, |draft, _| {
+            Kind::HotKey => ask(text!("faults.hot-key-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::HotKey { share: draft.share() })
             })
             .with(percent(text!("faults.how-hot"), &[20.0, 50.0, 90.0], 50.0)),
-            Kind::Restart => ask(text!("faults.restart-about"), Whom::Nodes, |draft, layout| {
+            Kind::Restart => ask(text!("faults.restart-about"), TargetKind::Nodes, |draft, layout| {
                 Ok(FaultSpec::Restart { nodes: draft.nodes(layout)? })
             })
-            .lasting(Lasts::NotAtAll),
-            Kind::SlowDisk => ask(text!("faults.slow-disk-about"), Whom::Nodes, |draft, layout| {
+            .lasting(DefaultDuration::NotAtAll),
+            Kind::SlowDisk => ask(text!("faults.slow-disk-about"), TargetKind::Nodes, |draft, layout| {
                 Ok(FaultSpec::SlowDisk { nodes: draft.nodes(layout)?, factor: draft.amount })
             })
             .with(slower(&[5.0, 20.0, 100.0], 20.0)),
-            Kind::Errors => ask(text!("faults.errors-about"), Whom::Nodes, |draft, layout| {
+            Kind::Errors => ask(text!("faults.errors-about"), TargetKind::Nodes, |draft, layout| {
                 Ok(FaultSpec::Errors { nodes: draft.nodes(layout)?, share: draft.share() })
             })
             .with(percent(text!("faults.how-many"), &[5.0, 20.0, 50.0, 100.0], 20.0)),
-            Kind::OneWayCut => ask(text!("faults.one-way-cut-about"), Whom::WayFromZone, |draft, layout| {
-                let (from, to) = draft.way(layout)?;
-                Ok(FaultSpec::OneWayCut { from, to: draft.apart_from(layout, to) })
-            }),
-            Kind::Delay => ask(text!("faults.delay-about"), Whom::Way, |draft, layout| {
+            Kind::OneWayCut => {
+                ask(text!("faults.one-way-cut-about"), TargetKind::LinkFromZone, |draft, layout| {
+                    let (from, to) = draft.way(layout)?;
+                    Ok(FaultSpec::OneWayCut { from, to: draft.apart_from(layout, to) })
+                })
+            }
+            Kind::Delay => ask(text!("faults.delay-about"), TargetKind::Link, |draft, layout| {
                 let (from, to) = draft.way(layout)?;
                 Ok(FaultSpec::Delay { from, to, extra: Distribution::constant_ms(draft.amount) })
             })
@@ -281,115 +289,126 @@ impl Kind {
                 "",
                 " ms",
             )),
-            Kind::Duplication => ask(text!("faults.duplication-about"), Whom::Way, |draft, layout| {
+            Kind::Duplication => ask(text!("faults.duplication-about"), TargetKind::Link, |draft, layout| {
                 let (from, to) = draft.way(layout)?;
                 Ok(FaultSpec::Duplication { from, to, probability: draft.share() })
             })
             .with(percent(text!("faults.how-many-twice"), &[5.0, 20.0, 50.0], 20.0)),
-            Kind::Split => ask(text!("faults.split-about"), Whom::Given, |draft, _| {
+            Kind::Split => ask(text!("faults.split-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::Split { shard: draft.amount as u16, at: draft.from.clone() })
             })
             .with(shard())
             .at(text!("faults.from-where"), &["D", "G", "J", "N", "Q", "T", "80"], "N"),
-            Kind::Merge => ask(text!("faults.merge-about"), Whom::Given, |draft, _| {
+            Kind::Merge => ask(text!("faults.merge-about"), TargetKind::Given, |draft, _| {
                 let into = draft.from.parse().map_err(|_| text!("faults.choose-into"))?;
                 Ok(FaultSpec::Merge { shard: draft.amount as u16, into })
             })
             .with(shard())
             .at(text!("faults.into-which"), &["1", "2", "3", "4"], "2"),
-            Kind::SchemaChange => ask(text!("faults.schema-change-about"), Whom::Given, |draft, _| {
+            Kind::SchemaChange => ask(text!("faults.schema-change-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::SchemaChange { shard: draft.amount as u16 })
             })
             .with(shard()),
-            Kind::Restore => ask(text!("faults.restore-about"), Whom::Given, |draft, _| {
+            Kind::Restore => ask(text!("faults.restore-about"), TargetKind::Given, |draft, _| {
                 let back_ms = draft.from.parse().ok().map(|seconds: u32| f64::from(seconds) * 1e3);
                 Ok(FaultSpec::Restore { shard: draft.amount as u16, back_ms })
             })
             .with(shard())
             .at(text!("faults.how-far-back"), &["newest", "1", "5", "10", "30"], "newest"),
-            Kind::Join => ask(text!("faults.join-about"), Whom::Spare, |draft, _| {
+            Kind::Join => ask(text!("faults.join-about"), TargetKind::Spare, |draft, _| {
                 Ok(FaultSpec::Join { node: draft.ring_node()? })
             }),
-            Kind::Leave => ask(text!("faults.leave-about"), Whom::RingNode, |draft, _| {
+            Kind::Leave => ask(text!("faults.leave-about"), TargetKind::RingNode, |draft, _| {
                 Ok(FaultSpec::Leave { node: draft.ring_node()? })
             }),
-            Kind::Replace => ask(text!("faults.replace-about"), Whom::RingNodeAndSpare, |draft, _| {
+            Kind::Replace => ask(text!("faults.replace-about"), TargetKind::RingNodeAndSpare, |draft, _| {
                 Ok(FaultSpec::Replace { node: draft.ring_node()?, by: draft.spare()? })
             }),
-            Kind::Promote => ask(text!("faults.promote-about"), Whom::Nodes, |draft, layout| {
+            Kind::Promote => ask(text!("faults.promote-about"), TargetKind::Nodes, |draft, layout| {
                 let mut servers = draft.nodes(layout)?.nodes.into_iter();
                 let node = servers.next().ok_or(text!("faults.choose-server"))?;
                 Ok(FaultSpec::Promote { node })
             })
-            .lasting(Lasts::NotAtAll),
-            Kind::Switchover => ask(text!("faults.switchover-about"), Whom::Given, |draft, _| {
+            .lasting(DefaultDuration::NotAtAll),
+            Kind::Switchover => ask(text!("faults.switchover-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::Switchover { shard: draft.amount as u16 })
             })
             .with(shard())
-            .lasting(Lasts::NotAtAll),
-            Kind::Rebuild => ask(text!("faults.rebuild-about"), Whom::Given, |draft, _| {
+            .lasting(DefaultDuration::NotAtAll),
+            Kind::Rebuild => ask(text!("faults.rebuild-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::Rebuild { shard: draft.amount as u16 })
             })
             .with(shard())
-            .lasting(Lasts::NotAtAll),
-            Kind::LongTransaction => ask(text!("faults.long-transaction-about"), Whom::Given, |draft, _| {
-                Ok(FaultSpec::LongTransaction { shard: draft.amount as u16 })
-            })
-            .with(shard()),
-            Kind::KillWorker => ask(text!("faults.kill-worker-about"), Whom::Given, |draft, _| {
+            .lasting(DefaultDuration::NotAtAll),
+            Kind::LongTransaction => {
+                ask(text!("faults.long-transaction-about"), TargetKind::Given, |draft, _| {
+                    Ok(FaultSpec::LongTransaction { shard: draft.amount as u16 })
+                })
+                .with(shard())
+            }
+            Kind::KillWorker => ask(text!("faults.kill-worker-about"), TargetKind::Given, |draft, _| {
                 let nodes = Selector::node(&format!("worker-{}", draft.amount));
                 Ok(FaultSpec::Kill { nodes })
             })
             .with(numbers(text!("faults.which-worker"), &[1.0, 2.0, 3.0, 4.0], 1.0)),
-            Kind::ScaleWorkers => ask(text!("faults.scale-workers-about"), Whom::Given, |draft, _| {
+            Kind::ScaleWorkers => ask(text!("faults.scale-workers-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::ScaleWorkers { workers: draft.amount as u32 })
             })
             .with(numbers(text!("faults.how-many"), &[1.0, 2.0, 4.0, 6.0, 8.0], 2.0)),
-            Kind::DatabaseDown => ask(text!("faults.database-down-about"), Whom::Given, |_, layout| {
+            Kind::DatabaseDown => ask(text!("faults.database-down-about"), TargetKind::Given, |_, layout| {
                 let sides = [&["worker", "reader"], &["query-proxy", "ring-node"]];
                 Ok(FaultSpec::Partition { groups: sides.map(|roles| of_roles(layout, roles)).into() })
             })
-            .lasting(Lasts::Ms(30_000.0)),
-            Kind::SlowDatabase => ask(text!("faults.slow-database-about"), Whom::Given, |draft, layout| {
-                let nodes = of_roles(layout, &["mysql", "ring-node"]);
-                Ok(FaultSpec::SlowMachine { nodes, factor: draft.amount })
-            })
-            .with(slower(&[5.0, 20.0, 100.0], 20.0)),
-            Kind::Poison => ask(text!("faults.poison-about"), Whom::Given, |draft, _| {
+            .lasting(DefaultDuration::Ms(30_000.0)),
+            Kind::SlowDatabase => {
+                ask(text!("faults.slow-database-about"), TargetKind::Given, |draft, layout| {
+                    let nodes = of_roles(layout, &["mysql", "ring-node"]);
+                    Ok(FaultSpec::SlowMachine { nodes, factor: draft.amount })
+                })
+                .with(slower(&[5.0, 20.0, 100.0], 20.0))
+            }
+            Kind::Poison => ask(text!("faults.poison-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::Poison { share: draft.share() })
             })
             .with(percent(text!("faults.how-many"), &[0.1, 1.0, 10.0, 100.0], 1.0)),
             Kind::Rebalance => {
-                ask(text!("faults.rebalance-about"), Whom::Given, |_, _| Ok(FaultSpec::Rebalance {}))
-                    .lasting(Lasts::NotAtAll)
+                ask(text!("faults.rebalance-about"), TargetKind::Given, |_, _| Ok(FaultSpec::Rebalance {}))
+                    .lasting(DefaultDuration::NotAtAll)
             }
-            Kind::CountingBug => ask(text!("faults.counting-bug-about"), Whom::Given, |draft, _| {
+            Kind::CountingBug => ask(text!("faults.counting-bug-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::CountingBug { device: draft.amount as u8 })
             })
             .with(numbers(text!("faults.which-device"), &[0.0, 1.0, 2.0, 3.0], 2.0)),
             Kind::Recount => {
-                ask(text!("faults.recount-about"), Whom::Given, |_, _| Ok(FaultSpec::Recount {}))
-                    .lasting(Lasts::NotAtAll)
+                ask(text!("faults.recount-about"), TargetKind::Given, |_, _| Ok(FaultSpec::Recount {}))
+                    .lasting(DefaultDuration::NotAtAll)
             }
-            Kind::Rename => ask(text!("faults.rename-about"), Whom::Given, |draft, _| {
+            Kind::Rename => ask(text!("faults.rename-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::Rename { channel: draft.amount as u32 })
             })
             .with(numbers(text!("faults.which-channel"), &[0.0, 1.0, 2.0, 3.0], 1.0))
-            .lasting(Lasts::NotAtAll),
-            Kind::AddField => ask(text!("faults.add-field-about"), Whom::Given, |_, _| {
+            .lasting(DefaultDuration::NotAtAll),
+            Kind::AddField => ask(text!("faults.add-field-about"), TargetKind::Given, |_, _| {
                 Ok(FaultSpec::AddField { readers_after_ms: 10_000.0 })
             }),
         }
     }
 }
 
-/// Questions of a fault that lasts as long as the one before it, and has no more to choose.
+/// Creates a fault form with no extra parameters, whose duration defaults to the previous fault's.
 fn ask(
     meaning: &'static str,
-    whom: Whom,
+    target_kind: TargetKind,
     fault: fn(&Draft, &Layout) -> Result<FaultSpec, &'static str>,
 ) -> Questions {
-    Questions { meaning, whom, amounts: None, place: None, lasts: Lasts::AsBefore, fault }
+    Questions {
+        meaning,
+        target_kind,
+        amounts: None,
+        place: None,
+        default_duration: DefaultDuration::AsBefore,
+        fault,
+    }
 }
 
 impl Questions {
@@ -403,11 +422,11 @@ impl Questions {
         choices: &'static [&'static str],
         default: &'static str,
     ) -> Questions {
-        Questions { place: Some(Place { question, choices, default }), ..self }
+        Questions { place: Some(ExtraChoice { question, choices, default }), ..self }
     }
 
-    fn lasting(self, lasts: Lasts) -> Questions {
-        Questions { lasts, ..self }
+    fn lasting(self, default_duration: DefaultDuration) -> Questions {
+        Questions { default_duration, ..self }
     }
 }
 
@@ -421,7 +440,7 @@ fn amounts(
     Amounts { question, choices, default, prefix, unit }
 }
 
-/// Those of some roles that are there.
+/// Returns a selector for those of `roles` that exist in the layout.
 fn of_roles(layout: &Layout, roles: &[&str]) -> Selector {
     let is_there = |role: &&&str| {
         layout.clusters.iter().flat_map(|cluster| &cluster.nodes).any(|node| node.role == **role)
@@ -433,7 +452,7 @@ fn of_roles(layout: &Layout, roles: &[&str]) -> Selector {
 }
 
 impl Amounts {
-    /// One of its choices, in words.
+    /// Formats an amount with its prefix and unit.
     pub fn describe(&self, amount: f64) -> String {
         let prefix = if self.prefix == "+" && amount < 0.0 { "" } else { self.prefix };
         // A true minus sign is as wide as the plus.

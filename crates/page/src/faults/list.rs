@@ -1,4 +1,4 @@
-//! What is broken now and what was, with what each fault touched.
+//! The list of active and past faults, with the effect of each.
 
 use super::kind::{Effect, Kind};
 use crate::app::Message;
@@ -15,7 +15,7 @@ use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Lines that are shown; the timeline shows all.
+/// Maximum number of faults listed. The timeline shows all of them.
 const LINES_MAX: usize = 5;
 
 #[derive(PartialEq)]
@@ -24,7 +24,8 @@ pub struct FaultList {
     /// Short names of the clusters.
     pub names: Rc<Vec<String>>,
     pub now_s: u64,
-    /// Whether the ledger of a cut can be looked at.
+    /// Whether a healed network partition has a button that shows what became of the writes accepted on each
+    /// side.
     pub opens_ledger: bool,
     pub send: Callback<Message>,
 }
@@ -37,7 +38,7 @@ impl View for FaultList {
 
 impl FaultList {
     fn list(&self) -> Html {
-        // Acting first, then the latest that were lifted, then what is to come.
+        // Active faults first, then the most recently lifted, then scheduled faults.
         let rank = |fault: &&FaultFrame| {
             let is_to_come =
                 fault.begin_ns > self.now_s * 1_000_000_000 && !fault.active && !has_touched(fault);
@@ -55,11 +56,11 @@ impl FaultList {
         let order = places_by(self.faults.len(), |at| {
             rank(&&self.faults[at]).0 << 62 | rank(&&self.faults[at]).1 >> 2
         });
-        // What became of those that are over, the story tells.
+        // The narration covers faults that are over.
         let is_told = |fault: &&FaultFrame| {
             !fault.active && rank(fault).0 == 1 && (fault.groups.is_empty() || !self.opens_ledger)
         };
-        // The timeline has those that are to come. Here they would take room from the story of one that has begun.
+        // Once a fault has begun, leave scheduled faults to the timeline, to make room for the narration.
         let has_begun = self.faults.iter().any(|fault| rank(&fault).0 < 2);
         let is_listed = |fault: &&FaultFrame| !(is_told(fault) || has_begun && rank(fault).0 == 2);
         let faults: Vec<&FaultFrame> =
@@ -102,18 +103,18 @@ impl FaultList {
 }
 
 fn icon_of(name: &str) -> &'static str {
-    Kind::named(name).map_or("partition", |kind| kind.face().icon)
+    Kind::named(name).map_or("partition", |kind| kind.appearance().icon)
 }
 
 fn has_touched(fault: &FaultFrame) -> bool {
     fault.touched.iter().any(|touch| *touch != FaultTouch::default())
 }
 
-/// What it did to each cluster; to all at once, if that is the same.
+/// Renders a fault's effect on each cluster.
 fn touched(fault: &FaultFrame, names: &[String]) -> Html {
     if !has_touched(fault) {
         let stops_nothing = |kind: Kind| {
-            kind.face().effect == Effect::Changes || matches!(kind, Kind::LoadSpike | Kind::HotKey)
+            kind.appearance().effect == Effect::Changes || matches!(kind, Kind::LoadSpike | Kind::HotKey)
         };
         if Kind::named(&fault.name).is_none_or(stops_nothing) {
             let words = if fault.active { text!("faults.under-way") } else { text!("faults.over") };
@@ -123,7 +124,7 @@ fn touched(fault: &FaultFrame, names: &[String]) -> Html {
             if fault.active { text!("faults.stops-nothing") } else { text!("faults.stopped-nothing") };
         return html! { <>{ nothing }</> };
     }
-    // Others may act at the same time: it is not to blame for all of it.
+    // Other faults may overlap, so the wording does not attribute the effect to this fault.
     let told = |touch: &FaultTouch| {
         let touched = describe(touch);
         if fault.active { text!("faults.since", touched) } else { text!("faults.meanwhile", touched) }
@@ -131,6 +132,7 @@ fn touched(fault: &FaultFrame, names: &[String]) -> Html {
     let of_cluster = |(touch, name): (&FaultTouch, &String)| {
         html! { <p>if names.len() > 1 { <strong>{ name.clone() }</strong>{ " " } }{ told(touch) }</p> }
     };
-    // These figures would push the story out of sight, and cover another span than those above the picture.
+    // Collapsed, since these numbers would push the narration out of view, and cover a different time span
+    // from the metrics above the picture.
     html! { <details><summary>{ text!("faults.figures") }</summary>{ for fault.touched.iter().zip(names).map(of_cluster) }</details> }
 }

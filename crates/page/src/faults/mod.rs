@@ -1,4 +1,5 @@
-//! Breaking things: what can be broken ([`kind`]), how ([`draft`], [`form`]), and what it did ([`list`]).
+//! Fault injection: the kinds of fault ([`kind`]), their parameters ([`draft`], [`form`]) and their effects
+//! ([`list`]).
 
 mod draft;
 mod form;
@@ -9,6 +10,6 @@ mod target;
 
 pub use draft::Draft;
 pub use form::FaultForm;
-pub use kind::{Kind, Shelf};
+pub use kind::{Category, Kind};
 pub use list::FaultList;
 pub use palette::{AllFaults, Palette};

@@ -1,6 +1,6 @@
-//! "Break something": the three faults that people try first, all others behind one press, and the search.
+//! The "Break something" panel: the three most common faults, a button for the rest, and the fault search.
 
-use super::kind::{Kind, Shelf};
+use super::kind::{Category, Kind};
 use crate::app::{Message, Popup};
 use crate::dialog::{self, Dialog};
 use crate::icon::icon;
@@ -14,7 +14,7 @@ const FIRST: [Kind; 3] = [Kind::Crash, Kind::Partition, Kind::LoadSpike];
 
 #[derive(PartialEq)]
 pub struct Palette {
-    /// A run that is over cannot be broken by hand any more.
+    /// Whether the run has ended, so that no more faults can be injected.
     pub is_over: bool,
     pub send: Callback<Message>,
 }
@@ -37,7 +37,7 @@ impl View for Palette {
                 if !self.is_over {
                     <h3>{ text!("faults.title") }</h3>
                     <div class="tiles">
-                        { for FIRST.map(|kind| tile(kind.face().title, Popup::Fault(kind))) }
+                        { for FIRST.map(|kind| tile(kind.appearance().title, Popup::Fault(kind))) }
                         { tile(text!("faults.others"), Popup::Faults) }
                     </div>
                 } else {
@@ -49,10 +49,10 @@ impl View for Palette {
     }
 }
 
-/// Every fault that can be done to the run.
+/// The dialog that lists every fault available for the run.
 #[derive(PartialEq)]
 pub struct AllFaults {
-    /// The faults of counting; empty if no workers count.
+    /// The applicable counting-service faults. Empty if the run has no counting workers.
     pub of_counting: Vec<Kind>,
     pub send: Callback<Message>,
 }
@@ -61,15 +61,15 @@ impl View for AllFaults {
     fn view(&self) -> Html {
         let tile = |kind: Kind| {
             let onclick = self.send.reform(move |_| Message::OpenPopup(Popup::Fault(kind), None));
-            html! { <button class="tile" aria-haspopup="dialog" {onclick}>{ icon(kind.face().icon) }<span>{ kind.face().title }</span></button> }
+            html! { <button class="tile" aria-haspopup="dialog" {onclick}>{ icon(kind.appearance().icon) }<span>{ kind.appearance().title }</span></button> }
         };
         let group = |title: &'static str, kinds: Vec<Kind>| html! { <><h3>{ title }</h3><div class="tiles">{ for kinds.into_iter().map(tile) }</div></> };
         html! {
             <Dialog title={text!("faults.title")} class="all-faults" on_close={self.send.reform(|()| Message::ClosePopup)}>
                 if !self.of_counting.is_empty() { { group(text!("faults.of-service"), self.of_counting.clone()) } }
-                { group(text!("faults.of-nodes"), Kind::on(Shelf::Nodes).collect()) }
-                { group(text!("faults.of-traffic"), Kind::on(Shelf::Traffic).collect()) }
-                { group(text!("faults.of-operators"), Kind::on(Shelf::Operators).collect()) }
+                { group(text!("faults.of-nodes"), Kind::on(Category::Nodes).collect()) }
+                { group(text!("faults.of-traffic"), Kind::on(Category::Traffic).collect()) }
+                { group(text!("faults.of-operators"), Kind::on(Category::Operators).collect()) }
             </Dialog>
         }
     }

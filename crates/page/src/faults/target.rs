@@ -1,4 +1,4 @@
-//! What a fault is pointed at, as one choice of a list.
+//! The dropdown of fault targets: regions, zones, nodes and clients.
 
 use super::kind::Kind;
 use crate::view::View;
@@ -8,7 +8,7 @@ use faultline_session::titles::{Titles, part_title};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// A choice: its value in the list and what it selects.
+/// One fault target: its dropdown value, label and node selector.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Target {
     pub value: String,
@@ -16,13 +16,13 @@ pub struct Target {
     pub selector: Selector,
 }
 
-/// Choices under one heading.
+/// A group of fault targets under one heading.
 pub struct Group {
     pub heading: String,
     pub targets: Vec<Target>,
 }
 
-/// Everything that a fault can be pointed at, in the order in which it is offered.
+/// Returns all possible fault targets, grouped and in display order.
 pub fn groups(layout: &Layout, with_everything: bool) -> Vec<Group> {
     let mut groups = Vec::new();
     let mut together = Vec::new();
@@ -53,11 +53,11 @@ pub fn groups(layout: &Layout, with_everything: bool) -> Vec<Group> {
         targets: layout.zones.iter().map(|zone| of_zone(zone)).collect(),
     });
     for cluster in &layout.clusters {
-        // An object store has no machine of yours; messages reach it all the same.
+        // An object store has no machine that can fail, but its messages can be affected.
         let is_there = |role: &str| role != "client" && (with_everything || role != "object-store");
         let nodes = cluster.nodes.iter().filter(|node| is_there(&node.role));
         groups.push(Group {
-            heading: cluster.name.clone(),
+            heading: faultline_texts::name(&cluster.name).to_string(),
             targets: nodes.map(|node| of_one(cluster, node)).collect(),
         });
     }
@@ -80,7 +80,8 @@ pub fn groups(layout: &Layout, with_everything: bool) -> Vec<Group> {
     groups
 }
 
-/// The layout with whoever takes writes now before its replicas, in the places of those that did so at the beginning.
+/// Returns a copy of the layout in which the current primaries, rather than the initial ones, come before
+/// their replicas.
 pub fn at_present(layout: &Layout, primaries: &[String]) -> Layout {
     let mut layout = layout.clone();
     for cluster in &mut layout.clusters {
@@ -95,7 +96,7 @@ pub fn at_present(layout: &Layout, primaries: &[String]) -> Layout {
     layout
 }
 
-/// The layout without the nodes on which a fault of single nodes would have no effect.
+/// Removes from the layout the nodes on which a node fault of this kind would have no effect.
 pub fn affected_by(kind: Kind, mut layout: Layout) -> Layout {
     use Kind::{ClockDrift, ClockSkew, Crash, Errors, Kill, Pause, Restart, SlowDisk, SlowMachine};
     if matches!(
@@ -103,13 +104,13 @@ pub fn affected_by(kind: Kind, mut layout: Layout) -> Layout {
         Crash | Kill | Pause | Restart | SlowMachine | SlowDisk | ClockSkew | ClockDrift | Errors
     ) {
         for cluster in &mut layout.clusters {
-            cluster.nodes.retain(|node| node.faults.iter().any(|name| name == kind.face().name));
+            cluster.nodes.retain(|node| node.faults.iter().any(|name| name == kind.appearance().name));
         }
     }
     layout
 }
 
-/// The names of all nodes, each once, with the clusters that have it: a fault acts on all of that name.
+/// Groups the distinct node names by the clusters that contain them. A fault hits every node of that name.
 pub fn by_clusters(layout: &Layout) -> Vec<(Vec<&str>, Vec<String>)> {
     let mut parts: Vec<(Vec<&str>, Vec<String>)> = Vec::new();
     for node in layout.clusters.iter().flat_map(|cluster| &cluster.nodes) {
@@ -125,7 +126,7 @@ pub fn by_clusters(layout: &Layout) -> Vec<(Vec<&str>, Vec<String>)> {
     parts
 }
 
-/// Whom a fault is pointed at until somebody chooses: whoever keeps data, in each cluster.
+/// Returns the default fault target: the first storage node of each cluster.
 pub fn first(layout: &Layout) -> Option<Target> {
     match chiefs(layout)?.as_slice() {
         [only] => Some(of_node(only)),
@@ -133,7 +134,8 @@ pub fn first(layout: &Layout) -> Option<Target> {
     }
 }
 
-/// A primary and a ring node: the fair comparison.
+/// Returns a target with one storage node per cluster, such as a primary and a ring node, for a fair
+/// comparison.
 fn one_of_each(layout: &Layout) -> Option<Target> {
     let selector = Selector { nodes: chiefs(layout)?, ..Selector::default() };
     (selector.nodes.len() > 1).then(|| Target {
@@ -143,7 +145,7 @@ fn one_of_each(layout: &Layout) -> Option<Target> {
     })
 }
 
-/// The first that keeps data in each cluster.
+/// Returns the distinct names of each cluster's first storage node, or `None` if a cluster has none.
 fn chiefs(layout: &Layout) -> Option<Vec<String>> {
     let mut names: Vec<String> = Vec::new();
     for cluster in &layout.clusters {
@@ -156,7 +158,8 @@ fn chiefs(layout: &Layout) -> Option<Vec<String>> {
     Some(names)
 }
 
-/// What stands in some zones: the title of each node that is alone of its part there, and otherwise the part with their number.
+/// Describes what runs in the given zones. Each component appears as its node's title if it has one node
+/// there, and otherwise with its node count.
 pub fn in_zones(layout: &Layout, zones: &[u8]) -> String {
     let mut all: Vec<String> = Vec::new();
     for (cluster, part) in
@@ -185,12 +188,12 @@ pub fn of_zone(zone: &str) -> Target {
 fn of_region(region: &str) -> Target {
     Target {
         value: format!("region:{region}"),
-        words: text!("said.fault.region", region),
+        words: text!("said.fault.region", region = faultline_texts::name(region)),
         selector: Selector { regions: vec![region.to_string()], ..Selector::default() },
     }
 }
 
-/// A database with copies says whether it is the one that takes writes.
+/// Returns the target for one node, labelled as the primary if it is a database with replicas.
 fn of_one(cluster: &ClusterLayout, node: &NodeLayout) -> Target {
     let target = Target { words: node.title.clone(), ..of_node(&node.name) };
     let is_copied =
@@ -205,7 +208,7 @@ pub fn of_node(name: &str) -> Target {
     Target { value: format!("node:{name}"), words: name.to_string(), selector: Selector::node(name) }
 }
 
-/// All zones but one, by name.
+/// Returns a selector for all zones except `zones`.
 pub fn other_zones(layout: &Layout, zones: &[String]) -> Selector {
     let others = layout.zones.iter().filter(|zone| !zones.contains(zone)).cloned();
     Selector { zones: others.collect(), ..Selector::default() }
@@ -220,7 +223,6 @@ pub struct TargetList {
     pub on_choose: Callback<String>,
 }
 
-/// The list itself.
 impl View for TargetList {
     fn view(&self) -> Html {
         let onchange = {

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 #[derive(PartialEq)]
 pub struct Beside {
-    /// A heading, and a share link.
+    /// The heading and share link of each run.
     pub runs: Vec<(&'static str, AttrValue)>,
 }
 

@@ -1,9 +1,10 @@
-//! `embed.html`: one figure, for an iframe of somebody else's page. What it shows stands behind the `#`:
+//! `embed.html`: one figure, for an iframe on another site. The URL fragment selects the content:
 //!
-//! - a share link: that very run;
-//! - `/s/primary-crash`: a scenario of the site;
-//! - `/learn/…`, `/plan/…`, `/exercise/…`, `/by-hand/…`: that page, which [`framed`] draws;
-//! - `{"scenario": "primary-crash", "show": ["picture"]}`: a figure as data, as lessons have them, percent-encoded.
+//! - a share link: that exact run;
+//! - `/s/primary-crash`: a bundled scenario;
+//! - `/learn/…`, `/plan/…`, `/exercise/…`, `/by-hand/…`: that page, rendered by [`framed`];
+//! - `{"scenario": "primary-crash", "show": ["picture"]}`: a percent-encoded figure definition, as in
+//!   lessons.
 
 use super::{LiveFigure, Props};
 use crate::learn::framed;
@@ -16,11 +17,11 @@ use gloo::events::EventListener;
 use std::rc::Rc;
 use web_sys::Element;
 
-/// Draws the figure that the address names.
+/// Renders the figure that the URL names.
 pub fn start(root: Element) {
     follow_system_theme();
     if let Some(window) = web_sys::window() {
-        // Another address in the same frame is another figure. A plan has several addresses.
+        // A new URL in the same frame means a new figure, except in a plan, which has several pages.
         let location = window.location();
         EventListener::new(&window, "hashchange", move |_| {
             drop((!framed::has_plan()).then(|| location.reload()))
@@ -53,7 +54,7 @@ pub fn start(root: Element) {
     }
 }
 
-/// The figure, and the share link that it plays.
+/// Parses a URL fragment into a figure and the share link that it plays, if any.
 fn asked_for(hash: &str) -> Result<(Figure, Option<String>), String> {
     let decoded = js_sys::decode_uri_component(hash.strip_prefix('#').unwrap_or(hash));
     let decoded = decoded.map(String::from).unwrap_or_default();
@@ -68,14 +69,14 @@ fn asked_for(hash: &str) -> Result<(Figure, Option<String>), String> {
     }
 }
 
-/// Everything to look at, and time.
+/// Returns the default figure for a scenario, with play, timeline and speed controls.
 fn figure_of(scenario: &str) -> Figure {
     let mut figure = Figure::of(scenario);
     figure.controls = vec![Control::Play, Control::Time, Control::Speed];
     figure
 }
 
-/// Nobody chooses a theme here; where one was chosen for Faultline itself, boot.js has taken it.
+/// Follows the system theme, unless the user has saved a theme on the main site, which `boot.js` applies.
 fn follow_system_theme() {
     let query =
         web_sys::window().and_then(|window| window.match_media("(prefers-color-scheme: light)").ok()?);

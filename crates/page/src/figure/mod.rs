@@ -1,19 +1,21 @@
-//! A live figure: a run within a text, with what its reader sees of it and may do to it.
+//! A live figure: a simulation embedded in a text, with a chosen set of views and controls.
 //!
-//! What it shows and offers is data, a [`Figure`]. Each has a worker of its own, which is started when the figure is
-//! first seen, paused while it is not, and ended when it has not been seen for long; the run is then taken up where
-//! it was. Whoever shows a figure hears what came of its run whenever it pauses or is over, to grade it.
+//! A [`Figure`] defines the views and controls as data. Each figure has its own worker, which starts when the
+//! figure first becomes visible, pauses while it is hidden, and stops after it has been hidden for a long
+//! time; the run later resumes where it was. The parent receives a report for grading whenever the run pauses
+//! or ends.
 //!
-//! [`sight`] says whether it is seen, [`view`] draws it from the playground's parts, [`embed`] is the page `embed.html`, which is one figure.
+//! [`visibility`] tracks visibility, [`view`] renders the figure from the playground's components, and [`embed`]
+//! is the single-figure page `embed.html`.
 //!
-//! **To show a run within a text.** `crates/page/src/figure`'s `LiveFigure` draws a `learn::figure::Figure`. A field of it
-//! is data's: what it means stands in `crates/learn/src/figure.rs`, how it looks in `crates/page/src/figure/view.rs`. Tests:
+//! **To show a run within a text.** Pass a `learn::figure::Figure` to `LiveFigure`. Its fields are defined in
+//! `crates/learn/src/figure.rs` and rendered in `crates/page/src/figure/view.rs`. Tests:
 //! `crates/learn/tests/suite/figure.rs`, `tests/browser/embed.test.mjs`.
 
 mod beside;
 mod embed;
-mod sight;
 mod view;
+mod visibility;
 
 use super::app::Message;
 use super::by_hand::ByHandFigure;
@@ -34,7 +36,7 @@ use faultline_scenario::script::Step;
 use faultline_scenario::{Scenario, document, parse};
 use faultline_session::command::{Command, LoggedCommand};
 use faultline_session::frame::{FaultFrame, Frame, Layout};
-use faultline_session::protocol::{FromWorker, Standing, ToWorker};
+use faultline_session::protocol::{FromWorker, RunStatus, ToWorker};
 use faultline_session::titles::Titles;
 use faultline_sweep::path::resolve;
 use faultline_texts::text;
@@ -48,47 +50,49 @@ use yew::prelude::*;
 
 pub use beside::Beside;
 pub use embed::start as start_embedded;
-pub use sight::Sight;
 pub use view::Switches;
+pub use visibility::VisibilityWatch;
 
-/// Real milliseconds after which the worker of a figure that nobody sees is ended.
+/// Wall-clock time after which a hidden figure's worker is stopped, in ms.
 const UNSEEN_MS: u32 = 60_000;
-/// Real milliseconds from one report of a playing run to the next.
+/// Wall-clock interval between reports while a run plays, in ms.
 const REPORT_MS: f64 = 1_000.0;
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct Props {
     pub figure: Rc<Figure>,
-    /// A share link, to be played in place of the scenario that the figure names.
+    /// A share link to play instead of the figure's own scenario.
     #[prop_or_default]
     pub link: Option<AttrValue>,
-    /// What the reader has to do before it can be played, in a sentence; it plays once there is nothing left.
+    /// A sentence that says what the reader must do before the figure can play. The figure starts when this
+    /// becomes `None`.
     #[prop_or_default]
     pub waits_for: Option<AttrValue>,
-    /// What it takes for granted, and whatever else belongs under its caption.
+    /// Extra content under the caption, such as the figure's assumptions.
     #[prop_or_default]
     pub children: Html,
-    /// Hears what came of the run, whenever it pauses or is over.
+    /// Called with the run's outcome whenever it pauses or ends.
     #[prop_or_default]
-    pub on_report: Callback<Rc<Came>>,
-    /// Whether it hears so every second while it plays, too.
+    pub on_report: Callback<Rc<FigureOutcome>>,
+    /// Whether `on_report` is also called every second while the run plays.
     #[prop_or_default]
     pub reports_on_the_way: bool,
-    /// Makes it a still for paper: it runs to its end at once, seen or not, and offers nothing. Hears the run, or none if it failed.
+    /// If set, the figure is a static image for printing: it runs to its end at once and has no controls. The
+    /// callback gets the outcome, or `None` on failure.
     #[prop_or_default]
-    pub on_still: Option<Callback<Option<Rc<Came>>>>,
-    /// Whether it stands within a task, and leaves out all but its numbers and controls.
+    pub on_still: Option<Callback<Option<Rc<FigureOutcome>>>>,
+    /// Whether the figure is the compact version inside a task, with only its numbers and controls.
     #[prop_or_default]
     pub is_in_task: bool,
-    /// By hand: what its reader did earlier, which it opens with.
+    /// The reader's earlier attempt, which a step-by-step figure restores when it opens.
     #[prop_or_default]
     pub attempt: Option<Attempt>,
-    /// By hand: hears the steps and switches whenever its reader changes them.
+    /// Called whenever the reader changes the steps or settings of a step-by-step figure.
     #[prop_or_default]
     pub on_attempt: Callback<Attempt>,
 }
 
-/// Draws a figure: one with traffic, or one by hand.
+/// Renders a live figure, driven either by generated traffic or by a script of requests sent by hand.
 #[component]
 pub fn LiveFigure(props: &Props) -> Html {
     match props.figure.script {
@@ -97,43 +101,43 @@ pub fn LiveFigure(props: &Props) -> Html {
     }
 }
 
-/// What came of a run until now, and what its reader did to it.
-pub struct Came {
-    pub standing: Standing,
-    /// The scenario as it runs, as JSON.
+/// The outcome of a figure's run so far, with the reader's changes to it.
+pub struct FigureOutcome {
+    pub standing: RunStatus,
+    /// The running scenario, as JSON.
     pub scenario: String,
-    /// Settings that are not as the figure has them, by the paths of its switches.
+    /// The settings that the reader changed, keyed by their paths in the figure's `switches`.
     pub changes: BTreeMap<String, Value>,
-    /// The steps of a figure by hand, unless they are its own.
+    /// The reader's script steps in a step-by-step figure, or `None` if they are unchanged.
     pub steps: Option<Vec<Step>>,
-    /// What the picture calls the nodes.
+    /// The display names of the nodes in the picture.
     pub titles: Titles,
 }
 
-/// What can happen to a figure.
+/// A message for a live figure's component.
 pub enum FigureMessage {
     Seen(bool),
-    /// Nobody has seen it for long.
+    /// The figure has been hidden for so long that its worker should stop.
     Forgotten,
-    /// The texts of the interface and the scenario are there.
+    /// The figure's scenario has loaded. It is `None` for a figure that plays a share link.
     Read(Box<Result<Option<Scenario>, String>>),
-    Heard(FromWorker),
+    WorkerEvent(FromWorker),
     Failed(String),
-    /// The last frame was drawn; the next may come.
+    /// The last state update from the worker has been drawn, so the worker may send the next.
     Drawn,
     ThemeChanged,
-    /// One of the playground's parts asks for something.
+    /// A command from one of the playground's components.
     Asked(Message),
-    /// A setting that is offered, or the list of them.
+    /// A setting changed, or the definitions of the settings have loaded.
     Design(Change),
-    /// Begins a fault as it is most often meant, or lifts it.
+    /// Injects a fault of this kind with default parameters, or lifts it if active.
     Toggle(Kind),
-    /// Does what an action says, or lifts it.
+    /// Injects the fault of the figure's action with this index, or lifts it if active.
     Do(usize),
 }
 
-/// A run that can be taken up again.
-struct Kept {
+/// The state needed to resume a run after its worker has stopped.
+struct SavedRun {
     scenario: String,
     seed: u64,
     commands: Vec<LoggedCommand>,
@@ -142,29 +146,32 @@ struct Kept {
 
 pub struct WithTraffic {
     send: Callback<FigureMessage>,
-    /// What the parts of the playground ask by: one and the same, or each would be drawn anew with every frame.
+    /// The callback passed to playground components. It is reused so that they do not re-render on every
+    /// update.
     ask: Callback<Message>,
-    /// The same for settings.
+    /// The callback passed to the settings rows, reused to avoid re-rendering.
     change: Callback<Change>,
     element: NodeRef,
-    sight: Option<Sight>,
+    visibility: Option<VisibilityWatch>,
     is_seen: bool,
-    /// It is to play when it is seen. This holds until a frame shows that it does: it may go out of sight before that.
+    /// Whether to start playback when visible. Stays set until the worker confirms playback, since the figure
+    /// may be hidden before then.
     plays_on: bool,
     forgets: Option<Timeout>,
     player: Player,
     is_reading: bool,
-    /// The settings that are offered.
+    /// The state of the figure's editable settings.
     design: Shared<Design>,
-    /// The scenario of the figure, before its reader changed anything, as JSON.
+    /// The figure's scenario before any changes by the reader, as JSON.
     as_opened: String,
-    /// The run's time and trace hash when its report was last asked for. It can come to its end without one more event.
+    /// The run's time and trace hash at the last report. Both are needed, since a run can reach its end
+    /// without another event.
     reported: (u64, u64),
     reported_ms: f64,
-    kept: Option<Kept>,
-    /// Of the run as it is, for the playground.
+    kept: Option<SavedRun>,
+    /// Share link of the current run, for opening it in the playground.
     link: Option<String>,
-    /// The values of the figure's measures, by the last report.
+    /// The values of the figure's custom metrics in the latest report.
     measured: Vec<Option<f64>>,
     problem: Option<String>,
     _on_theme: EventListener,
@@ -180,7 +187,7 @@ impl Component for WithTraffic {
             ask: send.reform(FigureMessage::Asked),
             change: send.reform(FigureMessage::Design),
             element: NodeRef::default(),
-            sight: None,
+            visibility: None,
             is_seen: false,
             plays_on: false,
             forgets: None,
@@ -203,7 +210,7 @@ impl Component for WithTraffic {
         if first && context.props().on_still.is_some() {
             self.send.emit(FigureMessage::Seen(true));
         } else if let Some(element) = self.element.cast::<Element>().filter(|_| first) {
-            self.sight = Sight::watch(&element, self.send.reform(FigureMessage::Seen));
+            self.visibility = VisibilityWatch::watch(&element, self.send.reform(FigureMessage::Seen));
         }
     }
 
@@ -234,13 +241,13 @@ impl Component for WithTraffic {
             FigureMessage::Seen(is_seen) => self.see(props, is_seen),
             FigureMessage::Forgotten => self.player.stop(),
             FigureMessage::Read(scenario) => self.open(props, *scenario),
-            FigureMessage::Heard(said) => self.hear(props, said),
+            FigureMessage::WorkerEvent(said) => self.receive(props, said),
             FigureMessage::Failed(details) => {
                 self.player.stop();
                 self.problem = Some(text!("figure.broke", details));
             }
             FigureMessage::Drawn => {
-                self.player.tell(ToWorker::Drawn);
+                self.player.send_to_worker(ToWorker::Drawn);
                 return false;
             }
             FigureMessage::ThemeChanged => self.player.change_colours(),
@@ -283,10 +290,10 @@ impl WithTraffic {
             }
         } else {
             self.plays_on |= self.is_playing();
-            self.player.tell(ToWorker::Pause);
-            // At once: in a hidden tab no frame is drawn, and none comes.
+            self.player.send_to_worker(ToWorker::Pause);
+            // Ask for the state now, because a hidden tab draws no frames and so receives none.
             if self.player.run.is_some() {
-                self.player.tell(ToWorker::Standing);
+                self.player.send_to_worker(ToWorker::Standing);
             }
             let send = self.send.clone();
             self.forgets = Some(Timeout::new(UNSEEN_MS, move || send.emit(FigureMessage::Forgotten)));
@@ -297,10 +304,11 @@ impl WithTraffic {
         self.plays_on && props.waits_for.is_none()
     }
 
-    /// While the scenario is being read there is no run: it is opened playing.
+    /// Resumes playback if it is due. Does nothing while the scenario is loading, since the run then opens
+    /// playing.
     fn play_on(&self, props: &Props) {
         if self.is_to_play(props) && !self.is_reading {
-            self.player.tell(ToWorker::Play);
+            self.player.send_to_worker(ToWorker::Play);
         }
     }
 
@@ -308,21 +316,21 @@ impl WithTraffic {
         self.player.run.as_ref().is_some_and(|run| run.moment.is_playing)
     }
 
-    /// Starts the worker, and reads what it is to run.
+    /// Starts the worker, and resumes the saved run or loads the scenario.
     fn wake(&mut self, props: &Props) {
         let started = self
             .player
-            .start(self.send.reform(FigureMessage::Heard), self.send.reform(FigureMessage::Failed));
+            .start(self.send.reform(FigureMessage::WorkerEvent), self.send.reform(FigureMessage::Failed));
         if let Err(details) = started {
             self.problem = Some(details);
             return;
         }
-        self.player.tell(ToWorker::Speed(props.figure.speed));
-        self.player.tell(ToWorker::PauseAt { time_ns: until_ns(props) });
+        self.player.send_to_worker(ToWorker::Speed(props.figure.speed));
+        self.player.send_to_worker(ToWorker::PauseAt { time_ns: until_ns(props) });
         if let Some(kept) = self.kept.take() {
-            let Kept { scenario, seed, commands, time_ns } = kept;
-            self.player.tell(ToWorker::Open { scenario, seed: Some(seed), commands, play: false });
-            self.player.tell(ToWorker::Seek { time_ns });
+            let SavedRun { scenario, seed, commands, time_ns } = kept;
+            self.player.send_to_worker(ToWorker::Open { scenario, seed: Some(seed), commands, play: false });
+            self.player.send_to_worker(ToWorker::Seek { time_ns });
             self.play_on(props);
         } else if !self.is_reading {
             self.is_reading = true;
@@ -346,7 +354,7 @@ impl WithTraffic {
         self.plays_on |= props.figure.plays && !theme::wants_little_motion();
         let play = self.is_seen && self.is_to_play(props);
         if let Some(link) = &props.link {
-            return self.player.tell(ToWorker::OpenLink { link: link.to_string(), play });
+            return self.player.send_to_worker(ToWorker::OpenLink { link: link.to_string(), play });
         }
         let figure = &props.figure;
         let Some(base) = scenario.transpose() else { return };
@@ -354,17 +362,22 @@ impl WithTraffic {
         match applied {
             Ok(scenario) => {
                 let scenario = serde_json::to_string(&scenario).unwrap_or_default();
-                self.player.tell(ToWorker::Open { scenario, seed: figure.seed, commands: Vec::new(), play });
+                self.player.send_to_worker(ToWorker::Open {
+                    scenario,
+                    seed: figure.seed,
+                    commands: Vec::new(),
+                    play,
+                });
             }
             Err(why) => self.problem = Some(why),
         }
     }
 
-    fn hear(&mut self, props: &Props, said: FromWorker) {
+    fn receive(&mut self, props: &Props, said: FromWorker) {
         match said {
             FromWorker::Opened(layout) => self.opened(props, *layout),
             FromWorker::Scenario { running, as_opened, .. } => {
-                // A run that is taken up again was opened as it had become.
+                // A resumed run opens with the reader's changes, so keep the original.
                 if self.as_opened.is_empty() {
                     self.as_opened = as_opened;
                 }
@@ -379,7 +392,7 @@ impl WithTraffic {
             FromWorker::Standing(standing) => {
                 self.reported = (standing.time_ns, standing.trace_hash);
                 let scenario = self.design.running_text.to_string();
-                self.kept = (!scenario.is_empty()).then(|| Kept {
+                self.kept = (!scenario.is_empty()).then(|| SavedRun {
                     scenario,
                     seed: standing.seed,
                     commands: standing.commands.clone(),
@@ -387,7 +400,7 @@ impl WithTraffic {
                 });
                 let changes = changes(&self.design, &props.figure);
                 self.measured = measured(&props.figure, &standing.report);
-                let came = Rc::new(Came {
+                let outcome = Rc::new(FigureOutcome {
                     standing: *standing,
                     scenario: self.design.running_text.to_string(),
                     changes,
@@ -401,12 +414,12 @@ impl WithTraffic {
                 });
                 if let Some(on_still) = &props.on_still {
                     self.player.stop();
-                    return on_still.emit(Some(came));
+                    return on_still.emit(Some(outcome));
                 }
-                props.on_report.emit(came);
-                self.player.tell(ToWorker::Share);
+                props.on_report.emit(outcome);
+                self.player.send_to_worker(ToWorker::Share);
             }
-            // It asks for none of these.
+            // A figure requests none of these.
             FromWorker::Ready
             | FromWorker::Followed(_)
             | FromWorker::Redrawn(_)
@@ -429,13 +442,13 @@ impl WithTraffic {
         self.reported = (0, 0);
         self.measured.clear();
         self.problem = None;
-        self.player.tell(ToWorker::Share);
+        self.player.send_to_worker(ToWorker::Share);
         if let Some(time_ns) = self.still_ns(props) {
-            self.player.tell(ToWorker::Seek { time_ns });
+            self.player.send_to_worker(ToWorker::Seek { time_ns });
         }
     }
 
-    /// The moment that it shows, if it is a still.
+    /// Returns the simulated time that a printed figure shows, or `None` for an interactive figure.
     fn still_ns(&self, props: &Props) -> Option<u64> {
         let end_ns = props.on_still.as_ref().and(self.player.run.as_ref())?.layout.end_ns;
         Some(until_ns(props).map_or(end_ns, |until_ns| end_ns.min(until_ns)))
@@ -444,7 +457,11 @@ impl WithTraffic {
     fn show(&mut self, props: &Props, frame: Frame) {
         if let Some(time_ns) = self.still_ns(props) {
             // The next frame is asked for at once, because a hidden tab draws none.
-            self.player.tell(if frame.time_ns >= time_ns { ToWorker::Standing } else { ToWorker::Drawn });
+            self.player.send_to_worker(if frame.time_ns >= time_ns {
+                ToWorker::Standing
+            } else {
+                ToWorker::Drawn
+            });
             self.player.show(frame);
             return;
         }
@@ -458,15 +475,15 @@ impl WithTraffic {
             && now_ms() - self.reported_ms >= REPORT_MS;
         if self.player.show(frame) && has_begun && (is_at_rest || is_due) && moment != self.reported {
             (self.reported, self.reported_ms) = (moment, now_ms());
-            self.player.tell(ToWorker::Standing);
+            self.player.send_to_worker(ToWorker::Standing);
         }
     }
 
-    /// What the parts of the playground ask for, as far as a figure can offer it.
+    /// Handles the playground commands that a figure supports.
     fn carry_out(&mut self, message: Message) {
         self.problem = None;
         match message {
-            Message::Send(said) => self.player.tell(said),
+            Message::Send(said) => self.player.send_to_worker(said),
             Message::PlayOrPause => self.player.play_or_pause(),
             Message::StepEvent => self.player.step_event(),
             Message::SetSpeed(speed) => self.player.set_speed(speed),
@@ -478,35 +495,37 @@ impl WithTraffic {
         }
     }
 
-    /// What is changed is applied at once: the run begins anew, with the same seed.
+    /// Applies a settings change immediately, restarting the run with the same seed.
     fn change_design(&mut self, change: Change) {
         let is_by_reader = change.is_by_reader();
         let mut new = (*self.design).clone();
         new.change(change);
         if is_by_reader && new.pending > 0 {
             let scenario = serde_json::to_string(&*new.draft).unwrap_or_default();
-            self.player.tell(ToWorker::Redesign { scenario });
+            self.player.send_to_worker(ToWorker::Redesign { scenario });
         }
         self.design = Shared::new(new);
     }
 
-    /// The fault of a kind that acts now, unless it is what an action does.
+    /// Returns the active fault of this kind, excluding faults injected by the figure's custom buttons.
     fn acting<'r>(&self, props: &Props, run: &'r Run, kind: Kind) -> Option<&'r FaultFrame> {
         let is_of_action = |fault: &FaultFrame| {
             props.figure.actions.iter().any(|action| run.label_of(&action.fault) == fault.label)
         };
-        let mut acting = run.faults.iter().filter(|fault| fault.active && fault.name == kind.face().name);
+        let mut acting =
+            run.faults.iter().filter(|fault| fault.active && fault.name == kind.appearance().name);
         acting.find(|fault| !is_of_action(fault))
     }
 
     fn toggle(&mut self, props: &Props, kind: Kind) {
         let Some(run) = &self.player.run else { return };
         if let Some(fault) = self.acting(props, run, kind) {
-            return self.player.tell(ToWorker::Act(Command::Lift { fault: fault.number }));
+            return self.player.send_to_worker(ToWorker::Act(Command::Lift { fault: fault.number }));
         }
         let mut draft = Draft::new(kind, &run.layout, None);
-        // A fault usually hits a store. In a figure that is about another node, it hits that one.
-        let own = run.faults.iter().find(|fault| fault.name == kind.face().name);
+        // The default target is a store. If the figure's own fault of this kind hits another node, target
+        // that node.
+        let own = run.faults.iter().find(|fault| fault.name == kind.appearance().name);
         if let Some(([node], cluster)) =
             own.and_then(|fault| Some((fault.nodes.first()?.as_slice(), run.layout.clusters.first()?)))
             && let Some(node) = cluster.nodes.get(usize::from(*node))
@@ -520,29 +539,29 @@ impl WithTraffic {
         }
     }
 
-    /// Lifts a fault that acts and is called the same, or begins it.
+    /// Lifts the active fault with the same label as `fault`, or injects `fault` if there is none.
     fn begin_or_lift(&mut self, fault: FaultSpec, for_ms: Option<f64>) {
         let Some(run) = &self.player.run else { return };
         let words = run.label_of(&fault);
         match run.faults.iter().find(|other| other.active && other.label == words) {
-            Some(acting) => self.player.tell(ToWorker::Act(Command::Lift { fault: acting.number })),
+            Some(acting) => self.player.send_to_worker(ToWorker::Act(Command::Lift { fault: acting.number })),
             None => self.begin(fault, for_ms),
         }
     }
 
     fn begin(&mut self, fault: FaultSpec, for_ms: Option<f64>) {
-        self.player.tell(ToWorker::Act(Command::Begin { fault, for_ms }));
-        // While time stands still, nothing would come of it.
-        self.player.tell(ToWorker::Play);
+        self.player.send_to_worker(ToWorker::Act(Command::Begin { fault, for_ms }));
+        // A fault has no effect while the run is paused.
+        self.player.send_to_worker(ToWorker::Play);
     }
 }
 
-/// Where it pauses by itself.
+/// Returns the simulated time at which the figure pauses automatically, in ns.
 fn until_ns(props: &Props) -> Option<u64> {
     props.figure.until_ms.map(|ms| SimDuration::from_ms_f64(ms).0)
 }
 
-/// The scenario that a figure's changes are made to.
+/// Loads the base scenario to which a figure's changes apply.
 pub async fn read_base(figure: &Figure) -> Result<Scenario, String> {
     let text = match figure.scenario.as_str() {
         "" => String::new(),
@@ -552,7 +571,7 @@ pub async fn read_base(figure: &Figure) -> Result<Scenario, String> {
     figure.base(|_| parse(&text).map_err(|error| error.to_string()))
 }
 
-/// Switches that stand otherwise than the figure has them.
+/// Returns the figure's settings that the reader has changed, by path.
 pub fn changes(design: &Design, figure: &Figure) -> BTreeMap<String, Value> {
     let Design { running, as_opened, .. } = design;
     let changed = |path: &String| {

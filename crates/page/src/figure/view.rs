@@ -1,4 +1,4 @@
-//! How a live figure looks: the parts that are listed, then what can be done, then what it says of itself.
+//! Renders a live figure: its views, then its controls, then its caption.
 
 use super::{FigureMessage, Props, WithTraffic};
 use crate::app::Message;
@@ -26,7 +26,7 @@ use yew::prelude::*;
 impl WithTraffic {
     pub(super) fn draw(&self, props: &Props) -> Html {
         let run = self.player.run.as_ref();
-        // Charts and the story would push the controls out of the picture's sight.
+        // Charts and narration would push the controls too far from the picture.
         let is_long = self.shows(props, Part::Picture)
             && (self.shows(props, Part::Charts) || self.shows(props, Part::Story));
         html! {
@@ -57,7 +57,7 @@ impl WithTraffic {
     }
 
     fn shows(&self, props: &Props, part: Part) -> bool {
-        // A task has room for one picture, or for the figures.
+        // A task has room for one picture or for the metrics.
         let is_alone = self.player.names.len() == self.player.hidden.len() + 1;
         let in_task = if is_alone && props.figure.show.contains(&Part::Picture) {
             Part::Picture
@@ -85,7 +85,7 @@ impl WithTraffic {
         html! {
             <>
                 if self.shows(props, Part::Picture) && props.on_still.is_none() {
-                    <DesignTabs names={Vec::from_iter(shown.iter().map(|index| run.layout.clusters[*index].name.clone()))} />
+                    <DesignTabs names={Vec::from_iter(shown.iter().map(|index| faultline_texts::name(&run.layout.clusters[*index].name).to_string()))} />
                 }
                 if has_clusters {
                     <div class="live-clusters">{ for shown.iter().map(|index| self.cluster(props, run, *index)) }</div>
@@ -94,7 +94,7 @@ impl WithTraffic {
         }
     }
 
-    /// The timeline, the charts and the story.
+    /// Renders the timeline, the charts and the narration.
     fn course(&self, props: &Props, run: &Run) -> Html {
         let only = Rc::new(props.figure.charts.clone());
         let has_time = props.figure.controls.contains(&Control::Time);
@@ -121,7 +121,7 @@ impl WithTraffic {
         }
     }
 
-    /// What is told of the clusters that are shown.
+    /// Returns the narration, without lines about hidden clusters.
     fn story(&self, run: &Run) -> Rc<VecDeque<faultline_session::frame::Line>> {
         let hidden = &self.player.hidden;
         if hidden.is_empty() {
@@ -141,16 +141,16 @@ impl WithTraffic {
         let shows_bands = self.player.fast.shows_bands(cluster);
         let meanings = marks(&run.layout.clusters[index], now, shows_bands).map(|mark| mark.words);
         let meanings: Vec<&str> = meanings.collect();
-        // The numbers are those of the whole story.
+        // The numbers on the picture refer to the unfiltered narration.
         let has_numbers = self.shows(props, Part::Story) && self.player.hidden.is_empty();
         let now = ClusterNow {
             numbers: if has_numbers { now.numbers.clone() } else { Rc::default() },
             ..now.clone()
         };
-        let draws_cuts = props.figure.faults.iter().any(|name| name == Kind::Partition.face().name);
+        let draws_cuts = props.figure.faults.iter().any(|name| name == Kind::Partition.appearance().name);
         html! {
-            <div key={index} class={classes!("cluster", format!("k{}", run.hues[index]))} role="group" aria-label={name.clone()}>
-                <div class="cluster-head"><p class="name">{ name.clone() }</p><p>{ summary.clone() }</p></div>
+            <div key={index} class={classes!("cluster", format!("k{}", run.hues[index]))} role="group" aria-label={faultline_texts::name(name).to_string()}>
+                <div class="cluster-head"><p class="name">{ faultline_texts::name(name).to_string() }</p><p>{ summary.clone() }</p></div>
                 if self.shows(props, Part::Figures) {
                     { draw(FigureRow {
                         cluster, figures: now.figures.clone(), only: Rc::new(props.figure.figures.clone()), question: None,
@@ -210,7 +210,7 @@ impl WithTraffic {
         }
     }
 
-    /// Faults and actions: pressed while they act, and pressed again they are lifted.
+    /// Renders a toggle button for each of the figure's faults and actions.
     fn faults(&self, props: &Props, run: &Run) -> Html {
         let disabled = run.moment.is_finished;
         let tile = |sign: &str, words: String, acts: bool, message: Callback<MouseEvent>| {
@@ -223,8 +223,8 @@ impl WithTraffic {
         let fault = |kind: Kind| {
             let acts = self.acting(props, run, kind).is_some();
             tile(
-                kind.face().icon,
-                kind.face().title.to_string(),
+                kind.appearance().icon,
+                kind.appearance().title.to_string(),
                 acts,
                 self.send.reform(move |_| FigureMessage::Toggle(kind)),
             )
@@ -232,7 +232,7 @@ impl WithTraffic {
         let action = |(number, action): (usize, &faultline_learn::figure::Action)| {
             let words = run.label_of(&action.fault);
             let acts = run.faults.iter().any(|fault| fault.active && fault.label == words);
-            let sign = Kind::named(action.fault.name()).map_or("bad", |kind| kind.face().icon);
+            let sign = Kind::named(action.fault.name()).map_or("bad", |kind| kind.appearance().icon);
             tile(sign, action.label.clone(), acts, self.send.reform(move |_| FigureMessage::Do(number)))
         };
         let kinds = props.figure.faults.iter().filter_map(|name| Kind::named(name));
@@ -247,11 +247,10 @@ impl WithTraffic {
         }
     }
 
-    /// What is taken for granted, and the way to everything that is left out here.
+    /// Renders the figure's assumptions and a link to the full run in the playground.
     fn about(&self, props: &Props, run: &Run) -> Html {
         let layout = &run.layout;
-        let cluster =
-            |cluster: &ClusterLayout| html! { <li>{ format!("{}: {}", cluster.name, cluster.summary) }</li> };
+        let cluster = |cluster: &ClusterLayout| html! { <li>{ format!("{}: {}", faultline_texts::name(&cluster.name), cluster.summary) }</li> };
         let length = number::length(layout.end_ns);
         let run_of = text!("figure.run", title = layout.title, seconds = length, seed = layout.seed);
         let hash = match (&self.link, &props.link) {
@@ -269,14 +268,14 @@ impl WithTraffic {
                         <li>{ text!("figure.prices", sheet = layout.price_sheet) }</li>
                     </ul>
                 </details>
-                // In an iframe it must not take the frame's place.
+                // Open a new tab, so that an embedding iframe is not replaced.
                 <a href={format!("./#{hash}")} target="_blank" rel="noopener">{ text!("figure.open") }</a>
             </div>
         }
     }
 }
 
-/// The settings that are offered. A view of its own: what somebody types must not be drawn over.
+/// A figure's editable settings. They are a separate view so that new frames do not overwrite typing.
 #[derive(PartialEq)]
 pub struct Switches {
     pub design: Shared<Design>,

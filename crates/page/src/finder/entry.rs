@@ -1,4 +1,4 @@
-//! What can be found, and how well it fits.
+//! The entries of the global search, and their ranking.
 
 use crate::faults::Kind;
 use crate::gallery;
@@ -9,46 +9,46 @@ use faultline_texts::text;
 use serde_json::Value;
 
 pub struct Entry {
-    /// What it is, in a word.
+    /// A one-word label for the entry's type, such as "lesson".
     pub kind: &'static str,
     pub title: String,
     pub about: String,
-    /// Other words under which it is found.
+    /// Extra keywords that match the entry.
     also: String,
-    /// Of a topic: its title and synonyms, each [`plain`].
+    /// A topic's title and synonyms, each normalised by [`plain`]. Empty for other entries.
     terms: Vec<String>,
     pub to: To,
 }
 
-/// Where an entry leads.
+/// The destination of a search result.
 pub enum To {
-    /// An address of the page.
+    /// A route within the site.
     Page(String),
-    /// The form of a fault.
+    /// The form for injecting a fault.
     Fault(Kind),
-    /// The search for what breaks the design.
+    /// The dialog that searches for faults that break the design.
     Breaking,
-    /// Requests by hand.
+    /// The page for sending requests by hand.
     ByHand,
-    /// The setting of this title.
+    /// The setting whose label is the entry's title.
     Setting,
 }
 
 impl Entry {
     pub fn fault(kind: Kind) -> Entry {
-        let face = kind.face();
+        let appearance = kind.appearance();
         let about = kind.questions().meaning.to_string();
         Entry {
             kind: text!("finder.fault"),
-            title: face.title.to_string(),
+            title: appearance.title.to_string(),
             about,
-            also: face.name.replace('_', " "),
+            also: appearance.name.replace('_', " "),
             terms: Vec::new(),
             to: To::Fault(kind),
         }
     }
 
-    /// Of a list's entry on the site.
+    /// Creates a search entry from an item of a JSON index file, given the names of its fields.
     fn listed(
         kind: &'static str,
         value: &Value,
@@ -63,7 +63,8 @@ impl Entry {
         Entry { kind, title: string(title), about: string(about), also, terms: Vec::new(), to: to(value) }
     }
 
-    /// Of an entry of `static/topics.json`: a term of the lectures, with the place that shows it.
+    /// Creates a search entry from an item of `static/topics.json`: a lecture term and the page that covers
+    /// it.
     fn topic(value: &Value) -> Entry {
         let to = value["to"].as_str().unwrap_or("/learn");
         let kind = match to.split('/').nth(1) {
@@ -80,14 +81,15 @@ impl Entry {
         }
     }
 
-    /// How badly it fits the words that somebody typed, in small letters; none if it lacks one.
+    /// Ranks the entry against a lower-case query, where 0 is best. Returns `None` if the entry does not
+    /// match.
     fn misfit(&self, wanted: &str) -> Option<u8> {
         let title = self.title.to_ascii_lowercase();
         let has_all = |text: &str| wanted.split_whitespace().all(|word| text.contains(word));
         let term = plain(wanted);
         let has_word = |own: &String| term.len() > 2 && format!(" {own}").contains(&format!(" {term}"));
         match () {
-            // Without a word, the pages come first.
+            // An empty query keeps the original order, with pages first.
             () if wanted.is_empty() => Some(0),
             () if self.terms.contains(&term) => Some(0),
             () if title.starts_with(wanted) => Some(1),
@@ -98,7 +100,7 @@ impl Entry {
     }
 }
 
-/// A term without regard to case, punctuation and a plural s.
+/// Normalises a term by removing case, punctuation and plural "s".
 fn plain(term: &str) -> String {
     let term = term.to_ascii_lowercase();
     let words = term
@@ -107,7 +109,7 @@ fn plain(term: &str) -> String {
     words.map(|word| word.strip_suffix('s').unwrap_or(word)).collect::<Vec<_>>().join(" ")
 }
 
-/// All that have the words, the best first. Of those that fit alike, lessons come first.
+/// Returns the entries that match a query, best first. Lessons win ties.
 pub fn found<'a>(entries: &'a [Entry], wanted: &str) -> Vec<&'a Entry> {
     let wanted = wanted.trim().to_ascii_lowercase();
     let mut found: Vec<_> =
@@ -117,7 +119,7 @@ pub fn found<'a>(entries: &'a [Entry], wanted: &str) -> Vec<&'a Entry> {
     found.into_iter().map(|(_, entry)| entry).collect()
 }
 
-/// The pages that are no entry of a list.
+/// Returns search entries for the site's fixed pages.
 pub fn pages(has_run: bool) -> Vec<Entry> {
     let page = |title: &'static str, address: &str| Entry {
         kind: text!("finder.page"),
@@ -159,7 +161,7 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
     pages
 }
 
-/// What the site lists. A list that cannot be read is left out: the others are found all the same.
+/// Loads search entries from the site's index files, skipping any file that cannot be read.
 pub async fn read() -> Vec<Entry> {
     let names = gallery::read_index().await.unwrap_or_default();
     let cards = gallery::read_cards(names).await.unwrap_or_default();
@@ -209,10 +211,10 @@ pub async fn read() -> Vec<Entry> {
     for entry in listed("static/switches.json").await {
         let mut setting =
             Entry::listed(text!("finder.setting"), &entry, ["label", "help", "part"], |_| To::Setting);
-        // As files call it: `pool_size`.
+        // Also match the name used in scenario files, such as `pool_size`.
         let path = entry["path"].as_str().unwrap_or_default().replace(['_', '.'], " ");
         setting.also = format!("{} {path}", setting.also);
-        // Several parts can have the same.
+        // Several parts can have a setting with the same label.
         if !entries.iter().any(|other| matches!(other.to, To::Setting) && other.title == setting.title) {
             entries.push(setting);
         }

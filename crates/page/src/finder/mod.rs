@@ -1,11 +1,11 @@
-//! Finds anything by a word: scenarios, lessons, challenges, ways to break the run, settings, and words of the field.
+//! The global search over scenarios, lessons, challenges, faults, settings and glossary terms.
 
 mod entry;
 
 use crate::app::{Message, Popup};
 use crate::board::Boards;
 use crate::dialog::Dialog;
-use crate::faults::{Kind, Shelf};
+use crate::faults::{Category, Kind};
 use crate::route;
 use crate::view::View;
 use entry::{Entry, To, found};
@@ -15,18 +15,18 @@ use std::rc::Rc;
 use web_sys::{HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
-/// Most entries that are shown. Who does not see theirs types more.
+/// Maximum number of search results shown.
 const SHOWN_MAX: usize = 30;
-/// Its list, for who hears the page.
+/// DOM id of the result list, for screen readers.
 const LIST: &str = "found";
 
 #[derive(PartialEq, Clone, Properties)]
 pub struct Finder {
-    /// Whether there is something to break, and to set.
+    /// Whether a run is open, so that faults and settings are searchable.
     pub has_run: bool,
-    /// The faults of counting that can happen there.
+    /// The counting-service faults that apply to the open run.
     pub of_counting: Vec<Kind>,
-    /// What was typed while this was loaded.
+    /// Text typed while the search dialog was loading.
     pub typed: Rc<RefCell<String>>,
     pub send: Callback<Message>,
 }
@@ -48,7 +48,7 @@ struct Search {
     entries: Vec<Entry>,
     is_read: bool,
     wanted: String,
-    /// The entry that Enter leads to, among those that are found.
+    /// Index of the highlighted result, which Enter opens.
     at: usize,
 }
 
@@ -59,7 +59,7 @@ impl Component for Search {
     fn create(context: &Context<Self>) -> Self {
         context.link().send_future(async { Act::Read(entry::read().await) });
         let Finder { has_run, ref of_counting, .. } = *context.props();
-        let others = [Shelf::Nodes, Shelf::Traffic, Shelf::Operators]
+        let others = [Category::Nodes, Category::Traffic, Category::Operators]
             .into_iter()
             .filter(|_| has_run)
             .flat_map(Kind::on);
@@ -77,7 +77,7 @@ impl Component for Search {
                 self.is_read = true;
             }
             Act::Type(wanted) => (self.wanted, self.at) = (wanted, 0),
-            Act::Key(event) => return self.hear(context, &event),
+            Act::Key(event) => return self.handle_key(context, &event),
             Act::Go(at) => {
                 self.go(context, at);
                 return false;
@@ -132,13 +132,13 @@ impl Search {
         found
     }
 
-    fn hear(&mut self, context: &Context<Self>, event: &KeyboardEvent) -> bool {
+    fn handle_key(&mut self, context: &Context<Self>, event: &KeyboardEvent) -> bool {
         let count = self.found().len();
         match event.key().as_str() {
             "ArrowDown" if count > 0 => self.at = (self.at + 1) % count,
             "ArrowUp" if count > 0 => self.at = (self.at + count - 1) % count,
             "Enter" => self.go(context, self.at),
-            // The browser would only empty the field.
+            // By default, Escape would only clear the field.
             "Escape" => context.props().send.emit(Message::ClosePanel),
             _ => return false,
         }
@@ -158,7 +158,7 @@ impl Search {
             To::Fault(kind) => send.emit(Message::OpenPopup(Popup::Fault(*kind), None)),
             To::ByHand => send.emit(Message::SendByHand),
             To::Breaking => send.emit(Message::OpenPopup(Popup::Breaking, None)),
-            // The board looks for it in the design that is open.
+            // The board searches for the setting by its label.
             To::Setting => {
                 send.emit(Message::ShowBoards(Boards::one(Some(0), Some(entry.title.clone().into()))))
             }

@@ -1,5 +1,5 @@
-//! The first minute: somebody breaks a database, sees what is lost and why, and mends it. What is shown and said is data, a
-//! [`FirstMinute`]; [`view`] draws it.
+//! The first-visit introduction: the user breaks a database, sees what is lost and why, and fixes it. A
+//! [`FirstMinute`] holds the content, and [`view`] renders it.
 
 mod view;
 
@@ -15,10 +15,10 @@ use gloo::events::EventListener;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// So much is seen once more of the time before something breaks.
+/// How long before the first fault a replay starts, in simulated ns.
 const BEFORE_NS: u64 = 1_500_000_000;
 
-/// The page `#/first`.
+/// The introduction page at `#/first`.
 #[derive(PartialEq)]
 pub struct FirstPage {}
 
@@ -30,11 +30,11 @@ impl View for FirstPage {
 
 pub enum Act {
     Read(Result<Files, String>),
-    Heard(FromWorker),
+    WorkerEvent(FromWorker),
     Failed(String),
     Drawn,
     ThemeChanged,
-    /// The one large button.
+    /// The main button was pressed.
     Press,
 }
 
@@ -47,15 +47,15 @@ pub struct First {
     send: Callback<Act>,
     player: Player,
     data: Option<Rc<FirstMinute>>,
-    /// The step that is shown, from 1; 0 before anything broke.
+    /// The current step, counted from 1. It is 0 before the first fault.
     step: usize,
-    /// It happens now.
+    /// Whether the current step is still playing.
     is_watched: bool,
-    /// Where the run stood when it was told to go back, until a frame shows that it has.
+    /// The run's time when a rewind was requested, until the worker confirms the rewind.
     rewinds_from_ns: Option<u64>,
-    /// Faults that have been begun.
+    /// Number of the introduction's faults injected so far.
     begun: usize,
-    /// As JSON, once there is something to tell.
+    /// The run's report as JSON, once the current step has finished.
     report: Option<String>,
     problem: Option<String>,
     _on_theme: EventListener,
@@ -68,10 +68,10 @@ impl Component for First {
     fn create(context: &Context<Self>) -> Self {
         let send = context.link().callback(|act| act);
         let mut player = Player::new(send.reform(|()| Act::Drawn));
-        let problem = player.start(send.reform(Act::Heard), send.reform(Act::Failed)).err();
+        let problem = player.start(send.reform(Act::WorkerEvent), send.reform(Act::Failed)).err();
         gallery::set_title(text!("first.title"));
-        let hear = send.clone();
-        yew::platform::spawn_local(async move { hear.emit(Act::Read(read().await)) });
+        let sender = send.clone();
+        yew::platform::spawn_local(async move { sender.emit(Act::Read(read().await)) });
         First {
             player,
             data: None,
@@ -90,16 +90,21 @@ impl Component for First {
         match act {
             Act::Read(Ok(Files { data, scenario })) => {
                 self.data = Some(Rc::new(data));
-                self.player.tell(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true });
+                self.player.send_to_worker(ToWorker::Open {
+                    scenario,
+                    seed: None,
+                    commands: Vec::new(),
+                    play: true,
+                });
             }
             Act::Read(Err(why)) => self.problem = Some(why),
             Act::Failed(details) => self.problem = Some(text!("figure.broke", details)),
             Act::Drawn => {
-                self.player.tell(ToWorker::Drawn);
+                self.player.send_to_worker(ToWorker::Drawn);
                 return false;
             }
             Act::ThemeChanged => self.player.change_colours(),
-            Act::Heard(said) => return self.hear(said),
+            Act::WorkerEvent(said) => return self.receive(said),
             Act::Press => self.press(),
         }
         true
@@ -115,12 +120,12 @@ impl Component for First {
 }
 
 impl First {
-    fn hear(&mut self, said: FromWorker) -> bool {
+    fn receive(&mut self, said: FromWorker) -> bool {
         match said {
             FromWorker::Opened(layout) => self.player.opened(self.named(*layout)),
             FromWorker::Frame(frame) => {
                 self.player.show(*frame);
-                self.go_on();
+                self.advance();
             }
             FromWorker::Standing(standing) => self.report = Some(standing.report),
             FromWorker::Link(link) => {
@@ -132,7 +137,7 @@ impl First {
         true
     }
 
-    /// A layout whose nodes are called as the data says.
+    /// Renames the layout's nodes to the introduction's display names.
     fn named(&self, mut layout: Layout) -> Layout {
         for node in layout.clusters.iter_mut().flat_map(|cluster| &mut cluster.nodes) {
             if let Some(name) = self.data.as_ref().and_then(|data| data.nodes.get(&node.name)) {
@@ -142,8 +147,8 @@ impl First {
         layout
     }
 
-    /// Does what is due by the run's clock.
-    fn go_on(&mut self) {
+    /// Injects the faults that are due, and pauses when the step's time is up.
+    fn advance(&mut self) {
         let (Some(run), Some(data)) = (&self.player.run, &self.data) else {
             return;
         };
@@ -157,12 +162,12 @@ impl First {
         let passed_ms = now_ns.saturating_sub(began_ns) as f64 / 1e6;
         while let Some(blow) = data.faults.get(self.begun).filter(|blow| passed_ms >= blow.after_ms) {
             let (fault, for_ms) = (blow.fault.clone(), blow.for_ms);
-            self.player.tell(ToWorker::Act(Command::Begin { fault, for_ms }));
+            self.player.send_to_worker(ToWorker::Act(Command::Begin { fault, for_ms }));
             self.begun += 1;
         }
         if self.begun == data.faults.len() && passed_ms >= data.watch_ms {
-            self.player.tell(ToWorker::Pause);
-            self.player.tell(ToWorker::Standing);
+            self.player.send_to_worker(ToWorker::Pause);
+            self.player.send_to_worker(ToWorker::Standing);
             self.is_watched = false;
         }
     }
@@ -170,34 +175,34 @@ impl First {
     fn press(&mut self) {
         let (Some(run), Some(data)) = (&self.player.run, &self.data) else { return };
         if self.step == data.steps.len() {
-            // There both are seen from the beginning, side by side.
-            self.player.tell(ToWorker::Seek { time_ns: 0 });
-            return self.player.tell(ToWorker::Share);
+            // Open the playground with both designs side by side, from the start.
+            self.player.send_to_worker(ToWorker::Seek { time_ns: 0 });
+            return self.player.send_to_worker(ToWorker::Share);
         }
         let began_ns = run.faults.iter().map(|fault| fault.begin_ns).min();
         match began_ns {
             Some(began_ns) => {
-                self.player.tell(ToWorker::Seek { time_ns: began_ns.saturating_sub(BEFORE_NS) });
+                self.player.send_to_worker(ToWorker::Seek { time_ns: began_ns.saturating_sub(BEFORE_NS) });
                 self.rewinds_from_ns = Some(run.moment.time_ns);
             }
             None => {
                 if run.moment.is_finished {
-                    self.player.tell(ToWorker::Seek { time_ns: run.layout.end_ns / 4 });
+                    self.player.send_to_worker(ToWorker::Seek { time_ns: run.layout.end_ns / 4 });
                 }
                 if let Some(blow) = data.faults.first() {
                     let (fault, for_ms) = (blow.fault.clone(), blow.for_ms);
-                    self.player.tell(ToWorker::Act(Command::Begin { fault, for_ms }));
+                    self.player.send_to_worker(ToWorker::Act(Command::Begin { fault, for_ms }));
                     self.begun = 1;
                 }
             }
         }
-        self.player.tell(ToWorker::Play);
+        self.player.send_to_worker(ToWorker::Play);
         self.report = None;
         self.is_watched = true;
         self.step += 1;
     }
 
-    /// A sentence with the figures of the run.
+    /// Fills a sentence template with numbers from the run's report.
     fn told(&self, sentence: &str) -> String {
         self.report
             .as_ref()
@@ -205,7 +210,7 @@ impl First {
     }
 }
 
-/// The texts, and the scenario that they are about.
+/// Loads the introduction's content and scenario.
 async fn read() -> Result<Files, String> {
     let text = site::read("static/first-minute.json").await?;
     let data = FirstMinute::parse(&text).map_err(|error| format!("first-minute.json: {error}"))?;

@@ -1,4 +1,4 @@
-//! How the first minute looks: a sentence, the picture, why it came so, and one large button.
+//! Renders the introduction: a sentence, the picture, the reasons for the outcome, and one large button.
 
 use super::{Act, First};
 use crate::picture::{Picture, Viewport};
@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The lesson that explains what the first minute shows.
+/// The lesson that explains the failure shown in the introduction.
 const NEXT_LESSON: &str = "failover-and-lost-writes";
 
 impl First {
@@ -30,7 +30,7 @@ impl First {
         let step = self.step.checked_sub(1).and_then(|step| data.steps.get(step));
         let is_told = step.is_some() && self.report.is_some();
         let (tag, sentence) = match step {
-            None => (text!("first.before"), data.say.clone()),
+            None => (text!("first.about"), data.say.clone()),
             Some(step) if !is_told => (text!("first.now"), step.meanwhile.clone()),
             Some(step) if self.step == 1 => (text!("first.after"), self.told(&step.say)),
             Some(step) => (text!("first.again"), self.told(&step.say)),
@@ -38,7 +38,7 @@ impl First {
         let shown = step.or(data.steps.first());
         let cluster = shown.and_then(|step| run.layout.clusters.iter().position(|it| it.name == step.design));
         let cluster = cluster.unwrap_or(0);
-        // The other design runs too, and is not seen.
+        // The other design also runs, but is hidden.
         let is_of_shown = |line: &&Line| line.cluster.is_none_or(|own| usize::from(own) == cluster);
         let press = match step {
             None => Some((&data.press, &data.ask, "big")),
@@ -79,7 +79,7 @@ impl First {
         let reasons = step.map_or(&[][..], |step| &step.why).iter().zip(1..);
         let place = |name: &String| nodes.iter().position(|node| node.name == *name);
         let numbers = reasons.filter_map(|(reason, number)| Some((place(&reason.at)? as u16, number)));
-        // Epochs and versions of the map are for later.
+        // Hide epochs and shard map versions from newcomers.
         let plain = |(node, now): (&NodeLayout, &NodeFrame)| match () {
             () if node.role == CONFIG => NodeFrame { state: String::new(), ..now.clone() },
             () if now.primary => NodeFrame { state: now.state.split(',').take(1).collect(), ..now.clone() },

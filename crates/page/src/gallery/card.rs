@@ -1,44 +1,44 @@
-//! What a scenario's file says about itself.
+//! The summary of a scenario file for the gallery.
 //!
-//! Read with the browser's own JSON: the page only shows it, the worker checks it.
+//! It is parsed with the browser's `JSON.parse`, since the page only displays it and the worker validates it.
 
 use js_sys::{Array, JSON, Object, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Card {
-    /// The name of its file, without the ending.
+    /// The scenario's file name, without the extension.
     pub name: String,
-    /// What it is listed under, in the words of the index; empty if that says nothing.
+    /// The scenario's group heading from the index, or empty.
     pub group: String,
-    /// How much it asks of a reader, in a word of the index; empty if that says nothing.
+    /// The scenario's difficulty from the index, or empty.
     pub level: String,
     pub title: String,
     pub question: String,
     pub things_to_try: Vec<String>,
-    /// Names of the faults that it schedules, in order.
+    /// Names of the scenario's scheduled faults, in order.
     pub faults: Vec<String>,
     pub duration_ms: f64,
-    /// Of its clusters, in order.
+    /// The kind of each cluster, in order.
     pub kinds: Vec<String>,
-    /// Whether one of them has a counting service in front.
+    /// Whether any cluster has a counting service in front of it.
     pub has_service: bool,
-    /// The first cluster, if it was drawn part by part.
+    /// The first cluster's parts and wires, if it is a drawn design.
     pub drawn: Option<Drawn>,
 }
 
-/// What is to be seen of a drawn design in a small picture.
+/// The parts and wires of a drawn design, as needed for a thumbnail.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Drawn {
     pub parts: Vec<DrawnPart>,
-    /// Who calls whom, by places among the parts.
+    /// The wires, as indexes of the calling part and the called part.
     pub wires: Vec<(usize, usize)>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct DrawnPart {
     pub kind: String,
-    /// Whether there are several that hold or do the same.
+    /// Whether the part has replicas or several identical nodes.
     pub has_copies: bool,
 }
 
@@ -69,14 +69,14 @@ impl Drawn {
 }
 
 impl Card {
-    /// Whether a word stands anywhere in what is said of it; small letters.
+    /// Returns whether any of the card's texts contains a lower-case word.
     pub fn has_word(&self, word: &str) -> bool {
         let texts =
             [&self.title, &self.question, &self.group, &self.level].into_iter().chain(&self.things_to_try);
         texts.chain(&self.faults).any(|text| text.to_ascii_lowercase().contains(word))
     }
 
-    /// None where the text is no JSON object.
+    /// Parses a scenario's gallery card. Returns `None` if the text is not a JSON object.
     pub fn parse(listed: &Listed, text: &str) -> Option<Card> {
         let scenario = JSON::parse(text).ok().filter(JsValue::is_object)?;
         let title = string(&scenario, "title");
@@ -102,7 +102,7 @@ impl Card {
     }
 }
 
-/// What the index says of a scenario.
+/// A scenario's entry in `index.json`.
 #[derive(Clone, Default, PartialEq, Debug)]
 pub struct Listed {
     pub name: String,
@@ -110,7 +110,8 @@ pub struct Listed {
     pub level: String,
 }
 
-/// What `index.json` lists: `{"file": "name.json", "name": "name", "group": "When machines die", "level": "easy"}`; group and level may be missing.
+/// Parses `index.json`, whose entries look like `{"file": "name.json", "name": "name", "group": "When
+/// machines die", "level": "easy"}`. Group and level are optional.
 pub fn parse_index(text: &str) -> Vec<Listed> {
     let list: Array = JSON::parse(text).ok().and_then(|value| value.dyn_into().ok()).unwrap_or_default();
     let listed = |entry: JsValue| {
@@ -132,7 +133,7 @@ fn list(object: &JsValue, key: &str) -> Array {
     get(object, key).dyn_into().unwrap_or_default()
 }
 
-/// `{"crash": {…}}` is a crash.
+/// Returns an object's first key, which is its enum tag: `crash` for `{"crash": {…}}`.
 fn only_key(object: &JsValue) -> Option<String> {
     Object::keys(object.dyn_ref::<Object>()?).get(0).as_string()
 }

@@ -1,11 +1,11 @@
-//! A drawn design as a small drawing: its parts from left to right, as requests pass them.
+//! The thumbnail of a drawn design, with parts from left to right in the order that requests pass them.
 
 use super::card::Drawn;
 use yew::prelude::*;
 
 const WIDTH: f64 = 250.0;
 const HEIGHT: f64 = 88.0;
-/// From the edges to the middles of the outermost parts.
+/// Distance from the thumbnail's edges to the centres of the outermost parts.
 const MARGIN: f64 = 30.0;
 
 type Point = (f64, f64);
@@ -27,10 +27,10 @@ pub fn design_sketch(drawn: &Drawn, fault: &str) -> Html {
     }
 }
 
-/// A part stands one column behind the last that calls it.
+/// Returns the centre of each part, placed one column to the right of its rightmost caller.
 fn middles(drawn: &Drawn) -> Vec<Point> {
     let mut columns = vec![0_usize; drawn.parts.len()];
-    // As often as there are parts: enough for every chain, and an end if they call in a circle.
+    // One pass per part is enough for any chain, and terminates on cycles.
     for _ in &drawn.parts {
         for (from, to) in &drawn.wires {
             columns[*to] = columns[*to].max(columns[*from] + 1).min(drawn.parts.len());
@@ -74,7 +74,7 @@ fn shape(kind: &str, has_copies: bool, (x, y): Point) -> Html {
     }
 }
 
-/// Where people look when this happens.
+/// Returns the kind of component on which a thumbnail draws this fault's symbol.
 fn struck_kind(fault: &str) -> &'static str {
     match fault {
         "load_spike" | "hot_key" => "users",

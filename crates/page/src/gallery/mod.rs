@@ -1,5 +1,5 @@
-//! All scenarios, to choose one from: a folder of files on the site, in the order of its `index.json`. Their page is loaded
-//! when it is wanted.
+//! The gallery of bundled scenarios, in the order of their `index.json`. The gallery page is loaded on
+//! demand.
 
 mod card;
 mod design_sketch;
@@ -14,34 +14,34 @@ pub use view::{Gallery, card as show};
 
 const FOLDER: &str = "static/scenarios";
 
-/// Whether a scenario can have this name: lower-case letters, digits, hyphens.
+/// Returns whether `name` is a valid content name: lower-case letters, digits and hyphens.
 pub fn is_name(name: &str) -> bool {
     !name.is_empty()
         && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
 }
 
-/// Its file on the site.
+/// Returns the site path of a scenario's file.
 pub fn file_of(name: &str) -> String {
     format!("{FOLDER}/{name}.json")
 }
 
-/// The names of all, in order.
+/// Loads the names of all bundled scenarios, in order.
 pub async fn read_names() -> Result<Vec<String>, String> {
     Ok(read_index().await?.into_iter().map(|listed| listed.name).collect())
 }
 
-/// The same with their groups.
+/// Loads the index of bundled scenarios, with their groups and levels.
 pub async fn read_index() -> Result<Vec<Listed>, String> {
     let text = site::read(&format!("{FOLDER}/index.json")).await?;
     let names = card::parse_index(&text);
     if names.is_empty() { Err(text!("gallery.no-names", folder = FOLDER)) } else { Ok(names) }
 }
 
-/// The scenarios of these names. One that can't be read is left out, unless all are.
+/// Loads the gallery cards of these scenarios. Skips unreadable files, and fails only if no card loads.
 pub async fn read_cards(names: Vec<Listed>) -> Result<Vec<Card>, String> {
     let mut cards = Vec::new();
     let mut failure = None;
-    // All at once: one after the other, each would wait for the way to the host and back.
+    // Fetch concurrently, to avoid one round trip per file.
     let texts: Vec<_> = names.iter().map(|listed| site::begin_to_read(&file_of(&listed.name))).collect();
     for (listed, text) in names.into_iter().zip(texts) {
         match text.await {

@@ -1,4 +1,4 @@
-//! A scenario as a small drawing: its two architectures, and what befalls them.
+//! A scenario's thumbnail: its two architectures and its main fault.
 
 use super::card::Card;
 use super::design_sketch::design_sketch;
@@ -8,18 +8,21 @@ const TREE: [(i32, i32); 6] = [(20, 44), (48, 26), (48, 62), (78, 26), (78, 62),
 const TREE_LINKS: [(usize, usize); 7] = [(0, 1), (0, 2), (1, 3), (2, 4), (1, 4), (2, 3), (3, 5)];
 const RING: [(i32, i32); 6] = [(194, 14), (220, 29), (220, 59), (194, 74), (168, 59), (168, 29)];
 
-/// A tree stands to the left of it, a ring to the right.
+/// The x coordinate in a scenario's thumbnail that separates the SQL cluster on the left from the hash ring
+/// on the right.
 const MIDDLE: u32 = 125;
 
-/// The path of a view: viewers, collectors, workers, readers; the log between the second and the third.
+/// Thumbnail positions of the counting pipeline's viewers, collectors, workers and readers. The log lies
+/// between collectors and workers.
 const PATH: [(i32, i32); 4] = [(16, 44), (54, 24), (150, 24), (104, 70)];
 const PATH_LINKS: &str = "M16 44L54 24H150L196 44L104 70L16 44";
-/// Partitions of the log: their fill and their frame.
+/// SVG path of the filled portions of the log's partitions in a thumbnail. The next constant draws their
+/// outlines.
 const PARTITIONS: &str = "M82 12H90V18H82ZM82 21H104V27H82ZM82 30H86V36H82Z";
 const PARTITION_FRAMES: &str = "M82 12H122V18H82ZM82 21H122V27H82ZM82 30H122V36H82Z";
 
 pub fn sketch(card: &Card) -> Html {
-    // A crash is the heart of a scenario, whatever prepares it.
+    // A crash is the scenario's main fault, even if other faults precede it.
     let crash = card.faults.iter().find(|fault| ["crash", "kill"].contains(&fault.as_str()));
     let fault = crash.or(card.faults.first()).map_or("", String::as_str);
     let is_hit = |index: usize| {
@@ -54,7 +57,7 @@ pub fn sketch(card: &Card) -> Html {
     }
 }
 
-/// A counting service in front of its databases.
+/// Draws a counting service in front of its databases.
 fn path(card: &Card, fault: &str) -> Html {
     let has = |kind: &str| card.kinds.iter().any(|other| other == kind);
     let dot = |class: &'static str, (x, y): (i32, i32), r: &'static str| {
@@ -85,7 +88,7 @@ fn path(card: &Card, fault: &str) -> Html {
     }
 }
 
-/// What breaks them, on either side of the middle that has a cluster.
+/// Draws a fault's symbol on each half of the thumbnail that has a cluster.
 fn overlay(fault: &str, has_left: bool, has_right: bool) -> Html {
     let path = match fault {
         "partition" | "one_way_cut" => "M62 6L56 34L70 46L60 82M206 4L192 36L206 50L190 84",

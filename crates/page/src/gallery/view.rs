@@ -1,10 +1,10 @@
-//! The page of all scenarios.
+//! The gallery page, which lists all scenarios.
 
 use super::card::Card;
 use super::sketch::sketch;
-use crate::first_words;
 use crate::icon::icon;
 use crate::number;
+use crate::placeholder;
 use crate::view::View;
 use faultline_texts::text;
 use std::rc::Rc;
@@ -20,7 +20,7 @@ impl View for Gallery {
     }
 }
 
-/// Reads what each scenario says of itself, and shows it.
+/// Loads and shows the card of every bundled scenario.
 struct Scenarios {
     cards: Option<Result<Rc<Vec<Card>>, String>>,
 }
@@ -46,8 +46,8 @@ impl Component for Scenarios {
 
     fn view(&self, _: &Context<Self>) -> Html {
         let content = match &self.cards {
-            None => match first_words::of("gallery") {
-                Some(first_words) => return first_words,
+            None => match placeholder::of("gallery") {
+                Some(placeholder) => return placeholder,
                 None => html! { <p class="loading" role="status">{ text!("gallery.loading") }</p> },
             },
             Some(Err(why)) => html! { <p class="loading" role="alert">{ why.clone() }</p> },
@@ -76,7 +76,7 @@ struct GroupsProps {
     cards: Rc<Vec<Card>>,
 }
 
-/// The scenarios that somebody looks for, group by group.
+/// The gallery's search field and the matching scenarios, by group.
 #[component]
 fn Groups(props: &GroupsProps) -> Html {
     let wanted = use_state(String::new);
@@ -100,7 +100,7 @@ fn Groups(props: &GroupsProps) -> Html {
     html! {
         <>
             <input class="gallery-search" type="search" aria-label={text!("gallery.search")} placeholder={text!("gallery.search")} {oninput} />
-            // In a list of their own: the field stays the same one, whatever is found.
+            // A separate container, so that the search field is not recreated when the results change.
             <div>
                 if found.is_empty() { <p role="status">{ text!("gallery.none-found", wanted = *wanted) }</p> }
                 { for found.chunk_by(|one, next| one.group == next.group).map(group) }
@@ -109,7 +109,7 @@ fn Groups(props: &GroupsProps) -> Html {
     }
 }
 
-/// A scenario, as an entry of a list.
+/// Renders a scenario's card as a list item.
 pub fn card(card: &Card) -> Html {
     let has_try = !card.things_to_try.is_empty();
     html! {

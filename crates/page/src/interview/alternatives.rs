@@ -12,7 +12,7 @@ use faultline_interview::alternatives::conclusion;
 use faultline_interview::brief::Brief;
 use faultline_interview::exam::{Exam, Examined};
 use faultline_interview::grade::Grade;
-use faultline_interview::sitting::{Phase, REASON_CHARS_MAX, Sitting};
+use faultline_interview::state::{InterviewState, Phase, REASON_CHARS_MAX};
 use faultline_scenario::Scenario;
 use faultline_session::link::ShareLink;
 use faultline_sweep::path::tree_of;
@@ -22,8 +22,9 @@ use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 impl Room {
-    /// The questions up to the first that has no answer yet. The verdict has all of them.
-    pub fn alternatives(&self, sitting: &Sitting) -> Html {
+    /// Renders the questions about alternative designs, up to the first unanswered question. The verdict
+    /// shows all of them.
+    pub fn alternatives(&self, sitting: &InterviewState) -> Html {
         let all = &self.judging.compared;
         let is_open = |one: &Compared| {
             sitting.phase == Phase::Defend && !sitting.reasons.contains_key(&one.alternative.key)
@@ -65,8 +66,9 @@ impl Room {
         }
     }
 
-    /// The pictures of the candidate's first design and of the model answer in the same traffic, and the settings that differ.
-    pub fn beside_model(&self, sitting: &Sitting) -> Html {
+    /// Renders the candidate's first design beside the model answer under the same traffic, with the settings
+    /// that differ.
+    pub fn beside_model(&self, sitting: &InterviewState) -> Html {
         let brief = Brief::new(&self.question, None);
         let own = sitting.drawn.iter().map(|drawing| (text!("room.own-design"), drawing));
         let designs: Vec<(&'static str, Scenario)> = own
@@ -95,7 +97,7 @@ impl Room {
     }
 }
 
-/// Each requirement, with what the two designs make of it.
+/// Renders a table of how two designs meet each requirement.
 fn comparison(own: &Exam, other: &Exam, title: &str) -> Html {
     if let Err(why) = &other.0 {
         return html! { <p class="box"><b>{ title }</b>{ why.clone() }</p> };

@@ -1,19 +1,22 @@
-//! Does the runs and searches that a judgement waits for. It shows nothing: a search's progress would say whether the design breaks.
+//! Executes the runs and searches needed to grade an interview. It shows nothing, since a search's progress
+//! would reveal whether the design breaks.
 
 use super::room::Act;
 use crate::breaking::Attacked;
-use crate::errand::Errand;
 use crate::view::draw;
+use crate::worker_task::WorkerTask;
 use faultline_interview::work::Work;
 use faultline_scenario::Scenario;
 use faultline_session::protocol::{FromWorker, ToWorker};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Jobs at once. On two cores a search has one worker, so a second job uses the other core.
+/// Maximum number of concurrent grading jobs. On two cores a fault search uses only one, so a second job can
+/// use the other.
 const AT_ONCE: usize = 2;
 
-/// Works on the first jobs. One that stays among them goes on undisturbed.
+/// Renders hidden components that execute the jobs at the front of the grading queue. A job that stays at the
+/// front is not restarted.
 pub fn working_on(pending: &[Work], act: &Callback<Act>) -> Html {
     let mut jobs: Vec<&Work> = Vec::new();
     for work in pending {
@@ -22,8 +25,8 @@ pub fn working_on(pending: &[Work], act: &Callback<Act>) -> Html {
     let job = |work: &Work| {
         let done = work.clone();
         let worker = match work {
-            Work::Search(quest) => draw(Attacked {
-                quest: quest.clone(),
+            Work::Search(request) => draw(Attacked {
+                request: request.clone(),
                 on_found: act.reform(move |found| Act::Found(done.clone(), Box::new(found))),
             }),
             Work::Run(scenario) => {
@@ -38,13 +41,13 @@ pub fn working_on(pending: &[Work], act: &Callback<Act>) -> Html {
 #[derive(PartialEq, Properties)]
 struct Props {
     scenario: Rc<Scenario>,
-    /// Hears the run's outcome as JSON, or why there is none.
+    /// Called with the run's outcome as JSON, or with an error.
     on_done: Callback<Result<String, String>>,
 }
 
-/// One run in a worker, which ends with this component.
+/// A component that executes one run in a worker, which stops when the component is destroyed.
 struct Running {
-    _errand: Errand,
+    _worker_task: WorkerTask,
 }
 
 impl Component for Running {
@@ -59,12 +62,14 @@ impl Component for Running {
             FromWorker::Refused(why) => done.emit(Err(why)),
             _ => {}
         });
-        let (mut errand, scenario) =
-            (Errand::default(), serde_json::to_string(&**scenario).expect("a scenario is JSON"));
-        if let Err(why) = errand.send(ToWorker::Report { scenario, seed: None }, heard, on_done.reform(Err)) {
+        let (mut worker_task, scenario) =
+            (WorkerTask::default(), serde_json::to_string(&**scenario).expect("a scenario is JSON"));
+        if let Err(why) =
+            worker_task.send(ToWorker::Report { scenario, seed: None }, heard, on_done.reform(Err))
+        {
             on_done.emit(Err(why));
         }
-        Running { _errand: errand }
+        Running { _worker_task: worker_task }
     }
 
     fn view(&self, _: &Context<Self>) -> Html {

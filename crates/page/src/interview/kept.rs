@@ -1,20 +1,20 @@
-//! The latest interview on each question, as the browser keeps it. Where it keeps nothing, this tab does.
+//! Saves the latest interview for each question in local storage, falling back to this tab's memory.
 //!
-//! The clock has an entry of its own. A tab learns late of what another one has stored, so a tick that wrote the whole
-//! interview could undo what was just drawn there.
+//! The clock has its own entry. A tab sees another tab's writes late, so a tick that rewrote the whole
+//! interview could undo an edit just made there.
 
 use faultline_engine::random::bytes_hash;
-use faultline_interview::sitting::Sitting;
+use faultline_interview::state::InterviewState;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use web_sys::Storage;
 
 thread_local! {
-    /// What the browser has refused to keep.
+    /// Interviews (JSON) that local storage refused, by question name.
     static REFUSED: RefCell<BTreeMap<String, String>> = const { RefCell::new(BTreeMap::new()) };
 }
 
-/// The name of a question's entry.
+/// Returns the storage key of a question's interview.
 pub fn key(question: &str) -> String {
     format!("faultline-interview-{question}")
 }
@@ -23,7 +23,8 @@ fn clock_key(question: &str) -> String {
     format!("faultline-clock-{question}")
 }
 
-/// What a clock's entry begins with: it counts only for the state of the interview that it ticked in.
+/// Returns the prefix of the stored elapsed time: a hash that ties that time to one saved state of the
+/// interview.
 fn stamp(json: &str) -> String {
     format!("{:x} ", bytes_hash(json.as_bytes()))
 }
@@ -32,10 +33,10 @@ fn stored(key: &str) -> Option<String> {
     storage()?.get_item(key).ok()?
 }
 
-pub fn read(question: &str) -> Option<Sitting> {
+pub fn read(question: &str) -> Option<InterviewState> {
     let refused = REFUSED.with_borrow(|refused| refused.get(question).cloned());
     let json = refused.or_else(|| stored(&key(question)))?;
-    let mut sitting = Sitting::from_json(&json).ok()?;
+    let mut sitting = InterviewState::from_json(&json).ok()?;
     let clock = stored(&clock_key(question)).unwrap_or_default();
     let ticked = clock.strip_prefix(&stamp(&json)).and_then(|seconds| seconds.parse().ok());
     if let (Some(spent), Some(ticked)) = (sitting.seconds.get_mut(sitting.phase.slot()), ticked) {
@@ -44,10 +45,11 @@ pub fn read(question: &str) -> Option<Sitting> {
     Some(sitting)
 }
 
-/// Keeps the time spent in this phase. False if more than that has changed, or the browser refuses.
-fn keep_clock(sitting: &Sitting) -> bool {
+/// Saves only the time spent in the current phase. Returns `false` if anything else has changed or storage
+/// refuses.
+fn keep_clock(sitting: &InterviewState) -> bool {
     let (phase, Some(json)) = (sitting.phase.slot(), stored(&key(&sitting.question))) else { return false };
-    let (Ok(mut kept), Some(spent)) = (Sitting::from_json(&json), sitting.seconds.get(phase)) else {
+    let (Ok(mut kept), Some(spent)) = (InterviewState::from_json(&json), sitting.seconds.get(phase)) else {
         return false;
     };
     kept.seconds[phase] = *spent;
@@ -56,8 +58,8 @@ fn keep_clock(sitting: &Sitting) -> bool {
         && storage().is_some_and(|storage| storage.set_item(&clock_key(&sitting.question), &clock).is_ok())
 }
 
-/// False if it will be gone with this tab.
-pub fn keep(sitting: &Sitting) -> bool {
+/// Saves an interview. Returns `false` if it is only in memory, and will be lost with this tab.
+pub fn keep(sitting: &InterviewState) -> bool {
     let json = sitting.to_json();
     let is_kept = keep_clock(sitting)
         || storage().is_some_and(|storage| storage.set_item(&key(&sitting.question), &json).is_ok());

@@ -1,4 +1,4 @@
-//! Loads what the address names: the list of questions, a question, or somebody's finished interview.
+//! Loads what the URL names: the list of questions, a question, or a shared finished interview.
 
 use super::guided::Guided;
 use super::room::Room;
@@ -8,7 +8,7 @@ use crate::later::later;
 use crate::shared::Shared;
 use crate::{site, walkthrough};
 use faultline_interview::question::{Level, Question, former_file, is_guided};
-use faultline_interview::sitting::{Phase, SHARED, Sitting};
+use faultline_interview::state::{InterviewState, Phase, SHARED};
 use faultline_scenario::parse::read_file;
 use faultline_texts::text;
 use serde::Deserialize;
@@ -16,7 +16,7 @@ use yew::prelude::*;
 
 const FOLDER: &str = "static/interviews";
 
-/// A question of the list.
+/// An entry in the index of interview questions.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Entry {
@@ -28,13 +28,13 @@ pub struct Entry {
 }
 
 pub enum Loaded {
-    /// With the reason why the address led no further.
+    /// The list of questions, with an error if the requested question could not be opened.
     List(Vec<Entry>, Option<String>),
     Question {
         latest: Shared<Question>,
-        /// The earlier edition on which the interview that is shown was begun.
+        /// The earlier edition of the question, if the interview was started on one.
         former: Option<Shared<Question>>,
-        shared: Option<Shared<Sitting>>,
+        shared: Option<Shared<InterviewState>>,
         has_walkthrough: bool,
     },
     Guided(AttrValue),
@@ -71,7 +71,7 @@ impl Component for Lobby {
     }
 
     fn update(&mut self, context: &Context<Self>, (path, loaded): (AttrValue, Loaded)) -> bool {
-        // Somebody may have gone elsewhere meanwhile.
+        // The user may have navigated away meanwhile.
         if path == context.props().path {
             set_title(if let Loaded::Question { latest, .. } = &loaded {
                 &latest.title
@@ -96,13 +96,14 @@ impl Component for Lobby {
     }
 }
 
-/// Question, step and packed answers.
+/// Splits a URL path into question, step and encoded answers.
 fn parts(path: &str) -> [&str; 3] {
     let mut parts = path.splitn(3, '/');
     [(); 3].map(|()| parts.next().unwrap_or_default())
 }
 
-/// Only addresses of format version 1 name a step.
+/// Returns whether a URL segment names an interview step, which happens only for guided questions (format
+/// version 1).
 fn is_step(part: &str) -> bool {
     !["", SHARED].contains(&part)
 }
@@ -126,15 +127,17 @@ async fn question(path: &str) -> Result<Loaded, String> {
         Ok(Shared::new(Question { name: name.to_string(), ..question }))
     };
     let latest = parsed(&file, &text)?;
-    let shared =
-        (step == SHARED).then(|| Sitting::decode(link)).transpose().map_err(|error| error.to_string())?;
+    let shared = (step == SHARED)
+        .then(|| InterviewState::decode(link))
+        .transpose()
+        .map_err(|error| error.to_string())?;
     let begun_on = shared.clone().or_else(|| kept::read(name)).map(|sitting| sitting.edition());
     let mut former = None;
     if let Some(edition) = begun_on.filter(|edition| *edition < latest.edition) {
         let file = format!("{FOLDER}/{}", former_file(name, edition));
         former = Some(parsed(&file, &site::read(&file).await?)?);
     }
-    let shared = shared.map(|sitting| Shared::new(Sitting { phase: Phase::Verdict, ..sitting }));
+    let shared = shared.map(|sitting| Shared::new(InterviewState { phase: Phase::Verdict, ..sitting }));
     let has_walkthrough = walkthrough::listed().await.iter().any(|entry| entry.name() == name);
     Ok(Loaded::Question { latest, former, shared, has_walkthrough })
 }
@@ -158,8 +161,8 @@ fn listed(entries: &[Entry], failure: &Option<String>) -> Html {
         });
         html! {
             <li class="card">
-                <h3><a href={format!("#/interview/{}", entry.name)}>{ entry.title.clone() }</a></h3>
-                <p class="question">{ entry.about.clone() }</p>
+                <h3 lang="en"><a href={format!("#/interview/{}", entry.name)}>{ entry.title.clone() }</a></h3>
+                <p class="question" lang="en">{ entry.about.clone() }</p>
                 if let Some(state) = state { <p class="sat">{ state }</p> }
             </li>
         }
@@ -177,7 +180,7 @@ fn listed(entries: &[Entry], failure: &Option<String>) -> Html {
     html! {
         <main class="gallery interview-list">
             if let Some(why) = failure { <p class="refusal" role="alert">{ why.clone() }</p> }
-            <div class="gallery-head"><h1>{ text!("interview.title") }</h1><p>{ text!("interview.intro") }{ " " }<a href="#/walkthrough">{ text!("interview.walkthroughs") }</a></p></div>
+            <div class="gallery-head"><h1>{ text!("interview.title") }</h1><p>{ text!("interview.intro") }{ " " }<a href="#/walkthrough">{ text!("interview.walkthroughs") }</a></p>{ crate::language::english_note() }</div>
             { for groups.map(group) }
         </main>
     }

@@ -1,9 +1,10 @@
-//! The interview on the page. What is asked and judged is [`interview`](faultline_interview)'s; here it is shown.
+//! The interview UI. Questions and grading are in [`interview`](faultline_interview).
 //!
-//! The [`lobby`] lists the questions and opens one. The [`room`] is an interview under way: a page of its own, or a panel beside
-//! the playground's board while the candidate draws. [`talk`], [`model`], [`phases`], [`alternatives`] and [`verdict`] are what it shows, and
-//! [`kept`] is what the browser keeps of it. [`judging`] says which runs are needed, and the [`examiner`] does them.
-//! [`guided`] plays files and links of format version 1.
+//! The [`lobby`] lists the questions and opens one. The [`room`] is an interview in progress: a full page, or
+//! a panel beside the playground's board while the candidate draws. [`talk`], [`model`], [`phases`],
+//! [`alternatives`] and [`verdict`] are its views, and [`kept`] saves it in the browser. [`judging`]
+//! determines which runs are needed, and the [`examiner`] executes them. [`guided`] plays files and links of
+//! format version 1.
 
 mod alternatives;
 mod examiner;
@@ -23,14 +24,15 @@ use super::shared::Shared;
 use super::view::View;
 use yew::prelude::*;
 
-/// All of it, as a page or beside the board.
+/// The interview view, shown as a page or beside the board.
 #[derive(Clone, PartialEq, Properties)]
 pub struct InterviewPage {
-    /// What stands behind `#/interview/`: a question's name, and more in a link. Empty for the list of questions.
+    /// The URL path after `#/interview/`: a question's name, followed by link data if any. Empty for the list
+    /// of questions.
     pub path: AttrValue,
-    /// How many files were opened in this tab: one of them may be the question.
+    /// Count of files opened in this tab. A change reloads the question, which may be such a file.
     pub files: u32,
-    /// What runs on the board, if the interview stands beside it.
+    /// The scenario on the board, if the interview is shown beside it.
     pub board: Option<Shared<Running>>,
     pub send: Callback<Message>,
 }

@@ -2,12 +2,12 @@
 
 use super::room::{Act, Room};
 use faultline_interview::question::{Choice, ChoiceOption};
-use faultline_interview::sitting::{Phase, Sitting};
+use faultline_interview::state::{InterviewState, Phase};
 use faultline_texts::text;
 use yew::prelude::*;
 
 impl Room {
-    pub fn model(&self, sitting: &Sitting) -> Html {
+    pub fn model(&self, sitting: &InterviewState) -> Html {
         html! {
             <>
                 { self.reasons(sitting) }
@@ -19,7 +19,7 @@ impl Room {
         }
     }
 
-    pub fn choices(&self, sitting: &Sitting) -> Html {
+    pub fn choices(&self, sitting: &InterviewState) -> Html {
         let disabled = sitting.phase == Phase::Model && sitting.is_handed_in;
         let choice = |choice: &Choice| {
             let option = |option: &ChoiceOption| {

@@ -1,6 +1,6 @@
-//! What the room shows in each phase.
+//! Renders each phase of an interview.
 
-use super::judging::Judged;
+use super::judging::GradingState;
 use super::room::{Act, Room};
 use super::talk::says;
 use super::verdict::points;
@@ -8,7 +8,7 @@ use crate::number_field::NumberField;
 use faultline_interview::brief::Brief;
 use faultline_interview::follow_up::{FollowUp, Probe};
 use faultline_interview::question::{Decision, Estimate, named_in};
-use faultline_interview::sitting::{Phase, REASON_CHARS_MAX, SECONDS, Sitting};
+use faultline_interview::state::{InterviewState, Phase, REASON_CHARS_MAX, SECONDS};
 use faultline_interview::verdict::{estimated, gives_away};
 use faultline_quantity::typed::Field;
 use faultline_texts::text;
@@ -34,8 +34,9 @@ impl Room {
         html! {
             <main class={classes!("room", (!is_over).then_some("with-notes"))}>
                 if !is_over { <div class="room-head"><ol aria-label={text!("interview.steps")}>{ for sitting.phases().into_iter().map(phase) }</ol>{ self.clock(sitting) }</div> }
-                <article>
-                    <h1 tabindex="-1" ref={self.heading.clone()}>{ self.question.title.clone() }{ ": " }{ sitting.phase.title() }</h1>
+                <article lang="en">
+                    <h1 tabindex="-1" ref={self.heading.clone()}>{ self.question.title.clone() }{ ": " }<span lang={faultline_texts::language()}>{ sitting.phase.title() }</span></h1>
+                    { crate::language::english_note() }
                     { match sitting.phase {
                         Phase::Ask => html! { <>{ says(self.question.opening.clone()) }if self.question.cells > 1.0 { { says(Brief::new(&self.question, None).share()) } }{ self.talk(sitting, usize::MAX) }{ self.help(sitting) }</> },
                         Phase::Estimate => self.sheet(sitting),
@@ -43,12 +44,12 @@ impl Room {
                         Phase::Explain => self.reasons(sitting),
                         _ => self.judgement(sitting),
                     } }
-                    if !is_over { { self.way_on(sitting) } }
+                    if !is_over { { self.nav_links(sitting) } }
                 </article>
                 if !is_over {
-                    <section class="notebook" aria-label={text!("room.notes")}>
+                    <section class="notebook" aria-label={text!("room.notes")} lang="en">
                         { self.design() }
-                        <h2>{ text!("room.notes") }</h2>{ self.notes(sitting) }
+                        <h2 lang={faultline_texts::language()}>{ text!("room.notes") }</h2>{ self.notes(sitting) }
                         { self.button(text!("room.anew"), "more", Act::Anew(true)) }
                     </section>
                 }
@@ -57,15 +58,16 @@ impl Room {
     }
 
     pub fn button(&self, words: impl Into<AttrValue>, class: &'static str, act: Act) -> Html {
-        html! { <button {class} onclick={self.act.reform(move |_| act.clone())}>{ words.into() }</button> }
+        html! { <button {class} lang={faultline_texts::language()} onclick={self.act.reform(move |_| act.clone())}>{ words.into() }</button> }
     }
 
-    /// The choice between practice and mock.
+    /// Renders the start screen, with the choice between practice and a mock interview.
     fn door(&self) -> Html {
         html! {
             <>
                 <a href="#/interview">{ text!("interview.all") }</a>
-                <h1 tabindex="-1" ref={self.heading.clone()}>{ self.question.title.clone() }</h1>
+                <h1 tabindex="-1" ref={self.heading.clone()} lang="en">{ self.question.title.clone() }</h1>
+                { crate::language::english_note() }
                 <p>{ text!("room.how") }</p>
                 { self.to_walkthrough() }
                 <div class="modes">
@@ -78,7 +80,7 @@ impl Room {
         }
     }
 
-    fn clock(&self, sitting: &Sitting) -> Html {
+    fn clock(&self, sitting: &InterviewState) -> Html {
         let shown = |seconds: u32| format!("{}:{:02}", seconds / 60, seconds % 60);
         let mode = if sitting.is_mock { text!("room.mock") } else { text!("room.practice") };
         html! {
@@ -92,7 +94,7 @@ impl Room {
         }
     }
 
-    fn way_on(&self, sitting: &Sitting) -> Html {
+    fn nav_links(&self, sitting: &InterviewState) -> Html {
         let hands_in = !sitting.is_mock && !sitting.is_handed_in;
         let is_predicted =
             |all: &[FollowUp]| all.iter().all(|one| sitting.predictions.contains_key(&one.key));
@@ -103,7 +105,7 @@ impl Room {
             (Phase::Estimate | Phase::Model, _) => text!("room.to-draw"),
             (Phase::Draw | Phase::React, _) => text!("room.hand-in-design"),
             (Phase::Explain, _) => text!("room.to-defend"),
-            (_, Judged::FollowUps(all)) if is_predicted(all) => text!("room.to-react"),
+            (_, GradingState::FollowUps(all)) if is_predicted(all) => text!("room.to-react"),
             _ => return Html::default(),
         };
         html! {
@@ -117,7 +119,7 @@ impl Room {
         }
     }
 
-    fn sheet(&self, sitting: &Sitting) -> Html {
+    fn sheet(&self, sitting: &InterviewState) -> Html {
         let brief = Brief::new(&self.question, None);
         let line = |estimate: &Estimate| {
             if sitting.is_handed_in && !gives_away(&self.question, sitting, estimate) {
@@ -156,7 +158,7 @@ impl Room {
         }
     }
 
-    fn at_board(&self, sitting: &Sitting) -> Html {
+    fn at_board(&self, sitting: &InterviewState) -> Html {
         let question = &*self.question;
         let brief = Brief::new(question, sitting.twist(question));
         let twist = sitting.twist(question).map(|twist| brief.say(&twist.says));
@@ -181,24 +183,24 @@ impl Room {
                     <details><summary>{ text!("room.notes") }</summary>{ self.notes(sitting) }{ self.button(text!("room.anew"), "more", Act::Anew(true)) }</details>
                     if sitting.may_ask() { <details><summary>{ text!("room.ask-more") }</summary>{ self.talk(sitting, 1) }</details> }
                 </div>
-                { self.way_on(sitting) }
+                { self.nav_links(sitting) }
                 { self.judgement(sitting) }
             </>
         }
     }
 
-    /// The parts of the design that was handed in.
+    /// Renders the list of parts in the submitted design.
     fn design(&self) -> Html {
         let part = |(title, nodes): &(String, usize)| html! { <li><span>{ title.clone() }</span><small>{ text!("room.nodes", nodes) }</small></li> };
         html! { if !self.judging.parts.is_empty() { <h2>{ text!("room.design") }</h2><ul class="told-notes">{ for self.judging.parts.iter().map(part) }</ul> } }
     }
 
-    /// The link to the question's walkthrough.
+    /// Renders a link to the question's walkthrough, if there is one.
     pub fn to_walkthrough(&self) -> Html {
         html! { if self.has_walkthrough { <p><a href={format!("#/walkthrough/{}", self.question.name)}>{ text!("room.walkthrough") }</a></p> } }
     }
 
-    pub fn reasons(&self, sitting: &Sitting) -> Html {
+    pub fn reasons(&self, sitting: &InterviewState) -> Html {
         let field = |decision: &&Decision| {
             if sitting.is_handed_in {
                 return self.compared(sitting, decision, None);
@@ -215,14 +217,14 @@ impl Room {
         html! { <>if !sitting.is_handed_in { { says(opening) } }{ for sitting.decisions_now(&self.question).iter().map(field) }</> }
     }
 
-    /// What runs say, or that they are under way.
-    fn judgement(&self, sitting: &Sitting) -> Html {
+    /// Renders the grading results, or the progress while grading.
+    fn judgement(&self, sitting: &InterviewState) -> Html {
         match &self.judging.judged {
-            Judged::Nothing => Html::default(),
-            Judged::Waiting { done, all, findings } => html! {
+            GradingState::Nothing => Html::default(),
+            GradingState::Waiting { done, all, findings } => html! {
                 <>
                     <p class="progress" role="status">
-                        // The last step is what follows from the exams.
+                        // One extra step, for the work that follows from the exams.
                         <progress max={(all + 1).to_string()} value={done.to_string()} aria-label={text!("room.thinks")} />
                         { text!("room.judged-so-far", done, all) }
                     </p>
@@ -230,10 +232,10 @@ impl Room {
                     { points(findings) }
                 </>
             },
-            Judged::Failed(why) => {
+            GradingState::Failed(why) => {
                 html! { <><p class="refusal" role="alert">{ why.clone() }</p><div>{ self.button(text!("page.try-again"), "", Act::TryAgain) }</div></> }
             }
-            Judged::Checked(exam) => match &exam.0 {
+            GradingState::Checked(exam) => match &exam.0 {
                 Err(why) => html! { <p class="refusal" role="alert">{ why.clone() }</p> },
                 Ok(all) if all.is_empty() => {
                     html! { <p role="status">{ text!("room.nothing-to-check") }</p> }
@@ -245,17 +247,17 @@ impl Room {
                     </div>
                 },
             },
-            Judged::FollowUps(all) if all.is_empty() => says(text!("room.no-follow-up")),
-            Judged::FollowUps(all) => {
+            GradingState::FollowUps(all) if all.is_empty() => says(text!("room.no-follow-up")),
+            GradingState::FollowUps(all) => {
                 let open = all.iter().position(|one| !sitting.predictions.contains_key(&one.key));
                 let asked = all.iter().take(open.map_or(all.len(), |open| open + 1));
                 html! { <><>{ for asked.map(|one| self.follow_up(sitting, one)) }</>if open.is_none() { { self.alternatives(sitting) } }</> }
             }
-            Judged::Verdict(verdict) => self.verdict(sitting, verdict),
+            GradingState::Verdict(verdict) => self.verdict(sitting, verdict),
         }
     }
 
-    fn follow_up(&self, sitting: &Sitting, follow_up: &FollowUp) -> Html {
+    fn follow_up(&self, sitting: &InterviewState, follow_up: &FollowUp) -> Html {
         let probe = |(place, probe): (usize, &Probe)| {
             let option = |(number, (words, _)): (u8, &(&'static str, f64))| {
                 let (checked, onchange) = (

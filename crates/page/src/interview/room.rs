@@ -1,9 +1,10 @@
-//! An interview under way: what the page knows of it, and everything that can happen to it.
+//! The state and messages of an interview in progress.
 //!
-//! Going to the board and back makes a new room. So the sitting is [`kept`] at every change, and results outlive the room.
+//! Moving to the board and back recreates the component. So the interview is saved ([`kept`]) on every
+//! change, and run results are held outside the component.
 
 use super::examiner::working_on;
-use super::judging::{Judged, Judging};
+use super::judging::{GradingState, Judging};
 use super::kept;
 use crate::app::Message;
 use crate::board::Boards;
@@ -12,9 +13,9 @@ use crate::running::Running;
 use crate::shared::Shared;
 use faultline_interview::brief::Brief;
 use faultline_interview::exam::admitted;
-use faultline_interview::hearing::Hearing;
 use faultline_interview::question::Question;
-use faultline_interview::sitting::{Phase, Sitting};
+use faultline_interview::state::{InterviewState, Phase};
+use faultline_interview::topic_matcher::TopicMatcher;
 use faultline_interview::work::{Results, Work};
 use faultline_quantity::typed::Typed;
 use faultline_scenario::document::parse_tree;
@@ -29,28 +30,29 @@ use std::collections::BTreeMap;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-/// The most that one tick adds to the clock, in seconds: after a longer gap the computer has slept.
+/// Maximum time that one tick adds to the clock, in seconds. A longer gap means that the computer was asleep.
 const TICK_SECONDS_MAX: u32 = 5;
 
 thread_local! {
-    /// Emptied when an interview begins.
+    /// Cached run and search results, cleared when an interview begins.
     static RESULTS: RefCell<Results> = RefCell::default();
 }
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The edition on which a new interview begins, and the earlier one of an interview that has begun.
+    /// The question's latest edition, used for new interviews. `former` is the edition of an older interview
+    /// in progress.
     pub latest: Shared<Question>,
     pub former: Option<Shared<Question>>,
-    /// A finished interview from a link. It is shown, and not kept.
-    pub shared: Option<Shared<Sitting>>,
+    /// A finished interview opened from a link. It is shown but not saved.
+    pub shared: Option<Shared<InterviewState>>,
     pub has_walkthrough: bool,
     pub board: Option<Shared<Running>>,
     pub send: Callback<Message>,
 }
 
 impl Props {
-    fn question_of(&self, sitting: Option<&Sitting>) -> &Shared<Question> {
+    fn question_of(&self, sitting: Option<&InterviewState>) -> &Shared<Question> {
         let is_begun_on =
             |former: &&Shared<Question>| sitting.is_some_and(|sitting| sitting.edition() == former.edition);
         self.former.as_ref().filter(is_begun_on).unwrap_or(&self.latest)
@@ -62,21 +64,22 @@ pub enum Act {
     Begin {
         is_mock: bool,
     },
-    /// Shows the choice of a new interview, or returns from it to the old one.
+    /// Shows the start screen for a new interview (`true`), or returns to the current interview.
     Anew(bool),
     Ask(String),
     Help,
     Estimate(String, Typed),
-    /// A choice of the API or the data model, and its option.
+    /// Selects an option for an API or data model choice.
     Decide(String, String),
     Explain(String, String),
     Tick(String, u8),
-    /// A probe, and the option that is chosen for it.
+    /// Selects an answer to one multiple-choice item of a follow-up question. Holds the indexes of the item
+    /// and the answer.
     Choose(usize, u8),
     Predict(String),
-    /// The answer to the question about an alternative.
+    /// Answers the question about an alternative design.
     Justify(String, String),
-    /// Holds what is on the board against the requirements that are known.
+    /// Checks the design on the board against the requirements known so far.
     Check,
     GoOn,
     Second,
@@ -88,21 +91,21 @@ pub enum Act {
 pub struct Room {
     pub act: Callback<Act>,
     pub question: Shared<Question>,
-    pub hearing: Hearing,
-    /// What kept data costs, in words.
+    pub hearing: TopicMatcher,
+    /// A sentence that states the storage prices.
     pub prices: Option<String>,
-    /// None before the first interview on this question.
-    pub sitting: Option<Sitting>,
+    /// The current interview, or `None` if this question has never been started.
+    pub sitting: Option<InterviewState>,
     pub begins_anew: bool,
     pub is_shared: bool,
     pub is_kept: bool,
     pub judging: Judging,
     /// Whether the site has a walkthrough of the question.
     pub has_walkthrough: bool,
-    /// Estimates as they are typed, and options of the follow-up that is not predicted yet.
+    /// The estimates as typed, by name. `chosen` holds the options selected for the open follow-up.
     pub typed: BTreeMap<String, Typed>,
     pub chosen: BTreeMap<usize, u8>,
-    /// Why the interview cannot go on yet.
+    /// The reason why the interview cannot advance yet.
     pub refusal: Option<String>,
     pub heading: NodeRef,
     pub field: NodeRef,
@@ -126,7 +129,7 @@ impl Component for Room {
         let mut room = Room {
             act,
             question: question.clone(),
-            hearing: Hearing::new(question),
+            hearing: TopicMatcher::new(question),
             prices: faultline_interview::facts::storage_prices(question),
             sitting,
             begins_anew: false,
@@ -158,12 +161,12 @@ impl Component for Room {
         {
             let (before, unchanged) = (sitting.last_drawing(), sitting.clone());
             sitting.keep_board(scenario);
-            // What came from another tab is not written back: that tab may have gone on since.
+            // Do not write back another tab's state, since that tab may have moved on.
             if *sitting != unchanged {
                 self.is_kept = kept::keep(sitting);
             }
             let is_another = sitting.last_drawing() != before;
-            // The board's first drawing is the one that was objected to, written out.
+            // The board's first drawing is only the rejected design in expanded form, so keep the error.
             self.refusal.take_if(|_| text(old).is_some_and(|text| !text.is_empty()));
             if is_another {
                 self.is_checking = false;
@@ -210,7 +213,7 @@ impl Component for Room {
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        // Whoever went on by keyboard or hears the page goes on reading at the new phase.
+        // Move keyboard and screen reader users to the new phase's heading.
         if std::mem::take(&mut self.has_moved)
             && let Some(heading) = self.heading.cast::<HtmlElement>()
         {
@@ -227,23 +230,24 @@ impl Component for Room {
 }
 
 impl Room {
-    /// A new interview is on the latest edition, whichever the last one was on.
+    /// Switches to the question edition of the current interview. A new interview always uses the latest
+    /// edition.
     fn follow_edition(&mut self, props: &Props) {
         let question = props.question_of(self.sitting.as_ref());
         if question.edition != self.question.edition {
-            self.hearing = Hearing::new(question);
+            self.hearing = TopicMatcher::new(question);
             self.prices = faultline_interview::facts::storage_prices(question);
             self.question = question.clone();
         }
     }
 
-    /// Another tab may have gone on with the interview, or drawn on its board.
+    /// Adopts progress or board edits that another tab has made in this interview.
     fn follow_other_tab(&mut self, props: &Props) {
         let Some(kept) = kept::read(&self.question.name).filter(|kept| Some(kept) != self.sitting.as_ref())
         else {
             return;
         };
-        let board = |sitting: &Sitting| sitting.on_board(&self.question).ok();
+        let board = |sitting: &InterviewState| sitting.on_board(&self.question).ok();
         if props.board.is_some()
             && let Some(scenario) = board(&kept)
             && self.sitting.as_ref().and_then(board).as_ref() != Some(&scenario)
@@ -251,7 +255,7 @@ impl Room {
             let proposed = Some(json_of(&scenario).into());
             props.send.emit(Message::ShowBoards(Boards { proposed, ..Boards::one(Some(0), None) }));
         }
-        // That tab has counted this second.
+        // The other tab has already counted this second.
         if self.sitting.as_ref().is_some_and(|own| own.spent() < kept.spent()) {
             self.ticked_ms = now_ms();
         }
@@ -261,7 +265,7 @@ impl Room {
     fn carry_out(&mut self, act: Act, props: &Props) {
         match (act, &mut self.sitting) {
             (Act::Begin { is_mock }, earlier) => {
-                *earlier = Some(Sitting::new(
+                *earlier = Some(InterviewState::new(
                     &props.latest,
                     is_mock,
                     earlier.as_ref().map_or(0, |earlier| earlier.round.wrapping_add(1)),
@@ -294,11 +298,11 @@ impl Room {
             }
             (Act::Justify(key, words), Some(sitting)) => sitting.justify(&key, &words),
             (Act::Check, _) => self.is_checking = true,
-            // The board is still on its way: a double click must not hand in an empty design.
+            // The board is still loading: a double click must not submit an empty design.
             (Act::GoOn, Some(sitting)) if sitting.phase.is_at_board() && props.board.is_none() => {}
             (Act::GoOn, _) => {
                 self.refusal = self.objection(props);
-                self.sitting.iter_mut().filter(|_| self.refusal.is_none()).for_each(Sitting::go_on);
+                self.sitting.iter_mut().filter(|_| self.refusal.is_none()).for_each(InterviewState::go_on);
             }
             (Act::Second, _) => self.tick(),
             (Act::Ran(Work::Run(scenario), outcome), _) => {
@@ -306,16 +310,16 @@ impl Room {
                     .map(|outcome| RESULTS.with_borrow_mut(|results| results.ran(&scenario, &outcome)));
                 self.worked(taken);
             }
-            (Act::Found(Work::Search(quest), found), _) => {
+            (Act::Found(Work::Search(request), found), _) => {
                 let taken =
-                    found.map(|finding| RESULTS.with_borrow_mut(|results| results.found(&quest, finding)));
+                    found.map(|finding| RESULTS.with_borrow_mut(|results| results.found(&request, finding)));
                 self.worked(taken);
             }
             (Act::TryAgain | Act::Ran(..) | Act::Found(..), _) | (_, None) => {}
         }
     }
 
-    /// Why this phase cannot end yet.
+    /// Returns the reason why the current phase cannot end yet, if any.
     fn objection(&self, props: &Props) -> Option<String> {
         let sitting = self.sitting.as_ref()?;
         match &props.board {
@@ -346,7 +350,7 @@ impl Room {
         }
     }
 
-    /// The clock stands while the page is hidden, and while the candidate waits for the machine.
+    /// Advances the interview clock, unless the page is hidden or the candidate is waiting for grading.
     fn tick(&mut self) {
         let passed = ((now_ms() - self.ticked_ms) / 1e3) as u32;
         self.ticked_ms += f64::from(passed) * 1e3;
@@ -354,14 +358,14 @@ impl Room {
             web_sys::window().and_then(|window| window.document()).is_some_and(|document| document.hidden());
         let stands = is_hidden
             || self.begins_anew
-            || matches!(self.judging.judged, Judged::Waiting { .. } | Judged::Failed(_));
+            || matches!(self.judging.judged, GradingState::Waiting { .. } | GradingState::Failed(_));
         self.sitting
             .iter_mut()
             .filter(|_| !stands)
             .for_each(|sitting| sitting.spend(passed.min(TICK_SECONDS_MAX)));
     }
 
-    /// Goes to the board, or away from it, as the phase needs.
+    /// Opens or closes the design editor, as the current interview phase requires.
     fn take_place(&mut self, props: &Props) {
         match (self.sitting.as_ref().filter(|sitting| sitting.phase.is_at_board()), &props.board) {
             (Some(sitting), None) => {
@@ -384,13 +388,13 @@ impl Room {
     fn worked(&mut self, taken: Result<(), String>) {
         match taken {
             Ok(()) => self.judge(),
-            // In this phase nobody waits for the run, and the next one asks for it again.
-            Err(_) if matches!(self.judging.judged, Judged::Nothing) => self.judging.pending.clear(),
-            Err(why) => self.judging = Judging { judged: Judged::Failed(why), ..Judging::default() },
+            // This phase does not wait for the run, and the next phase requests it again.
+            Err(_) if matches!(self.judging.judged, GradingState::Nothing) => self.judging.pending.clear(),
+            Err(why) => self.judging = Judging { judged: GradingState::Failed(why), ..Judging::default() },
         }
     }
 
-    /// Judges as far as results are there. The work that is still needed begins by being shown.
+    /// Regrades with the available results. Rendering then starts any pending jobs.
     fn judge(&mut self) {
         let judging = |sitting| {
             RESULTS.with_borrow(|results| Judging::of(&self.question, sitting, self.is_checking, results))
@@ -399,12 +403,13 @@ impl Room {
     }
 }
 
-/// Lets the board run with the traffic that follows from an answer or a choice.
+/// Applies an interviewer's answer or a candidate's choice, and reruns the design if that changes the
+/// workload.
 fn change_traffic(
-    sitting: &mut Sitting,
+    sitting: &mut InterviewState,
     question: &Question,
     props: &Props,
-    change: impl FnOnce(&mut Sitting),
+    change: impl FnOnce(&mut InterviewState),
 ) {
     let before = sitting.on_board(question);
     change(sitting);

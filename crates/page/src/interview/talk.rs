@@ -1,22 +1,22 @@
-//! The conversation with the interviewer, and the notes that it leaves.
+//! The conversation with the interviewer, and the notes taken from it.
 
 use super::room::{Act, Room};
 use faultline_interview::brief::Brief;
-use faultline_interview::hearing::TYPED_CHARS_MAX;
 use faultline_interview::question::Requirement;
-use faultline_interview::sitting::{Exchange, Sitting};
+use faultline_interview::state::{Exchange, InterviewState};
+use faultline_interview::topic_matcher::TYPED_CHARS_MAX;
 use faultline_texts::text;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// A line of the interviewer.
+/// Renders one of the interviewer's lines as a speech bubble.
 pub fn says(words: impl Into<AttrValue>) -> Html {
-    html! { <p class="bubble"><span class="hidden">{ text!("interview.interviewer") }</span>{ words.into() }</p> }
+    html! { <p class="bubble" lang="en"><span class="hidden" lang={faultline_texts::language()}>{ text!("interview.interviewer") }</span>{ words.into() }</p> }
 }
 
 impl Room {
-    /// The last exchanges, and the field for the next question.
-    pub fn talk(&self, sitting: &Sitting, last: usize) -> Html {
+    /// Renders the `last` most recent exchanges and the field for the next question.
+    pub fn talk(&self, sitting: &InterviewState, last: usize) -> Html {
         let (field, act) = (self.field.clone(), self.act.clone());
         let onsubmit = move |event: SubmitEvent| {
             event.prevent_default();
@@ -37,7 +37,7 @@ impl Room {
         }
     }
 
-    pub fn exchanges(&self, sitting: &Sitting, last: usize) -> Html {
+    pub fn exchanges(&self, sitting: &InterviewState, last: usize) -> Html {
         let brief = Brief::new(&self.question, None);
         let exchange = |one: &Exchange| {
             let topics = one.topics.iter().filter_map(|name| self.hearing.topic(name));
@@ -54,8 +54,8 @@ impl Room {
         html! { <div class="exchanges" role="log">{ for sitting.exchanges[sitting.exchanges.len().saturating_sub(last)..].iter().map(exchange) }</div> }
     }
 
-    /// The list of questions, in practice and for whoever wants it.
-    pub fn help(&self, sitting: &Sitting) -> Html {
+    /// Renders the suggested questions, which are available on request in practice mode.
+    pub fn help(&self, sitting: &InterviewState) -> Html {
         let open = self.question.useful_topics().filter(|topic| !sitting.has_asked(&topic.name));
         html! {
             if sitting.had_help {
@@ -66,8 +66,8 @@ impl Room {
         }
     }
 
-    /// The requirements that were told.
-    pub fn notes(&self, sitting: &Sitting) -> Html {
+    /// Renders the requirements that the interviewer has revealed.
+    pub fn notes(&self, sitting: &InterviewState) -> Html {
         let told = sitting.told(&self.question).requirements;
         let note = |one: &Requirement| {
             let bound = one.bound().map(|bound| bound.written(one.unit));

@@ -1,4 +1,4 @@
-//! The verdict on one page. Each skill is a line, and opens to its evidence.
+//! The verdict page. Each skill is one line, which expands to show its evidence.
 
 use super::room::{Act, Room};
 use super::talk::says;
@@ -10,8 +10,8 @@ use faultline_interview::brief::Brief;
 use faultline_interview::export::markdown;
 use faultline_interview::grade::{Grade, Point};
 use faultline_interview::question::Decision;
-use faultline_interview::sitting::Sitting;
-use faultline_interview::verdict::{Skill, Verdict};
+use faultline_interview::state::InterviewState;
+use faultline_interview::verdict::{Assessment, Skill};
 use faultline_texts::text;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
@@ -24,7 +24,7 @@ pub fn mark(grade: Grade) -> &'static str {
     }
 }
 
-/// Judgements, each with the way to its run.
+/// Renders graded feedback items, each with a link to the run that demonstrates it.
 pub fn points(all: &[Point]) -> Html {
     let point = |point: &Point| {
         html! {
@@ -55,7 +55,7 @@ fn skill(skill: &Skill, more: Html) -> Html {
 }
 
 impl Room {
-    pub fn verdict(&self, sitting: &Sitting, verdict: &Verdict) -> Html {
+    pub fn verdict(&self, sitting: &InterviewState, verdict: &Assessment) -> Html {
         let question = &*self.question;
         let twist = sitting.twist(question).map(|twist| {
             let said = says(Brief::new(question, Some(twist)).say(&twist.says));
@@ -81,7 +81,7 @@ impl Room {
                 <div>{ for skills }</div>
                 <h2>{ text!("room.practise") }</h2>
                 <ul class="practise">{ for practise }</ul>
-                { self.ways_out(sitting, verdict) }
+                { self.export_buttons(sitting, verdict) }
                 { self.beside_model(sitting) }
                 if !self.judging.compared.is_empty() { <h2>{ text!("instead.title") }</h2>{ self.alternatives(sitting) } }
                 <h2>{ text!("room.reasons") }</h2>
@@ -91,12 +91,12 @@ impl Room {
         }
     }
 
-    fn ways_out(&self, sitting: &Sitting, verdict: &Verdict) -> Html {
+    fn export_buttons(&self, sitting: &InterviewState, verdict: &Assessment) -> Html {
         let site = route::address().split('#').next().unwrap_or_default().to_string();
         let link = sitting.address().map(|address| format!("{site}{address}"));
         let (question, sitting, verdict) = (self.question.clone(), sitting.clone(), verdict.clone());
         let save = move |_| {
-            // Where the browser refuses, it says so itself.
+            // The browser shows its own error if the download fails.
             let _ =
                 download(&format!("{}.md", question.name), &markdown(&question, &sitting, &verdict, &site));
         };
@@ -111,8 +111,8 @@ impl Room {
         }
     }
 
-    /// The candidate's words beside a strong candidate's, with the points to tick.
-    pub fn compared(&self, sitting: &Sitting, decision: &Decision, judged: Option<&Point>) -> Html {
+    /// Renders the candidate's reasoning beside a strong answer, with a self-assessment checklist.
+    pub fn compared(&self, sitting: &InterviewState, decision: &Decision, judged: Option<&Point>) -> Html {
         let own = sitting.reason(&decision.name);
         let tick = |(number, words): (u8, &String)| {
             let (name, checked) = (decision.name.clone(), sitting.has_ticked(&decision.name, number));

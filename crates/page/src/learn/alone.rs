@@ -13,7 +13,8 @@ pub fn address(lesson: &str, figure: &str) -> String {
 }
 
 impl Learn {
-    /// It begins as its author wrote it, waits for no prediction, and changes no progress.
+    /// Renders one lesson figure on its own page, in its original state. It needs no prediction and records
+    /// no progress.
     pub fn figure_alone(&self, open: &Open, id: &str) -> Html {
         let lesson = &open.lesson;
         let back = html! { <a href={format!("#/learn/{}", open.name)}>{ lesson.heading().to_string() }</a> };
@@ -27,7 +28,7 @@ impl Learn {
                 </main>
             };
         };
-        let link = |(other, live): (usize, &super::open::Live)| {
+        let link = |(other, live): (usize, &super::open::FigureState)| {
             html! {
                 <a class="button" href={address(&open.name, &live.id)} aria-current={(other == index).then_some("page")}>
                     { text!("learn.figure-number", number = (other + 1)) }
@@ -43,7 +44,7 @@ impl Learn {
                     { presenter::button() }
                 </div>
                 <div class={presenter::PRESENTABLE} data-alone="">
-                    { presenter::way_out() }
+                    { presenter::exit_button() }
                     <LiveFigure figure={open.figures[index].figure.clone()}>
                         <p class="assumes">{ line(&written.assumes, &self.send) }</p>
                     </LiveFigure>

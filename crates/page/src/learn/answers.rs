@@ -1,14 +1,14 @@
-//! Right answers in words, for the teacher's sheet.
+//! Renders the correct answers for the teacher's answer sheet.
 
 use crate::design::{Change, Design};
-use crate::figure::Came;
+use crate::figure::FigureOutcome;
 use faultline_learn::prediction::Tolerance;
 use faultline_learn::task::{Attempt, Task};
 use faultline_sweep::path::{resolve, written};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// The number that a run gave, and the range of predictions that count as right.
+/// Renders a run's measured value and the range of predictions that count as correct.
 pub fn truth(right: f64, tolerance: Tolerance, write: impl Fn(f64) -> String) -> Html {
     let (one, other) = match tolerance {
         Tolerance::Factor(factor) => (right / factor, right * factor),
@@ -18,8 +18,8 @@ pub fn truth(right: f64, tolerance: Tolerance, write: impl Fn(f64) -> String) ->
     html! { <p><b class="right-answer">{ write(right) }</b>{ " " }{ range }</p> }
 }
 
-/// The ways to reach a task, and the way that fails. `run` is that of the task's figure.
-pub fn solution(task: &Task, design: &Design, run: Option<&Came>) -> Html {
+/// Renders a task's solutions and the naive approach that fails. `run` is the outcome of the task's figure.
+pub fn solution(task: &Task, design: &Design, run: Option<&FigureOutcome>) -> Html {
     let mut design = design.clone();
     if let Some(run) = run {
         design.change(Change::Opened { running: run.scenario.clone(), as_opened: run.scenario.clone() });
@@ -35,7 +35,7 @@ pub fn solution(task: &Task, design: &Design, run: Option<&Came>) -> Html {
     }
 }
 
-/// Settings are named as the figure's switches name them.
+/// Describes each change, fault and step of an attempt, using the labels of the figure's settings.
 fn steps(attempt: &Attempt, design: &Design) -> Vec<String> {
     let changes = attempt.changes.iter().map(|(path, value)| {
         let steps = resolve(&design.running, path).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! A formula as MathML. The converter is large, so this is a part of its own, which only lessons with formulas load.
+//! Renders a formula as MathML. The converter is large, so it is loaded only by lessons with formulas.
 
 use crate::view::View;
 use faultline_learn::formula::Formula;
@@ -20,7 +20,8 @@ impl View for ShownFormula {
     }
 }
 
-/// The page's security policy forbids styles in markup. So those of the converter come in under another name, and are then set by script.
+/// Builds a DOM element from MathML. The content security policy forbids inline styles, so they are renamed
+/// in the markup and then set by script.
 fn element(mathml: &str) -> Option<Element> {
     let holder = web_sys::window()?.document()?.create_element("span").ok()?;
     holder.set_inner_html(&mathml.replace(" style=\"", " data-style=\""));

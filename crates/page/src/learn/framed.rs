@@ -1,7 +1,8 @@
-//! A lesson or a plan in a frame: of somebody's page (`embed.html#/learn/quorums`), or of a course that has it as a SCORM package.
+//! A lesson or plan in an iframe: on another site (`embed.html#/learn/quorums`), or in a course as a SCORM
+//! package.
 //!
-//! The page's root carries what is told. `data-progress` is written here, and `embed.js` and `scorm.js` pass it on. `data-course`
-//! is written by `scorm.js`, and says whether the course hears it.
+//! Attributes of the root element carry the state. This module writes `data-progress`, which `embed.js` and
+//! `scorm.js` forward. `scorm.js` writes `data-course`, the status of the connection to the course.
 
 use super::open::Open;
 use super::progress::Achieved;
@@ -16,7 +17,8 @@ use serde_json::json;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Draws the lesson, plan, exercise or run by hand that the package or the address names. False if neither names one.
+/// Renders the lesson, study plan, exercise or request script that the SCORM package or URL names. Returns
+/// `false` if neither names any.
 pub fn start(app: &Element) -> bool {
     let home = match (attribute("data-lesson"), attribute("data-plan"), Route::current()) {
         (Some(name), ..) => Route::Learn(name),
@@ -31,7 +33,7 @@ pub fn start(app: &Element) -> bool {
         let _ = root().map(|root| root.set_attribute("data-plan", id));
         plan::report_to_frame(id.to_string());
     }
-    // These pages bring the heading and the main part that embed.html has for a figure.
+    // These pages have their own heading and `<main>`, so replace those that embed.html has for a figure.
     if let Some(main) = app.parent_element() {
         let _ = main.replace_with_with_node_1(app);
     }
@@ -39,13 +41,13 @@ pub fn start(app: &Element) -> bool {
     true
 }
 
-/// Whether the frame holds a plan. Its lessons and exercises then open within the frame.
+/// Returns whether the iframe holds a study plan. Its lessons and exercises then open within the iframe.
 pub fn has_plan() -> bool {
     attribute("data-plan").is_some()
 }
 
-/// Tells how far the reader of a lesson has come.
-pub fn tell(open: &Open) {
+/// Reports the reader's progress in the lesson, or in its plan, to the embedding page.
+pub fn report_lesson(open: &Open) {
     if has_plan() {
         plan::report_progress()
     } else {
@@ -53,7 +55,8 @@ pub fn tell(open: &Open) {
     }
 }
 
-/// Writes `data-progress` if it has changed. `kind` is `lesson` or `plan`.
+/// Publishes the reader's progress in the `data-progress` attribute, if it has changed. `kind` is `lesson` or
+/// `plan`.
 pub fn report(kind: &str, name: &str, Achieved { done, parts, score }: Achieved) {
     let Some(root) = root().filter(|root| root.has_attribute("data-page")) else { return };
     let told = json!({
@@ -73,7 +76,7 @@ pub fn report(kind: &str, name: &str, Achieved { done, parts, score }: Achieved)
 
 #[derive(Properties, PartialEq)]
 struct Props {
-    /// What the frame shows at first.
+    /// The route that the iframe shows initially.
     home: Route,
 }
 

@@ -1,4 +1,4 @@
-//! The words that lessons use: each explained where it stands, all of them on a page.
+//! The glossary of terms used in lessons, as inline explanations and as a page.
 
 use super::state::{Learn, TITLE};
 use faultline_learn::glossary::Entry;
@@ -28,10 +28,12 @@ impl Learn {
 }
 
 fn entry(entry: &Entry) -> Html {
-    html! { <div key={entry.term.clone()}><dt>{ entry.term.clone() }</dt><dd>{ meaning(entry) }</dd></div> }
+    let english =
+        entry.english_term().map(|term| html! { <small lang="en">{ format!(" ({term})") }</small> });
+    html! { <div key={entry.term.clone()}><dt>{ entry.term.clone() }{ english }</dt><dd>{ meaning(entry) }</dd></div> }
 }
 
-/// What a word means, and what products call it.
+/// Renders a term's definition and its names in real products.
 pub fn meaning(entry: &Entry) -> Html {
     let product = |(product, called): (&String, &String)| {
         html! { <li><b>{ product.clone() }</b>{ format!(" {called}") }</li> }

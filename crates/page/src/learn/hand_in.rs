@@ -1,4 +1,4 @@
-//! The form that saves a lesson's hand-in.
+//! The form that saves a lesson's work as a submission file.
 
 use super::open::Open;
 use super::progress;
@@ -11,11 +11,11 @@ use faultline_texts::text;
 use web_sys::{HtmlInputElement, InputEvent, SubmitEvent};
 use yew::prelude::*;
 
-/// What is known of a hand-in.
+/// The state of the submission form.
 pub struct HandingIn {
-    /// As it is typed.
+    /// The student's name, as typed.
     pub student: String,
-    /// The student's number or e-mail address, as it is typed.
+    /// The student's number or e-mail address, as typed.
     pub student_id: String,
     saving: Saving,
 }
@@ -23,7 +23,7 @@ pub struct HandingIn {
 enum Saving {
     Nothing,
     Running,
-    /// With the tasks that their runs in the hand-in do not reach, by name.
+    /// The submission was saved. Holds the ids of the tasks that the submitted runs fail to solve.
     Saved(Vec<String>),
     Failed(String),
 }
@@ -39,7 +39,7 @@ impl Default for HandingIn {
 }
 
 impl Open {
-    /// Begins to make the file.
+    /// Starts generating the submission file.
     pub fn save(&mut self, send: &Callback<Message>) {
         let (student, id) =
             (self.hand_in.student.trim().to_string(), self.hand_in.student_id.trim().to_string());
@@ -69,7 +69,7 @@ impl Open {
     }
 }
 
-/// The form, with what came of it.
+/// Renders the submission form and the result of saving.
 pub fn hand_in(open: &Open, send: &Callback<Message>) -> Html {
     let oninput = send.reform(|event: InputEvent| {
         Message::Student(event.target_unchecked_into::<HtmlInputElement>().value())

@@ -1,12 +1,12 @@
-//! The page as a whole, and a lesson on it: its text with everything that lives in it, then the ways on.
+//! Renders the Learn section, and a lesson with its text, interactive blocks and navigation.
 
 use super::alone;
 use super::glossary::meaning;
 use super::hand_in::hand_in;
-use super::open::{Live, Open};
+use super::open::{FigureState, Open};
 use super::prediction::prediction;
 use super::sheet::{LessonSheet, Sheet};
-use super::state::{Entry, Explained, Learn, Message, Place, Reading, TITLE};
+use super::state::{Entry, Explained, Learn, LearnRoute, Message, Reading, TITLE};
 use super::task::{task, task_in_sight};
 use super::words::{line, part};
 use crate::dialog::Dialog;
@@ -18,7 +18,7 @@ use crate::later::later;
 use crate::presenter;
 use crate::progress_file::ProgressFile;
 use faultline_exercise::KINDS;
-use faultline_learn::claim::{Claim, Verdict};
+use faultline_learn::claim::{Claim, ClaimResult};
 use faultline_learn::lesson::{Block, Example, Lesson, LiveFigure as Written};
 use faultline_learn::mistake::Mistake;
 use faultline_learn::plan::{Item, Work};
@@ -29,12 +29,12 @@ use yew::prelude::*;
 impl Learn {
     pub fn draw(&self) -> Html {
         let page = match (&self.entries, &self.place) {
-            // Nothing can be said before the words are there.
+            // The lesson index is still loading.
             (None, _) => html! { <main class="waiting"><p role="status">{ "…" }</p></main> },
-            (Some(Ok(entries)), Place::Way) => self.way(entries),
-            (Some(Err(why)), Place::Way) => failed(html! { why.clone() }),
-            (_, Place::Glossary) => self.glossary_page(),
-            (Some(entries), Place::Lesson(_)) => match &self.reading {
+            (Some(Ok(entries)), LearnRoute::FrontPage) => self.front_page(entries),
+            (Some(Err(why)), LearnRoute::FrontPage) => failed(html! { why.clone() }),
+            (_, LearnRoute::Glossary) => self.glossary_page(),
+            (Some(entries), LearnRoute::Lesson(_)) => match &self.reading {
                 Reading::Nothing | Reading::Loading => {
                     html! { <main class="waiting"><p role="status">{ text!("learn.loading") }</p></main> }
                 }
@@ -55,7 +55,7 @@ impl Learn {
             return self.figure_alone(open, id);
         }
         let place = entries.iter().position(|entry| entry.name() == open.name);
-        // What explains a run would give the answer away, until somebody has said what they expect.
+        // Hide the text that explains a run until the reader has made a prediction.
         let mut waits = false;
         let mut folded = 0..0;
         let blocks = lesson.blocks.iter().enumerate().filter_map(|(place, block)| {
@@ -91,8 +91,13 @@ impl Learn {
                     <h1 id={TITLE} tabindex="-1">{ lesson.heading().to_string() }</h1>
                     <p class="about">if !lesson.topic.is_empty() { <b>{ lesson.title.clone() }</b> }{ lesson.about.clone() }</p>
                     { builds_on(lesson, entries) }
+                    if lesson.language.as_deref().is_none_or(|tag| tag.starts_with("en")) {
+                        { crate::language::english_note() }
+                    } else if super::state::is_translated(&open.name) {
+                        <p class="translated">{ text!("language.translated") }</p>
+                    }
                 </div>
-                // In a list of their own, by their keys: figures go on when a text comes before them.
+                // A keyed list, so that figures keep running when text appears before them.
                 <>{ for blocks.map(|(place, block, hint)| html! {
                     <key={place}>
                         { block }
@@ -108,7 +113,7 @@ impl Learn {
         }
     }
 
-    /// The text that discusses a task which is not reached yet.
+    /// Renders, collapsed, the text that discusses a task which is not solved yet.
     fn folded(&self, blocks: &[Block]) -> Html {
         let texts = blocks.iter().filter_map(|block| {
             if let Block::Text(text) = block { Some(part(text, &self.send)) } else { None }
@@ -142,16 +147,16 @@ impl Learn {
         html! { <div key={place} class={classes!("block", is_wide.then_some("wide"))}>{ content }</div> }
     }
 
-    fn figure(&self, open: &Open, number: usize, live: &Live, written: &Written) -> Html {
+    fn figure(&self, open: &Open, number: usize, live: &FigureState, written: &Written) -> Html {
         let waits_for = open.waits(&live.id).then(|| AttrValue::from(text!("learn.waits")));
         let assumes = text!("learn.assumes", number = (number + 1));
         let attempt = open.progress.attempts.shown(&live.id).cloned();
         html! {
             <div id={element_id(&live.id)} class={presenter::PRESENTABLE} tabindex="-1">
-                { presenter::way_out() }
+                { presenter::exit_button() }
                 { for task_in_sight(open, &live.id, &self.send) }
-                <LiveFigure figure={live.figure.clone()} {waits_for} on_report={live.hears.clone()} reports_on_the_way={true}
-                    {attempt} on_attempt={live.hears_attempt.clone()}>
+                <LiveFigure figure={live.figure.clone()} {waits_for} on_report={live.on_report.clone()} reports_on_the_way={true}
+                    {attempt} on_attempt={live.on_attempt.clone()}>
                     <p class="assumes">
                         <b>{ assumes }</b>{ " " }{ line(&written.assumes, &self.send) }{ " " }
                         <a class="to-alone" href={alone::address(&open.name, &live.id)}>{ text!("learn.figure-alone", number = (number + 1)) }</a>
@@ -161,7 +166,7 @@ impl Learn {
         }
     }
 
-    /// After the last block: what came of it, the whole scenario to play with, and handing in.
+    /// Renders the end of a lesson: the score, links to the full scenarios, and the submission form.
     fn end(&self, open: &Open) -> Html {
         let progress = &open.progress;
         let judged = progress.predictions.values().filter_map(|answered| answered.graded);
@@ -179,7 +184,7 @@ impl Learn {
             <>
                 if progress.parts > 0 {
                     <section class="sum">
-                        // A prediction that waits for its run would read as a wrong one.
+                        // A prediction whose run has not finished would look like a wrong answer.
                         if unchecked > 0 { <p>{ text!("learn.unchecked", count = unchecked) }</p> }
                         else { <p>{ sum }{ " " }{ progress.points(&open.lesson) }</p> }
                         if !open.is_kept { <p role="alert">{ text!("learn.not_kept") }</p> }
@@ -207,7 +212,7 @@ impl Learn {
         }
     }
 
-    /// What was asked about: a word, or where a number comes from.
+    /// Renders the open popup, which explains a term or the origin of a number.
     fn card(&self) -> Html {
         let Some((explained, anchor)) = &self.card else { return Html::default() };
         let (title, content) = match explained {
@@ -227,7 +232,7 @@ impl Learn {
         }
     }
 
-    /// The run that a claim is true of, and what it was asked.
+    /// Renders the origin of a number in the text: its run and the expression evaluated on it.
     fn origin(&self, claim: &Claim) -> Html {
         let Reading::Open(open) = &self.reading else { return Html::default() };
         let task = open.lesson.all_tasks().find(|task| task.id == claim.of);
@@ -238,11 +243,11 @@ impl Learn {
             None => text!("learn.of_figure", number),
             Some(task) => text!("learn.of_task", number, goal = words(&task.goal)),
         };
-        // What the reader's own run says to it, when it is over.
+        // Check the claim against the reader's own run, if that has finished.
         let run = open.live(figure).and_then(|live| live.run.as_ref()).filter(|run| run.is_at_end);
         let yours = match run.and_then(|run| claim.judge(&run.report).ok()) {
-            Some(Verdict::True) => text!("learn.yours_too").to_string(),
-            Some(Verdict::Other(measured)) => text!("learn.yours", measured),
+            Some(ClaimResult::True) => text!("learn.yours_too").to_string(),
+            Some(ClaimResult::Other(measured)) => text!("learn.yours", measured),
             _ => String::new(),
         };
         let target = element_id(figure);
@@ -264,7 +269,8 @@ pub fn element_id(figure: &str) -> String {
 }
 
 impl Learn {
-    /// The way back is the lesson before. The way on follows the reader's plan, if that has this lesson.
+    /// Renders links to the previous and next lesson. The next link follows the reader's plan, if the plan
+    /// contains this lesson.
     fn neighbours(&self, open: &Open, entries: &[Entry], place: Option<usize>) -> Html {
         let before = place.and_then(|place| entries.get(place.checked_sub(1)?));
         let after = place.and_then(|place| entries.get(place + 1));
@@ -277,12 +283,12 @@ impl Learn {
         };
         let in_plan = self.plan.as_ref().and_then(|plan| {
             let is_this = |item: &Item| matches!(&item.work, Work::Lesson(name) if *name == open.name);
-            Some(plan.way_on(plan.plan.items().position(is_this)?))
+            Some(plan.nav_links(plan.plan.items().position(is_this)?))
         });
         html! {
             <nav class="neighbours wide" lang={language()} aria-label={text!("learn.lessons")}>
                 if let Some(entry) = before { { link("before", text!("learn.before"), entry) } }
-                if let Some(way_on) = in_plan { { way_on } }
+                if let Some(nav_links) = in_plan { { nav_links } }
                 else if let Some(entry) = after { { link("after", text!("learn.after"), entry) } }
                 else { <a class="after" href="#/learn"><small>{ text!("learn.end") }</small><b>{ text!("learn.all") }</b></a> }
             </nav>
@@ -302,7 +308,7 @@ fn builds_on(lesson: &Lesson, entries: &[Entry]) -> Html {
     }
 }
 
-/// A generated exercise with its solution.
+/// Renders a generated exercise with its solution.
 pub fn worked_example(example: &Example) -> Html {
     later!(study, WorkedExample { example: example.clone() })
 }
@@ -317,7 +323,7 @@ fn failed(why: Html) -> Html {
     }
 }
 
-/// What whoever wrote the lesson has to mend.
+/// Renders the errors in a lesson file, for its author.
 fn wrong(mistakes: &[Mistake]) -> Html {
     html! {
         <>

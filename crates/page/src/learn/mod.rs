@@ -1,19 +1,19 @@
-//! Lessons: their chapters (`#/learn`), each as a page to read and to break things on (`#/learn/quorums`),
-//! and the words that they use (`#/learn/glossary`).
+//! The Learn section: the chapters (`#/learn`), each lesson as an interactive page (`#/learn/quorums`), and
+//! the glossary (`#/learn/glossary`).
 //!
-//! What a lesson is stands in [`learn`](faultline_learn). The page reads the site's files: whoever adds one adds a lesson.
-//! [`state`] is what the page knows and what can happen to it; [`open`] is one lesson with what its reader has done of
-//! it, and [`progress`] what is kept of that. [`way`] draws the chapters, [`lesson`] a lesson, out of [`words`], [`prediction`]s,
-//! [`task`]s and live figures; [`alone`] shows one figure by itself. [`hand_in`] saves the work, [`replay`] runs it once more for that, and
-//! [`handed_in`] shows it to a teacher.
+//! [`learn`](faultline_learn) defines the lesson format. Lessons are loaded from the site's files, so adding
+//! a file adds a lesson. [`state`] has the section's state and messages, [`open`] is the open lesson with the
+//! reader's work, and [`progress`] stores that work. [`front_page`] renders the chapters. [`lesson`] renders a
+//! lesson from [`words`], [`prediction`]s, [`task`]s and live figures, and [`alone`] shows a single figure.
+//! [`hand_in`] saves a submission, [`replay`] reruns its tasks, and [`submission_view`] shows it to a teacher.
 
 mod alone;
 mod answers;
 mod formula;
 pub mod framed;
+mod front_page;
 mod glossary;
 mod hand_in;
-mod handed_in;
 mod lesson;
 mod open;
 mod prediction;
@@ -22,8 +22,8 @@ mod question;
 pub mod replay;
 mod sheet;
 mod state;
+mod submission_view;
 mod task;
-mod way;
 mod words;
 
 use super::later::later;
@@ -31,17 +31,17 @@ use super::teach::{self, TeachPage};
 use super::view::View;
 use yew::prelude::*;
 
+pub use faultline_learn::plan::duration;
 pub use glossary::meaning;
-pub use handed_in::panel as hand_in_panel;
 pub use state::{Entry, Explained, GLOSSARY, Message, chapters, read_entries, read_index, read_lesson};
-pub use way::duration;
+pub use submission_view::panel as hand_in_panel;
 pub use words::{line, measured, part};
 
-/// All of it. `path` is what stands behind `#/learn/`.
+/// The Learn section's page. `path` is the URL path after `#/learn/`.
 #[derive(PartialEq)]
 pub struct LearnPage {
     pub path: AttrValue,
-    /// How many files were opened in this tab: one of them may be the lesson.
+    /// Count of files opened in this tab. A change reloads the lesson, which may be such a file.
     pub files: u32,
 }
 

@@ -1,9 +1,9 @@
-//! A lesson that is open: its figures with what came of their runs, and what its reader has done of it.
+//! The state of the open lesson: its figures, their runs and the reader's work.
 
 use super::hand_in::HandingIn;
-use super::progress::{Answered, Judged, Progress, Reached, fits};
+use super::progress::{Answered, PredictionGrade, Progress, Reached, fits};
 use super::state::Message;
-use crate::figure::Came;
+use crate::figure::FigureOutcome;
 use crate::gallery::Card;
 use faultline_engine::SimDuration;
 use faultline_learn::figure::{Control, Figure};
@@ -11,69 +11,69 @@ use faultline_learn::lesson::Lesson;
 use faultline_learn::prediction::{Predicted, Prediction};
 use faultline_learn::task::Attempt;
 use faultline_scenario::{self as scenario, document::parse_tree};
-use faultline_search::{Finding, Quest};
-use faultline_session::protocol::Standing;
+use faultline_search::{Finding, SearchRequest};
+use faultline_session::protocol::RunStatus;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use yew::Callback;
 
 pub struct Open {
-    /// That of its file.
+    /// The lesson's file name, without the extension.
     pub name: String,
     pub lesson: Rc<Lesson>,
-    /// In the order of the lesson.
-    pub figures: Vec<Live>,
+    /// The lesson's figures, in order.
+    pub figures: Vec<FigureState>,
     pub progress: Progress,
-    /// False where the browser keeps nothing.
+    /// Whether the progress could be saved in the browser.
     pub is_kept: bool,
-    /// What is chosen or typed of predictions that are not made yet, by their names.
+    /// The input for predictions that are not submitted yet, by prediction id.
     pub drafts: BTreeMap<String, Predicted>,
-    /// Of the scenarios that its figures run.
+    /// Gallery cards of the scenarios that the lesson's figures run.
     pub cards: Rc<Vec<Card>>,
     pub hand_in: HandingIn,
-    /// Searches that tasks ask for, by the tasks' names.
+    /// The fault searches that tasks require, by task id.
     pub searches: BTreeMap<String, TaskSearch>,
-    /// The seed of every run in place of the lesson's.
+    /// A seed that overrides the lesson's seed in every run.
     pub seed: Option<u64>,
 }
 
-/// A search against the design with which the rest of a task was reached.
+/// A fault search against a design that meets a task's other conditions.
 pub struct TaskSearch {
-    pub quest: Rc<Quest>,
-    /// What is kept if the design holds.
+    pub request: Rc<SearchRequest>,
+    /// The solution to record if the design survives the search.
     reached: Reached,
-    /// None while it is under way.
+    /// The search result, or `None` while the search is running.
     pub found: Option<Result<Finding, String>>,
 }
 
-/// A figure of the lesson, as it runs on the page.
-pub struct Live {
+/// The runtime state of a lesson's figure.
+pub struct FigureState {
     pub id: String,
     pub figure: Rc<Figure>,
-    pub hears: Callback<Rc<Came>>,
-    pub hears_attempt: Callback<Attempt>,
+    pub on_report: Callback<Rc<FigureOutcome>>,
+    pub on_attempt: Callback<Attempt>,
     pub run: Option<RunSoFar>,
 }
 
-/// What came of the run of a figure until now.
+/// The results of a figure's run so far.
 pub struct RunSoFar {
     pub report: Value,
     pub time_ms: f64,
-    /// Whether it is where it counts: at the figure's end.
+    /// Whether the run is exactly at the figure's end, where results are graded.
     pub is_at_end: bool,
     pub is_past_end: bool,
-    /// Nothing was done to it.
+    /// Whether the reader has left the run unchanged.
     pub is_untouched: bool,
 }
 
 impl Open {
     pub fn new(name: &str, lesson: Lesson, send: &Callback<Message>) -> Open {
-        let live = |(place, live): (usize, &faultline_learn::lesson::LiveFigure)| Live {
+        let live = |(place, live): (usize, &faultline_learn::lesson::LiveFigure)| FigureState {
             id: live.id.clone(),
             figure: Rc::new(with_end(&live.figure)),
-            hears: send.reform(move |came| Message::Came { figure: place, came }),
-            hears_attempt: send.reform(move |attempt| Message::Attempted { figure: place, attempt }),
+            on_report: send.reform(move |outcome| Message::FigureOutcome { figure: place, outcome }),
+            on_attempt: send.reform(move |attempt| Message::Attempted { figure: place, attempt }),
             run: None,
         };
         let mut progress = Progress::in_lesson(name, &lesson);
@@ -92,23 +92,23 @@ impl Open {
         }
     }
 
-    /// A figure by its name. A lesson that can be read has all that it names.
-    pub fn live(&self, id: &str) -> Option<&Live> {
+    /// Returns the figure with this id. A valid lesson has every figure that it refers to.
+    pub fn live(&self, id: &str) -> Option<&FigureState> {
         self.figures.iter().find(|live| live.id == id)
     }
 
-    /// Whether a figure waits for somebody to say what it will show.
+    /// Returns whether a figure is blocked until the reader makes a prediction.
     pub fn waits(&self, figure: &str) -> bool {
         let mut asked = self.lesson.predictions().filter(|prediction| prediction.figure == figure);
         asked.any(|prediction| !self.progress.predictions.contains_key(&prediction.id))
     }
 
-    /// What is chosen or typed of a prediction, if it can be one.
+    /// Returns the reader's unsubmitted input for a prediction, if it is valid.
     pub fn draft(&self, prediction: &Prediction) -> Option<Predicted> {
         self.drafts.get(&prediction.id).copied().filter(|predicted| fits(prediction, *predicted))
     }
 
-    /// Makes a prediction. False if there is none to be made.
+    /// Submits a prediction. Returns `false` if the id is unknown or there is no valid input.
     pub fn predict(&mut self, id: &str) -> bool {
         let lesson = self.lesson.clone();
         let Some(prediction) = lesson.predictions().find(|prediction| prediction.id == id) else {
@@ -120,19 +120,19 @@ impl Open {
         true
     }
 
-    /// Keeps what the reader has just done in a figure by hand.
+    /// Saves the reader's latest attempt in a step-by-step figure.
     pub fn note_attempt(&mut self, figure: usize, attempt: Attempt) {
         let Some(live) = self.figures.get(figure) else { return };
         self.progress.attempts.note(&live.id, attempt);
         self.keep();
     }
 
-    /// Hears what came of the run of a figure: predictions of it are held against it, and tasks may be reached.
-    pub fn hear(&mut self, figure: usize, came: &Came) {
-        let Came { standing, changes, .. } = came;
+    /// Records a figure's run, and grades its predictions and tasks if the run is at its end.
+    pub fn record_run(&mut self, figure: usize, outcome: &FigureOutcome) {
+        let FigureOutcome { standing, changes, .. } = outcome;
         let Some(live) = self.figures.get(figure) else { return };
         let Ok(report) = parse_tree(&standing.report) else { return };
-        // A script counts at its own end, as it does in grading.
+        // A script is judged at its own end, as in grading.
         let end_ns = live
             .figure
             .until_ms
@@ -143,25 +143,25 @@ impl Open {
             time_ms: standing.time_ns as f64 / 1e6,
             is_at_end: is_at_end(standing, end_ns),
             is_past_end: end_ns.is_some_and(|end_ns| standing.time_ns > end_ns),
-            is_untouched: changes.is_empty() && standing.commands.is_empty() && came.steps.is_none(),
+            is_untouched: changes.is_empty() && standing.commands.is_empty() && outcome.steps.is_none(),
         };
         if run.is_at_end {
             let id = live.id.clone();
-            self.judge(&id, &run, came);
+            self.judge(&id, &run, outcome);
         }
         self.figures[figure].run = Some(run);
     }
 
-    fn judge(&mut self, figure: &str, run: &RunSoFar, came: &Came) {
+    fn judge(&mut self, figure: &str, run: &RunSoFar, outcome: &FigureOutcome) {
         let lesson = self.lesson.clone();
         let of_figure = lesson.predictions().filter(|prediction| prediction.figure == figure);
-        // A prediction is about the run that nobody touches, and graded once.
+        // A prediction is about the unchanged run, and is graded once.
         for prediction in of_figure.filter(|_| run.is_untouched) {
             let Some(answered) = self.progress.predictions.get_mut(&prediction.id) else { continue };
             if answered.graded.is_none()
                 && let Ok(graded) = prediction.grade(answered.predicted, &run.report)
             {
-                answered.graded = Some(Judged { is_right: graded.is_right, truth: graded.truth });
+                answered.graded = Some(PredictionGrade { is_right: graded.is_right, truth: graded.truth });
             }
         }
         for task in lesson.all_tasks().filter(|task| task.figure == figure) {
@@ -169,24 +169,29 @@ impl Open {
             if task.is_reached(&run.report) != Ok(true) {
                 continue;
             }
-            let (changes, commands) = (came.changes.clone(), came.standing.commands.clone());
-            let reached =
-                Reached { changes, commands, steps: came.steps.clone(), told: task.numbers_of(&run.report) };
+            let (changes, commands) = (outcome.changes.clone(), outcome.standing.commands.clone());
+            let reached = Reached {
+                changes,
+                commands,
+                steps: outcome.steps.clone(),
+                told: task.numbers_of(&run.report),
+            };
             if task.survives.is_none() {
                 self.progress.reach(task, reached);
-            } else if let Some(quest) =
-                scenario::parse(&came.scenario).ok().and_then(|scenario| task.quest(&scenario))
+            } else if let Some(request) =
+                scenario::parse(&outcome.scenario).ok().and_then(|scenario| task.quest(&scenario))
             {
                 let found =
-                    earlier.filter(|earlier| *earlier.quest == quest).and_then(|earlier| earlier.found);
+                    earlier.filter(|earlier| *earlier.request == request).and_then(|earlier| earlier.found);
                 let found = found.filter(Result::is_ok);
-                self.searches.insert(task.id.clone(), TaskSearch { quest: Rc::new(quest), reached, found });
+                self.searches
+                    .insert(task.id.clone(), TaskSearch { request: Rc::new(request), reached, found });
             }
         }
         self.keep();
     }
 
-    /// The search of a task is over.
+    /// Records the result of a task's fault search, and marks the task solved if the design survived.
     pub fn searched(&mut self, task: String, found: Result<Finding, String>) {
         let Some(search) = self.searches.get_mut(&task) else { return };
         if search.found.insert(found).as_ref().is_ok_and(Finding::has_held) {
@@ -202,7 +207,7 @@ impl Open {
         self.is_kept = self.progress.keep(&self.name);
     }
 
-    /// Every run has this seed from now on.
+    /// Sets the seed of every figure, and discards their runs.
     pub fn take_seed(&mut self, seed: u64) {
         self.seed = Some(seed);
         for live in &mut self.figures {
@@ -212,7 +217,7 @@ impl Open {
     }
 }
 
-/// What is predicted and reached counts at the end: nobody has to wait for it.
+/// Adds the skip-to-end control to a figure, since predictions and tasks are graded at the end.
 fn with_end(figure: &Figure) -> Figure {
     let mut figure = figure.clone();
     if !figure.controls.contains(&Control::End) {
@@ -221,8 +226,8 @@ fn with_end(figure: &Figure) -> Figure {
     figure
 }
 
-/// Whether a run stands at the end of its figure, which may come before its own.
-fn is_at_end(standing: &Standing, end_ns: Option<u64>) -> bool {
+/// Returns whether a run is exactly at its figure's end, which may be earlier than the scenario's end.
+fn is_at_end(standing: &RunStatus, end_ns: Option<u64>) -> bool {
     match end_ns {
         Some(end_ns) if standing.time_ns >= end_ns => standing.time_ns == end_ns,
         _ => standing.is_over,

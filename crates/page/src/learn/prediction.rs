@@ -1,7 +1,7 @@
-//! A prediction: a question that has to be answered before its figure runs, and what the run then said to it.
+//! A prediction: a question that must be answered before its figure runs, and then the result.
 
 use super::open::Open;
-use super::progress::{Answered, Judged};
+use super::progress::{Answered, PredictionGrade};
 use super::state::Message;
 use super::words::{line, measured};
 use crate::icon::icon;
@@ -106,7 +106,8 @@ fn number(
         prediction: prediction.clone(),
         predicted: typed.number().map(Predicted::Number),
     });
-    // In a lesson that writes numbers otherwise than English does, the browser's language says little: either mark is asked about.
+    // If the lesson's number notation is not English, the browser's locale is a poor guide, so ask about
+    // either separator.
     let field = Field::called(unit).for_reader(decimal_mark());
     let field = if asked.notation == Default::default() { field } else { field.whole(false) };
     html! {
@@ -119,7 +120,7 @@ fn number(
 
 fn outcome(open: &Open, asked: &Prediction, answered: &Answered, send: &Callback<Message>) -> Html {
     let said = said(asked, answered.predicted);
-    let Some(Judged { is_right, truth }) = answered.graded else {
+    let Some(PredictionGrade { is_right, truth }) = answered.graded else {
         let with_traffic = open.live(&asked.figure).filter(|live| live.figure.script.is_none());
         let run = with_traffic.and_then(|live| live.run.as_ref());
         let waits = if let Some(attempt) = open.progress.attempts.shown(&asked.figure) {
@@ -134,7 +135,7 @@ fn outcome(open: &Open, asked: &Prediction, answered: &Answered, send: &Callback
     };
     let answer = if is_right { &asked.right } else { &asked.wrong };
     let numbers = match truth {
-        // The same words twice say nothing.
+        // Do not repeat a correct answer.
         Some(truth) if truth == answered.predicted => text!("learn.said_so", said),
         Some(truth) => {
             text!("learn.said_and_was", said, truth = self::said(asked, truth))
@@ -153,7 +154,7 @@ fn outcome(open: &Open, asked: &Prediction, answered: &Answered, send: &Callback
     }
 }
 
-/// An answer in words.
+/// Formats a predicted choice or number for display.
 pub fn said(asked: &Prediction, predicted: Predicted) -> String {
     match (&asked.ask, predicted) {
         (Ask::Choice(choices), Predicted::Choice(place)) => {

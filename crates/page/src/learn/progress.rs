@@ -1,6 +1,7 @@
-//! What is kept of somebody's way through the lessons: by the browser, on their computer, nowhere else.
+//! The reader's progress through the lessons, stored only in the browser.
 //!
-//! Each lesson has an entry of its own, so that it can be seen and deleted by itself. What cannot be read is not there.
+//! Each lesson has its own entry, so that it can be inspected and deleted separately. An unreadable entry
+//! counts as missing.
 
 use crate::{exercise, plan, storage};
 use faultline_learn::attempts::Attempts;
@@ -15,34 +16,34 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// The name of an entry: this, and that of the lesson.
+/// Prefix of the storage key of a lesson's progress. The lesson's name follows.
 const LESSON: &str = "faultline-lesson-";
-/// The name on hand-ins.
+/// Storage key of the student's name for submissions.
 const STUDENT: &str = "faultline-student";
-/// The student number or e-mail address on hand-ins.
+/// Storage key of the student number or e-mail address for submissions.
 const STUDENT_ID: &str = "faultline-student-id";
-/// The name of the lesson that was opened last.
+/// Storage key of the name of the last opened lesson.
 const LAST_LESSON: &str = "faultline-last-lesson";
 
-/// What somebody has done of a lesson.
+/// A reader's progress in one lesson.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Progress {
-    /// Predictions, tasks and questions that there are in the lesson.
+    /// Total number of predictions, tasks and questions in the lesson.
     pub parts: usize,
-    /// By the prediction's name.
+    /// The submitted predictions, by id.
     pub predictions: BTreeMap<String, Answered>,
-    /// By the task's name: what was done to its figure when it was last reached.
+    /// The latest solution of each solved task, by task id.
     pub tasks: BTreeMap<String, Reached>,
-    /// The same of tasks for practice, which count for nothing.
+    /// The latest solution of each solved practice task, by task id. Practice tasks are not graded.
     pub practice: BTreeMap<String, Reached>,
-    /// What was last done in each figure by hand, whether it reaches anything or not.
+    /// The reader's latest attempt in each step-by-step figure, successful or not.
     pub attempts: Attempts,
-    /// Free-text answers, by the question's name.
+    /// Free-text answers, by question id.
     pub answers: BTreeMap<String, Written>,
-    /// How often the lesson was begun anew.
+    /// Number of times the lesson was restarted.
     pub restarts: u32,
-    /// The name on the first hand-in that was saved of this work.
+    /// The student's name on the first submission saved from this work.
     pub first_saved_as: Option<String>,
 }
 
@@ -51,62 +52,64 @@ pub struct Progress {
 #[serde(default)]
 pub struct Written {
     pub text: String,
-    /// Whether it is final, so that the model answer is shown.
+    /// Whether the answer is final, so that the model answer is shown.
     pub is_given: bool,
 }
 
-/// How far a reader is in a lesson, and with how many points.
+/// The completion and score of a lesson.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Achieved {
-    /// Predictions, tasks and questions that are done, right or not.
+    /// Number of completed predictions, tasks and questions, correct or not.
     pub done: usize,
     pub parts: usize,
     /// The weighted score of predictions and tasks.
     pub score: Score,
 }
 
-/// A prediction that was made.
+/// A submitted prediction and its grade.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Answered {
     pub predicted: Predicted,
-    /// None until the run is over.
+    /// The prediction's grade, or `None` until the run has finished.
     #[serde(default)]
-    pub graded: Option<Judged>,
+    pub graded: Option<PredictionGrade>,
 }
 
-/// What the run said to it.
+/// The result of checking a prediction against its run.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Judged {
+pub struct PredictionGrade {
     pub is_right: bool,
-    /// What would have been right; none if the run had none of it.
+    /// The correct answer, or `None` if the run matched no answer.
     pub truth: Option<Predicted>,
 }
 
-/// How a task was reached.
+/// The settings, commands and steps with which a task was solved.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Reached {
     pub changes: BTreeMap<String, Value>,
     pub commands: Vec<LoggedCommand>,
     pub steps: Option<Vec<Step>>,
-    /// Numbers of that run, where what is said of it has the solution's: by their expression.
+    /// The reader's measured numbers, by expression. They replace the reference solution's numbers in the
+    /// feedback text.
     pub told: BTreeMap<String, String>,
 }
 
 impl Reached {
-    /// The same as an attempt in a figure by hand.
+    /// Converts a task's recorded solution to the inputs of a step-by-step figure.
     fn by_hand(&self) -> Attempt {
         Attempt { changes: self.changes.clone(), faults: Vec::new(), steps: self.steps.clone() }
     }
 }
 
 impl Progress {
-    /// Of a lesson, by its name.
+    /// Loads the stored progress of the lesson with this name.
     pub fn of(lesson: &str) -> Progress {
         storage::read(&format!("{LESSON}{lesson}")).unwrap_or_default()
     }
 
-    /// The same, without answers to parts that the lesson no longer has.
+    /// Loads a lesson's stored progress, dropping answers to predictions, tasks and questions that the lesson
+    /// no longer has.
     pub fn in_lesson(name: &str, lesson: &Lesson) -> Progress {
         let mut progress = Progress::of(name);
         progress.parts = lesson.predictions().count() + lesson.tasks().count() + lesson.questions().count();
@@ -120,18 +123,18 @@ impl Progress {
         progress
     }
 
-    /// For the next visit. False where the browser does not let us, or it is too large.
+    /// Saves the progress. Returns `false` if storage is unavailable or the entry is too large.
     pub fn keep(&self, lesson: &str) -> bool {
         storage::write(&format!("{LESSON}{lesson}"), self)
     }
 
-    /// Predictions that were held against a run, tasks that were reached, and questions that were answered.
+    /// Returns the number of graded predictions, solved tasks and answered questions.
     pub fn done(&self) -> usize {
         let graded = self.predictions.values().filter(|answered| answered.graded.is_some());
         graded.count() + self.tasks.len() + self.answers.values().filter(|written| written.is_given).count()
     }
 
-    /// Progress and weighted score in the lesson that is open.
+    /// Returns the completion and weighted score for a lesson.
     pub fn achieved(&self, lesson: &Lesson) -> Achieved {
         let predictions = lesson.predictions().map(|asked| {
             let judged = self.predictions.get(&asked.id).and_then(|answered| answered.graded);
@@ -141,14 +144,15 @@ impl Progress {
         Achieved { done: self.done(), parts: self.parts, score: predictions.chain(tasks).sum() }
     }
 
-    /// The points in a sentence; none where they only repeat how many parts are right.
+    /// Returns a sentence with the weighted score, or `None` if it would only repeat the number of correct
+    /// answers.
     pub fn points(&self, lesson: &Lesson) -> Option<String> {
         let Score { right, of, points, points_max } = self.achieved(lesson).score;
         let is_weighted = (points, points_max) != (f64::from(right), f64::from(of));
         is_weighted.then(|| text!("learn.points", points, most = points_max))
     }
 
-    /// How a task was reached, if it was.
+    /// Returns the reader's solution to a task, if it is solved.
     pub fn reached(&self, task: &Task) -> Option<&Reached> {
         if task.is_practice { &self.practice } else { &self.tasks }.get(&task.id)
     }
@@ -157,7 +161,8 @@ impl Progress {
         if task.is_practice { &mut self.practice } else { &mut self.tasks }.insert(task.id.clone(), reached);
     }
 
-    /// Lets the figure of a solved puzzle open with its solution, where no attempt is kept of it.
+    /// Makes the figure of each solved step-by-step task open with the reader's solution, unless an attempt
+    /// is stored for that figure.
     pub fn show_solutions(&mut self, lesson: &Lesson) {
         for task in lesson.all_tasks().filter(|task| lesson.is_puzzle(task)) {
             if self.attempts.last(&task.figure).is_none()
@@ -168,8 +173,8 @@ impl Progress {
         }
     }
 
-    /// The last attempt at each graded puzzle that is not reached, by the puzzle's name. The solution of another puzzle in the same
-    /// figure is no such attempt.
+    /// Returns the last attempt at each graded step-by-step task that is still unsolved, by task id. The
+    /// solution of another task in the same figure does not count.
     pub fn tried(&self, lesson: &Lesson) -> BTreeMap<String, Reached> {
         let mut tried = BTreeMap::new();
         for task in lesson.tasks().filter(|task| lesson.is_puzzle(task) && self.reached(task).is_none()) {
@@ -196,12 +201,12 @@ impl Progress {
     }
 }
 
-/// Deletes what is kept of a lesson.
+/// Deletes a lesson's stored progress.
 pub fn forget(lesson: &str) {
     storage::remove(&format!("{LESSON}{lesson}"));
 }
 
-/// Deletes the progress in all lessons, plans and exercises, and the name on hand-ins.
+/// Deletes the progress in all lessons, plans and exercises, and the student's name.
 pub fn forget_all() {
     storage::remove_all(&[LESSON, LAST_LESSON, STUDENT, exercise::LOG, plan::PROGRESS, plan::FOLLOWING]);
 }
@@ -214,12 +219,12 @@ pub fn keep_last_lesson(name: &str) {
     storage::write_text(LAST_LESSON, name);
 }
 
-/// The name that stood on the last hand-in.
+/// Returns the student's name from the last submission.
 pub fn student() -> String {
     storage::read_text(STUDENT).unwrap_or_default()
 }
 
-/// The student number or e-mail address that stood on it.
+/// Returns the student number or e-mail address from the last submission.
 pub fn student_id() -> String {
     storage::read_text(STUDENT_ID).unwrap_or_default()
 }
@@ -233,7 +238,7 @@ pub fn keep_student(name: &str, id: &str) {
     }
 }
 
-/// Whether somebody can have predicted this.
+/// Returns whether `predicted` is a valid answer to the prediction.
 pub fn fits(prediction: &Prediction, predicted: Predicted) -> bool {
     match (&prediction.ask, predicted) {
         (Ask::Choice(choices), Predicted::Choice(place)) => (1..=choices.len() as u32).contains(&place),

@@ -45,13 +45,13 @@ pub fn question(open: &Open, asked: &Question, send: &Callback<Message>) -> Html
 }
 
 impl Open {
-    /// Keeps an answer while it is typed, so that leaving the page loses nothing.
+    /// Saves an answer while it is being typed, so that leaving the page loses nothing.
     pub fn write(&mut self, question: String, text: String) {
         self.progress.answers.entry(question).or_default().text = text;
         self.keep();
     }
 
-    /// Makes what was typed the final answer.
+    /// Marks the typed answer to a question as final.
     pub fn answer(&mut self, question: &str) {
         if let Some(written) = self.progress.answers.get_mut(question) {
             written.is_given = true;

@@ -1,8 +1,8 @@
-//! Makes the hand-in of a lesson. Each task that was reached runs once more, with the seed of the student's name.
+//! Builds a lesson's submission by rerunning each solved task with a seed derived from the student's name.
 //!
-//! So a lesson is read and played with its own seed, whose numbers its text tells, and nobody has to say who they are
-//! before the end. `faultline grade` repeats exactly these runs. Puzzles keep the lesson's seed, and one that is not
-//! reached is handed in with its last attempt.
+//! The lesson itself can therefore use its own seed, which matches the numbers in its text, and the student
+//! gives a name only at the end. `faultline grade` repeats exactly these runs. Puzzles keep the lesson's
+//! seed, and an unsolved puzzle is submitted with its last attempt.
 
 use super::progress::Progress;
 use crate::figure::read_base;
@@ -13,19 +13,19 @@ use faultline_learn::lesson::Lesson;
 use faultline_learn::trial::Trial;
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::document::parse_tree;
-use faultline_session::protocol::{FromWorker, Standing, ToWorker};
+use faultline_session::protocol::{FromWorker, RunStatus, ToWorker};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use yew::Callback;
 use yew::platform::pinned::oneshot;
 
-/// A hand-in, and the ids of the tasks that its runs do not reach.
+/// A submission, and the ids of the tasks that its runs do not solve.
 pub struct Replayed {
     pub hand_in: HandIn,
     pub missed: Vec<String>,
 }
 
-/// The error is for users.
+/// Builds a student's submission by rerunning their tasks. The error is a message for the user.
 pub async fn hand_in_of(
     (name, lesson): (&str, &Lesson),
     progress: &Progress,
@@ -37,7 +37,7 @@ pub async fn hand_in_of(
     hand_in.restarts = Some(progress.restarts).filter(|count| *count > 0);
     hand_in.predictions =
         progress.predictions.iter().map(|(id, answered)| (id.clone(), answered.predicted)).collect();
-    // An answer that was typed counts, also where its button was never pressed.
+    // A typed answer counts even if its button was never pressed.
     let typed = progress.answers.iter().map(|(id, written)| (id.clone(), written.text.trim().to_string()));
     hand_in.answers = typed.filter(|(_, text)| !text.is_empty()).collect();
 
@@ -51,7 +51,7 @@ pub async fn hand_in_of(
                 .and_then(|trial| trial.with_steps(&live.figure, how.steps.as_deref()));
         let standing = match trial {
             Ok(trial) => run_to_end(&trial).await?,
-            // An attempt that the lesson no longer offers must not keep the rest from being saved.
+            // An attempt that is no longer valid for the lesson must not block saving the rest.
             Err(_) if tried.contains_key(&id) => continue,
             Err(error) => return Err(error.to_string()),
         };
@@ -67,13 +67,13 @@ pub async fn hand_in_of(
     Ok(Replayed { hand_in, missed })
 }
 
-/// Runs a trial in a worker of its own.
-async fn run_to_end(trial: &Trial) -> Result<Standing, String> {
+/// Runs a trial to its end in a dedicated worker.
+async fn run_to_end(trial: &Trial) -> Result<RunStatus, String> {
     let (sender, outcome) = oneshot::channel();
     let sender = Cell::new(Some(sender));
     let finish = Callback::from(move |result| drop(sender.take().map(|sender| sender.send(result))));
     let link: Rc<RefCell<Option<WorkerLink>>> = Rc::default();
-    let hear = {
+    let receive = {
         let (finish, link, end_ns, has_asked) =
             (finish.clone(), link.clone(), trial.end().0, Cell::new(false));
         move |said| match (said, &*link.borrow()) {
@@ -88,7 +88,7 @@ async fn run_to_end(trial: &Trial) -> Result<Standing, String> {
             _ => {}
         }
     };
-    let (worker, run) = (WorkerLink::start(hear.into(), finish.reform(Err))?, trial.run());
+    let (worker, run) = (WorkerLink::start(receive.into(), finish.reform(Err))?, trial.run());
     worker.send(ToWorker::Open {
         scenario: serde_json::to_string(&run.scenario).unwrap_or_default(),
         seed: Some(run.seed),

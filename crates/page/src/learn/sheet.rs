@@ -5,7 +5,7 @@
 use super::answers::{solution, truth};
 use super::words::{line, measured, part};
 use crate::design::{Change, Design, read_switches};
-use crate::figure::{Came, LiveFigure};
+use crate::figure::{FigureOutcome, LiveFigure};
 use crate::paper::Paper;
 use crate::route;
 use crate::view::View;
@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The number of figures that run at once, each in a worker.
+/// Maximum number of figures that run concurrently, each in its own worker.
 const AT_ONCE: usize = 2;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -37,7 +37,7 @@ impl Sheet {
         }
     }
 
-    /// Splits a path into the name of a lesson and the sheet that is asked for.
+    /// Splits a URL path into a lesson's name and the requested printable sheet, if any.
     pub fn split(path: &str) -> (&str, Option<Sheet>) {
         let named = |sheet: Sheet| Some((path.strip_suffix(sheet.ending())?, Some(sheet)));
         named(Sheet::Work).or(named(Sheet::Answers)).unwrap_or((path, None))
@@ -61,44 +61,46 @@ impl View for LessonSheet {
     }
 }
 
-enum Heard {
-    Drawn(String, Option<Rc<Came>>),
+enum SheetMessage {
+    Drawn(String, Option<Rc<FigureOutcome>>),
     Switches(Change),
 }
 
 struct Printed {
     lesson: Rc<Lesson>,
     has_answers: bool,
-    /// The runs of the figures that are done, by their names; none for one that failed.
-    runs: BTreeMap<String, Option<Rc<Came>>>,
-    /// The words for settings.
+    /// The outcome of each finished figure, by id. `None` for a figure that failed.
+    runs: BTreeMap<String, Option<Rc<FigureOutcome>>>,
+    /// The settings' definitions, for their labels.
     design: Design,
-    hears: Callback<Heard>,
+    sender: Callback<SheetMessage>,
 }
 
 impl Component for Printed {
-    type Message = Heard;
+    type Message = SheetMessage;
     type Properties = LessonSheet;
 
     fn create(context: &Context<Self>) -> Printed {
         let LessonSheet { lesson, sheet, .. } = context.props().clone();
         let has_answers = sheet == Sheet::Answers && lesson.has_answer_sheet;
         if has_answers {
-            context.link().send_future(async { Heard::Switches(Change::Loaded(read_switches().await)) });
+            context
+                .link()
+                .send_future(async { SheetMessage::Switches(Change::Loaded(read_switches().await)) });
         }
         Printed {
             lesson,
             has_answers,
             runs: BTreeMap::new(),
             design: Design::default(),
-            hears: context.link().callback(|heard| heard),
+            sender: context.link().callback(|message| message),
         }
     }
 
-    fn update(&mut self, _: &Context<Self>, heard: Heard) -> bool {
-        match heard {
-            Heard::Drawn(figure, run) => drop(self.runs.insert(figure, run)),
-            Heard::Switches(change) => self.design.change(change),
+    fn update(&mut self, _: &Context<Self>, message: SheetMessage) -> bool {
+        match message {
+            SheetMessage::Drawn(figure, run) => drop(self.runs.insert(figure, run)),
+            SheetMessage::Switches(change) => self.design.change(change),
         }
         true
     }
@@ -109,7 +111,7 @@ impl Component for Printed {
         let waits = (done < figures).then(|| text!("print.drawing", number = (done + 1), figures));
         let hash = format!("#/learn/{name}");
         let address = format!("{}{hash}", route::address().split('#').next().unwrap_or_default());
-        let ways = html! {
+        let toolbar = html! {
             <>
                 <a href={hash}>{ text!("print.to_lesson") }</a>
                 if self.has_answers { <a href={Sheet::Work.address(name)}>{ text!("print.worksheet") }</a> }
@@ -119,7 +121,7 @@ impl Component for Printed {
             </>
         };
         html! {
-            <Paper {ways} {waits}>
+            <Paper {toolbar} {waits}>
                 <article class="lesson" lang={lesson.language.clone().unwrap_or("en".to_string())}>
                     <div class="lesson-head">
                         if self.has_answers { <p class="for-teacher">{ text!("print.answers") }</p> }
@@ -197,7 +199,8 @@ impl Printed {
         !self.has_answers && self.lesson.predictions().any(|asked| asked.figure == written.id)
     }
 
-    /// A later figure often repeats the run of an earlier one, with more to play with and perhaps for longer.
+    /// Returns whether printing a figure would give away the answer to a prediction. Later figures often
+    /// repeat an earlier run with more controls or a longer duration.
     fn shows_predicted_run(&self, figure: &Figure) -> bool {
         let matters = |(path, _): &(&String, &Value)| *path != "duration_ms";
         self.lesson.figures().filter(|other| self.is_to_predict(other)).any(|other| {
@@ -211,7 +214,7 @@ impl Printed {
         self.lesson.figures().take_while(|written| written.id != figure).count() + 1
     }
 
-    fn run(&self, figure: &str) -> Option<&Came> {
+    fn run(&self, figure: &str) -> Option<&FigureOutcome> {
         self.runs.get(figure)?.as_deref()
     }
 
@@ -227,13 +230,13 @@ impl Printed {
             .filter(|_| !self.has_answers)
             .or(self.shows_predicted_run(&figure).then_some(0.0));
         figure.until_ms = moment_ms.or(figure.until_ms);
-        // Before a run there is nothing to count.
+        // There are no metrics before the run starts.
         if moment_ms == Some(0.0) {
             figure.show = vec![Part::Picture];
         }
         let id = written.id.clone();
         html! {
-            <LiveFigure figure={Rc::new(figure)} on_still={self.hears.reform(move |run| Heard::Drawn(id.clone(), run))}>
+            <LiveFigure figure={Rc::new(figure)} on_still={self.sender.reform(move |run| SheetMessage::Drawn(id.clone(), run))}>
                 <p class="assumes"><b>{ text!("learn.assumes", number) }</b>{ " " }{ words(&written.assumes) }</p>
             </LiveFigure>
         }
@@ -267,12 +270,12 @@ impl Printed {
     }
 }
 
-/// On paper, words open no cards.
+/// Renders inline text for print, where terms open no popups.
 fn words(parts: &[Inline]) -> Html {
     line(parts, &Callback::noop())
 }
 
-/// Lines to write on.
+/// Renders blank lines for a handwritten answer.
 fn room(prompt: &'static str, lines: usize) -> Html {
     html! { <div>{ for (0..lines).map(|line| html! { <p class="blanks">if line == 0 { { prompt } }<span /></p> }) }</div> }
 }

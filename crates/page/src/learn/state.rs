@@ -1,4 +1,4 @@
-//! What the page knows, and everything that can happen to it.
+//! The Learn section's state and messages.
 
 use super::lesson::element_id;
 use super::open::Open;
@@ -6,7 +6,7 @@ use super::progress;
 use super::replay::Replayed;
 use super::sheet::Sheet;
 use crate::dialog::Anchor;
-use crate::figure::Came;
+use crate::figure::FigureOutcome;
 use crate::gallery::{self, Card};
 use crate::plan::{self, OpenPlan};
 use crate::site;
@@ -27,76 +27,76 @@ use web_sys::{HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 pub const FOLDER: &str = "static/lessons";
-/// What stands between the name of a lesson and the id of a figure in the figure's address.
+/// The separator between the lesson name and the figure id in a figure's URL.
 pub const FIGURE: &str = "/figure/";
 pub const GLOSSARY: &str = "static/glossary.json";
 
-/// Everything that can happen to the page.
+/// A message for the Learn section's component.
 pub enum Message {
-    /// The words of the interface and the list of lessons are there.
+    /// The index of lessons has loaded.
     Listed(Result<Vec<Entry>, String>),
     GlossaryRead(Result<Glossary, String>),
-    /// The plan that the reader follows.
+    /// The reader's current study plan has loaded.
     PlanRead(Option<Rc<OpenPlan>>),
     LessonRead {
         name: String,
         text: Result<String, String>,
     },
-    /// What the scenarios of a lesson say of themselves.
+    /// The gallery cards of a lesson's scenarios have loaded.
     CardsRead {
         lesson: String,
         cards: Vec<Card>,
     },
 
-    /// Something of a prediction was chosen or typed; none if that is no answer yet.
+    /// The input for a prediction changed. `predicted` is `None` if the input is not yet a valid answer.
     Draft {
         prediction: String,
         predicted: Option<Predicted>,
     },
     Predict(String),
-    /// The answer to a free-text question, as far as it is typed.
+    /// The text of a free-text answer changed.
     Write {
         question: String,
         text: String,
     },
-    /// The answer to this question is final.
+    /// Marks the answer to the question with this id as final.
     Answer(String),
-    /// The search that a task asks for is over.
+    /// A task's fault search has finished.
     Searched(String, Box<Result<faultline_search::Finding, String>>),
-    /// The run of a figure has paused, is over, or goes on.
-    Came {
+    /// A figure reported on its run, which has paused, ended or is still playing.
+    FigureOutcome {
         figure: usize,
-        came: Rc<Came>,
+        outcome: Rc<FigureOutcome>,
     },
-    /// The reader has changed the steps or switches of a figure by hand.
+    /// The reader changed the steps or settings of a step-by-step figure.
     Attempted {
         figure: usize,
         attempt: Attempt,
     },
     Explain(Explained, Anchor),
     CloseCard,
-    /// Brings a part of the lesson into view, and the keyboard there.
+    /// Scrolls to and focuses the lesson element with this id.
     Show(String),
 
-    /// The student's name.
+    /// The student's name field changed.
     Student(String),
-    /// The student's number or e-mail address.
+    /// The student number or e-mail field changed.
     StudentId(String),
-    /// Saves what was done, to be handed in.
+    /// Saves the reader's work as a submission file.
     Save,
-    /// The hand-in of the lesson with this name is made, or could not be.
+    /// The submission for the named lesson was built, or failed to build.
     Replayed(String, Box<Result<Replayed, String>>),
-    /// Every figure runs with the seed of the student.
+    /// Reruns every figure with the student's own seed.
     TakeSeed,
 
-    /// Deletes what is kept of this lesson, and begins it anew.
+    /// Deletes this lesson's progress and restarts the lesson.
     BeginAnew,
-    /// Asks before the progress in this lesson, or in all of them, is deleted.
+    /// Shows or hides the confirmation for deleting progress in one lesson or all lessons.
     AskToForget(bool),
     ForgetAll,
 }
 
-/// An entry of the `index.json` of a folder of content.
+/// An entry in a content folder's `index.json`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Entry {
     #[serde(alias = "name")]
@@ -116,13 +116,14 @@ impl Entry {
         self.file.trim_end_matches(".md").trim_end_matches(".json")
     }
 
-    /// Its first line: the topic, or else the title.
+    /// Returns the entry's heading: its topic, or else its title.
     pub fn heading(&self) -> &str {
         if self.topic.is_empty() { &self.title } else { &self.topic }
     }
 }
 
-/// Lessons by chapter, in the order in which the chapters first appear. Lessons without a chapter get one.
+/// Groups lessons by chapter, in order of first appearance. Lessons without a chapter go into a default
+/// chapter.
 pub fn chapters(entries: &[Entry]) -> Vec<(&str, Vec<&Entry>)> {
     let mut chapters: Vec<(&str, Vec<&Entry>)> = Vec::new();
     for entry in entries {
@@ -135,45 +136,45 @@ pub fn chapters(entries: &[Entry]) -> Vec<(&str, Vec<&Entry>)> {
     chapters
 }
 
-/// What a card explains.
+/// The subject of an explanation popup.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Explained {
-    /// An entry of the glossary.
+    /// A glossary term.
     Term(String),
-    /// Where a number in the text comes from.
+    /// The origin of a measured number in the text.
     Claim(Claim),
 }
 
-/// Where on the page somebody is.
+/// The current page within the Learn section.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Place {
-    Way,
+pub enum LearnRoute {
+    FrontPage,
     Glossary,
     Lesson(String),
 }
 
-/// What is known of the lesson that is to be read.
+/// The loading state of the requested lesson.
 pub enum Reading {
     Nothing,
     Loading,
     Failed(String),
-    /// For whoever writes it.
+    /// The lesson file has errors, listed for its author.
     Wrong(Vec<Mistake>),
     Open(Box<Open>),
 }
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// What stands behind `#/learn/`.
+    /// The URL path after `#/learn/`.
     pub path: AttrValue,
 }
 
-/// Elements that are about to be drawn, by their ids. A timer could come after the reader's next key.
+/// Ids of elements to act on after the next render. A timer could fire after the reader's next key press.
 #[derive(Default)]
 struct OnceDrawn {
-    /// The keyboard goes there.
+    /// Id of the element to focus.
     focus: Option<String>,
-    /// Then this comes into sight.
+    /// Id of the element to scroll into view afterwards.
     show: Option<String>,
 }
 
@@ -182,16 +183,16 @@ pub struct Learn {
     pub entries: Option<Result<Vec<Entry>, String>>,
     pub glossary: Option<Result<Glossary, String>>,
     pub plan: Option<Rc<OpenPlan>>,
-    pub place: Place,
-    /// The id of the figure that is shown in place of its lesson.
+    pub place: LearnRoute,
+    /// Id of the figure shown on its own, instead of its lesson.
     pub alone: Option<String>,
-    /// The sheet that is shown in place of the lesson, to be printed.
+    /// The printable sheet shown instead of the lesson.
     pub sheet: Option<Sheet>,
     pub reading: Reading,
     pub card: Option<(Explained, Anchor)>,
     pub asks_to_forget: bool,
     once_drawn: OnceDrawn,
-    /// How often the lesson was begun anew: its figures are others then.
+    /// Number of restarts of the lesson, used as a render key to recreate its figures.
     pub round: u32,
 }
 
@@ -201,15 +202,15 @@ impl Component for Learn {
 
     fn create(context: &Context<Self>) -> Self {
         let send = context.link().callback(|message| message);
-        let hears = send.clone();
-        yew::platform::spawn_local(async move { hears.emit(Message::Listed(read_entries().await)) });
+        let sender = send.clone();
+        yew::platform::spawn_local(async move { sender.emit(Message::Listed(read_entries().await)) });
         context.link().send_future(async { Message::PlanRead(plan::followed().await) });
         let mut page = Learn {
             send,
             entries: None,
             glossary: None,
             plan: None,
-            place: Place::Way,
+            place: LearnRoute::FrontPage,
             alone: None,
             sheet: None,
             reading: Reading::Nothing,
@@ -225,7 +226,7 @@ impl Component for Learn {
     fn changed(&mut self, context: &Context<Self>, old: &Props) -> bool {
         if context.props().path != old.path {
             self.go(&context.props().path);
-            // What was read has made room for something else: from its top, for eyes and keyboard.
+            // A new page starts at the top, for both scrolling and focus.
             if let Some(window) = web_sys::window() {
                 window.scroll_to_with_x_and_y(0.0, 0.0);
             }
@@ -236,9 +237,9 @@ impl Component for Learn {
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
         if let Reading::Open(open) = &self.reading {
-            super::framed::tell(open);
+            super::framed::report_lesson(open);
         }
-        // A heading is there only when its lesson has been read.
+        // The heading exists only once the lesson has loaded.
         self.once_drawn.focus.take_if(|id| focus(id) || id != TITLE);
         if let Some(id) = self.once_drawn.show.take() {
             show(&id);
@@ -278,7 +279,7 @@ impl Component for Learn {
     }
 }
 
-/// Carries out what concerns the open lesson alone.
+/// Handles the messages that affect only the open lesson.
 fn update(open: &mut Open, message: Message, send: &Callback<Message>, once_drawn: &mut OnceDrawn) -> bool {
     match message {
         Message::CardsRead { lesson, cards } if lesson == open.name => open.cards = Rc::new(cards),
@@ -291,13 +292,13 @@ fn update(open: &mut Open, message: Message, send: &Callback<Message>, once_draw
         Message::Searched(task, found) => open.searched(task, *found),
         Message::Predict(id) => {
             if open.predict(&id) {
-                // The button is gone that was pressed.
+                // The pressed button has been removed, so move the focus.
                 once_drawn.focus = Some(format!("{id}-outcome"));
                 let asked = open.lesson.predictions().find(|asked| asked.id == id);
                 once_drawn.show = asked.map(|asked| element_id(&asked.figure));
             }
         }
-        Message::Came { figure, came } => open.hear(figure, &came),
+        Message::FigureOutcome { figure, outcome } => open.record_run(figure, &outcome),
         Message::Attempted { figure, attempt } => open.note_attempt(figure, attempt),
         Message::Student(name) => open.hand_in.student = name,
         Message::StudentId(id) => open.hand_in.student_id = id,
@@ -323,12 +324,12 @@ impl Learn {
         let (path, alone) = path.split_once(FIGURE).map_or((path, None), |(lesson, id)| (lesson, Some(id)));
         (self.sheet, self.alone) = (sheet, alone.map(str::to_string));
         self.place = match path {
-            "" => Place::Way,
-            "glossary" => Place::Glossary,
-            name => Place::Lesson(name.to_string()),
+            "" => LearnRoute::FrontPage,
+            "glossary" => LearnRoute::Glossary,
+            name => LearnRoute::Lesson(name.to_string()),
         };
         gallery::set_title(text!("header.learn"));
-        if let Place::Lesson(name) = &self.place {
+        if let LearnRoute::Lesson(name) = &self.place {
             self.reading = Reading::Loading;
             let (send, name) = (self.send.clone(), name.clone());
             yew::platform::spawn_local(async move {
@@ -336,7 +337,7 @@ impl Learn {
                 send.emit(Message::LessonRead { name, text });
             });
         }
-        if self.place != Place::Way && !matches!(self.glossary, Some(Ok(_))) {
+        if self.place != LearnRoute::FrontPage && !matches!(self.glossary, Some(Ok(_))) {
             let send = self.send.clone();
             yew::platform::spawn_local(async move {
                 let glossary = site::read(GLOSSARY).await.and_then(|text| Glossary::parse(&text));
@@ -346,8 +347,8 @@ impl Learn {
     }
 
     fn lesson_read(&mut self, name: &str, text: Result<String, String>) {
-        // Somebody may have gone elsewhere meanwhile.
-        if !matches!(&self.place, Place::Lesson(wanted) if wanted == name) {
+        // The user may have navigated away meanwhile.
+        if !matches!(&self.place, LearnRoute::Lesson(wanted) if wanted == name) {
             return;
         }
         self.reading = match text.map(|text| Lesson::parse(&text)) {
@@ -375,7 +376,7 @@ impl Learn {
         }
         let (send, lesson) = (self.send.clone(), name.to_string());
         yew::platform::spawn_local(async move {
-            // A scenario that is not there is said to be so by its figure.
+            // A missing scenario is reported by its figure.
             let cards = gallery::read_cards(scenarios).await.unwrap_or_default();
             send.emit(Message::CardsRead { lesson, cards });
         });
@@ -396,10 +397,10 @@ impl Learn {
     }
 }
 
-/// The heading of whatever the page shows.
+/// DOM id of the main heading in the Learn section.
 pub const TITLE: &str = "learn-title";
 
-/// Brings a figure that begins to run into sight, whole if it can be.
+/// Scrolls the element with this id into view, completely if it fits.
 fn show(id: &str) {
     if let Some(figure) = web_sys::window().and_then(|window| window.document()?.get_element_by_id(id)) {
         let nearest = ScrollIntoViewOptions::new();
@@ -408,7 +409,7 @@ fn show(id: &str) {
     }
 }
 
-/// False where there is no such element.
+/// Focuses the element with this id. Returns `false` if there is no such element.
 fn focus(id: &str) -> bool {
     let element = web_sys::window().and_then(|window| window.document()?.get_element_by_id(id));
     let element = element.as_ref().and_then(|element| element.dyn_ref::<HtmlElement>());
@@ -419,7 +420,7 @@ pub async fn read_entries() -> Result<Vec<Entry>, String> {
     read_index(FOLDER).await
 }
 
-/// The list of a folder of content.
+/// Loads a content folder's `index.json`.
 pub async fn read_index(folder: &str) -> Result<Vec<Entry>, String> {
     let name = format!("{folder}/index.json");
     let tree =
@@ -427,14 +428,29 @@ pub async fn read_index(folder: &str) -> Result<Vec<Entry>, String> {
     read(&tree).map_err(|error| format!("{name}: {error}"))
 }
 
-/// The text of a lesson, in the reader's language if the site has it.
+/// Loads a lesson's text, in the reader's language if a translation exists.
 pub async fn read_lesson(name: &str) -> Result<String, String> {
     if !gallery::is_name(name) {
         return Err(text!("learn.no_lesson", name));
     }
     let english = site::read(&format!("{FOLDER}/{name}.md")).await?;
-    match lesson_file(name, &english) {
-        Some(file) => Ok(site::read(&file).await.unwrap_or(english)),
-        None => Ok(english),
-    }
+    let translated = match lesson_file(name, &english) {
+        Some(file) => site::read(&file).await.ok(),
+        None => None,
+    };
+    TRANSLATED.with_borrow_mut(|names| {
+        names.retain(|other| other != name);
+        names.extend(translated.is_some().then(|| name.to_string()));
+    });
+    Ok(translated.unwrap_or(english))
+}
+
+thread_local! {
+    /// The names of the lessons that were last read from a translation file.
+    static TRANSLATED: std::cell::RefCell<Vec<String>> = const { std::cell::RefCell::new(Vec::new()) };
+}
+
+/// Returns whether [`read_lesson`] last returned a translation for this lesson.
+pub(super) fn is_translated(name: &str) -> bool {
+    TRANSLATED.with_borrow(|names| names.iter().any(|other| other == name))
 }

@@ -1,4 +1,4 @@
-//! A task: what is to be reached with the figure above it, what its run has so far, and what is missing.
+//! A lesson task: the goal for a figure, and which of its conditions the run meets so far.
 
 use super::open::{Open, RunSoFar, TaskSearch};
 use super::progress::Reached;
@@ -16,7 +16,8 @@ use faultline_learn::text::{Inline, change_claims};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// One that stands `is_apart` from its figure has the figure's controls too, so that they are in sight with its result.
+/// Renders a task. With `is_apart`, the task is not directly below its figure, so it repeats the figure's
+/// controls.
 pub fn task(open: &Open, task: &Task, is_apart: bool, send: &Callback<Message>) -> Html {
     let live = open.live(&task.figure);
     let run = live.and_then(|live| live.run.as_ref());
@@ -29,23 +30,24 @@ pub fn task(open: &Open, task: &Task, is_apart: bool, send: &Callback<Message>) 
             <p class="kind">{ icon("task") }{ if task.is_practice { text!("learn.practice") } else { text!("learn.task") } }</p>
             <p class="goal" id={goal}>{ line(&task.goal, send) }</p>
             if let Some(live) = live.filter(|_| is_apart && !is_by_hand && !open.waits(&task.figure)) {
-                <LiveFigure figure={live.figure.clone()} on_report={live.hears.clone()} reports_on_the_way=true is_in_task=true />
+                <LiveFigure figure={live.figure.clone()} on_report={live.on_report.clone()} reports_on_the_way=true is_in_task=true />
             }
             if let Some(run) = run.filter(|_| !is_by_hand || reached.is_none()) { { so_far(task, run, is_by_hand, open.lesson.notation) } }
             if let Some(search) = search { { searched(task, search, send) } }
-            // Only what it comes to is read out, not every number on the way.
+            // Screen readers announce only the outcome, not each intermediate number.
             <div class="outcome" role="status">
                 if let Some(reached) = reached {
                     <p class="verdict right">{ icon("ok") }<b>{ text!("learn.reached") }</b></p>
                     if !task.done.is_empty() { <p>{ line(&of_reader(task, reached), send) }</p> }
                 } else if is_by_hand { <p>{ text!("learn.by_hand") }</p> }
-                else if search.is_none_or(|search| search.found.is_some()) { <p>{ standing(run) }</p> }
+                else if search.is_none_or(|search| search.found.is_some()) { <p>{ status(run) }</p> }
             </div>
         </section>
     }
 }
 
-/// The task that follows a figure, and how far it is, in a strip that stays in sight while the reader works in that figure.
+/// Renders a sticky strip with the goal and progress of a figure's task, visible while the reader works in
+/// the figure.
 pub fn task_in_sight(open: &Open, figure: &str, send: &Callback<Message>) -> Option<Html> {
     let is_it = |block: &&Block| matches!(block, Block::Figure(written) if written.id == figure);
     let after = open.lesson.blocks.iter().skip_while(|block| !is_it(block)).skip(1);
@@ -62,7 +64,7 @@ pub fn task_in_sight(open: &Open, figure: &str, send: &Callback<Message>) -> Opt
         0 => String::new(),
         all => text!("learn.task-state", met = rows.iter().filter(|row| row.holds).count(), all),
     };
-    // The task itself follows, with its conditions, and is read out there.
+    // Hidden from screen readers, which read the full task below.
     Some(html! {
         <p class={classes!("task-in-sight", is_reached.then_some("won"))} aria-hidden="true" inert=true>
             { icon(if is_reached { "ok" } else { "task" }) }<span>{ line(&task.goal, send) }{ " " }<b>{ state }</b></span>
@@ -70,12 +72,12 @@ pub fn task_in_sight(open: &Open, figure: &str, send: &Callback<Message>) -> Opt
     })
 }
 
-/// How far the search against the reader's design is, or what it found.
+/// Renders the progress or result of the fault search against the reader's design.
 fn searched(task: &Task, search: &TaskSearch, send: &Callback<Message>) -> Html {
     let id = task.id.clone();
     let on_found = send.reform(move |found| Message::Searched(id.clone(), Box::new(found)));
     match &search.found {
-        None => later!(breaking, Attacked { quest: search.quest.clone(), on_found }),
+        None => later!(breaking, Attacked { request: search.request.clone(), on_found }),
         Some(Err(why)) => html! { <p role="alert">{ why.clone() }</p> },
         Some(Ok(finding)) => html! {
             <p role="status">
@@ -88,7 +90,7 @@ fn searched(task: &Task, search: &TaskSearch, send: &Callback<Message>) -> Html 
     }
 }
 
-/// What is said of a task that is reached, with the numbers of the reader's own run.
+/// Returns a solved task's feedback text, with the numbers from the reader's own run.
 fn of_reader(task: &Task, reached: &Reached) -> Vec<Inline> {
     let mut done = task.done.clone();
     change_claims(&mut done, &mut |claim| {
@@ -101,8 +103,8 @@ fn of_reader(task: &Task, reached: &Reached) -> Vec<Inline> {
     done
 }
 
-/// What a task that is not reached waits for.
-fn standing(run: Option<&RunSoFar>) -> String {
+/// Returns the status message of an unsolved task.
+fn status(run: Option<&RunSoFar>) -> String {
     match run {
         Some(run) if run.is_past_end => text!("learn.past_end").to_string(),
         Some(run) if run.is_at_end => text!("learn.not_reached").to_string(),
@@ -110,7 +112,7 @@ fn standing(run: Option<&RunSoFar>) -> String {
     }
 }
 
-/// The author's checklist. A run with traffic adds its number to each row.
+/// Renders a task's checklist. For a run with traffic, each row also shows its measured value.
 fn so_far(task: &Task, run: &RunSoFar, is_by_hand: bool, notation: Notation) -> Html {
     let rows = task.checklist_of(&run.report);
     let seconds = number::seconds((run.time_ms * 1e6) as u64);

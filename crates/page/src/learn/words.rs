@@ -1,5 +1,5 @@
-//! The text of a lesson as elements: headings, lists, links, words that explain themselves, and numbers that say where
-//! they come from.
+//! Renders a lesson's text: headings, lists, links, glossary terms, and measured numbers that link to their
+//! runs.
 
 use super::formula::ShownFormula;
 use super::state::{Explained, FOLDER, Message};
@@ -12,7 +12,7 @@ use faultline_learn::text::{Address, Colour, Inline, Text};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// What stands by itself.
+/// Renders a block of text, such as a heading, paragraph, list or table.
 pub fn part(part: &Text, send: &Callback<Message>) -> Html {
     let inner = |parts: &[Text]| parts.iter().map(|part| self::part(part, send)).collect::<Html>();
     match part {
@@ -36,7 +36,7 @@ pub fn part(part: &Text, send: &Callback<Message>) -> Html {
                 html! { <tr>{ for row.iter().map(|cell| html! { <td>{ line(cell, send) }</td> }) }</tr> }
             };
             html! {
-                // What scrolls must be reachable by keyboard.
+                // Scrollable regions must be reachable by keyboard.
                 <div class="scroll" tabindex="0">
                     <table><thead><tr>{ for head }</tr></thead><tbody>{ for rows.iter().map(row) }</tbody></table>
                 </div>
@@ -45,7 +45,7 @@ pub fn part(part: &Text, send: &Callback<Message>) -> Html {
     }
 }
 
-/// The parts of a line.
+/// Renders inline text.
 pub fn line(line: &[Inline], send: &Callback<Message>) -> Html {
     // Browsers break a line after a button, even before a full stop.
     let sign_after = |place: usize| match (line.get(place)?, line.get(place + 1)?) {
@@ -117,13 +117,13 @@ fn claim(claim: &Claim, send: &Callback<Message>) -> Html {
     explained("claim", words, Explained::Claim(claim.clone()), send)
 }
 
-/// Words that open a card.
+/// Renders text as a button that opens an explanation popup.
 fn explained(class: &'static str, words: Html, what: Explained, send: &Callback<Message>) -> Html {
     let onclick = send.reform(move |event: MouseEvent| Message::Explain(what.clone(), beside(&event)));
     html! { <button type="button" {class} aria-haspopup="dialog" {onclick}>{ words }</button> }
 }
 
-/// A number as it was measured: no more digits than matter.
+/// Formats a measured value with its unit, to about three significant digits.
 pub fn measured(value: f64, unit: &str, notation: Notation) -> String {
     let size = value.abs();
     let decimals = if size >= 100.0 || size.fract() == 0.0 {

@@ -1,22 +1,23 @@
-//! Simulated time between frames.
+//! Interpolates simulated time between frames.
 
 use faultline_session::frame::Frame;
 
-/// Runs from each frame's time to the next one's, arriving about when the one after that is due.
+/// An animation clock that advances smoothly towards the simulated time of the worker's latest update,
+/// arriving about when the next is due.
 #[derive(Default)]
 pub struct Clock {
     shown_ns: f64,
     target_ns: f64,
-    /// Simulated nanoseconds per real millisecond.
+    /// Playback rate, in simulated ns per wall-clock ms.
     rate: f64,
-    /// Real milliseconds between frames, smoothed.
+    /// Smoothed wall-clock interval between the worker's updates, in ms.
     interval_ms: f64,
     heard_ms: f64,
     ticked_ms: f64,
 }
 
 impl Clock {
-    pub fn hear(&mut self, frame: &Frame, now_ms: f64) {
+    pub fn update(&mut self, frame: &Frame, now_ms: f64) {
         let time_ns = frame.time_ns as f64;
         let since_ms = (now_ms - self.heard_ms).clamp(8.0, 400.0);
         self.heard_ms = now_ms;
@@ -33,7 +34,7 @@ impl Clock {
         self.rate = (self.target_ns - self.shown_ns) / self.interval_ms;
     }
 
-    /// The simulated time to draw at this moment.
+    /// Advances the clock and returns the simulated time to draw, in ns.
     pub fn advance(&mut self, now_ms: f64, at_once: bool) -> f64 {
         let passed_ms = (now_ms - self.ticked_ms).clamp(0.0, 100.0);
         self.ticked_ms = now_ms;
@@ -45,7 +46,7 @@ impl Clock {
         self.shown_ns
     }
 
-    /// Whether the time shown has not reached the last frame's.
+    /// Returns whether the displayed time is still behind that of the worker's latest update.
     pub fn is_running(&self) -> bool {
         self.shown_ns < self.target_ns
     }

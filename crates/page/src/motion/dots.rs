@@ -1,6 +1,6 @@
-//! Single messages: filled is a request, hollow a reply.
+//! Draws individual messages as dots: filled for a request, hollow for a reply.
 
-use super::stage::{Ways, css};
+use super::cluster_canvas::{Paths, css};
 use crate::picture::{Curve, Point};
 use crate::theme::{Colours, Rgb};
 use faultline_session::frame::{MessageFrame, MessageUse};
@@ -9,10 +9,11 @@ use web_sys::CanvasRenderingContext2d;
 
 const RADIUS: f64 = 3.6;
 const RADIUS_SMALL: f64 = 2.4;
-/// Length of a tail in pixels.
+/// Length of a moving dot's tail, in pixels.
 const TAIL: f32 = 13.0;
 
-/// The messages of the last frame, and those of the one before that were still under way.
+/// The messages to animate: those in the worker's latest update, and those still in flight from the previous
+/// update.
 #[derive(Default)]
 pub struct Dots {
     now: Vec<MessageFrame>,
@@ -21,11 +22,11 @@ pub struct Dots {
 }
 
 impl Dots {
-    pub fn hear(&mut self, messages: &[MessageFrame], time_ns: u64) {
+    pub fn update(&mut self, messages: &[MessageFrame], time_ns: u64) {
         std::mem::swap(&mut self.before, &mut self.now);
         self.now.clear();
         self.now.extend_from_slice(messages);
-        // Those that are in both are drawn once.
+        // Draw a message that is in both frames only once.
         self.before.retain(|message| message.arrives_ns <= time_ns);
         self.heard_ns = time_ns;
     }
@@ -34,7 +35,7 @@ impl Dots {
     pub fn draw(
         &self,
         canvas: &CanvasRenderingContext2d,
-        ways: &mut Ways,
+        paths: &mut Paths,
         time_ns: f64,
         shown_max: usize,
         colours: &Colours,
@@ -50,9 +51,9 @@ impl Dots {
             if time_ns < sent || time_ns >= arrives {
                 continue;
             }
-            let Some(way) = ways.find(message.from, message.to) else { continue };
+            let Some(path) = paths.find(message.from, message.to) else { continue };
             let share = ((time_ns - sent) / (arrives - sent).max(1.0)) as f32;
-            seen.push(Seen { at: way.at(share), tail: tail(&way, share), use_for: message.use_for });
+            seen.push(Seen { at: path.at(share), tail: tail(&path, share), use_for: message.use_for });
         }
         if !little_motion {
             draw_tails(canvas, &seen, colour, colours);
@@ -69,15 +70,15 @@ impl Dots {
     }
 }
 
-/// A message in its place.
+/// A message's current position on the canvas.
 struct Seen {
     at: Point,
     tail: Point,
     use_for: MessageUse,
 }
 
-fn tail(way: &Curve, share: f32) -> Point {
-    way.at((share - TAIL / way.length().max(1.0)).max(0.0))
+fn tail(path: &Curve, share: f32) -> Point {
+    path.at((share - TAIL / path.length().max(1.0)).max(0.0))
 }
 
 fn is_small(use_for: MessageUse) -> bool {

@@ -1,24 +1,22 @@
 //! The fast layer: messages in flight, on one canvas per cluster, outside the virtual DOM.
 //!
-//! Frames come a few times a second; between two of them time runs on smoothly
-//! ([`clock`]), one frame behind the simulation, so that every message drawn is
-//! one that was sent. Where messages live too short to be seen, or are too many
-//! to be told apart, links are drawn as bands as wide as their traffic
-//! ([`flow`]).
+//! Frames arrive a few times a second. The [`clock`] interpolates between them, one frame behind the
+//! simulation, so that every drawn message was really sent. If messages are too short-lived to see or too
+//! many to tell apart, links are drawn as bands whose width shows their traffic ([`flow`]).
 
 mod clock;
+mod cluster_canvas;
 mod dots;
 mod flow;
-mod stage;
 mod stops;
 
 use crate::picture::Cut;
 use crate::shared::Shared;
 use crate::theme::{self, Colours};
 use clock::Clock;
+use cluster_canvas::ClusterCanvas;
 use faultline_picture::Cards;
 use faultline_session::frame::Frame;
-use stage::Stage;
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 use wasm_bindgen::JsCast;
@@ -26,11 +24,12 @@ use wasm_bindgen::closure::Closure;
 use web_sys::HtmlCanvasElement;
 use yew::Callback;
 
-/// Milliseconds from one frame to the next that is asked for. With little motion, far fewer.
+/// Minimum interval between state updates requested from the worker, in ms. It is much longer if the user
+/// prefers reduced motion.
 const FRAME_MS: f64 = 48.0;
 const FRAME_MS_LITTLE_MOTION: f64 = 240.0;
 
-/// A handle to the fast layer; all are to the same one.
+/// A shared handle to the canvas layer that animates messages.
 #[derive(Clone)]
 pub struct FastLayer(Rc<RefCell<Inner>>);
 
@@ -41,23 +40,24 @@ impl PartialEq for FastLayer {
 }
 
 struct Inner {
-    stages: Vec<Stage>,
+    canvases: Vec<ClusterCanvas>,
     clock: Clock,
     colours: Colours,
     little_motion: bool,
-    /// When the last frame came, until it was acknowledged.
+    /// Arrival time of the worker's latest update, until that update is acknowledged.
     frame_came_ms: Option<f64>,
     on_drawn: Callback<()>,
     tick: Option<Closure<dyn FnMut(f64)>>,
-    /// The animation frame that is asked for.
+    /// The id of the pending `requestAnimationFrame` call.
     scheduled: Option<i32>,
 }
 
 impl FastLayer {
-    /// `on_drawn` hears when the next frame may come.
+    /// Creates the canvas layer that animates messages. `on_drawn` is called when it is ready for the
+    /// worker's next update.
     pub fn new(on_drawn: Callback<()>) -> FastLayer {
         let layer = FastLayer(Rc::new(RefCell::new(Inner {
-            stages: Vec::new(),
+            canvases: Vec::new(),
             clock: Clock::default(),
             colours: Colours::read(),
             little_motion: theme::wants_little_motion(),
@@ -76,65 +76,66 @@ impl FastLayer {
         layer
     }
 
-    /// A cluster's canvas has this size now, in CSS pixels.
+    /// Sets a cluster's canvas and its size in CSS pixels.
     pub fn set_canvas(&self, cluster: u8, canvas: HtmlCanvasElement, width: i32, height: i32) {
         let mut inner = self.0.borrow_mut();
-        inner.stage(cluster).set_canvas(canvas, width, height);
+        inner.cluster_canvas(cluster).set_canvas(canvas, width, height);
         inner.schedule();
     }
 
-    /// A cluster's nodes stand there now.
+    /// Updates the positions of a cluster's nodes and its network partitions.
     pub fn set_picture(&self, cluster: u8, picture: Shared<Cards>, cuts: Rc<Vec<Cut>>) {
         let mut inner = self.0.borrow_mut();
-        inner.stage(cluster).set_picture(picture, cuts);
+        inner.cluster_canvas(cluster).set_picture(picture, cuts);
         inner.schedule();
     }
 
     pub fn remove(&self, cluster: u8) {
-        *self.0.borrow_mut().stage(cluster) = Stage::default();
+        *self.0.borrow_mut().cluster_canvas(cluster) = ClusterCanvas::default();
     }
 
-    /// Which of the clusters' colours each cluster has.
+    /// Sets the colour index of each cluster.
     pub fn set_hues(&self, hues: &[u8]) {
         let mut inner = self.0.borrow_mut();
         for (cluster, hue) in hues.iter().enumerate() {
-            inner.stage(cluster as u8).hue = *hue;
+            inner.cluster_canvas(cluster as u8).hue = *hue;
         }
     }
 
     pub fn set_colours(&self, colours: Colours) {
         let mut inner = self.0.borrow_mut();
         inner.colours = colours;
-        inner.stages.iter_mut().for_each(Stage::touch);
+        inner.canvases.iter_mut().for_each(ClusterCanvas::touch);
         inner.schedule();
     }
 
-    /// Shows a frame, and asks for the next when this one was drawn.
+    /// Shows an update from the worker, and requests the next once this one has been drawn.
     pub fn show(&self, frame: &Frame) {
         let now_ms = now_ms();
         let mut inner = self.0.borrow_mut();
         let speed = if frame.reached_speed > 0.0 { frame.reached_speed } else { frame.speed };
-        inner.clock.hear(frame, now_ms);
+        inner.clock.update(frame, now_ms);
         for (cluster, of_cluster) in frame.clusters.iter().enumerate() {
-            inner.stage(cluster as u8).hear(of_cluster, frame.time_ns, speed, frame.reset, now_ms);
+            inner.cluster_canvas(cluster as u8).update(of_cluster, frame.time_ns, speed, frame.reset, now_ms);
         }
         inner.frame_came_ms = Some(now_ms);
         inner.schedule();
     }
 
-    /// Whether a cluster's traffic is drawn as bands now.
+    /// Returns whether a cluster's traffic is currently drawn only as bands, without dots for single
+    /// messages.
     pub fn shows_bands(&self, cluster: u8) -> bool {
-        self.0.borrow().stages.get(usize::from(cluster)).is_some_and(Stage::shows_bands)
+        self.0.borrow().canvases.get(usize::from(cluster)).is_some_and(ClusterCanvas::shows_bands)
     }
 }
 
 impl Inner {
-    fn stage(&mut self, cluster: u8) -> &mut Stage {
+    fn cluster_canvas(&mut self, cluster: u8) -> &mut ClusterCanvas {
         let cluster = usize::from(cluster);
-        while self.stages.len() <= cluster {
-            self.stages.push(Stage::default());
+        while self.canvases.len() <= cluster {
+            self.canvases.push(ClusterCanvas::default());
         }
-        &mut self.stages[cluster]
+        &mut self.canvases[cluster]
     }
 
     fn schedule(&mut self) {
@@ -146,7 +147,7 @@ impl Inner {
     }
 }
 
-/// A figure may go before its next frame comes, which must not find it gone.
+/// Cancels the pending animation frame, whose callback must not run after the layer is dropped.
 impl Drop for Inner {
     fn drop(&mut self) {
         if let (Some(window), Some(frame)) = (web_sys::window(), self.scheduled) {
@@ -155,7 +156,7 @@ impl Drop for Inner {
     }
 }
 
-/// One animation frame.
+/// Draws one animation frame.
 fn tick(inner: &Rc<RefCell<Inner>>, now_ms: f64) {
     let mut acknowledges = None;
     {
@@ -164,8 +165,8 @@ fn tick(inner: &Rc<RefCell<Inner>>, now_ms: f64) {
         inner.scheduled = None;
         let time_ns = inner.clock.advance(now_ms, inner.little_motion);
         let mut goes_on = inner.clock.is_running() && !inner.little_motion;
-        for stage in &mut inner.stages {
-            goes_on |= stage.draw(time_ns, now_ms, &inner.colours, inner.little_motion);
+        for cluster_canvas in &mut inner.canvases {
+            goes_on |= cluster_canvas.draw(time_ns, now_ms, &inner.colours, inner.little_motion);
         }
         if let Some(came_ms) = inner.frame_came_ms {
             let wait_ms = if inner.little_motion { FRAME_MS_LITTLE_MOTION } else { FRAME_MS };

@@ -1,4 +1,5 @@
-//! Signals as small charts, and notes with their times. A pointer over one chart reads the same moment in all.
+//! Monitoring signals as small charts, and timestamped notes. Hovering over one chart marks the same time in
+//! all of them.
 
 use super::desk::Desk;
 use super::state::Message;
@@ -8,7 +9,7 @@ use std::fmt::Write;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Height of a chart in its own units; a reading is one unit wide.
+/// Height of a metric's chart on the incident dashboard, in SVG units. Each reading is one unit wide.
 const HEIGHT: f32 = 100.0;
 
 impl Desk<'_> {
@@ -53,7 +54,7 @@ fn time_of(reading: usize) -> String {
     wall_clock((reading as u64 + 1) * READING_MS)
 }
 
-/// The line in steps, the area below it, and stripes where readings are missing.
+/// Returns a signal's SVG paths: the step line, the area below it, and stripes where readings are missing.
 fn paths(signal: &Signal) -> (String, String, String) {
     let (mut line, mut area, mut gaps) = (String::new(), String::new(), String::new());
     let (height, mut pen) = (signal.height(), 'M');
@@ -70,7 +71,7 @@ fn paths(signal: &Signal) -> (String, String, String) {
     (line, area, gaps)
 }
 
-/// The chart for people who do not see it.
+/// Describes a signal's chart in text, for screen readers.
 fn in_words(signal: &Signal) -> String {
     let written = |reading: Option<&f32>| signal.metric.written(reading.copied().unwrap_or(0.0));
     let readings = || signal.readings.iter().flatten();

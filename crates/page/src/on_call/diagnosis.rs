@@ -1,12 +1,12 @@
-//! The player's answers: first the diagnosis, then its verdict and the mends to try.
+//! The player's answers: the diagnosis, then its verdict and the fixes to try.
 
 use super::desk::Desk;
 use super::state::Message;
 use crate::icon::icon;
 use faultline_on_call::case::Mended;
-use faultline_on_call::cause::{Kind, Place};
+use faultline_on_call::cause::{CauseKind, Location};
 use faultline_on_call::harm::{Damage, Harm};
-use faultline_on_call::shift::{Deed, Verdict};
+use faultline_on_call::shift::{GradedDiagnosis, PlayerAction};
 use faultline_quantity::Unit;
 use faultline_texts::text;
 use web_sys::HtmlSelectElement;
@@ -17,14 +17,14 @@ impl Desk<'_> {
         let Some(verdict) = &self.play.verdict else { return self.questions() };
         let (right, all) = verdict.score();
         let mends = || self.case.mends.iter().enumerate();
-        let is_mended = mends().any(|(at, mend)| mend.holds && self.play.shift.has(Deed::Mend(at)));
+        let is_mended = mends().any(|(at, mend)| mend.holds && self.play.shift.has(PlayerAction::Mend(at)));
         html! {
             <section key="verdict" class="oc-answers">
                 <h2 tabindex="-1" ref={self.news.clone()}>{ text!("on_call.score", right, all) }</h2>
                 { self.verdict(verdict) }
-                <h2>{ text!("on_call.mend") }<small>{ text!("on_call.mend.costs", minutes = Deed::Mend(0).minutes()) }</small></h2>
+                <h2>{ text!("on_call.mend") }<small>{ text!("on_call.mend.costs", minutes = PlayerAction::Mend(0).minutes()) }</small></h2>
                 <p class="hint">{ text!("on_call.mend.about", promise = self.case.promise) }</p>
-                <ul class="oc-mends" aria-live="polite">{ for mends().map(|(at, mend)| self.mend(Deed::Mend(at), mend)) }</ul>
+                <ul class="oc-mends" aria-live="polite">{ for mends().map(|(at, mend)| self.mend(PlayerAction::Mend(at), mend)) }</ul>
                 <button class={classes!(is_mended.then_some("primary"))} onclick={self.send.reform(|_| Message::Tell)}>{ text!("on_call.tell") }</button>
             </section>
         }
@@ -57,20 +57,20 @@ impl Desk<'_> {
         let places = self.case.places.clone();
         let (said_place, said_kind) = &self.play.causes[fault];
         let at_place = places.iter().position(|place| Some(place) == said_place.as_ref());
-        let at_kind = Kind::ALL.iter().position(|kind| Some(*kind) == *said_kind);
+        let at_kind = CauseKind::ALL.iter().position(|kind| Some(*kind) == *said_kind);
         let place = self.send.reform(move |at: usize| Message::Place(fault, places.get(at).cloned()));
-        let kind = self.send.reform(move |at: usize| Message::Kind(fault, Kind::ALL.get(at).copied()));
+        let kind = self.send.reform(move |at: usize| Message::Kind(fault, CauseKind::ALL.get(at).copied()));
         html! {
             <fieldset class="oc-cause">
                 if self.case.hidden.len() > 1 { <legend>{ text!("on_call.ask.fault", number = fault + 1) }</legend> }
-                { choice(text!("on_call.ask.place"), self.case.places.iter().map(Place::label).collect(), at_place, &place) }
-                { choice(text!("on_call.ask.kind"), Kind::ALL.map(|kind| kind.label().to_string()).to_vec(), at_kind, &kind) }
+                { choice(text!("on_call.ask.place"), self.case.places.iter().map(Location::label).collect(), at_place, &place) }
+                { choice(text!("on_call.ask.kind"), CauseKind::ALL.map(|kind| kind.label().to_string()).to_vec(), at_kind, &kind) }
             </fieldset>
         }
     }
 
-    /// What the player said, and the right answer where that was wrong.
-    pub fn verdict(&self, verdict: &Verdict) -> Html {
+    /// Renders the player's diagnosis, with the correct answer wherever it was wrong.
+    pub fn verdict(&self, verdict: &GradedDiagnosis) -> Html {
         let line = |is_right: bool, truth: String, said: String| {
             let more = if is_right { String::new() } else { text!("on_call.truth", truth) };
             marked_line(is_right, said, more)
@@ -89,7 +89,7 @@ impl Desk<'_> {
         }
     }
 
-    fn mend(&self, deed: Deed, mend: &Mended) -> Html {
+    fn mend(&self, deed: PlayerAction, mend: &Mended) -> Html {
         html! {
             <li>
                 <button onclick={self.send.reform(move |_| Message::Do(deed))}>{ mend.label.clone() }</button>
@@ -99,7 +99,7 @@ impl Desk<'_> {
     }
 }
 
-/// What the run with a mend came to.
+/// Renders the outcome of rerunning the incident with a fix.
 pub fn outcome(mend: &Mended) -> Html {
     let (mut told, usd) = (mend.damage.told(), mend.more_usd_per_month.round());
     if usd != 0.0 {
@@ -113,9 +113,9 @@ fn marked_line(is_good: bool, first: String, more: String) -> Html {
     html! { <p {class}>{ icon(mark) }<span><b>{ first }</b>{ more }</span></p> }
 }
 
-/// A list to choose from; `chosen` hears the place in it.
+/// Renders a dropdown. `chosen` is called with the selected option's index.
 fn choice(label: &'static str, options: Vec<String>, now: Option<usize>, chosen: &Callback<usize>) -> Html {
-    // The first option only asks for a choice, and cannot be chosen.
+    // The first option is a disabled placeholder.
     let onchange = chosen.reform(|event: Event| {
         (event.target_unchecked_into::<HtmlSelectElement>().selected_index() - 1) as usize
     });

@@ -24,16 +24,16 @@ pub fn address(name: &str, seed: u32) -> String {
 pub fn view(listed: &[Listed], seed: u32) -> Html {
     let card = |incident: &Listed| {
         html! {
-            <li><a href={address(&incident.name, seed)}><h2>{ incident.title.clone() }</h2><p>{ incident.about.clone() }</p></a></li>
+            <li lang="en"><a href={address(&incident.name, seed)}><h2>{ incident.title.clone() }</h2><p>{ incident.about.clone() }</p></a></li>
         }
     };
-    // The remainder of the seed picks the fault model, so another part of it picks the incident.
+    // The seed's remainder picks the fault model, so use other digits to pick the incident.
     let any = listed.get(seed as usize / 100 % listed.len().max(1));
     html! {
         <main class="on-call oc-list">
             <div class="oc-welcome">
                 <p class="oc-alarm" aria-hidden="true">{ "03:00" }</p>
-                <div><h1>{ text!("on_call.title") }</h1><p>{ text!("on_call.about") }</p></div>
+                <div><h1>{ text!("on_call.title") }</h1><p>{ text!("on_call.about") }</p>{ crate::language::english_note() }</div>
                 if let Some(any) = any {
                     <a class="button oc-go" href={address(&any.name, seed)}>{ icon("dice") }{ text!("on_call.any") }</a>
                 }

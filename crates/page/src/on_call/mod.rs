@@ -1,20 +1,21 @@
-//! On call: a page of its own. What is drawn and judged is [`on_call`](faultline_on_call)'s; here it is shown.
+//! The UI of the on-call game. [`on_call`](faultline_on_call) generates and grades the incidents.
 //!
-//! [`state`] knows where the player is. [`list`] offers the incidents. [`desk`] is one night: [`dashboard`]s to look at, the
-//! [`diagnosis`] with its mends, and at the end the [`account`]. The address holds the incident and its seed.
+//! [`state`] tracks the player's progress, and [`list`] offers the incidents. [`desk`] shows one incident:
+//! its [`dashboard`]s, the [`diagnosis`] with its fixes, and finally the [`postmortem`]. The URL holds the
+//! incident and its seed.
 
-mod account;
 mod dashboard;
 mod desk;
 mod diagnosis;
 mod list;
+mod postmortem;
 mod state;
 
 use crate::app::Message;
 use crate::view::View;
 use yew::prelude::*;
 
-/// All of it. `path` is what stands behind `#/on-call/`, such as `the-bank/7`; empty for the list.
+/// The on-call page. `path` is the URL path after `#/on-call/`, such as `the-bank/7`, or empty for the list.
 #[derive(PartialEq)]
 pub struct OnCallPage {
     pub path: AttrValue,

@@ -1,17 +1,17 @@
-//! What the page knows of a night, and all that can happen to it.
+//! The on-call page's state and messages.
 
 use super::desk::Desk;
 use super::list::{self, Listed};
-use crate::errand::Errand;
 use crate::gallery::{is_name, set_title};
+use crate::worker_task::WorkerTask;
 use crate::{app, route, site};
 use faultline_engine::random::bytes_hash;
 use faultline_on_call::case::{Case, Drawn};
-use faultline_on_call::cause::{Cause, Kind, Place};
+use faultline_on_call::cause::{Cause, CauseKind, Location};
 use faultline_on_call::difficulty::Difficulty;
 use faultline_on_call::harm::Harm;
 use faultline_on_call::monitoring::Look;
-use faultline_on_call::shift::{Deed, Shift, Verdict};
+use faultline_on_call::shift::{GradedDiagnosis, PlayerAction, Shift};
 use faultline_scenario::document::{parse_tree, read};
 use faultline_session::protocol::FromWorker;
 use faultline_session::question::{Answer, Question};
@@ -19,7 +19,7 @@ use faultline_texts::text;
 use web_sys::{HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
-/// Seeds that the page draws are short enough to be read aloud.
+/// The largest random seed, kept short enough to read aloud.
 const SEEDS: f64 = 9_999.0;
 
 #[derive(Properties, PartialEq)]
@@ -29,62 +29,63 @@ pub struct Props {
 }
 
 pub enum Message {
-    /// The file for a path has come.
+    /// The incident file or index for this URL path has loaded.
     Read(AttrValue, Result<String, String>),
-    Heard(FromWorker),
+    WorkerEvent(FromWorker),
     Failed(String),
-    Do(Deed),
-    /// The pointer is over a reading of the charts, or has left them.
+    Do(PlayerAction),
+    /// The pointer is over the chart reading with this index, or has left the charts (`None`).
     Point(Option<usize>),
-    /// An answer for one of the hidden faults.
-    Place(usize, Option<Place>),
-    Kind(usize, Option<Kind>),
+    /// Sets the player's answer for the location of a hidden fault.
+    Place(usize, Option<Location>),
+    Kind(usize, Option<CauseKind>),
     Harm(Harm),
     Diagnose,
     Tell,
 }
 
-/// What the player has done and chosen.
+/// The player's actions and answers in one incident.
 #[derive(Default, serde::Serialize, serde::Deserialize)]
 pub struct Play {
     pub shift: Shift,
     pub shown: Option<Look>,
     pub pointed: Option<usize>,
-    pub causes: Vec<(Option<Place>, Option<Kind>)>,
+    pub causes: Vec<(Option<Location>, Option<CauseKind>)>,
     pub harm: Option<Harm>,
-    pub verdict: Option<Verdict>,
+    pub verdict: Option<GradedDiagnosis>,
     pub is_told: bool,
 }
 
 #[derive(Default)]
 pub struct OnCall {
-    /// The incident; empty for the list.
+    /// The incident's name, or empty on the list page.
     name: String,
     seed: u32,
-    /// The seed that links to other nights have.
+    /// The random seed used in links to other incidents.
     next_seed: u32,
     listed: Vec<Listed>,
-    errand: Errand,
+    worker_task: WorkerTask,
     case: Option<Box<Case>>,
     difficulty: Option<Difficulty>,
     failure: Option<String>,
-    /// The entry in which this tab keeps the play, for a reload or a look into the run. It holds a hash of the whole case.
+    /// The session storage key of the player's progress, which survives a reload or a visit to the run. It
+    /// contains a hash of the whole case.
     entry: String,
     play: Play,
-    /// The heading of what has appeared last. It takes the focus from the button that is gone.
+    /// The newest section's heading, which takes the focus from the removed button.
     news: NodeRef,
     has_news: bool,
-    /// The dashboard that is looked at. On a phone it has to be brought into sight.
+    /// The open dashboard, which has to be scrolled into view on a phone.
     looked: NodeRef,
     has_looked: bool,
 }
 
 impl Play {
-    /// None until every question has an answer.
-    pub fn judged(&self, case: &Case) -> Option<Verdict> {
+    /// Grades the player's diagnosis. Returns `None` until every question is answered.
+    pub fn judged(&self, case: &Case) -> Option<GradedDiagnosis> {
         let causes =
             self.causes.iter().map(|(place, kind)| Some(Cause { place: place.clone()?, kind: (*kind)? }));
-        Verdict::of(case, &causes.collect::<Option<Vec<_>>>()?, self.harm?)
+        GradedDiagnosis::of(case, &causes.collect::<Option<Vec<_>>>()?, self.harm?)
     }
 }
 
@@ -119,11 +120,11 @@ impl Component for OnCall {
         match message {
             Message::Read(path, _) if path != context.props().path => return false,
             Message::Read(_, text) => self.failure = text.and_then(|text| self.open(context, text)).err(),
-            Message::Heard(FromWorker::Told(bytes)) => self.hear(&bytes),
-            Message::Heard(FromWorker::Refused(why)) | Message::Failed(why) => self.failure = Some(why),
-            Message::Heard(_) => return false,
+            Message::WorkerEvent(FromWorker::Told(bytes)) => self.receive(&bytes),
+            Message::WorkerEvent(FromWorker::Refused(why)) | Message::Failed(why) => self.failure = Some(why),
+            Message::WorkerEvent(_) => return false,
             Message::Do(deed) => {
-                if let Deed::Look(look) = deed {
+                if let PlayerAction::Look(look) = deed {
                     (play.shown, self.has_looked) = (Some(look), true);
                 }
                 play.shift.add(deed);
@@ -139,9 +140,9 @@ impl Component for OnCall {
             Message::Tell => (play.is_told, self.has_news) = (true, true),
         }
         if let (Some(storage), Some(_), Ok(play)) =
-            (site::of_this_tab(), &self.case, serde_json::to_string(&self.play))
+            (site::session_storage(), &self.case, serde_json::to_string(&self.play))
         {
-            // Without room, a reload begins the night anew.
+            // If storage is full, a reload restarts the incident.
             let _ = storage.set_item(&self.entry, &play);
         }
         true
@@ -195,16 +196,16 @@ impl OnCall {
             return Ok(());
         }
         let (question, link) = (Question::OnCall { incident: text, seed: self.seed }, context.link());
-        self.errand.begin(&question, link.callback(Message::Heard), link.callback(Message::Failed))
+        self.worker_task.begin(&question, link.callback(Message::WorkerEvent), link.callback(Message::Failed))
     }
 
-    fn hear(&mut self, bytes: &[u8]) {
+    fn receive(&mut self, bytes: &[u8]) {
         let Ok(Answer::OnCall(drawn)) = postcard::from_bytes(bytes) else { return };
         match postcard::from_bytes(&drawn).unwrap_or_else(|error| Drawn::Failed(error.to_string())) {
             Drawn::Case(case) => {
                 set_title(&case.title);
                 self.entry = format!("faultline-night-{:016x}", bytes_hash(&drawn));
-                let kept = site::of_this_tab()
+                let kept = site::session_storage()
                     .and_then(|storage| read(&parse_tree(&storage.get_item(&self.entry).ok()??).ok()?).ok());
                 self.play = kept.unwrap_or_else(|| Play {
                     causes: vec![(None, None); case.hidden.len()],
@@ -214,7 +215,7 @@ impl OnCall {
             }
             Drawn::Difficulty(difficulty) => {
                 self.difficulty = Some(difficulty);
-                self.errand.end();
+                self.worker_task.end();
             }
             Drawn::Failed(why) => self.failure = Some(why),
         }

@@ -1,4 +1,4 @@
-//! What was made of a Compose file, to be read before its design is opened.
+//! The summary of an imported Compose file, shown before its design is opened.
 
 use crate::app::Message;
 use crate::dialog::Dialog;
@@ -8,7 +8,7 @@ use faultline_scenario::parse::from_tree;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// The error is for users.
+/// Imports a Compose file and builds the dialog that summarises it. The error is a message for the user.
 pub fn panel(file: &str, compose: &str, send: &Callback<Message>) -> Result<Html, String> {
     let Imported { scenario, guessed, left_out } = import(compose).map_err(|error| error.to_string())?;
     let valid = from_tree(&scenario, None).map_err(|error| error.to_string())?;

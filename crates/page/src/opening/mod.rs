@@ -1,24 +1,25 @@
-//! Files that somebody opens: chosen with *Open a file*, or dropped anywhere on the page.
+//! Opens files that the user picks with *Open a file* or drops anywhere on the page.
 //!
-//! What a file is, [`file_kind`](faultline_file_kind) finds out from its content. Here it is brought to where it belongs:
+//! [`file_kind`](faultline_file_kind) detects a file's type from its content, and this module routes it:
 //!
 //! ```text
-//! plan ────────────────▶ an address that holds it
-//! scenario, saved run ─▶ an address that holds it (session::link)
-//! address ─────────────▶ that address
-//! lesson, interview ───▶ kept for this tab (site::bring), then its page
-//! history, hand-in ────▶ a panel above whatever is open
-//! Compose file ────────▶ a panel that says what was made of it, and leads to that scenario
-//! folder, hand-ins ────▶ the teacher's page, as does all that is opened there
-//! traffic ─────────────▶ replayed in place of the clients of the run that is open
+//! plan ────────────────▶ a URL that encodes it
+//! scenario, saved run ─▶ a URL that encodes it (session::link)
+//! URL ─────────────────▶ that URL
+//! lesson, interview ───▶ stored for this tab (site::override_file), then its page
+//! history, submission ─▶ a dialog above the current page
+//! Compose file ────────▶ a dialog that summarises the import and links to the scenario
+//! folder, submissions ─▶ the teacher's page, as does every file opened there
+//! traffic ─────────────▶ replayed in place of the open run's generated workload
 //! ```
 //!
-//! Of several other files one is opened. With a lesson come its scenarios: they are kept for it, as if they stood beside it on the site.
+//! Of several other files, only one is opened. Scenarios opened together with a lesson are stored for it, as
+//! if they were on the site.
 //!
-//! Nothing that was open is lost: each of them is a step further in the browser's history, or a panel that closes. What cannot
-//! be used is refused before anything has changed.
+//! Opening a file loses nothing: it adds a browser history entry or shows a dialog. An unusable file is
+//! rejected before anything changes.
 //!
-//! All of it is loaded when the first file is opened.
+//! The module is loaded when the first file is opened.
 
 mod imported;
 
@@ -28,7 +29,7 @@ use super::gallery;
 use super::learn::hand_in_panel;
 use super::route::Route;
 use super::site;
-use super::teach::{self, folders::is_folder, pile};
+use super::teach::{self, folders::is_folder, inbox};
 use super::view::draw;
 use crate::in_later_part;
 use faultline_file_kind::{Kind, Opened, Other, recognise};
@@ -49,12 +50,12 @@ use wasm_split_helpers::SplitLoaderError;
 use web_sys::{File, FileList, HtmlInputElement};
 use yew::Callback;
 
-/// Files are read up to this size.
+/// Maximum size of a file that can be opened, in bytes.
 const BYTES_MAX: f64 = 64.0 * 1024.0 * 1024.0;
-/// Recorded traffic up to this size is tried here first, so that one that can't be read changes nothing.
+/// Maximum size of a traffic file that is validated before opening, so that an invalid file changes nothing.
 const TRIED_BYTES_MAX: usize = 4 << 20;
 
-/// Lets somebody choose a file.
+/// Opens the browser's file picker.
 pub fn choose(send: &Callback<Message>) {
     let document = web_sys::window().and_then(|window| window.document());
     let Some(input) = document.and_then(|document| document.create_element("input").ok()) else { return };
@@ -62,20 +63,20 @@ pub fn choose(send: &Callback<Message>) {
     input.set_type("file");
     input.set_multiple(true);
     let (send, chosen) = (send.clone(), input.clone());
-    let hear = EventListener::once(&input, "change", move |_| {
+    let listener = EventListener::once(&input, "change", move |_| {
         send.emit(Message::OpenFiles(all_of(chosen.files())));
     });
-    // It lives as long as the browser's own dialog.
-    hear.forget();
+    // The listener must outlive the file picker.
+    listener.forget();
     input.click();
 }
 
-/// The files of a list, which browsers empty as soon as a drop is over.
+/// Copies the files out of a `FileList`, which the browser empties when a drop event ends.
 pub fn all_of(list: Option<FileList>) -> Vec<File> {
     list.map_or_else(Vec::new, |list| (0..list.length()).filter_map(|place| list.get(place)).collect())
 }
 
-/// What opens files: it tells the page where to go, or why it cannot.
+/// The entry point for opening files. It sends the page a message to navigate or to show an error.
 pub type Open = fn(Vec<File>, Callback<Message>);
 
 in_later_part! {
@@ -103,8 +104,8 @@ async fn open(files: &[File], send: &Callback<Message>) -> Result<Message, Strin
     match (count_of(Kind::HandIn), count_of(Kind::Lesson)) {
         (0, 0) => {}
         (1.., _) | (_, 2..) if files.len() > 1 => return for_teacher(files).await,
-        // One lesson or hand-in is shown as it is, and waits on the teacher's page to be checked or graded.
-        _ => drop(pile::add(files).await),
+        // A single lesson or submission opens directly, and is also queued on the teacher's page.
+        _ => drop(inbox::add(files).await),
     }
     let lesson = read_files.iter().position(is(Kind::Lesson));
     let (file, opened) = read_files.swap_remove(lesson.unwrap_or(0));
@@ -116,7 +117,7 @@ async fn open(files: &[File], send: &Callback<Message>) -> Result<Message, Strin
         }
     }
     let is_all = count == 0 || (lesson.is_some() && count == read_files.len());
-    let mut message = bring(&file, opened, send).await?;
+    let mut message = open_by_kind(&file, opened, send).await?;
     if let Message::GoTo { said, .. } = &mut message
         && !is_all
     {
@@ -126,7 +127,7 @@ async fn open(files: &[File], send: &Callback<Message>) -> Result<Message, Strin
 }
 
 async fn for_teacher(files: &[File]) -> Result<Message, String> {
-    let files = pile::add(files).await?;
+    let files = inbox::add(files).await?;
     Ok(Message::GoTo { hash: format!("/learn/{}", teach::PATH), said: text!("teach.read", files) })
 }
 
@@ -136,13 +137,13 @@ pub async fn read(file: &File) -> Result<Vec<u8>, String> {
         let megabytes = (file.size() / 1024.0 / 1024.0).round();
         return Err(text!("open.too-large", file = name, megabytes));
     }
-    // A folder has no content, nor has a file that was moved meanwhile.
+    // Reading fails for a folder, or for a file that has been moved.
     let content = JsFuture::from(file.array_buffer()).await;
     content.map(|buffer| Uint8Array::new(&buffer).to_vec()).map_err(|_| text!("open.not-read", file = name))
 }
 
-/// What has to happen for a file to be open.
-async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<Message, String> {
+/// Returns the message that opens a file, according to the file's type.
+async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> Result<Message, String> {
     let text = opened.text;
     let broken = |kind: &str, why: &dyn ToString| text!("open.broken", file, kind, why = why.to_string());
     Ok(match opened.kind {
@@ -186,7 +187,7 @@ async fn bring(file: &str, opened: Opened, send: &Callback<Message>) -> Result<M
                 return Err(broken(kind, &text!("open.no-name", name)));
             }
             let name = free_name(INTERVIEWS, &name).await;
-            // Its address is made of the name that stands in it.
+            // The URL is built from the name inside the file, so update that name.
             let mut tree = document::parse_tree(&text).unwrap_or_default();
             tree["name"] = name.as_str().into();
             keep(&format!("{INTERVIEWS}/{name}.json"), file, &tree.to_string())?;
@@ -244,7 +245,7 @@ fn address_of(scenario: Scenario) -> Result<String, faultline_session::link::Lin
     ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None }.encode()
 }
 
-/// The link of the site's first scenario.
+/// Returns the share link of the first bundled scenario.
 async fn first_run() -> Result<String, String> {
     let names = gallery::read_names().await?;
     let text = site::read(&gallery::file_of(&names[0])).await?;
@@ -253,17 +254,18 @@ async fn first_run() -> Result<String, String> {
 }
 
 fn keep(name: &str, file: &str, text: &str) -> Result<(), String> {
-    site::bring(name, text).ok_or_else(|| text!("open.not-kept", file))
+    site::override_file(name, text).ok_or_else(|| text!("open.not-kept", file))
 }
 
-/// The name itself, or another one if the site has a file of this name: that stays where it is.
+/// Returns `name`, with a suffix if the site already has a file of that name, so that the site's file is not
+/// shadowed.
 async fn free_name(folder: &str, name: &str) -> String {
     let index = site::read(&format!("{folder}/index.json")).await.unwrap_or_default();
     let is_taken = ["", ".md"].iter().any(|ending| index.contains(&format!("\"{name}{ending}\"")));
     if is_taken { format!("{name}-opened") } else { name.to_string() }
 }
 
-/// Names what was recognised, and what there would be.
+/// Returns the error for an unsupported file: the detected type and the supported types.
 fn refusal(file: &str, other: Other) -> String {
     let said = match other {
         Other::Empty => text!("open.is-empty", file),

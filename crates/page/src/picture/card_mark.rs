@@ -1,4 +1,5 @@
-//! A named card: an icon or a crown, a title, its state, and a bar for the resource that the state names.
+//! The card of a node or part: an icon or crown, a title, a status, and a bar for the resource that the
+//! status names.
 
 use super::curve::sine_and_cosine;
 use super::node_words::describe;
@@ -16,20 +17,21 @@ use yew::prelude::*;
 
 const CORNER: f32 = 8.0;
 const BAR_HEIGHT: f32 = 3.0;
-/// The middle of the icon, from the card's upper left corner.
+/// The centre of the icon in a node's box, relative to the box's top left corner.
 const ICON: (f32, f32) = (15.0, 13.5);
-/// A timer's arc grows in steps, so that a card is drawn anew only when it looks different.
+/// Number of steps in the arc that shows a node's timer. Quantising avoids re-rendering a node that would
+/// look the same.
 const ARC_STEPS: f32 = 24.0;
-/// From one dot of a queue to the next.
+/// Spacing of the dots that show a queue, in pixels.
 const DOTS_APART: f32 = 6.0;
 /// The number of colours that the style sheet has for the nodes of a ring.
 const COLOURS: usize = 8;
 
-/// What makes the card of a node a button.
+/// The properties that make a node's box in the diagram an interactive button.
 #[derive(PartialEq)]
-pub struct Opening {
+pub struct CardButton {
     pub id: AttrValue,
-    /// The one card of its picture that the tab key reaches. Arrow keys go on from there.
+    /// Whether this is the picture's single tab stop. The arrow keys move on from there.
     pub is_tab_stop: bool,
     pub on_open: Callback<()>,
     pub on_key: Callback<KeyboardEvent>,
@@ -41,14 +43,14 @@ pub struct CardMark {
     state: CardState,
     description: String,
     is_down: bool,
-    /// How far a health check, a suspicion or the time to a checkpoint has run.
+    /// The progress, from 0 to 1, of a health check, suspicion or checkpoint timer.
     timer: Option<(f32, ArcKind)>,
-    /// The lag of each partition that its brokers lead, from 0 to 1.
+    /// The consumer lag, from 0 to 1, of each log partition led by the brokers in this box.
     partitions: Vec<f32>,
     pub is_selected: bool,
-    /// The node that is inspected believes it dead.
+    /// Whether the node being inspected believes that this node is dead.
     pub is_doubted: bool,
-    pub opening: Option<Opening>,
+    pub opening: Option<CardButton>,
 }
 
 pub fn colour_class(colour: usize) -> String {
@@ -162,7 +164,8 @@ impl CardMark {
         }
     }
 
-    /// A full circle means that the node counts as dead, or that a worker makes its checkpoint.
+    /// Renders a node's timer as an arc. A full circle means that the node is declared dead, or that a worker
+    /// checkpoints.
     fn timer(&self, radius: f32) -> Html {
         let arc = self.timer.map(|(share, kind)| {
             let (sine, cosine) = sine_and_cosine(share.min(0.999) * TAU);
@@ -174,7 +177,8 @@ impl CardMark {
         html! { <>{ arc }if self.is_doubted { <path class="doubt" d="M-9 -9L9 9M-9 9L9 -9" /> }</> }
     }
 
-    /// What has piled up for it, with one more dot for each half as many again; or else its bars.
+    /// Renders the bottom of a node's box: its backlog as dots on a log scale (base 1.5), or else its load
+    /// bars.
     fn foot(&self) -> Html {
         let head = self.card.head();
         let (room, y) = (head.width - 2.0 * TEXT_INSET + 2.0, head.height - BAR_HEIGHT - 2.5);
@@ -210,7 +214,7 @@ impl View for CardMark {
                 event.prevent_default();
             })
         });
-        // Its node's own card is the button.
+        // A twin disc is not a button, since its node has its own card.
         let button = self.opening.as_ref().filter(|_| !is_twin);
         let is_stacked = card.nodes.len() > 1 && card.icon != Kind::Users && card.form != Form::OpenPart;
         html! {

@@ -40,7 +40,7 @@ impl Point {
         Point::new(self.x + (other.x - self.x) * share, self.y + (other.y - self.y) * share)
     }
 
-    /// The direction to another point, of length 1; to the right if they are the same.
+    /// Returns the unit vector towards another point, or to the right if the points coincide.
     pub fn towards(self, other: Point) -> Point {
         let length = self.distance(other);
         if length < 0.01 {
@@ -50,7 +50,7 @@ impl Point {
     }
 }
 
-/// A line through some points, close enough to each other to look smooth.
+/// A polyline whose points are close enough together to look smooth.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Curve(Rc<[Pair]>);
 
@@ -59,12 +59,12 @@ impl Curve {
         Curve(points.into_iter().collect())
     }
 
-    /// The point at a share of the way, 0 to 1.
+    /// Returns the point at a fraction of the curve's length, from 0 to 1.
     pub fn at(&self, share: f32) -> Point {
         routes::point_on(&self.0, share).into()
     }
 
-    /// The same curve, `by` pixels to its right: who goes and who comes back do not meet.
+    /// Returns the curve shifted `by` pixels to its right, so that opposite directions do not overlap.
     pub fn beside(&self, by: f32) -> Curve {
         let forward = self.at(0.0).towards(self.at(1.0));
         Curve::through(self.0.iter().map(|(x, y)| (x - forward.y * by, y + forward.x * by)))
@@ -74,14 +74,14 @@ impl Curve {
         routes::length(&self.0)
     }
 
-    /// As the `d` of an SVG path.
+    /// Returns the curve as SVG path data.
     pub fn path(&self) -> String {
         let points: Vec<String> = self.0.iter().map(|(x, y)| format!("{x:.1} {y:.1}")).collect();
         format!("M{}", points.join("L"))
     }
 }
 
-/// By the functions that the simulation draws with: another pair need not be downloaded.
+/// Returns the sine and cosine, using the simulation's `f64` functions so that no second pair is downloaded.
 pub fn sine_and_cosine(angle: f32) -> (f32, f32) {
     (libm::sin(f64::from(angle)) as f32, libm::cos(f64::from(angle)) as f32)
 }

@@ -6,7 +6,7 @@ use faultline_picture::{Cards, CutMarks};
 #[derive(Clone, PartialEq, Debug)]
 pub struct Cut {
     pub marks: CutMarks,
-    /// The side of each node.
+    /// The side of the partition that each node is on.
     groups: Vec<u8>,
 }
 
@@ -15,7 +15,8 @@ impl Cut {
         Cut { marks: picture.cut(groups, one_way), groups: groups.to_vec() }
     }
 
-    /// Whether two nodes are on different sides. The way between two on one side may cross the line, too.
+    /// Returns whether two nodes are on different sides of the partition. A path within one side may still
+    /// cross the drawn line.
     pub fn parts(&self, (one, other): (u16, u16)) -> bool {
         let side = |node: u16| self.groups.get(usize::from(node)).filter(|side| **side != GROUP_NONE);
         side(one).zip(side(other)).is_some_and(|(one, other)| one != other)

@@ -1,9 +1,9 @@
-//! Places and their borders: lanes, the frames of regions, and cuts.
+//! Draws zone lanes, region frames and network partition lines.
 
 use faultline_picture::{CutMarks, Lane, MARK_RADIUS, Rect};
 use yew::prelude::*;
 
-/// The width of one tooth of a cut's line.
+/// Width of one tooth of the zigzag line that shows a network partition, in pixels.
 const TOOTH: f32 = 16.0;
 
 fn rounded(rect: Rect, corner: f32) -> Html {

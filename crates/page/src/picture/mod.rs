@@ -1,5 +1,5 @@
-//! The picture of one design: the slow layer that draws its [cards](faultline_picture::Cards) ([`view`]), and the window through
-//! which it is seen ([`viewport`]).
+//! The picture of one design: the SVG layer that draws its [cards](faultline_picture::Cards) ([`view`]), and
+//! the [`viewport`] that pans and zooms it.
 
 mod card_mark;
 mod curve;

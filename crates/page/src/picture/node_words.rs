@@ -1,4 +1,4 @@
-//! All that the card of some nodes shows, in words: for its tooltip, and for those who hear the page.
+//! Describes a node's card in text, for its tooltip and for screen readers.
 
 use super::signs::sign_of;
 use faultline_picture::{Card, CardState};

@@ -1,11 +1,12 @@
-//! The partitions of an event log: a bar for each in the card of its leader, as full as its workers lag.
+//! Shows an event log's partitions as bars on their leader's card, filled according to consumer lag.
 
 use faultline_session::frame::PartitionFrame;
 
-/// The steps in which a bar fills: a tenth of a second's lag hardly shows, and a minute's fills it.
+/// Number of fill levels of the bar that shows consumer lag. A tenth of a second's lag is barely visible, and
+/// a minute's lag fills the bar.
 const LAG_STEPS: u8 = 12;
 
-/// A partition as it is drawn: anew only when it looks different.
+/// A log partition's leader and lag, quantised so that it re-renders only when it looks different.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct PartitionView {
     leader: Option<u16>,
@@ -13,13 +14,13 @@ pub struct PartitionView {
 }
 
 impl PartitionView {
-    /// The scale is logarithmic, with one step for each doubling from 64 events on.
+    /// Quantises a partition's lag on a log scale, with one level per doubling from 64 events.
     pub fn new(partition: &PartitionFrame) -> PartitionView {
         let doublings = 64 - (partition.lag / 64).leading_zeros();
         PartitionView { leader: partition.leader, lag_steps: (doublings as u8).min(LAG_STEPS) }
     }
 
-    /// How full its bar is, from 0 to 1, if one of these brokers leads it.
+    /// Returns the lag bar's fill, from 0 to 1, if one of `brokers` leads the partition.
     pub(super) fn lag_at(&self, brokers: &[u16]) -> Option<f32> {
         let is_there = self.leader.is_some_and(|leader| brokers.contains(&leader));
         is_there.then(|| f32::from(self.lag_steps) / f32::from(LAG_STEPS))

@@ -1,15 +1,15 @@
-//! A ring: the ranges of each node in its colour, those that move, and some keys with their owners.
+//! Draws a hash ring: each node's ranges in its colour, the ranges being moved, and sample keys with their
+//! owners.
 
 use super::card_mark::colour_class;
-use faultline_board::layout::Pair;
 use faultline_picture::{Ring, RingKey, RingRange, TRACK_WIDTH};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// From the middle of the track to the ranges that move, outside of it.
+/// How far outside the hash ring's centre line the key ranges being moved are drawn, in pixels.
 const MOVING_DISTANCE: f32 = TRACK_WIDTH / 2.0 + 3.5;
 
-/// The ranges of the selected node stand out.
+/// Renders a hash ring, highlighting the selected node's ranges.
 pub fn ring_mark(ring: &Ring, selected: Option<u16>) -> Html {
     let is_other = |range: &RingRange| {
         selected.is_some_and(|node| node != range.node && ring.ranges.iter().any(|range| range.node == node))
@@ -17,9 +17,9 @@ pub fn ring_mark(ring: &Ring, selected: Option<u16>) -> Html {
     let range = |range: &RingRange| {
         html! {
             <g class={classes!(colour_class(range.colour), is_other(range).then_some("other"))}>
-                <path class="owned" stroke-width={TRACK_WIDTH.to_string()} d={arcs(ring, ring.radius, &range.owned)} />
+                <path class="owned" stroke-width={TRACK_WIDTH.to_string()} d={ring.arcs(ring.radius, &range.owned)} />
                 if !range.moving.is_empty() {
-                    <path class="moving" d={arcs(ring, ring.radius + MOVING_DISTANCE, &range.moving)} />
+                    <path class="moving" d={ring.arcs(ring.radius + MOVING_DISTANCE, &range.moving)} />
                 }
             </g>
         }
@@ -38,14 +38,4 @@ fn key(RingKey { at, label, lines: [name, owner], .. }: &RingKey) -> Html {
             <text x={x.to_string()} y={(y + 11.0).to_string()}>{ owner.clone() }</text>
         </g>
     }
-}
-
-fn arcs(ring: &Ring, radius: f32, arcs: &[Pair]) -> String {
-    let arc = |(start, length): &Pair| {
-        // A whole circle has no two ends to draw between.
-        let (from, to) = (ring.point(*start, radius), ring.point(start + length.min(0.9999), radius));
-        let is_long = u8::from(*length > 0.5);
-        format!("M{:.1} {:.1}A{radius:.1} {radius:.1} 0 {is_long} 1 {:.1} {:.1}", from.0, from.1, to.0, to.1)
-    };
-    arcs.iter().map(arc).collect()
 }

@@ -1,20 +1,20 @@
-//! The sign of each kind of trouble. Each trouble has a shape of its own, so that no colour is needed.
+//! The badge for each unhealthy node condition. Each has its own shape, so it does not depend on colour.
 
+pub use faultline_picture::CROWN;
 use faultline_session::frame::Condition;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// What is drawn and said of a condition.
+/// The badge and label that show a node's health state in the diagram.
 pub struct Sign {
-    /// Its name in the style sheet.
+    /// The badge's CSS class.
     pub class: &'static str,
     pub words: &'static str,
-    /// The `d` of an SVG path about the origin, for a circle of radius 8.
+    /// The badge's SVG path data, centred on the origin, for a circle of radius 8.
     path: &'static str,
 }
 
-/// The `d` of SVG paths about the origin: the crown of a primary, and a padlock.
-pub const CROWN: &str = "M-7.5 5V-4.5L-3.5 -0.5L0 -6L3.5 -0.5L7.5 -4.5V5Z";
+/// SVG path data of a padlock, centred on the origin.
 pub const PADLOCK: &str =
     "M-5 -1H5V6H-5ZM-3 -1V-3.5A3 3 0 0 1 3 -3.5V-1H2.4V-3.5A2.4 2.4 0 0 0 -2.4 -3.5V-1Z";
 
@@ -29,7 +29,7 @@ pub const TROUBLES: [Condition; 8] = [
     Condition::Recovering,
 ];
 
-/// None where all is well.
+/// Returns the badge for a node's health state, or `None` for a healthy node.
 pub fn sign_of(condition: Condition) -> Option<Sign> {
     let (class, words, path) = match condition {
         Condition::Calm => return None,

@@ -1,17 +1,17 @@
-//! A line that somebody draws across a picture, and what it parts.
+//! A freehand line across a picture, which splits the nodes into the two sides of a network partition.
 
 use super::curve::Point;
 use faultline_picture::Cards;
 use std::fmt::Write;
 
-/// Shorter lines are slips of the hand.
+/// Minimum length of a stroke, in pixels. Shorter strokes are treated as accidental.
 const LENGTH_MIN: f32 = 36.0;
-/// How close its ends must be for a line to be a loop.
+/// Maximum distance between a stroke's ends, in pixels, for it to count as a loop.
 const LOOP_GAP_MAX: f32 = 40.0;
-/// Points that are kept of one line.
+/// Maximum number of points stored for a stroke.
 const POINTS_MAX: usize = 400;
 
-/// A line while it is drawn.
+/// A freehand line that the user is drawing.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Stroke(Vec<Point>);
 
@@ -20,7 +20,7 @@ impl Stroke {
         Stroke(vec![at])
     }
 
-    /// Goes on to a point, if that is far enough from the last.
+    /// Appends a point if it is far enough from the previous point.
     pub fn extend(&mut self, to: Point) {
         let is_far = self.0.last().is_none_or(|last| last.distance(to) > 4.0);
         if is_far && self.0.len() < POINTS_MAX {
@@ -28,7 +28,7 @@ impl Stroke {
         }
     }
 
-    /// As the `d` of an SVG path.
+    /// Returns the stroke as SVG path data.
     pub fn path(&self) -> String {
         let mut path = String::new();
         for (index, point) in self.0.iter().enumerate() {
@@ -42,10 +42,11 @@ impl Stroke {
         self.0.windows(2).map(|pair| pair[0].distance(pair[1])).sum()
     }
 
-    /// The nodes on either side. None if the line is too short, or all nodes are on one side.
+    /// Returns the nodes on each side of the stroke, or `None` if it is too short or all nodes are on one
+    /// side.
     ///
-    /// A line is prolonged beyond the picture at both ends, unless these meet:
-    /// then it is a loop round what it cuts off.
+    /// An open stroke is extended beyond the picture at both ends. A closed stroke cuts off the nodes that it
+    /// encloses.
     pub fn sides(&self, picture: &Cards, nodes: u16) -> Option<[Vec<u16>; 2]> {
         let (first, last) = (*self.0.first()?, *self.0.last()?);
         if self.length() < LENGTH_MIN {
@@ -63,7 +64,7 @@ impl Stroke {
             line.insert(0, first.plus(before.x * reach, before.y * reach));
             line.push(last.plus(after.x * reach, after.y * reach));
         }
-        // Seen from far outside: an odd number of crossings leads to the other side.
+        // Ray casting from a point far outside: an odd number of crossings means the other side.
         let outside = Point::new(-7.3, -picture.size.1 * 3.0);
         let mut sides = [Vec::new(), Vec::new()];
         for (node, card) in (0..nodes).filter_map(|node| Some((node, &picture.cards[picture.card_of(node)?])))
@@ -75,7 +76,7 @@ impl Stroke {
     }
 }
 
-/// Whether two straight lines cross.
+/// Returns whether the line segments `ab` and `cd` intersect.
 fn cross(a: Point, b: Point, c: Point, d: Point) -> bool {
     let turn = |p: Point, q: Point, r: Point| (q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x) > 0.0;
     turn(a, b, c) != turn(a, b, d) && turn(c, d, a) != turn(c, d, b)

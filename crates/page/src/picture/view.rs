@@ -1,6 +1,6 @@
-//! The slow layer of one cluster's picture, and the canvas of the fast one.
+//! One cluster's picture: the SVG layer, and the canvas for the animation layer.
 
-use super::card_mark::{CardMark, Opening};
+use super::card_mark::{CardButton, CardMark};
 use super::curve::{Curve, Point};
 use super::cut::Cut;
 use super::lane_marks::{cut_mark, lane_mark};
@@ -23,10 +23,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement, KeyboardEvent, PointerEvent, SvgElement};
 use yew::prelude::*;
 
-/// A cut that acts now.
+/// An active network partition, as shown in a picture.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CutView {
-    /// The group of each node.
+    /// The side of the partition that each node is on.
     pub groups: Vec<u8>,
     pub one_way: bool,
 }
@@ -39,18 +39,18 @@ pub struct Props {
     /// The node that is inspected.
     #[prop_or_default]
     pub selected: Option<u16>,
-    /// Whom that node believes dead.
+    /// The nodes that the inspected node believes are dead.
     #[prop_or_default]
     pub doubted: Rc<Vec<u16>>,
-    /// A touch draws a cut instead of scrolling the page.
+    /// Whether a touch draws a partition line instead of scrolling the page.
     #[prop_or_default]
     pub is_drawing: bool,
-    /// Whether nodes can be opened, and cuts drawn; else it is there to be looked at.
+    /// Whether clicking a node opens its menu.
     #[prop_or(true)]
     pub opens_nodes: bool,
     #[prop_or(true)]
     pub draws_cuts: bool,
-    /// Whether it is shown as its board, whatever system it is.
+    /// Whether the cluster is shown as editable parts, whatever its kind.
     #[prop_or_default]
     pub is_edited: bool,
     pub fast: FastLayer,
@@ -69,16 +69,17 @@ pub enum PictureMessage {
 
 /// The picture of one cluster.
 pub struct Picture {
-    /// Several pictures on a page have the same clusters: this tells their marks apart.
+    /// A unique number for element ids, since several pictures on a page can show the same cluster.
     number: u32,
     frame: NodeRef,
     canvas: NodeRef,
-    /// In CSS pixels, as the browser reported it last: while a page is being changed, elements have other sizes for a moment.
+    /// The last size reported by the resize observer, in CSS pixels. Measuring during a re-render can give
+    /// transient sizes.
     size: (i32, i32),
     cards: Option<Shared<Cards>>,
     cuts: Rc<Vec<Cut>>,
     stroke: Option<Stroke>,
-    /// The mark that the tab key reaches.
+    /// Index of the node box that the Tab key focuses.
     tab_stop: u16,
     size_watch: Option<SizeWatch>,
 }
@@ -115,7 +116,7 @@ impl Component for Picture {
                 self.open(context.props(), mark);
                 false
             }
-            PictureMessage::Key { mark, event } => self.hear_key(context.props(), mark, &event),
+            PictureMessage::Key { mark, event } => self.handle_key(context.props(), mark, &event),
         }
     }
 
@@ -179,7 +180,7 @@ impl Picture {
         }
     }
 
-    /// Places everything anew, for the size that the picture has.
+    /// Recomputes the layout for the picture's current size.
     fn place(&mut self, context: &Context<Self>) -> bool {
         let props = context.props();
         let (Some(canvas), Some(cluster)) = (self.canvas.cast::<HtmlCanvasElement>(), self.cluster(props))
@@ -216,7 +217,7 @@ impl Picture {
             if matches!(card.form, Form::Nodes | Form::Disc { .. }) {
                 mark.is_selected = props.selected.is_some_and(|node| card.nodes.contains(&node));
                 mark.is_doubted = card.nodes.iter().any(|node| props.doubted.contains(node));
-                mark.opening = props.opens_nodes.then(|| Opening {
+                mark.opening = props.opens_nodes.then(|| CardButton {
                     id: mark_id(self.number, index).into(),
                     is_tab_stop: index == self.tab_stop,
                     on_open: link.callback(move |()| PictureMessage::Open { mark: index }),
@@ -233,9 +234,9 @@ impl Picture {
         };
         let belief = |path: Vec<(f32, f32)>| Curve::through(path).path();
         let label = if props.opens_nodes {
-            text!("picture.title-keys", cluster = cluster.name)
+            text!("picture.title-keys", cluster = faultline_texts::name(&cluster.name))
         } else {
-            text!("picture.title", cluster = cluster.name)
+            text!("picture.title", cluster = faultline_texts::name(&cluster.name))
         };
         let is_board = picture.cards.first().is_some_and(|card| card.part.is_some());
         html! {
@@ -257,7 +258,8 @@ impl Picture {
         }
     }
 
-    /// A mouse or pen draws at once; a finger only where it was asked for, as it also scrolls.
+    /// Starts the freehand line that draws a network partition. A mouse or pen can always draw; a touch draws
+    /// only in drawing mode, since it otherwise scrolls.
     fn begin_stroke(&mut self, props: &Props, event: &PointerEvent) -> bool {
         let is_on_node = event
             .target()
@@ -324,7 +326,7 @@ impl Picture {
         props.send.emit(Message::OpenPopup(Popup::Node(address, None), Some(at)));
     }
 
-    fn hear_key(&mut self, props: &Props, mark: u16, event: &KeyboardEvent) -> bool {
+    fn handle_key(&mut self, props: &Props, mark: u16, event: &KeyboardEvent) -> bool {
         let way = match event.key().as_str() {
             "Enter" | " " => {
                 event.prevent_default();
@@ -355,8 +357,8 @@ fn is_button(card: &Card) -> bool {
     matches!(card.form, Form::Nodes | Form::Disc { is_twin: false })
 }
 
-/// The numbers of sentences, each at the upper left corner of the card that it is about. Those of a part stand in a row, and
-/// the card of a node has room for the last one only.
+/// Renders the numbers of narration lines at the top left of the boxes that the lines are about. A component
+/// shows all its numbers in a row, and a single node only the last.
 fn numbers(picture: &Cards, numbers: &[(u16, u16)]) -> Html {
     const RADIUS: f32 = 9.0;
     let card_of = |node: u16| {
@@ -384,7 +386,7 @@ fn numbers(picture: &Cards, numbers: &[(u16, u16)]) -> Html {
     html! { <g aria-hidden="true">{ for numbers.iter().enumerate().filter_map(number) }</g> }
 }
 
-/// The nearest mark in a direction; what lies off to the side counts as farther.
+/// Returns the nearest node in an arrow key's direction, counting sideways distance double.
 fn neighbour(picture: &Cards, from: u16, (dx, dy): (f32, f32)) -> Option<u16> {
     let start = Point::from(picture.cards.get(usize::from(from))?.rect.centre());
     let effort = |at: Point| {

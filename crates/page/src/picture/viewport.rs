@@ -1,8 +1,9 @@
-//! The window through which a picture is seen. People can pan and zoom.
+//! The pannable, zoomable window onto a picture.
 //!
-//! The picture and what lies above it are drawn on a sheet, which is as large as the window or as large as the cards need. It opens
-//! at its natural size, so that text can be read. Where the page scrolls anyway, the window grows with the sheet (`--needed` in the
-//! style sheet). Elsewhere the sheet pans, and *Fit* switches between all of it and its natural size.
+//! The picture and its overlays are drawn on a sheet, which is as large as the window or as large as the
+//! cards need. It opens at its natural size, so that text is readable. If the page scrolls anyway, the window
+//! grows with the sheet (`--needed` in the style sheet). Otherwise the sheet pans, and *Fit* toggles between
+//! the whole sheet and its natural size.
 
 use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
@@ -16,14 +17,14 @@ use web_sys::{
 };
 use yew::prelude::*;
 
-/// The least and the most zoom, where 1 is the natural size.
+/// Minimum and maximum zoom, where 1 is the natural size.
 const ZOOM: Pair = (0.2, 5.0);
-/// By how much one key zooms, and by how many pixels it pans.
+/// Zoom factor of one key press. The next constant is the pan distance of one key press, in pixels.
 const KEY_ZOOM: f32 = 1.25;
 const KEY_PAN: f32 = 60.0;
-/// So many pixels of the wheel zoom by a factor of e. One notch counts as at most the second figure.
+/// The wheel distance that zooms by a factor of e, and the cap for a single wheel event, in pixels.
 const WHEEL_PIXELS: Pair = (120.0, 30.0);
-/// Pixels of one line of a wheel that counts lines.
+/// Pixels per line, for wheel events that are measured in lines.
 const LINE_PIXELS: f32 = 16.0;
 const MIDDLE_BUTTON: i16 = 1;
 
@@ -33,10 +34,11 @@ pub struct Props {
     pub cluster: u8,
     #[prop_or_default]
     pub is_edited: bool,
-    /// How often *Fit* was pressed. Without it the picture stands still, as in a text.
+    /// Number of times the zoom-to-fit button was pressed. `None` disables pan and zoom, as for a figure in a
+    /// lesson.
     #[prop_or_default]
     pub fits: Option<u32>,
-    /// Whether a drag with the first button pans. Otherwise it selects or cuts.
+    /// Whether dragging with the primary button pans. Otherwise it selects parts or draws a partition.
     #[prop_or_default]
     pub is_dragged: bool,
     pub children: Html,
@@ -44,7 +46,7 @@ pub struct Props {
 
 pub enum Act {
     Resized,
-    Heard(Event),
+    Input(Event),
 }
 
 pub struct Viewport {
@@ -53,15 +55,15 @@ pub struct Viewport {
     size: Pair,
     sheet_size: Pair,
     zoom: f32,
-    /// From the window's upper left corner to the sheet's, in the window's pixels.
+    /// The diagram's offset from the viewport's top left corner, in viewport pixels.
     pan: Pair,
-    /// The pointers that pan or pinch, with their last places.
+    /// The id and last position of each pointer that is panning or pinching.
     pointers: Vec<(i32, Pair)>,
     listeners: Vec<EventListener>,
     size_watch: Option<SizeWatch>,
 }
 
-/// Where a pointer is in the pixels of an element, however that is scaled.
+/// Returns the pointer's position in an element's own pixels, undoing any scaling.
 pub fn point_in(element: &Element, event: &MouseEvent) -> Pair {
     let seen = element.get_bounding_client_rect();
     let scale = f64::from(element.client_width()) / seen.width().max(1.0);
@@ -94,8 +96,8 @@ impl Component for Viewport {
         let Some(window) = self.window.cast::<Element>() else { return false };
         match act {
             Act::Resized => self.measure(context.props()).unwrap_or_default(),
-            Act::Heard(event) if self.hear(context.props(), &window, &event).is_some() => {}
-            Act::Heard(_) => return false,
+            Act::Input(event) if self.handle_event(context.props(), &window, &event).is_some() => {}
+            Act::Input(_) => return false,
         }
         self.transform();
         false
@@ -121,7 +123,7 @@ impl Component for Viewport {
         let resized = context.link().callback(|()| Act::Resized);
         self.size_watch = SizeWatch::of(&element, resized);
         let listen = |target: &EventTarget, name: &'static str| {
-            let heard = context.link().callback(Act::Heard);
+            let heard = context.link().callback(Act::Input);
             let options = EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(target, name, options, move |event| heard.emit(event.clone()))
         };
@@ -143,8 +145,8 @@ impl Component for Viewport {
 }
 
 impl Viewport {
-    /// None if the event is not about the view.
-    fn hear(&mut self, props: &Props, window: &Element, event: &Event) -> Option<()> {
+    /// Handles a wheel, pointer or key event. Returns `None` if it does not change the view.
+    fn handle_event(&mut self, props: &Props, window: &Element, event: &Event) -> Option<()> {
         if let Some(wheel) = event.dyn_ref::<WheelEvent>() {
             self.turn_wheel(window, wheel)
         } else if let Some(pointer) = event.dyn_ref::<PointerEvent>() {
@@ -154,7 +156,7 @@ impl Viewport {
         }
     }
 
-    /// The wheel pans. With Ctrl it zooms, and so does a pinch on a touchpad, which browsers report in the same way.
+    /// Pans on a wheel event, or zooms with Ctrl. Browsers report a touchpad pinch as Ctrl with the wheel.
     fn turn_wheel(&mut self, window: &Element, event: &WheelEvent) -> Option<()> {
         let pixels = if event.delta_mode() == WheelEvent::DOM_DELTA_PIXEL { 1.0 } else { LINE_PIXELS };
         let (across, down) = (event.delta_x() as f32 * pixels, event.delta_y() as f32 * pixels);
@@ -164,7 +166,7 @@ impl Viewport {
                 point_in(window, event),
             );
         } else {
-            // A page that is higher than its window has to be scrolled, wherever the pointer is.
+            // If the whole sheet is visible, let the wheel scroll a tall page.
             let page = window.owner_document()?.document_element()?;
             let is_all_seen = self.sheet_size.1 * self.zoom <= self.size.1 + 1.0;
             if is_all_seen && page.scroll_height() > page.client_height() {
@@ -176,7 +178,8 @@ impl Viewport {
         Some(())
     }
 
-    /// One finger belongs to the page and to the parts. Two fingers pinch and pan.
+    /// Pans and zooms from pointer events. Two fingers pinch and pan; one finger is left for scrolling the
+    /// page and dragging components.
     fn follow(&mut self, props: &Props, window: &Element, event: &PointerEvent) -> Option<()> {
         let (id, is_touch) = (event.pointer_id(), event.pointer_type() == "touch");
         match event.type_().as_str() {
@@ -206,7 +209,7 @@ impl Viewport {
         None
     }
 
-    /// `+`, `-` and `0` zoom, and the arrows with Shift pan.
+    /// Handles the view's keys: `+`, `-` and `0` zoom, and Shift with an arrow pans.
     fn press_key(&mut self, event: &KeyboardEvent) -> Option<()> {
         let is_elsewhere =
             crate::keys::is_taken(event) || event.ctrl_key() || event.meta_key() || event.alt_key();
@@ -225,21 +228,21 @@ impl Viewport {
         Some(())
     }
 
-    /// Zooms so that what is at a point of the window stays there.
+    /// Zooms by `factor`, keeping a point of the window fixed.
     fn zoom_by(&mut self, factor: f32, (x, y): Pair) {
         let zoom = (self.zoom * factor).clamp(ZOOM.0, ZOOM.1);
         let factor = zoom / std::mem::replace(&mut self.zoom, zoom);
         self.pan = (x - (x - self.pan.0) * factor, y - (y - self.pan.1) * factor);
     }
 
-    /// Shows all of the sheet, unless it does already: then it goes back to the natural size.
+    /// Toggles between fitting the whole diagram into the viewport and showing it at its natural size.
     fn fit(&mut self) {
         let whole = (self.size.0 / self.sheet_size.0).min(self.size.1 / self.sheet_size.1).min(1.0);
         self.zoom = if self.zoom == whole { 1.0 } else { whole };
         self.pan = ((self.size.0 - self.sheet_size.0 * self.zoom).max(0.0) / 2.0, 0.0);
     }
 
-    /// Finds the size of the sheet, and offers the window that height.
+    /// Computes the diagram's size, and lets the viewport grow to that height.
     fn measure(&mut self, props: &Props) -> Option<()> {
         let window = self.window.cast::<HtmlElement>()?;
         let cluster = props.layout.clusters.get(usize::from(props.cluster))?;
@@ -254,7 +257,8 @@ impl Viewport {
         Some(())
     }
 
-    /// Sizes, scales and moves the sheet. The middle of the window always shows some of it.
+    /// Applies the diagram's size, zoom and pan, clamped so that the diagram cannot leave the viewport's
+    /// centre.
     fn transform(&mut self) {
         let (Some(sheet), true) = (self.sheet.cast::<HtmlElement>(), self.size.0 >= 1.0) else { return };
         let within = |pan: f32, window: f32, sheet: f32| {

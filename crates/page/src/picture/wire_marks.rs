@@ -1,4 +1,4 @@
-//! The wires between cards. A drawn one has a label, and a width by its traffic.
+//! Draws the wires between cards. A wire of a drawn design has a label, and a width that shows its traffic.
 
 use super::curve::{Curve, Point};
 use super::cut::Cut;
@@ -11,7 +11,7 @@ use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// A wire is this much wider for each tenfold of its traffic, in pixels.
+/// Extra width of a wire per tenfold increase in traffic, in pixels.
 const WIDTH_OF_TENFOLD: f32 = 3.0;
 
 #[derive(PartialEq)]
@@ -20,7 +20,8 @@ pub struct WireMarks {
     pub cluster: u8,
     pub picture: Shared<Cards>,
     pub cuts: Rc<Vec<Cut>>,
-    /// Empty unless the picture is a board.
+    /// The traffic on each connection between components. Empty unless the diagram shows components rather
+    /// than individual nodes.
     pub wires: Rc<Vec<WireFrame>>,
 }
 
@@ -79,7 +80,7 @@ fn arrow(curve: &Curve, scale: f32) -> Html {
     html! { <path class="arrow" d="M0 0L-9 -4.5V4.5Z" {transform} /> }
 }
 
-/// A rate in the room of four digits, which is what the layout keeps for it.
+/// Formats a rate in at most four characters, which is the space that the layout reserves.
 fn brief(rate: f32) -> String {
     if rate < 9_950.0 { rounded(rate) } else { format!("{}k", rounded(rate / 1e3)) }
 }

@@ -1,4 +1,4 @@
-//! The site's lists of everything that a plan can name.
+//! The site's indexes of all content that a study plan can refer to.
 
 use crate::learn::{Entry, read_index};
 use faultline_exercise::Kind;
@@ -14,7 +14,7 @@ pub struct Catalogue {
 }
 
 impl Catalogue {
-    /// A list that the site lacks is empty.
+    /// Loads all content indexes. A missing index gives an empty list.
     pub async fn load() -> Catalogue {
         let list = async |folder: &str| read_index(&format!("static/{folder}")).await.unwrap_or_default();
         Catalogue {
@@ -36,7 +36,7 @@ impl Catalogue {
         list.iter().find(|entry| entry.name() == name)
     }
 
-    /// Whether an item names a file that the site does not list.
+    /// Returns whether a plan item refers to a file that the site does not list.
     pub fn lacks(&self, work: &Work) -> bool {
         work.file().is_some() && self.entry(work).is_none()
     }
@@ -54,16 +54,5 @@ impl Catalogue {
 
     pub fn minutes(&self, item: &Item) -> u32 {
         item.minutes(self.entry(&item.work).map(|entry| entry.minutes).filter(|minutes| *minutes > 0))
-    }
-}
-
-/// What an item is, in a word or two.
-pub fn kind_of(work: &Work) -> String {
-    match work {
-        Work::Lesson(_) => text!("plan.lesson").to_string(),
-        Work::Exercises { count, .. } | Work::MockExam(count) => text!("plan.exercises", count),
-        Work::Walkthrough(_) => text!("plan.walkthrough").to_string(),
-        Work::Challenge(_) => text!("plan.challenge").to_string(),
-        Work::Interview(_) => text!("plan.interview").to_string(),
     }
 }

@@ -1,6 +1,6 @@
-//! The editor of plans: the catalogue to tick on one side, and the plan to order on the other.
+//! The study plan editor: a catalogue of items to select, beside the plan in which to order them.
 
-use super::catalogue::{Catalogue, kind_of};
+use super::catalogue::Catalogue;
 use super::share::Share;
 use super::{OpenPlan, to_plans};
 use crate::exercise::level_name;
@@ -9,29 +9,29 @@ use crate::learn::{Entry, chapters, duration};
 use crate::study::{Head, use_loaded, waiting};
 use crate::{gallery, route, storage};
 use faultline_exercise::{KINDS, Level};
-use faultline_learn::plan::draft::{Draft, Edit, Place};
+use faultline_learn::plan::draft::{Draft, Edit, ItemPosition};
 use faultline_learn::plan::{ABOUT_CHARS_MAX, COUNT_MAX, EXAM_MAX, Item, Section, TITLE_CHARS_MAX, Work};
 use faultline_texts::text;
 use std::rc::Rc;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-/// The browser's entry with the plan that was edited last.
+/// Storage key of the most recently edited plan.
 const DRAFT: &str = "faultline-draft-plan";
 const UNDO_MAX: usize = 100;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The plan to begin with, in place of the last draft.
+    /// The plan to start from, instead of the saved draft.
     #[prop_or_default]
     pub from: Option<Rc<OpenPlan>>,
 }
 
-/// The draft, and the drafts that *Undo* leads back to.
+/// The plan being edited, with its undo stack.
 struct History {
     draft: Draft,
     earlier: Vec<Draft>,
-    /// The item that has just moved, and whether it moved up. Its button keeps the keyboard.
+    /// The item that was just moved, and whether it moved up, so that its button keeps the focus.
     moved: Option<(Work, bool)>,
     is_kept: bool,
 }
@@ -244,7 +244,7 @@ impl Editing<'_> {
         }
     }
 
-    fn item(&self, place: Place, Item { work, .. }: &Item) -> Html {
+    fn item(&self, place: ItemPosition, Item { work, .. }: &Item) -> Html {
         let title = self.catalogue.title(work);
         let mover = |sign: &'static str, label: String, is_up: bool| {
             let has_moved =
@@ -274,7 +274,7 @@ impl Editing<'_> {
                 count as usize - 1,
                 move |index| Edit::Replace(place, Work::MockExam(index as u32 + 1)),
             ),
-            _ => html! { <span class="hint">{ kind_of(work) }</span> },
+            _ => html! { <span class="hint">{ work.label() }</span> },
         };
         html! {
             <li class="editor-row">
@@ -303,7 +303,8 @@ impl Editing<'_> {
         let onchange = self.edit.reform(move |event: Event| {
             edit(event.target_unchecked_into::<HtmlSelectElement>().selected_index().max(0) as usize)
         });
-        // A browser keeps what its user chose. By the key, an option is made anew when it is chosen otherwise.
+        // The browser keeps the user's selection, so the key recreates an option whose selected state
+        // changes.
         let option = |(index, entry): (usize, String)| html! { <option key={format!("{index} {}", index == chosen)} selected={index == chosen}>{ entry }</option> };
         html! { <select aria-label={label} {onchange}>{ for entries.into_iter().enumerate().map(option) }</select> }
     }

@@ -1,8 +1,9 @@
-//! Plans on the page. The format is [`faultline_learn::plan`].
+//! The study plan UI. The format is [`faultline_learn::plan`].
 //!
-//! An [`OpenPlan`] is a plan with the site's [`catalogue`], which has the titles and times of its items. [`progress`] keeps a
-//! student's answers, and [`overview`] shows them. [`work`] has a plan's exercises and its mock exam, and [`submit`] saves all of it
-//! as one file. Teachers use the [`editor`], and [`share`] what they made.
+//! An [`OpenPlan`] combines a plan with the site's [`catalogue`], which has the titles and durations of its
+//! items. [`progress`] stores a student's answers, and [`overview`] shows them. [`work`] has a plan's
+//! exercises and mock exam, and [`submit`] saves all work as one file. Teachers use the [`editor`] and
+//! [`share`] the result.
 
 mod catalogue;
 mod editor;
@@ -24,15 +25,15 @@ use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The browser's entry with the id of the plan that *Go on* follows.
+/// Storage key of the id of the plan that the student is following.
 pub const FOLLOWING: &str = "faultline-following";
 
-/// The plan that the student follows, if it can still be read.
+/// Loads the plan that the student is following, if there is one and it is still readable.
 pub async fn followed() -> Option<Rc<OpenPlan>> {
     OpenPlan::load(storage::read_text(FOLLOWING)?).await.ok()
 }
 
-/// The id of the plan whose mock exam the list of exercises offers.
+/// Returns the id of the plan whose mock exam is offered on the exercise list.
 pub fn plan_for_exam() -> String {
     storage::read_text(FOLLOWING).unwrap_or_else(|| "exam-in-three-days".to_string())
 }
@@ -43,10 +44,10 @@ fn to_plans() -> (AttrValue, AttrValue) {
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The name of one of the site's plans, or a link.
+    /// The name of a bundled plan, or a link that encodes a plan.
     pub id: String,
-    /// Empty for the overview, `edit`, `exam`, or the number of an item. The last two and the empty one can go on with
-    /// `worksheet` or `answers`.
+    /// The sub-page: empty for the overview, `edit`, `exam`, or an item's number. All but `edit` can be
+    /// followed by `worksheet` or `answers`.
     pub path: String,
 }
 

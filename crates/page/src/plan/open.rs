@@ -1,7 +1,7 @@
-//! A plan that is open, and the ways through it.
+//! A loaded study plan and the navigation through it.
 
 use super::FOLLOWING;
-use super::catalogue::{Catalogue, kind_of};
+use super::catalogue::Catalogue;
 use super::progress::PlanProgress;
 use crate::learn::{duration, read_lesson};
 use crate::{gallery, site, storage};
@@ -13,14 +13,14 @@ use yew::prelude::*;
 
 #[derive(PartialEq)]
 pub struct OpenPlan {
-    /// Its name on the site, or its link.
+    /// The name of a bundled plan, or the link that encodes the plan.
     pub id: String,
     pub plan: Plan,
     pub catalogue: Rc<Catalogue>,
 }
 
 impl OpenPlan {
-    /// The error is for users.
+    /// Loads a plan by name or from a link. The error is a message for the user.
     pub async fn load(id: String) -> Result<Rc<OpenPlan>, String> {
         let plan = if gallery::is_name(&id) {
             let text = site::read(&format!("static/plans/{id}.json")).await;
@@ -37,7 +37,7 @@ impl OpenPlan {
         Ok(Rc::new(OpenPlan { id, plan, catalogue: Rc::new(Catalogue::load().await) }))
     }
 
-    /// Its lessons with their names. The error is for users.
+    /// Loads the plan's lessons, with their names. The error is a message for the user.
     pub async fn lessons(&self) -> Result<Vec<(String, Lesson)>, String> {
         let mut lessons = Vec::new();
         for name in self.plan.lessons() {
@@ -62,7 +62,7 @@ impl OpenPlan {
         }
     }
 
-    /// Makes it the plan that *Go on* follows.
+    /// Returns a click handler that makes this the plan that the student follows.
     pub fn follow(&self) -> Callback<MouseEvent> {
         let id = self.id.clone();
         Callback::from(move |_| _ = storage::write_text(FOLLOWING, &id))
@@ -72,14 +72,14 @@ impl OpenPlan {
         storage::read_text(FOLLOWING).as_ref() == Some(&self.id)
     }
 
-    /// The items that are not done, with their indexes.
+    /// Returns the unfinished items with their indexes.
     fn left(&self) -> Vec<(usize, &Item)> {
         let states = PlanProgress::of(&self.plan).states(&self.plan);
         self.plan.items().enumerate().filter(|(index, _)| !states[*index].is_done()).collect()
     }
 
-    /// How far the student is, and the button that leads on.
-    pub fn standing(&self) -> Html {
+    /// Renders the student's progress in the plan, with a button to the next item.
+    pub fn progress_view(&self) -> Html {
         let (left, all) = (self.left(), self.plan.items().count());
         let minutes = left.iter().map(|(_, item)| self.catalogue.minutes(item)).sum();
         let done = all - left.len();
@@ -97,12 +97,12 @@ impl OpenPlan {
         }
     }
 
-    /// The link below an item: to the next one that is not done, or else to the overview.
-    pub fn way_on(&self, after: usize) -> Html {
+    /// Renders a link to the next unfinished item after index `after`, or to the overview if there is none.
+    pub fn nav_links(&self, after: usize) -> Html {
         match self.left().into_iter().find(|(index, _)| *index > after) {
             Some((index, item)) => html! {
                 <a class="after" href={self.address_of(index, item)} onclick={self.follow()}>
-                    <small>{ text!("plan.next") }</small><b>{ self.catalogue.title(&item.work) }</b><span>{ kind_of(&item.work) }</span>
+                    <small>{ text!("plan.next") }</small><b>{ self.catalogue.title(&item.work) }</b><span>{ item.work.label() }</span>
                 </a>
             },
             None => html! {

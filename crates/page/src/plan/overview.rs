@@ -1,6 +1,5 @@
 //! The list of the site's plans, and the page of one plan.
 
-use super::catalogue::kind_of;
 use super::progress::{ItemState, PlanProgress};
 use super::submit::Submit;
 use super::{FOLLOWING, OpenPlan, followed, to_plans};
@@ -86,12 +85,12 @@ pub fn Overview(Props { open }: &Props) -> Html {
             </Head>
             <div class="way">
                 <aside class="walked" aria-label={text!("learn.progress")}>
-                    { open.standing() }
+                    { open.progress_view() }
                     { exercise::repeats_due() }
                     <ul class="ways-out">
                         if !plan.kinds().is_empty() { <li><a href={format!("{}/exam", open.address())}>{ text!("plan.take-exam") }</a></li> }
                         if has_exercises { <li><a href={format!("{}/worksheet", open.address())}>{ text!("plan.print") }</a></li> }
-                        // The editor leads to the solutions.
+                        // Hidden for homework, since the editor gives access to the solutions.
                         if !plan.is_homework { <li class="not-framed"><a href={format!("{}/edit", open.address())}>{ text!("plan.change") }</a></li> }
                         if open.is_followed() { <li class="not-framed"><button class="plain" onclick={leave}>{ text!("plan.leave") }</button></li> }
                     </ul>
@@ -114,10 +113,10 @@ fn row(open: &OpenPlan, index: usize, item: &Item, state: ItemState, tick: &Call
     };
     html! {
         <li class={classes!("stop", state.is_done().then_some("done"))}>
-            <input type="checkbox" aria-label={text!("plan.tick", title, kind = kind_of(&item.work))} checked={state.is_done()} disabled={state.is_finished}
+            <input type="checkbox" aria-label={text!("plan.tick", title, kind = item.work.label())} checked={state.is_done()} disabled={state.is_finished}
                 onchange={tick.reform(move |_| key.clone())} />
             <h3><a href={open.address_of(index, item)} onclick={open.follow()}>{ title }</a></h3>
-            <p>{ kind_of(&item.work) }if open.catalogue.lacks(&item.work) { <b class="refusal">{ " · " }{ text!("plan.not-on-site") }</b> }</p>
+            <p>{ item.work.label() }if open.catalogue.lacks(&item.work) { <b class="refusal">{ " · " }{ text!("plan.not-on-site") }</b> }</p>
             <span class="state">{ said }</span>
         </li>
     }

@@ -1,4 +1,4 @@
-//! What the browser keeps of a student's work on a plan. Lessons, challenges and interviews keep their own progress.
+//! A student's stored progress in a study plan. Lessons, challenges and interviews store their own progress.
 
 use super::{FOLLOWING, OpenPlan};
 use crate::learn::framed;
@@ -16,7 +16,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// The beginning of a plan's entry. The plan's name follows.
+/// Prefix of the storage key of a plan's progress. The plan's name follows.
 pub const PROGRESS: &str = "faultline-plan-";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -24,13 +24,14 @@ pub const PROGRESS: &str = "faultline-plan-";
 pub struct PlanProgress {
     /// The seed of the exercises, unless the plan is homework.
     pub seed: u64,
-    /// In homework: the name that the exercises follow from.
+    /// The student's name, which seeds the exercises of a homework plan.
     pub student: String,
-    /// In homework: every name that was used.
+    /// Every student name that has been used for this homework plan.
     pub names: BTreeSet<String>,
-    /// By [`Draw::path`](faultline_learn::practice::Draw::path), so that answers under another name are kept too.
+    /// The responses to exercises, keyed by [`Draw::path`](faultline_learn::practice::Draw::path) so that
+    /// answers under other names are kept too.
     pub responses: BTreeMap<String, Response>,
-    /// The seed and the responses of the latest mock exam.
+    /// The seed of the latest mock exam.
     pub exam_seed: u64,
     pub exam: BTreeMap<String, Response>,
     pub has_finished_exam: bool,
@@ -38,13 +39,13 @@ pub struct PlanProgress {
     pub ticked: BTreeSet<String>,
 }
 
-/// How far one item is.
+/// The completion state of one plan item.
 pub struct ItemState {
     pub key: String,
-    /// Whether all its work is done.
+    /// Whether all of the item's work is done.
     pub is_finished: bool,
     pub is_ticked: bool,
-    /// Of exercises that were begun: how many are right, and how many were answered.
+    /// The numbers of correct and of answered exercises, or `None` if none was answered.
     pub right_of: Option<(usize, usize)>,
 }
 
@@ -64,7 +65,7 @@ impl PlanProgress {
         })
     }
 
-    /// False if the browser refuses.
+    /// Saves the plan's progress. Returns `false` if storage refuses.
     pub fn keep(&self, plan: &Plan) -> bool {
         let is_kept = storage::write(&format!("{PROGRESS}{}", plan.name), self);
         report_progress();
@@ -79,7 +80,7 @@ impl PlanProgress {
         plan.is_homework && self.student.is_empty()
     }
 
-    /// The names besides the present one under which exercises were checked.
+    /// Returns the other student names under which exercises were checked.
     pub fn other_names(&self, plan: &Plan) -> Vec<String> {
         let has_answers = |seed: u64| {
             seed != self.seed(plan) && plan.exercises(seed).iter().any(|one| self.verdict(one).is_some())
@@ -91,7 +92,7 @@ impl PlanProgress {
         self.responses.get(&assigned.draw.path())?.is_right
     }
 
-    /// One for each of the plan's items.
+    /// Returns the completion state of each of the plan's items.
     pub fn states(&self, plan: &Plan) -> Vec<ItemState> {
         let assigned = plan.exercises(self.seed(plan));
         let state = |(index, work): (usize, &Work)| {
@@ -118,7 +119,7 @@ impl PlanProgress {
         plan.items().map(|item| &item.work).enumerate().map(state).collect()
     }
 
-    /// The progress and the score in all lessons and exercises.
+    /// Returns the total completion and score over the plan's lessons and exercises.
     fn achieved(&self, plan: &Plan, lessons: &[(String, Lesson)]) -> Achieved {
         let lessons = lessons.iter().map(|(name, lesson)| Progress::in_lesson(name, lesson).achieved(lesson));
         let exercises =
@@ -138,19 +139,19 @@ impl PlanProgress {
     }
 }
 
-/// A plan with its lessons, which state the points.
+/// A plan with its loaded lessons, which define the points.
 type Scored = (Rc<OpenPlan>, Vec<(String, Lesson)>);
 
 thread_local! {
-    /// The plan of a frame, once it is loaded.
+    /// The plan shown in an iframe, once it has loaded.
     static FRAMED: RefCell<Option<Scored>> = const { RefCell::new(None) };
 }
 
-/// Loads the plan of a frame, and from then on reports the progress in it.
+/// Loads an iframe's plan, and from then on reports its progress to the embedding page.
 pub fn report_to_frame(id: String) {
     storage::write_text(FOLLOWING, &id);
     yew::platform::spawn_local(async move {
-        // The plan's own page says what cannot be read.
+        // The plan's own page shows load errors.
         let Ok(open) = OpenPlan::load(id).await else { return };
         FRAMED.set(open.lessons().await.ok().map(|lessons| (open, lessons)));
         report_progress();

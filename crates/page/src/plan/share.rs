@@ -1,4 +1,4 @@
-//! The ways to give a plan to a class: a link, a file, a SCORM package and paper.
+//! Shares a study plan with a class as a link, a file, a SCORM package or a printout.
 
 use crate::download::download;
 use crate::icon::icon;
@@ -13,7 +13,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub plan: Plan,
-    /// Hears that the plan leaves the editor, in any way.
+    /// Called when the plan is shared in any form.
     pub on_share: Callback<()>,
 }
 

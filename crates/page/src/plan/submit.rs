@@ -20,14 +20,15 @@ pub struct Props {
 enum Saving {
     Nothing,
     Running,
-    /// With the names and titles of the lessons in which the student's own runs miss a task that was reached.
+    /// The file was saved. Holds the name and title of each lesson with a solved task that fails under the
+    /// student's own seed.
     Saved(Vec<(String, String)>),
     Failed(String),
 }
 
 #[component]
 pub fn Submit(Props { open }: &Props) -> Html {
-    // In homework, the exercises belong to the name that they were drawn for.
+    // Homework exercises are tied to the name that seeded them.
     let fixed =
         Some(PlanProgress::of(&open.plan).student).filter(|name| open.plan.is_homework && !name.is_empty());
     let typed = use_state(|| (progress::student(), progress::student_id()));
@@ -80,7 +81,8 @@ pub fn Submit(Props { open }: &Props) -> Html {
     }
 }
 
-/// Returns what [`Saving::Saved`] holds. The error is for users.
+/// Builds and downloads a plan's submission. Returns the lessons for [`Saving::Saved`], or a message for the
+/// user.
 async fn save(open: &OpenPlan, student: &str, id: &str) -> Result<Vec<(String, String)>, String> {
     progress::keep_student(student, id);
     let (plan, mut own) = (&open.plan, PlanProgress::of(&open.plan));

@@ -1,4 +1,4 @@
-//! The exercises of one item of a plan, the mock exam, and both on paper.
+//! The exercises of a plan item, the mock exam, and the printable versions of both.
 
 use super::OpenPlan;
 use super::progress::PlanProgress;
@@ -16,10 +16,10 @@ use std::rc::Rc;
 use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
-/// The length of a mock exam that is no item of its plan.
+/// Number of exercises in a mock exam, if the plan does not specify one.
 const EXAM_USUAL: u32 = 8;
 
-/// The page for what follows the plan's id in an address.
+/// Renders the sub-page of a plan that `path` names.
 pub fn page(open: Rc<OpenPlan>, path: &str) -> Html {
     let (place, sheet) = match path.rsplit_once('/').unwrap_or(("", path)) {
         (place, sheet @ ("worksheet" | "answers")) => (place, Some(sheet == "answers")),
@@ -58,10 +58,10 @@ fn to_plan(open: &OpenPlan) -> (AttrValue, AttrValue) {
     (open.plan.title.clone().into(), open.address().into())
 }
 
-/// All exercises of the plan, or a mock exam of so many.
+/// Renders a printable sheet with all of a plan's exercises, or with a mock exam of `exam` exercises.
 fn print(open: Rc<OpenPlan>, exam: Option<u32>, has_answers: bool) -> Html {
     let (plan, progress) = (open.plan.clone(), PlanProgress::of(&open.plan));
-    // The sheet and its answers must have the same numbers on the next visit too.
+    // Store the seeds, so that the sheet and its answers match on the next visit.
     progress.keep(&plan);
     let student = if exam.is_none() && plan.is_homework && !has_answers {
         progress.student.clone()
@@ -99,7 +99,7 @@ fn print(open: Rc<OpenPlan>, exam: Option<u32>, has_answers: bool) -> Html {
     )
 }
 
-/// The progress in a plan, and a function that changes and keeps it. The flag says whether the browser has refused to.
+/// A hook that returns a plan's progress, a callback that updates and saves it, and whether saving failed.
 #[hook]
 fn use_progress(open: &Rc<OpenPlan>) -> (PlanProgress, Callback<PlanProgress>, bool) {
     let state = use_state(|| {
@@ -165,7 +165,7 @@ fn Set(SetProps { open, index }: &SetProps) -> Html {
                     <a class="before" href={format!("#/exercise/{}/{}", first.kind.name, u8::from(first.level))}>
                         <small>{ text!("plan.practise-more") }</small><b>{ (first.kind.title)() }</b>
                     </a>
-                    { open.way_on(*index) }
+                    { open.nav_links(*index) }
                 </nav>
             }
         </main>
@@ -211,7 +211,7 @@ fn AskName(props: &NameProps) -> Html {
 struct ExamProps {
     open: Rc<OpenPlan>,
     count: u32,
-    /// Its index, if it is an item of the plan.
+    /// The mock exam's index in the plan, if it is one of the plan's items.
     index: Option<usize>,
 }
 
@@ -299,13 +299,13 @@ fn Exam(ExamProps { open, count, index }: &ExamProps) -> Html {
                     </span>
                 </p>
             } else if let Some(index) = index {
-                <nav class="neighbours" aria-label={text!("plan.next")}>{ open.way_on(*index) }</nav>
+                <nav class="neighbours" aria-label={text!("plan.next")}>{ open.nav_links(*index) }</nav>
             }
         </main>
     }
 }
 
-/// Judges the mock exam. An exercise without any answer is wrong, but is not added to those to repeat.
+/// Grades the mock exam. An unanswered exercise counts as wrong, but is not scheduled for repetition.
 fn finished(mut progress: PlanProgress, draws: &[Draw]) -> PlanProgress {
     for draw in draws {
         let given = progress.exam.remove(&draw.path());

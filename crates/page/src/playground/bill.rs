@@ -1,4 +1,4 @@
-//! The bill of a cluster: what it costs, what it would need, what people have to do, and the prices, to be changed.
+//! A cluster's bill: its cost, the capacity it would need, the operational work, and editable prices.
 
 use crate::app::Message;
 use crate::dialog::Dialog;
@@ -15,9 +15,9 @@ use yew::prelude::*;
 #[derive(PartialEq)]
 pub struct BillPanel {
     pub name: String,
-    /// The colours of the run's clusters.
+    /// The colour index of each of the run's clusters.
     pub hues: Rc<Vec<u8>>,
-    /// None until a frame has brought it.
+    /// The cluster's bill, or `None` until the worker has sent it.
     pub bill: Option<Rc<Bill>>,
     pub send: Callback<Message>,
 }
@@ -45,7 +45,7 @@ impl View for BillPanel {
 impl BillPanel {
     fn price(&self, line: &PriceLine) -> Html {
         let (item, send) = (line.item.clone(), self.send.clone());
-        // An empty field takes the sheet's price again. What is no number yet changes nothing.
+        // An empty field restores the price sheet's value. Invalid input changes nothing.
         let on_typed = Callback::from(move |typed: Typed| {
             if !matches!(typed, Typed::Unclear(_)) {
                 send.emit(Message::SetPrice(item.clone(), typed.number()));
@@ -64,12 +64,12 @@ impl BillPanel {
     }
 }
 
-/// A design, with what each of its parts costs.
+/// Renders a design's cost as a bar divided among its parts.
 fn bar((number, bar): (usize, &CostBar), hues: &[u8]) -> Html {
     let parts = bar.parts.iter().map(|(part, share)| (part.as_str(), f64::from(*share)));
     html! {
         <li key={number} class={hues.get(number).map(|hue| format!("k{hue}"))}>
-            <b>{ bar.name.clone() }</b><span class="usd">{ format!("${}", bar.usd) }</span>
+            <b>{ faultline_texts::name(&bar.name).to_string() }</b><span class="usd">{ format!("${}", bar.usd) }</span>
             { share_bar(parts) }
         </li>
     }

@@ -1,4 +1,4 @@
-//! All series of a run, a chart for each.
+//! The time series charts of a run.
 
 use super::term::term;
 use crate::app::Message;
@@ -20,14 +20,14 @@ use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 use yew::prelude::*;
 
-/// Charts of the playground; the second shows either of two latencies.
+/// Number of charts in the playground. The second switches between read and write latency.
 const CHARTS: usize = 5;
-/// As many as there are measures.
+/// Maximum number of charts: one for each metric that can be charted.
 const CHARTS_MAX: usize = Measure::ALL.len();
-/// Each chart is drawn in a task of its own, this many real milliseconds after the one before.
+/// Delay between drawing successive charts, in wall-clock ms. Each chart is drawn in its own task.
 const NEXT_MS: u32 = 24;
 
-/// Everything that the charts show.
+/// The time series, fault intervals, names and colours that the charts draw.
 #[derive(Clone)]
 pub struct ChartData {
     pub(super) series: Vec<Vec<SeriesPoint>>,
@@ -37,12 +37,12 @@ pub struct ChartData {
     names: Rc<Vec<String>>,
     pub(super) hues: Rc<Vec<u8>>,
     colours: Rc<Colours>,
-    /// The clusters that are left out, by number.
+    /// Indexes of the clusters omitted from the charts.
     hidden: Rc<Vec<u8>>,
 }
 
 impl ChartData {
-    /// The same in the colours that the page has now.
+    /// Returns a copy of the chart data with the current theme's colours.
     pub fn recoloured(&self) -> ChartData {
         ChartData { colours: Rc::new(Colours::read()), ..self.clone() }
     }
@@ -96,10 +96,10 @@ impl View for AllCharts {
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub data: Shared<ChartData>,
-    /// Titles of those that are shown; those of the playground without any.
+    /// The names of the charts to show. If empty, the playground's default charts are shown.
     #[prop_or_default]
     pub only: Rc<Vec<String>>,
-    /// Who is told when somebody asks what a title means.
+    /// Receives requests to explain a chart's title. With `None`, titles are plain text.
     #[prop_or_default]
     pub send: Option<Callback<Message>>,
 }
@@ -113,9 +113,10 @@ pub enum ChartsMessage {
 
 pub struct Charts {
     canvases: [NodeRef; CHARTS_MAX],
-    /// Which latency was chosen; until then that of writes, unless there are only reads.
+    /// Whether the user chose write latency over read latency. `None` shows writes, unless there are only
+    /// reads.
     shows_writes: Option<bool>,
-    /// Which charts are to be drawn.
+    /// Which charts need redrawing.
     is_due: [bool; CHARTS_MAX],
     timer: Option<Timeout>,
     size_watch: Option<SizeWatch>,
@@ -157,7 +158,7 @@ impl Component for Charts {
                     self.is_due[next] = false;
                     self.draw(context.props(), next);
                 }
-                self.go_on(context);
+                self.schedule_draw(context);
                 false
             }
             ChartsMessage::Resized => {
@@ -221,7 +222,8 @@ impl Charts {
         (0..CHARTS).map(|number| self.usual(number, counts, &props.data)).collect()
     }
 
-    /// What the playground shows at a place, with a counting service or without.
+    /// Returns the default metric for the chart at an index. `counts` is whether the run has a counting
+    /// service.
     fn usual(&self, number: usize, counts: bool, data: &ChartData) -> Measure {
         match number {
             2 if counts => Measure::Missing,
@@ -243,10 +245,10 @@ impl Charts {
 
     fn draw_all(&mut self, context: &Context<Self>) {
         self.is_due = [true; CHARTS_MAX];
-        self.go_on(context);
+        self.schedule_draw(context);
     }
 
-    fn go_on(&mut self, context: &Context<Self>) {
+    fn schedule_draw(&mut self, context: &Context<Self>) {
         if self.timer.is_none() && self.is_due.contains(&true) {
             let link = context.link().clone();
             self.timer = Some(Timeout::new(NEXT_MS, move || link.send_message(ChartsMessage::DrawNext)));
@@ -264,7 +266,7 @@ impl Charts {
         if width < 60 || height < 30 {
             return;
         }
-        // Drawn with whole pixels: at least two for each that is seen make lines smooth.
+        // The backend draws whole pixels, so oversample at least twofold for smooth lines.
         let density = web_sys::window().map_or(1.0, |window| window.device_pixel_ratio()).clamp(2.0, 3.0);
         let size = |length: i32| (f64::from(length) * density) as u32;
         if canvas.width() != size(width) || canvas.height() != size(height) {
@@ -283,7 +285,7 @@ impl Charts {
             end_ns: data.end_ns,
             bands_ns: &data.bands_ns,
         };
-        // A canvas that can't be drawn on stays empty; its words say the same.
+        // On failure the canvas stays empty, and its accessible label still gives the values.
         let _ = chart::draw(&backend.into_drawing_area(), &chart, &look(&data.colours, density));
     }
 }
@@ -303,7 +305,7 @@ fn look(colours: &Colours, density: f64) -> Look {
     }
 }
 
-/// What the glossary has about it.
+/// Returns the glossary term for a charted metric, if there is one.
 fn word(measure: Measure) -> Option<&'static str> {
     match measure {
         Measure::Goodput => Some("goodput"),
@@ -315,7 +317,7 @@ fn word(measure: Measure) -> Option<&'static str> {
     }
 }
 
-/// The last values, in words.
+/// Describes each cluster's latest value of a charted metric in text.
 fn describe(measure: Measure, data: &ChartData) -> String {
     let value = |points: &Vec<SeriesPoint>| {
         let last = points.iter().rev().map(|point| measure.value(point)).find(|value| value.is_finite());

@@ -1,4 +1,4 @@
-//! One design on the stage: its name, its picture, and the way to its menu.
+//! The panel of one design in the playground: its name, picture and menu button.
 
 use crate::app::{Message, Popup};
 use crate::board::Boards;
@@ -23,11 +23,11 @@ pub struct ClusterPanel {
     pub now: ClusterNow,
     pub selected: Option<u16>,
     pub doubted: Rc<Vec<u16>>,
-    /// Whether the tool that cuts the network is picked.
+    /// Whether the tool for drawing a network partition is active.
     pub is_drawing: bool,
-    /// Whether it is the one that a phone shows.
+    /// Whether this is the design shown on a phone.
     pub is_shown: bool,
-    /// How often *Fit* was pressed.
+    /// Number of times the zoom-to-fit button was pressed.
     pub fits: u32,
     pub fast: FastLayer,
     pub boards: Boards,
@@ -41,7 +41,7 @@ impl View for ClusterPanel {
         };
         let cluster = self.cluster;
         let is_open = self.boards.has(cluster);
-        // Another one is changed: this one leaves it the stage.
+        // Collapse this panel while another design is being edited.
         let has_stepped_back = self.boards.open.is_some() && !is_open;
         let class = classes!(
             "cluster",
@@ -63,15 +63,15 @@ impl View for ClusterPanel {
             }
         };
         html! {
-            <section {class} aria-label={layout.name.clone()} {oncontextmenu}>
+            <section {class} aria-label={faultline_texts::name(&layout.name).to_string()} {oncontextmenu}>
                 <div class="cluster-head">
-                    <h2>{ layout.name.clone() }</h2>
+                    <h2>{ faultline_texts::name(&layout.name).to_string() }</h2>
                     <p class={classes!((is_open || layout.kind == "design").then_some("hidden"))} title={layout.summary.clone()}>
                         { for layout.summary.split(", ").enumerate().map(|(index, clause)| html! { <span>{ if index > 0 { ", " } else { "" } }{ clause.to_string() }</span> }) }
                     </p>
-                    { self.ways(is_open, has_stepped_back) }
-                    <button class="plain to-design" aria-haspopup="dialog" aria-label={text!("cluster.menu", design = layout.name)}
-                        title={text!("cluster.menu", design = layout.name)} onclick={menu}>{ icon("more") }</button>
+                    { self.view_buttons(is_open, has_stepped_back) }
+                    <button class="plain to-design" aria-haspopup="dialog" aria-label={text!("cluster.menu", design = faultline_texts::name(&layout.name))}
+                        title={text!("cluster.menu", design = faultline_texts::name(&layout.name))} onclick={menu}>{ icon("more") }</button>
                 </div>
                 if !has_stepped_back {
                     <div class="board" id={format!("picture-{cluster}")}>
@@ -89,13 +89,13 @@ impl View for ClusterPanel {
 }
 
 impl ClusterPanel {
-    /// From one design in front to all of them, and to another one.
-    fn ways(&self, is_open: bool, has_stepped_back: bool) -> Html {
+    /// Renders the buttons that switch between editing one design and viewing all designs.
+    fn view_buttons(&self, is_open: bool, has_stepped_back: bool) -> Html {
         let show =
             |boards: Boards| self.send.reform(move |_: MouseEvent| Message::ShowBoards(boards.clone()));
         let clusters = &self.layout.clusters;
-        let name = &clusters[usize::from(self.cluster)].name;
-        // Finished systems are large: beside each other they can only be looked at.
+        let name = faultline_texts::name(&clusters[usize::from(self.cluster)].name);
+        // Prebuilt clusters are too large to edit side by side.
         let beside = Boards::open(&self.layout, self.cluster, None);
         let all = if beside.are_beside { beside } else { Boards::one(None, None) };
         html! {

@@ -1,7 +1,7 @@
-//! What can be done to a design as a whole.
+//! The menu of actions on a whole design.
 
 use crate::app::{Message, Popup};
-use crate::board::{Order, save_drawing};
+use crate::board::{BoardCommand, save_drawing};
 use crate::dialog::{Anchor, Dialog};
 use crate::download::download;
 use crate::menu::{entry, list};
@@ -17,7 +17,7 @@ use yew::prelude::*;
 pub struct DesignMenu {
     pub layout: Shared<Layout>,
     pub cluster: u8,
-    /// Whether it is shown as parts that can be changed.
+    /// Whether the design is shown as editable parts.
     pub is_board: bool,
     pub anchor: Anchor,
     pub send: Callback<Message>,
@@ -29,8 +29,8 @@ impl View for DesignMenu {
         let Some(name) = self.layout.clusters.get(usize::from(cluster)).map(|cluster| &cluster.name) else {
             return Html::default();
         };
-        let order = |sign: &str, words: String, order: Order| {
-            entry(send, sign, words, move || Message::Order(cluster, order.clone()))
+        let order = |sign: &str, words: String, order: BoardCommand| {
+            entry(send, sign, words, move || Message::BoardCommand(cluster, order.clone()))
         };
         let save = |sign: &str, words: &'static str, format: &'static str| {
             entry(send, sign, words, move || {
@@ -53,19 +53,19 @@ impl View for DesignMenu {
             label: text!("board.design-name").to_string(),
             hint: "",
             text: name.clone(),
-            done: send.reform(move |name| Message::Order(cluster, Order::RenameDesign(name))),
+            done: send.reform(move |name| Message::BoardCommand(cluster, BoardCommand::RenameDesign(name))),
         };
         let entries = html! {
             <>
                 if self.is_board {
-                    { order("tidy", text!("board.tidy").to_string(), Order::Tidy) }
-                    { order("note", text!("board.add-note").to_string(), Order::AddNote) }
-                    { order("gallery", text!("board.select-all").to_string(), Order::SelectAll) }
-                    { order("file", text!("board.paste").to_string(), Order::Paste) }
+                    { order("tidy", text!("board.tidy").to_string(), BoardCommand::Tidy) }
+                    { order("note", text!("board.add-note").to_string(), BoardCommand::AddNote) }
+                    { order("gallery", text!("board.select-all").to_string(), BoardCommand::SelectAll) }
+                    { order("file", text!("board.paste").to_string(), BoardCommand::Paste) }
                 }
                 { entry(send, "step", text!("hand.send"), || Message::SendByHand) }
-                { order("duplication", text!("board.design-duplicate").to_string(), Order::DuplicateDesign) }
-                if self.layout.clusters.len() > 1 { { order("close", text!("board.design-remove", design = name), Order::RemoveDesign) } }
+                { order("duplication", text!("board.design-duplicate").to_string(), BoardCommand::DuplicateDesign) }
+                if self.layout.clusters.len() > 1 { { order("close", text!("board.design-remove", design = faultline_texts::name(name)), BoardCommand::RemoveDesign) } }
                 { save("save", text!("board.save-svg"), "svg") }
                 { save("picture", text!("board.save-png"), "png") }
                 { export(text!("board.save-mermaid"), Format::Mermaid) }

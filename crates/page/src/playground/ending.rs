@@ -1,4 +1,4 @@
-//! What came of a run that is over.
+//! The summary of a finished run.
 
 use super::ChartData;
 use super::ending_sheet::EndingSheet;
@@ -7,7 +7,7 @@ use crate::later::later;
 use crate::playground::marked;
 use crate::shared::Shared;
 use crate::view::View;
-use faultline_session::ending::{Came, Ending, columns, ending};
+use faultline_session::ending::{DesignResult, Ending, columns, ending};
 use faultline_session::frame::{FaultFrame, Figures, Layout, Line};
 use faultline_texts::text;
 use gloo::timers::callback::Timeout;
@@ -45,7 +45,7 @@ fn PrintButton(ending: &EndingPanel) -> Html {
     let (opens, closes, pressed) = (is_open.setter(), is_open.setter(), button.clone());
     let on_close = Callback::from(move |()| {
         closes.set(false);
-        // The button can take the focus only when the page is shown again.
+        // The button can take the focus only once the page is visible again.
         let pressed = pressed.cast::<HtmlElement>();
         Timeout::new(0, move || drop(pressed.map(|button| button.focus()))).forget();
     });
@@ -58,12 +58,14 @@ fn PrintButton(ending: &EndingPanel) -> Html {
 }
 
 impl EndingPanel {
-    /// A sentence and a row of numbers for each design, and what to try next.
+    /// Renders a summary sentence and a row of metrics for each design, and a suggestion of what to try next.
     pub(super) fn verdict(&self) -> Html {
         let clusters = self.layout.clusters.iter().zip(&self.figures);
         let Ending { designs, next } =
-            ending(clusters.map(|(cluster, figures)| (&*cluster.name, &*cluster.kind, &**figures)));
-        let came = |(came, hue): (&Came, &u8)| {
+            ending(clusters.map(|(cluster, figures)| {
+                (faultline_texts::name(&cluster.name), &*cluster.kind, &**figures)
+            }));
+        let came = |(came, hue): (&DesignResult, &u8)| {
             html! {
                 <li class={format!("k{hue}")}>
                     { icon(if came.is_good { "ok" } else { "warning" }) }
@@ -72,7 +74,7 @@ impl EndingPanel {
             }
         };
         let head = columns().map(|column| html! { <th scope="col">{ column }</th> });
-        let row = |came: &Came| {
+        let row = |came: &DesignResult| {
             html! {
                 <tr><th scope="row">{ came.name.clone() }</th>{ for came.cells.iter().map(|cell| html! { <td>{ cell.clone() }</td> }) }</tr>
             }

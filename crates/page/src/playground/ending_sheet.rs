@@ -1,4 +1,5 @@
-//! What came of a run, on paper: the verdict, then the designs, faults, charts and events that it rests on.
+//! The printable report of a finished run: the verdict, then the designs, faults, charts and events behind
+//! it.
 
 use super::{ChartData, Charts, EndingPanel, FigureRow, Story};
 use crate::paper::Paper;
@@ -18,12 +19,12 @@ pub struct EndingSheet {
 impl View for EndingSheet {
     fn view(&self) -> Html {
         let EndingPanel { layout, figures, hues, story, faults, charts, trace_hash } = &self.ending;
-        let ways =
+        let toolbar =
             html! { <button onclick={self.on_close.reform(|_| ())}>{ text!("print.to_run") }</button> };
         let designs = (0..).zip(&layout.clusters).zip(figures).map(|((cluster, design), figures)| {
             html! {
                 <div class="paper-design">
-                    <p><b>{ design.name.clone() }</b>{ " · " }{ design.summary.clone() }</p>
+                    <p><b>{ faultline_texts::name(&design.name).to_string() }</b>{ " · " }{ design.summary.clone() }</p>
                     { draw(FigureRow { cluster, figures: figures.clone(), only: Rc::default(), question: None, send: Callback::noop() }) }
                 </div>
             }
@@ -37,7 +38,7 @@ impl View for EndingSheet {
             html! { <li>{ words }</li> }
         });
         html! {
-            <Paper {ways}>
+            <Paper {toolbar}>
                 <h1>{ layout.title.clone() }</h1>
                 <p>{ layout.question.clone() }</p>
                 <p class="hint">
@@ -59,7 +60,8 @@ impl View for EndingSheet {
     }
 }
 
-/// A view of its own, so that the colours are read after the paper has made them light.
+/// The charts of the printed report. They are a separate view so that colours are read after the switch to
+/// the light theme.
 #[derive(PartialEq)]
 struct PaperCharts(Shared<ChartData>);
 

@@ -1,4 +1,4 @@
-//! What a word of the page means: for this run, and in general.
+//! The popup that explains a term, both for this run and in general.
 
 use crate::app::Message;
 use crate::dialog::{Anchor, Dialog};
@@ -12,9 +12,9 @@ use yew::prelude::*;
 #[derive(PartialEq, Clone, Properties)]
 pub struct Explained {
     pub title: AttrValue,
-    /// What it stands for here.
+    /// The term's meaning in the current context.
     pub here: AttrValue,
-    /// The word in the glossary, which may lack it.
+    /// The term to look up in the glossary, which may have no entry for it.
     pub term: AttrValue,
     pub anchor: Anchor,
     pub send: Callback<Message>,
@@ -26,12 +26,12 @@ impl View for Explained {
     }
 }
 
-/// None where it could not be loaded or read.
+/// Loads the glossary. Returns `None` if it cannot be fetched or parsed.
 pub async fn glossary() -> Option<Glossary> {
     Glossary::parse(&site::read("static/glossary.json").await.ok()?).ok()
 }
 
-/// None until the glossary is there.
+/// The explanation popup's component. Holds the glossary once it has loaded.
 struct Explanation(Option<Glossary>);
 
 impl Component for Explanation {

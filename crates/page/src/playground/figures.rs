@@ -1,4 +1,4 @@
-//! The figures of a cluster with their proper names, in the same order for each, so that the eye compares.
+//! A cluster's metrics under their technical names, in the same order for every cluster for easy comparison.
 
 use super::questions::Question;
 use super::term::term;
@@ -12,7 +12,7 @@ use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// How worried one should be about a figure.
+/// The severity of a metric's value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Tone {
     Plain,
@@ -20,38 +20,40 @@ enum Tone {
     Bad,
 }
 
-/// One figure: its value, what it is, how worrying.
-struct Figure {
-    /// What lessons call it, in every language: see `words_of` in `learn::figure`.
+/// One displayed metric: its value, label and severity.
+struct Metric {
+    /// The metric's language-independent name, as used by lessons. See `words_of` in `learn::figure`.
     name: &'static str,
     value: String,
     words: &'static str,
-    /// More about it, for who points at it.
+    /// The metric's tooltip text.
     details: String,
     tone: Tone,
 }
 
-/// Latencies from here on are worth watching, and bad.
+/// The latency from which a metric is shown as a warning, in ms. The next constant is the threshold for
+/// "bad".
 pub(super) const LATENCY_MS_WATCH: f64 = 50.0;
 pub(super) const LATENCY_MS_BAD: f64 = 250.0;
 const LAG_MS_WATCH: f64 = 100.0;
 const LAG_MS_BAD: f64 = 1_000.0;
-/// Views in the log that no worker has counted.
+/// The number of video views waiting in the log to be counted above which the lag is shown as a warning.
 const LOG_LAG_WATCH: u64 = 10_000;
 const LOG_LAG_BAD: u64 = 100_000;
-/// Shares of what clients asked for that succeed.
+/// The share of successful requests below which goodput is shown as a warning.
 const GOODPUT_WATCH: f64 = 0.97;
 const GOODPUT_BAD: f64 = 0.75;
-/// The place of rejected requests among the figures of a database.
+/// The position in a database's list of metrics at which the count of rejected requests is inserted.
 const AFTER_FAILED: usize = 5;
 
 #[derive(PartialEq)]
 pub struct FigureRow {
     pub cluster: u8,
     pub figures: Rc<Figures>,
-    /// The names of those that are shown; all without any.
+    /// The names of the metrics to show. If empty, all are shown.
     pub only: Rc<Vec<String>>,
-    /// The question that they stand behind. Then the cost leads to the bill, and each word to what it means.
+    /// The headline result, such as latency or cost, whose detailed metrics to show. If set, labels open
+    /// explanations and the cost links to the bill.
     pub question: Option<Question>,
     pub send: Callback<Message>,
 }
@@ -59,8 +61,8 @@ pub struct FigureRow {
 impl View for FigureRow {
     fn view(&self) -> Html {
         let is_shown =
-            |figure: &Figure| self.only.is_empty() || self.only.iter().any(|name| name == figure.name);
-        let is_asked = |figure: &Figure| self.question.is_none_or(|question| question == question_of(figure));
+            |figure: &Metric| self.only.is_empty() || self.only.iter().any(|name| name == figure.name);
+        let is_asked = |figure: &Metric| self.question.is_none_or(|question| question == question_of(figure));
         let figures = figures(&self.figures).into_iter().filter(is_shown).filter(is_asked);
         let cluster = self.cluster;
         html! {
@@ -76,7 +78,7 @@ impl View for FigureRow {
 }
 
 impl FigureRow {
-    fn show(&self, figure: Figure) -> Html {
+    fn show(&self, figure: Metric) -> Html {
         let (class, sign, words) = match figure.tone {
             Tone::Plain => ("plain", None, ""),
             Tone::Watch => ("watch", Some("warning"), text!("cluster.watch")),
@@ -101,7 +103,7 @@ impl FigureRow {
     }
 }
 
-fn question_of(figure: &Figure) -> Question {
+fn question_of(figure: &Metric) -> Question {
     match figure.name {
         "goodput" | "failed / unknown" | "rejected" | "views taken" | "aborted" => Question::Answers,
         "read p99" | "write p99" | "readable p99" | "in the log" | "lock waits" => Question::Fast,
@@ -110,7 +112,7 @@ fn question_of(figure: &Figure) -> Question {
     }
 }
 
-fn figures(figures: &Figures) -> Vec<Figure> {
+fn figures(figures: &Figures) -> Vec<Metric> {
     let broken = figures.unanswered();
     let broken_share = broken as f64 / figures.invoked.max(1) as f64;
     let failures = figures.causes.iter().filter(|(cause, _)| !faultline_measure::cause::is_rejection(cause));
@@ -144,8 +146,8 @@ fn figures(figures: &Figures) -> Vec<Figure> {
     }
 }
 
-fn of_database(figures: &Figures, failed: Figure, cost: Figure) -> Vec<Figure> {
-    // A rejected request has had its answer.
+fn of_database(figures: &Figures, failed: Metric, cost: Metric) -> Vec<Metric> {
+    // A rejected request counts as answered.
     let rejected_share = figures.rejected as f64 / figures.invoked.max(1) as f64;
     let share = figures.goodput_per_second / figures.throughput_per_second.max(1e-9) + rejected_share;
     let rejected = (figures.rejected > 0).then(|| {
@@ -211,8 +213,8 @@ fn of_database(figures: &Figures, failed: Figure, cost: Figure) -> Vec<Figure> {
     all
 }
 
-/// What is wrong with the rows of a design that also adds events up.
-fn of_other_rows(figures: &Figures) -> impl Iterator<Item = Figure> {
+/// Returns the metrics for stale reads and lost writes of ordinary rows, in a design that also counts events.
+fn of_other_rows(figures: &Figures) -> impl Iterator<Item = Metric> {
     let counts = [
         ("stale reads", text!("cluster.stale"), figures.stale_reads, text!("cluster.stale-about")),
         (
@@ -227,7 +229,7 @@ fn of_other_rows(figures: &Figures) -> impl Iterator<Item = Figure> {
     found.map(|(key, label, count, about)| none_is_right(key, label, count, about)).chain(copies)
 }
 
-fn of_copies(of: CopyFigures) -> Vec<Figure> {
+fn of_copies(of: CopyFigures) -> Vec<Metric> {
     let mut all = vec![
         none_is_right(
             "missing in copies",
@@ -270,7 +272,7 @@ fn of_copies(of: CopyFigures) -> Vec<Figure> {
     all
 }
 
-fn of_transactions(of: TransactionFigures) -> Vec<Figure> {
+fn of_transactions(of: TransactionFigures) -> Vec<Metric> {
     let [committed, deadlocks, retries] = [of.committed, of.deadlocks, of.retries].map(number::count);
     let mut all = vec![
         figure(
@@ -316,8 +318,9 @@ fn of_transactions(of: TransactionFigures) -> Vec<Figure> {
     all
 }
 
-/// Of a counting service, since the start: what viewers were promised against what is counted.
-fn of_service(figures: &Figures, service: &ServiceFigures, failed: Figure, cost: Figure) -> Vec<Figure> {
+/// Returns a counting service's metrics since the start of the run, comparing the video views acknowledged
+/// with those counted.
+fn of_service(figures: &Figures, service: &ServiceFigures, failed: Metric, cost: Metric) -> Vec<Metric> {
     let shown = service.shown_after_ms;
     vec![
         figure(
@@ -373,16 +376,16 @@ fn of_service(figures: &Figures, service: &ServiceFigures, failed: Figure, cost:
     ]
 }
 
-fn figure(name: &'static str, words: &'static str, value: String, details: String, tone: Tone) -> Figure {
-    Figure { name, value, words, details, tone }
+fn figure(name: &'static str, words: &'static str, value: String, details: String, tone: Tone) -> Metric {
+    Metric { name, value, words, details, tone }
 }
 
-fn none_is_right(name: &'static str, words: &'static str, count: u64, details: &str) -> Figure {
+fn none_is_right(name: &'static str, words: &'static str, count: u64, details: &str) -> Metric {
     figure(name, words, number::count(count), details.to_string(), tone(count > 0, count > 0))
 }
 
-fn latency(name: &'static str, words: &'static str, p99_ms: f64, p50_ms: f64) -> Figure {
-    // Where nothing was answered, nothing was fast.
+fn latency(name: &'static str, words: &'static str, p99_ms: f64, p50_ms: f64) -> Metric {
+    // A latency of 0 means that nothing was answered.
     let [p99_ms, p50_ms] = [p99_ms, p50_ms].map(|ms| if ms > 0.0 { ms } else { f64::NAN });
     figure(
         name,

@@ -1,4 +1,5 @@
-//! What can be kept of a run, as files: see `report::files`. The worker makes them, the picture is taken of the page.
+//! The menu for exporting a run as files (see `report::files`). The worker generates them, except for the
+//! screenshot.
 
 use crate::app::Message;
 use crate::dialog::{Anchor, Dialog};

@@ -1,4 +1,4 @@
-//! The futures of a run: nothing that was tried is lost.
+//! The list of a run's branches. Every timeline that was tried is kept.
 
 use crate::app::Message;
 use crate::dialog::{Anchor, Dialog};

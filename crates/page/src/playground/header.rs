@@ -8,10 +8,11 @@ use faultline_texts::text;
 use web_sys::MouseEvent;
 use yew::prelude::*;
 
-/// Where the keyboard goes first on a page: to the parts to add, to the picture, or to the content.
+/// CSS selectors for the skip link's target, in order of preference: the palette, the picture, the main
+/// content.
 const CONTENT: [&str; 4] = [".board-palette button", ".grip .hold", ".stage .node[tabindex='0']", "main"];
 
-/// The parts of the site.
+/// The top-level sections of the site.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Section {
     Learn,
@@ -33,7 +34,7 @@ impl View for Header {
         let way = |section: Section, href: &'static str, words: &'static str| {
             html! { <a {href} aria-current={(section == self.section).then_some("true")}>{ words }</a> }
         };
-        // A link would change the address, which names the page.
+        // A button, since an anchor link would change the hash, which is the route.
         let skip = |_: MouseEvent| {
             CONTENT.into_iter().find_map(focus::go_to);
         };

@@ -1,4 +1,4 @@
-//! What one node is and believes.
+//! The node inspector, which shows one node's state and beliefs.
 
 use super::explained::glossary;
 use super::term::term;
@@ -43,7 +43,7 @@ impl View for InspectorPanel {
         } else {
             text!("node.free").to_string()
         };
-        // Workers that count views do more than those that only write what others have published.
+        // Workers that count views have a different model card from plain consumers.
         let is_alone = node.role == "worker" && !node.adds_up;
         let is_own = |part: u8| {
             cluster.parts[usize::from(part)]
@@ -72,9 +72,10 @@ impl View for InspectorPanel {
                     <button class="plain close" aria-label={text!("node.close")} onclick={self.send.reform(|_| Message::Inspect(None))}>{ icon("close") }</button>
                 </div>
                 { facts }
-                <details key={node.role.clone()} ontoggle={bring_card(card)}>
+                <details key={node.role.clone()} ontoggle={load_model_card(card)}>
                     <summary>{ text!("node.model") }</summary>
-                    <p></p>
+                    <p lang="en"></p>
+                    { crate::language::english_note() }
                     <p>{ price }</p>
                 </details>
             </section>
@@ -88,7 +89,8 @@ struct FactsProps {
     send: Callback<Message>,
 }
 
-/// Facts, in which each word of the glossary explains itself where it stands first.
+/// The details shown for an inspected node, with the first occurrence of each glossary term linked to its
+/// explanation.
 struct Facts(Option<Glossary>);
 
 impl Component for Facts {
@@ -127,8 +129,9 @@ impl Component for Facts {
     }
 }
 
-/// Puts the model card of a role into the paragraph that is there for it, when it is opened first.
-pub fn bring_card(role: &str) -> Callback<Event> {
+/// Returns a toggle handler that loads the description of how a node role is modelled into the empty
+/// paragraph of a `<details>` element.
+pub fn load_model_card(role: &str) -> Callback<Event> {
     let file = format!("static/model-cards/{role}.txt");
     Callback::from(move |event: Event| {
         let (file, details) = (file.clone(), event.target_unchecked_into::<Element>());

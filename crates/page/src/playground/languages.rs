@@ -1,4 +1,4 @@
-//! The choice among the site's languages.
+//! The language picker.
 
 use crate::app::Message;
 use crate::dialog::Dialog;
@@ -19,7 +19,7 @@ impl View for Languages {
     }
 }
 
-/// The tag and the title of each language, once they are read.
+/// The language picker's component. Holds each language's tag and name once they have loaded.
 struct Choice(Vec<(String, String)>);
 
 impl Component for Choice {

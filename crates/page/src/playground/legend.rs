@@ -1,4 +1,4 @@
-//! What the marks of a picture mean.
+//! The legend that explains the symbols in a picture.
 
 use super::term::term;
 use crate::app::Message;
@@ -39,17 +39,17 @@ impl View for Legend {
     }
 }
 
-/// A mark of a picture.
+/// One entry of a picture's legend.
 pub struct MarkMeaning {
-    /// What it is called, and what it stands for, in a few words.
+    /// The symbol's short label.
     pub words: &'static str,
-    /// In a sentence or two.
+    /// An explanation of the symbol, in a sentence or two.
     pub about: &'static str,
-    /// The word of the glossary behind it.
+    /// The related glossary term, or empty.
     term: &'static str,
 }
 
-/// What the marks mean that are to be seen in this picture now.
+/// Returns the legend entries for the symbols currently visible in a picture.
 pub fn marks(
     layout: &ClusterLayout,
     now: &ClusterNow,

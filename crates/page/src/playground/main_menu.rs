@@ -1,7 +1,8 @@
-//! What *Menu* opens: files, the presentation, the keyboard, the language and the theme.
+//! The main menu: files, presentation mode, keyboard shortcuts, language and theme.
 
 use crate::app::{Message, Popup};
 use crate::dialog::{Anchor, Dialog};
+use crate::icon::icon;
 use crate::menu::{entry, list};
 use crate::theme::Theme;
 use crate::view::View;
@@ -32,6 +33,7 @@ impl View for MainMenu {
                     { entry(send, "present", text!("transport.present"), || Message::Present(true)) }
                 }
                 { entry(send, "gallery", text!("designs.title"), || Message::OpenPopup(Popup::Designs, None)) }
+                <a class="button" href="manual/index.html" target="_blank" hreflang="en">{ icon("learn") }<span>{ text!("header.manual") }</span></a>
                 { entry(send, "keyboard", text!("header.shortcuts"), || Message::OpenPopup(Popup::Shortcuts, None)) }
                 { entry(send, "language", text!("language.title"), || Message::OpenPopup(Popup::Languages, None)) }
                 { entry(send, "theme", other_theme, || Message::SwitchTheme) }

@@ -1,4 +1,4 @@
-//! The parts of the stage, on which designs are built, run and broken.
+//! The components of the playground, where designs are built, run and broken.
 
 mod bill;
 mod charts;
@@ -13,6 +13,7 @@ mod futures;
 mod header;
 mod inspector;
 mod languages;
+mod latest_event;
 mod legend;
 mod main_menu;
 mod narrator;
@@ -23,7 +24,6 @@ mod term;
 mod time_chart;
 mod timeline;
 mod to_try;
-mod told_now;
 mod tools;
 mod traffic;
 mod transport;
@@ -38,8 +38,9 @@ pub use figures::FigureRow;
 pub use file_menu::FileMenu;
 pub use futures::Futures;
 pub use header::{Header, Section};
-pub use inspector::{InspectorPanel, bring_card};
+pub use inspector::{InspectorPanel, load_model_card};
 pub use languages::Languages;
+pub use latest_event::LatestEvent;
 pub use legend::{Legend, marks};
 pub use main_menu::MainMenu;
 pub use narrator::{Announcer, Story, marked};
@@ -47,9 +48,8 @@ pub use node_menu::NodeMenu;
 pub use questions::{Question, Questions};
 pub use shortcuts::Shortcuts;
 pub use time_chart::TimeChart;
-pub use timeline::{Looks, Timeline, last_begun};
+pub use timeline::{Timeline, ViolationButton, last_begun};
 pub use to_try::ToTry;
-pub use told_now::ToldNow;
 pub use tools::Tools;
 pub use traffic::{RecordedReport, TrafficForm};
 pub use transport::{Playback, Speed, TimeTools, Transport, reached};

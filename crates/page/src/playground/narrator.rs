@@ -1,4 +1,4 @@
-//! What happens, in sentences: to read ([`Story`]) and to be read out ([`Announcer`]).
+//! The narration of a run's events, on screen ([`Story`]) and for screen readers ([`Announcer`]).
 
 use crate::app::Message;
 use crate::number;
@@ -13,9 +13,9 @@ use std::rc::Rc;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Real milliseconds between two announcements.
+/// Minimum interval between screen reader announcements, in wall-clock ms.
 const ANNOUNCE_MS: u32 = 3_000;
-/// Sentences in one announcement.
+/// Maximum number of sentences in one screen reader announcement.
 const ANNOUNCED_MAX: usize = 2;
 
 #[derive(Properties, PartialEq)]
@@ -23,18 +23,19 @@ pub struct Props {
     pub story: Rc<VecDeque<Line>>,
     pub hues: Rc<Vec<u8>>,
     pub names: Rc<Vec<String>>,
-    /// The writes that each design has lost so far.
+    /// Number of writes that each design has lost so far.
     #[prop_or_default]
     pub lost: Vec<u64>,
-    /// Who hears that somebody wants to see why; nobody, where there is no room for it.
+    /// Receives clicks on a line's "why" button. `None` hides the buttons.
     #[prop_or_default]
     pub send: Option<Callback<Message>>,
-    /// Whether it lists every event, as on paper.
+    /// Whether to list every event instead of only the headlines, as in print.
     #[prop_or_default]
     pub is_whole: bool,
 }
 
-/// The headlines, or after a press all events. The list follows what is new, unless somebody reads further up.
+/// The narration list: headlines, or all events when expanded. It scrolls to new lines unless the user has
+/// scrolled up.
 #[component]
 pub fn Story(props: &Props) -> Html {
     let list = use_node_ref();
@@ -42,7 +43,7 @@ pub fn Story(props: &Props) -> Html {
     {
         let (list, was_at_end) = (list.clone(), was_at_end.clone());
         use_effect_with(props.story.clone(), move |_| {
-            // Who scrolled back to read is left in peace.
+            // Do not scroll if the user has scrolled up to read.
             if let Some(list) = list.cast::<Element>().filter(|_| *was_at_end.borrow()) {
                 list.set_scroll_top(list.scroll_height());
             }
@@ -61,7 +62,7 @@ pub fn Story(props: &Props) -> Html {
     let sentences = read_once(props.story.iter());
     let all = Vec::from_iter(sentences.iter().map(|(sentence, _)| sentence));
     let short = headlines(&all, props.names.len() as u8);
-    // Only headlines have numbers, and the picture has the same ones.
+    // Only headlines are numbered, matching the numbers in the picture.
     let item = |(at, sentence): (usize, &(Sentence, usize))| {
         let (number, whole) = (short.iter().position(|headline| *headline == at), &sentence.0.line.text);
         match number.map(|number| number + 1) {
@@ -93,7 +94,7 @@ pub fn Story(props: &Props) -> Html {
     }
 }
 
-/// The picture has its number at the node that it is about.
+/// Renders one narration line. The picture shows the same `number` at the node concerned.
 fn show((sentence, others): &(Sentence, usize), text: &str, number: Option<usize>, props: &Props) -> Html {
     let line = sentence.line;
     let (class, words) = match line.severity {
@@ -102,7 +103,7 @@ fn show((sentence, others): &(Sentence, usize), text: &str, number: Option<usize
         Severity::Warning => ("warning", text!("story.warning")),
         Severity::Violation => ("violation", text!("story.violation")),
     };
-    // What is true of all needs no names.
+    // A line about all designs needs no design names.
     let is_of_some = sentence.clusters.len() < props.names.len();
     let name = |(place, cluster): (usize, &u8)| {
         let (hue, name) = (props.hues.get(usize::from(*cluster))?, props.names.get(usize::from(*cluster))?);
@@ -134,7 +135,7 @@ fn show((sentence, others): &(Sentence, usize), text: &str, number: Option<usize
     }
 }
 
-/// `**x**` stands out, and what stands between backticks is meant to the letter.
+/// Renders text with `**bold**` and backtick code markup.
 pub fn marked(text: &str) -> Html {
     let part = |(index, part): (usize, &str)| {
         if index % 2 == 1 {
@@ -158,7 +159,7 @@ pub struct AnnouncerProps {
     pub story: Rc<VecDeque<Line>>,
 }
 
-/// Says the most important of what is new, now and then.
+/// A live region that periodically announces the most important new events to screen readers.
 pub struct Announcer {
     said: String,
     heard_ns: u64,
@@ -189,7 +190,7 @@ impl Component for Announcer {
         let story = &context.props().story;
         let mut new: Vec<&Line> = story.iter().filter(|line| line.at_ns > self.heard_ns).collect();
         self.heard_ns = story.back().map_or(self.heard_ns, |line| line.at_ns);
-        // The gravest ones, in order of time: plain lines go first where there are too many.
+        // Keep the most severe lines, in time order, dropping plain lines first.
         for expendable in [Severity::Plain, Severity::Good, Severity::Warning, Severity::Violation] {
             let mut excess = new.len().saturating_sub(ANNOUNCED_MAX);
             new.retain(|line| {

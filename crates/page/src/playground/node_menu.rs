@@ -1,7 +1,7 @@
-//! What can be done to one node, or to a part.
+//! The context menu of a node or part.
 
 use crate::app::{Message, NodeAddress, Popup};
-use crate::board::Order;
+use crate::board::BoardCommand;
 use crate::dialog::{Anchor, Dialog};
 use crate::icon::icon;
 use crate::menu::{entry, list};
@@ -20,7 +20,7 @@ use yew::prelude::*;
 #[derive(PartialEq)]
 pub struct NodeMenu {
     pub address: NodeAddress,
-    /// The key of the part that was pressed on a board. It may have no nodes yet.
+    /// The key of the part that was clicked on a board. The part may have no nodes yet.
     pub part: Option<String>,
     pub layout: Shared<Layout>,
     pub faults: Rc<Vec<FaultFrame>>,
@@ -129,27 +129,27 @@ impl View for NodeMenu {
 }
 
 impl NodeMenu {
-    /// What changes the drawing. Copying and removing act on all parts that are selected with it.
+    /// Renders the menu's editing commands. Copy and Remove apply to all selected parts.
     fn edits(&self, part: &PartLayout) -> Html {
         let cluster = self.address.cluster;
-        let order = |sign: &str, words: &'static str, order: Order| {
-            entry(&self.send, sign, words, move || Message::Order(cluster, order.clone()))
+        let order = |sign: &str, words: &'static str, order: BoardCommand| {
+            entry(&self.send, sign, words, move || Message::BoardCommand(cluster, order.clone()))
         };
         let opens = if part.is_open { text!("board.close-part") } else { text!("board.open-part") };
         let entries = html! {
             <>
-                { order("switches", text!("design.title"), Order::Settings(part.key.clone())) }
-                { order("rename", text!("board.rename"), Order::Rename(part.key.clone())) }
-                { order("duplication", text!("board.duplicate"), Order::Duplicate) }
-                { order("file", text!("board.copy"), Order::Copy) }
-                { order("gallery", opens, Order::Open(part.key.clone(), !part.is_open)) }
-                { order("close", text!("board.remove"), Order::Remove) }
+                { order("switches", text!("design.title"), BoardCommand::Settings(part.key.clone())) }
+                { order("rename", text!("board.rename"), BoardCommand::Rename(part.key.clone())) }
+                { order("duplication", text!("board.duplicate"), BoardCommand::Duplicate) }
+                { order("file", text!("board.copy"), BoardCommand::Copy) }
+                { order("gallery", opens, BoardCommand::Open(part.key.clone(), !part.is_open)) }
+                { order("close", text!("board.remove"), BoardCommand::Remove) }
             </>
         };
         html! { <div class="part-edits">{ list(entries) }</div> }
     }
 
-    /// One node of a part, or all of them.
+    /// Renders the dropdown that selects one node of a part, or all its nodes.
     fn which(&self, cluster: &ClusterLayout) -> Html {
         let nodes = &self.address.nodes;
         let is_of_part = |part: &&PartLayout| nodes.first().is_some_and(|node| part.nodes.contains(node));

@@ -1,4 +1,4 @@
-//! The four questions above the picture, with a plain answer for each design.
+//! The four headline questions above the picture, with a plain answer for each design.
 
 use super::figures::{FigureRow, LATENCY_MS_BAD, LATENCY_MS_WATCH};
 use crate::app::Message;
@@ -14,12 +14,13 @@ use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// Below these shares of answers a design is worth watching, and bad.
+/// The share of answered requests below which a design gets a warning. The next constant is the threshold for
+/// "bad".
 const ANSWERED_WATCH: f64 = 0.999;
 const ANSWERED_BAD: f64 = 0.99;
-/// A latency that is within this factor of the former one is the same by chance.
+/// The factor within which a change in latency is treated as noise.
 const SAME_LATENCY: f64 = 1.5;
-/// A cost that is within this share of the former one is the same: what is paid by use differs from run to run.
+/// The relative change in cost that is treated as noise, since usage-based cost varies between runs.
 const SAME_COST: f64 = 0.02;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -51,7 +52,7 @@ impl Question {
         p99_ms.map_or("", |ms| tone(ms >= LATENCY_MS_WATCH, ms >= LATENCY_MS_BAD))
     }
 
-    /// What its answers cover.
+    /// Returns a label for the time span that a headline result, such as latency or cost, covers.
     fn span(self, is_over: bool, is_cost_with_faults: bool) -> &'static str {
         match self {
             Question::Cost if !is_cost_with_faults => text!("question.span.calm"),
@@ -62,14 +63,14 @@ impl Question {
     }
 }
 
-/// A plain answer.
+/// One design's value for a headline result, such as latency or cost.
 struct Reply {
     value: String,
-    /// What the value means, or what else belongs to it.
+    /// A short explanation shown beside the value.
     note: String,
-    /// What it was before, if that was something else.
+    /// The previous value, if it was different.
     was: Option<String>,
-    /// `good`, `watch`, `bad` or nothing.
+    /// The CSS class for the value's severity: `good`, `watch`, `bad` or empty.
     tone: &'static str,
 }
 
@@ -117,7 +118,7 @@ fn reply(question: Question, figures: &Figures, before: Option<Answers>) -> Repl
                     text!("question.fast-about")
                 }
                 .to_string(),
-                // Where the slow requests fail, the rest would seem to have become faster.
+                // If the slow requests fail, the rest would falsely appear faster.
                 was: before
                     .and_then(|before| before.p99_ms)
                     .filter(|ms| differs(ms) && !(is_failing && now.p99_ms < Some(*ms)))
@@ -137,7 +138,7 @@ fn reply(question: Question, figures: &Figures, before: Option<Answers>) -> Repl
     }
 }
 
-/// The load of the whole system, and the share of it that is simulated.
+/// Describes the whole system's request rate, and the share of it that is simulated.
 fn load(rate: f32, copies: f64) -> String {
     match copies > 1.0 {
         true => text!("question.load-share", whole = rounded(rate * copies as f32), copies),
@@ -150,14 +151,14 @@ pub struct Questions {
     pub layout: Shared<Layout>,
     pub hues: Rc<Vec<u8>>,
     pub figures: Vec<Rc<Figures>>,
-    /// By design: the answers before the last change of the drawing, for as long as they are worth comparing with.
+    /// Each design's headline metrics before the last edit, while the comparison is still relevant.
     pub before_change: Rc<Vec<Answers>>,
-    /// The question whose chart is in the timeline, and whether its figures are open.
+    /// The headline result, such as latency or cost, that is charted in the timeline.
     pub chosen: Question,
     pub is_open: bool,
-    /// The design whose picture a phone shows.
+    /// Index of the design whose picture is shown on a phone.
     pub shown: u8,
-    /// Whether the drawing on the board cannot run, so that the answers are those of an earlier one.
+    /// Whether the edited design cannot run, so that the results shown describe an earlier version.
     pub is_outdated: bool,
     pub is_over: bool,
     pub send: Callback<Message>,
@@ -186,10 +187,11 @@ impl View for Questions {
 }
 
 impl Questions {
-    /// Number, name and the class of the colour of each design.
+    /// Returns each design's index, name and colour class.
     fn designs(&self) -> impl Iterator<Item = (u8, &str, String)> {
         let designs = (0..).zip(&self.layout.clusters).zip(self.hues.iter());
-        designs.map(|((number, cluster), hue)| (number, cluster.name.as_str(), format!("k{hue}")))
+        designs
+            .map(|((number, cluster), hue)| (number, faultline_texts::name(&cluster.name), format!("k{hue}")))
     }
 
     fn question(&self, question: Question) -> Html {
@@ -242,7 +244,7 @@ impl Questions {
         html! { <div class="figure-rows">{ for self.designs().zip(&self.figures).map(row) }</div> }
     }
 
-    /// A phone has room for one picture.
+    /// Renders the tabs that select a design on a phone, which fits only one picture.
     fn tabs(&self) -> Html {
         let tab = |(number, name, hue): (u8, &str, String)| {
             let onclick = self.send.reform(move |_| Message::ShowDesign(number));

@@ -1,4 +1,4 @@
-//! What the keyboard can do.
+//! The dialog that lists the keyboard shortcuts.
 
 use crate::app::Message;
 use crate::dialog::Dialog;
@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 #[derive(PartialEq)]
 pub struct Shortcuts {
-    /// Whether the playground is open. Other pages have only the keys of figures.
+    /// Whether the playground is open. On other pages, only the shortcuts of embedded simulations apply.
     pub has_run: bool,
     pub send: Callback<Message>,
 }

@@ -1,10 +1,11 @@
-//! Words that say what they mean when they are pressed.
+//! Terms that open an explanation when clicked.
 
 use crate::app::{Message, Popup};
 use crate::dialog;
 use yew::prelude::*;
 
-/// `here` is what the words stand for in this place, `term` what the glossary calls them; it may lack that.
+/// Renders `words` as a button that explains them. `here` is their meaning in this context, and `term` the
+/// glossary entry, which may not exist.
 pub fn term(
     words: impl Into<AttrValue>,
     here: impl Into<AttrValue>,

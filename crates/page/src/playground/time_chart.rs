@@ -10,13 +10,13 @@ use faultline_texts::text;
 use std::fmt::Write;
 use yew::prelude::*;
 
-/// Points of a whole run. Each sums up several buckets, so that the line is calm.
+/// Maximum number of chart points for a whole run. Each aggregates several buckets, to smooth the line.
 const POINTS: usize = 120;
-/// The chart's own units; it is stretched to its place.
+/// The chart's width in SVG units. The chart is stretched to fit the timeline.
 const WIDTH: f32 = 1_000.0;
 const HEIGHT: f32 = 100.0;
 const HOURS_A_MONTH: f32 = 730.0;
-/// The latency at the foot of the logarithmic axis.
+/// The latency at the bottom of the logarithmic axis, in ms.
 const LATENCY_MS_MIN: f32 = 0.5;
 
 #[derive(PartialEq)]
@@ -25,7 +25,7 @@ pub struct TimeChart {
     pub data: Shared<ChartData>,
 }
 
-/// One design's values, one for each point; NaN where there is none.
+/// One design's value at each chart point, or NaN where there is no value.
 type Values = Vec<f32>;
 
 impl TimeChart {
@@ -33,7 +33,7 @@ impl TimeChart {
         ((self.data.end_ns / self.data.bucket_ns.max(1)) as usize).div_ceil(POINTS).max(1)
     }
 
-    /// The values of all designs, as `value` sums up the buckets of a point.
+    /// Returns each design's chart points, using `value` to aggregate the buckets of a point.
     fn values(&self, value: impl Fn(&[SeriesPoint]) -> f32) -> Vec<Values> {
         self.data
             .series
@@ -42,7 +42,8 @@ impl TimeChart {
             .collect()
     }
 
-    /// The lines and the caption of the worst finding about views; none without such a finding.
+    /// Returns the chart lines and caption for the worst error in counting video views (lost, counted twice
+    /// or delayed), or `None` if there is none.
     fn wrong_views(&self) -> Option<(Vec<Values>, String)> {
         let found = |of: fn(&SeriesPoint) -> f32| {
             let most = self.data.series.iter().flatten().map(of).fold(0.0, f32::max);
@@ -59,7 +60,7 @@ impl TimeChart {
         Some((lines, text!("time.views-waiting", count)))
     }
 
-    /// The lines as shares of the chart's height, and what its top stands for.
+    /// Returns each design's line as fractions of the chart's height, and the caption for the chart's top.
     fn lines(&self) -> (Vec<Values>, String) {
         let sum = |points: &[SeriesPoint], of: fn(&SeriesPoint) -> f32| {
             points.iter().map(of).filter(|value| value.is_finite()).sum::<f32>()
@@ -73,7 +74,7 @@ impl TimeChart {
                 let answered =
                     |points: &[SeriesPoint]| match sum(points, |point| point.goodput + point.errors) {
                         ended if ended > 0.0 => sum(points, |point| point.goodput + point.rejected) / ended,
-                        // Requests hang, or nobody asks.
+                        // Either requests are hanging, or there is no traffic.
                         _ => {
                             if sum(points, |point| point.throughput) / points.len() as f32 >= 50.0 {
                                 0.0
@@ -131,7 +132,7 @@ impl TimeChart {
         }
     }
 
-    /// The `d` of a line, or of the area between it and a level.
+    /// Returns the SVG path data of a line, or of the area between the line and `level`.
     fn path(&self, values: &Values, level: Option<f32>) -> String {
         let step = WIDTH * (self.buckets_a_point() as u64 * self.data.bucket_ns) as f32
             / self.data.end_ns.max(1) as f32;

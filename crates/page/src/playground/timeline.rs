@@ -1,4 +1,4 @@
-//! One bar for all time: faults as bands, violations as marks, futures beside it, and the place where we are.
+//! The timeline: faults as bands, violations as marks, other branches below, and the playhead.
 
 use crate::app::Message;
 use crate::icon::icon;
@@ -18,15 +18,16 @@ use std::rc::Rc;
 use web_sys::{Element, HtmlElement, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
-/// The height of a band with its name, and of the band alone.
+/// Height of a fault's bar on the timeline, with and without its label, in pixels.
 const BAND_HEIGHTS: (usize, usize) = (18, 5);
-/// Rows of fault bands; more share the last.
+/// Maximum number of rows of fault bars on the timeline. Further bars share the last row.
 const BAND_ROWS: usize = 3;
-/// Marks closer than this share of the bar are one.
+/// Number of positions along the timeline at which violations are marked. Violations at the same position
+/// share a marker.
 const MARKS_MAX: u64 = 300;
-/// Futures drawn beside the bar.
+/// Maximum number of the run's alternative branches drawn below the timeline.
 const FUTURES_MAX: usize = 3;
-/// One press of an arrow key moves by this share.
+/// The fraction of the timeline that one arrow key press moves the playhead.
 const KEY_STEP: f64 = 0.01;
 
 #[derive(Properties, PartialEq)]
@@ -37,10 +38,10 @@ pub struct Props {
     pub branches: Rc<Vec<BranchFrame>>,
     pub story: Rc<VecDeque<Line>>,
     pub marks: Rc<Vec<MarkFrame>>,
-    /// Whether moments can be looked at closer.
+    /// Whether the user can open space-time diagrams from the timeline.
     #[prop_or_default]
     pub can_look: bool,
-    /// A chart in the place of the plain bar.
+    /// A chart to show instead of the plain bar.
     #[prop_or_default]
     pub chart: Option<Html>,
     pub send: Callback<Message>,
@@ -50,13 +51,13 @@ pub struct Props {
 pub fn Timeline(props: &Props) -> Html {
     let bar = use_node_ref();
     let is_held = use_mut_ref(|| false);
-    // From where to where is being selected, as shares of the bar.
+    // The range being selected, as fractions of the timeline.
     let selected = use_state(|| None::<(f64, f64)>);
     let share = |time_ns: u64| (time_ns as f64 / props.end_ns.max(1) as f64).clamp(0.0, 1.0);
     let head = share(props.moment.time_ns);
     {
-        // Charts below show the same place, so the whole section knows it. That restyles all of the section, and is left out
-        // where the timeline has its own chart.
+        // Publish the playhead to the whole section, for the charts below. That restyles the section, so skip
+        // it if the timeline has its own chart.
         let bar = bar.clone();
         use_effect_with(props.chart.is_none().then_some((head * 10_000.0) as i64), move |head| {
             let section = bar.cast::<Element>().and_then(|bar| bar.closest(".time").ok().flatten());
@@ -66,7 +67,7 @@ pub fn Timeline(props: &Props) -> Html {
             }
         });
     }
-    // The names of faults are placed by the width of the bar, also while no frames come.
+    // Fault labels depend on the width, so redraw on resize even when no frames arrive.
     let redraw = use_force_update();
     use_effect_with(bar.clone(), move |bar| {
         let watch = bar
@@ -178,7 +179,7 @@ pub fn Timeline(props: &Props) -> Html {
 
 #[derive(PartialEq)]
 struct Bands {
-    /// In pixels.
+    /// The timeline's width, in pixels.
     width: i32,
     end_ns: u64,
     faults: Rc<Vec<FaultFrame>>,
@@ -188,19 +189,19 @@ impl View for Bands {
     fn view(&self) -> Html {
         let share = |time_ns: u64| (time_ns as f64 / self.end_ns.max(1) as f64).clamp(0.0, 1.0);
         let width = self.width as f32;
-        // Each in the first row where neither it nor its name lies on another.
+        // Put each band in the first row where neither it nor its label overlaps another.
         let mut rows_end = [0.0_f32; BAND_ROWS];
         let mut names_end = rows_end;
         let mut placed = Vec::new();
         for fault in self.faults.iter() {
             let end_ns = fault.end_ns.unwrap_or(self.end_ns);
-            // A name stands at the start of its band, or as far to the right as it can.
+            // A label starts at its band's start, or as far right as it fits.
             let name = shortened(&fault.label, width - TEXT_SIZE, TEXT_SIZE);
             let name_width = width_of(&name, TEXT_SIZE);
             let x = (share(fault.begin_ns) as f32 * width).min(width - name_width).max(0.0);
             let row = rows_end.iter().position(|end| *end <= x).unwrap_or(BAND_ROWS - 1);
             rows_end[row] = (share(end_ns) as f32 * width).max(x + name_width + 4.0);
-            // The last row takes all that is left. A band whose name has no room there has it as its title alone.
+            // The last row takes the overflow. A label that does not fit there is only a tooltip.
             let name = (names_end[row] <= x).then_some(name);
             if name.is_some() {
                 names_end[row] = x + name_width + 4.0;
@@ -237,7 +238,8 @@ impl View for Bands {
     }
 }
 
-/// Kinds of faults are told apart by texture, not by colour alone.
+/// Returns the CSS class for the texture of a fault's bar on the timeline, so that fault kinds do not differ
+/// by colour alone.
 fn pattern(name: &str) -> &'static str {
     match name {
         "partition" | "one_way_cut" | "loss" | "delay" | "duplication" => "on-network",
@@ -266,7 +268,8 @@ struct Marks {
     send: Callback<Message>,
 }
 
-/// Where something promised was broken. Whoever points at one sees why; by keyboard the way there is [`Looks`].
+/// Renders a timeline marker for each violated guarantee. A click opens its diagram; [`ViolationButton`] is
+/// the keyboard equivalent.
 impl View for Marks {
     fn view(&self) -> Html {
         let place = |at_ns: u64| at_ns * MARKS_MAX / self.end_ns.max(1);
@@ -291,7 +294,7 @@ fn sight(mark: &MarkFrame) -> Sight {
     Sight::Mark { cluster: mark.cluster, at_ns: mark.at_ns }
 }
 
-/// When the last fault began that has begun.
+/// Returns the start time of the most recently started fault, in ns, or 0 if none has started.
 pub fn last_begun(faults: &[FaultFrame]) -> u64 {
     let has_begun = |fault: &&FaultFrame| {
         fault.active || fault.touched.iter().any(|touch| *touch != FaultTouch::default())
@@ -300,17 +303,17 @@ pub fn last_begun(faults: &[FaultFrame]) -> u64 {
 }
 
 #[derive(PartialEq)]
-pub struct Looks {
+pub struct ViolationButton {
     pub marks: Rc<Vec<MarkFrame>>,
     pub last_fault_ns: u64,
     pub send: Callback<Message>,
 }
 
-/// The way to the first promise that was broken since the last fault.
-impl View for Looks {
+/// Renders the button that opens the first violation since the last fault.
+impl View for ViolationButton {
     fn view(&self) -> Html {
         let broken = self.marks.iter().filter(|mark| mark.is_promised).count();
-        // Where nothing was promised, it can be seen all the same what was old.
+        // If no promise was broken, still offer the stale reads.
         let worth = || self.marks.iter().filter(|mark| mark.is_promised || broken == 0);
         let since = worth().find(|mark| mark.at_ns >= self.last_fault_ns);
         let first = since.or_else(|| worth().next()).map(sight);
@@ -347,7 +350,7 @@ impl View for Branches {
         let branch = |(row, branch): (usize, &&BranchFrame)| {
             let (from, to) = (share(branch.forked_at_ns), share(branch.frontier_ns));
             let y = row * 13 + 6;
-            // The label stands behind the line, before it, or on it, wherever there is room.
+            // Put the label after, before or on the line, wherever it fits.
             let (x, dx, anchor) = match (from, to) {
                 (_, ..=0.75) => (to, "6", "start"),
                 (0.25.., _) => (from, "-6", "end"),
@@ -368,7 +371,7 @@ impl View for Branches {
     }
 }
 
-/// A handful of round seconds.
+/// Renders the time axis, with about six ticks at round numbers of seconds.
 fn ticks(end_ns: u64) -> Html {
     let end_s = end_ns as f64 / 1e9;
     let rough = end_s / 6.0;

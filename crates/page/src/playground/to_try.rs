@@ -1,4 +1,4 @@
-//! What a scenario suggests, one thing at a time.
+//! Shows a scenario's suggested experiments, one at a time.
 
 use faultline_texts::text;
 use yew::prelude::*;

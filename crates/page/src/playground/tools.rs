@@ -1,4 +1,4 @@
-//! The tools at the foot of the picture.
+//! The toolbar below the picture.
 
 use crate::app::{Message, Popup};
 use crate::board::{Boards, save_drawing};
@@ -12,15 +12,17 @@ use yew::prelude::*;
 pub struct Tools {
     pub shows_palette: bool,
     pub shows_settings: bool,
-    /// Settings that the run has otherwise than its scenario.
+    /// Number of settings that differ from the scenario as opened.
     pub changed: usize,
-    /// Whether this is somebody's own board, or one that they have changed or were sent.
+    /// Whether the run is the user's own design, or a run that they changed or received as a link.
     pub is_own: bool,
-    /// Four designs bring so many controls that only their menus offer it.
+    /// Whether the toolbar has the button for sending single requests. With four designs there is no room, so
+    /// only the menus have it.
     pub offers_by_hand: bool,
-    /// The boards that lead back from lanes to the drawing, while drawn designs are shown in lanes.
+    /// The editor state that switches back to the component diagram, while designs are shown as nodes grouped
+    /// by zone.
     pub drawing: Option<Boards>,
-    /// The design that somebody looks at.
+    /// Index of the design that is in view.
     pub shown: u8,
     pub can_undo: bool,
     pub can_redo: bool,

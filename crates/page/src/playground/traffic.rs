@@ -1,4 +1,4 @@
-//! Recorded traffic: how to bring it, and how it was read.
+//! The dialogs for importing recorded traffic and for the import's summary.
 
 use crate::app::Message;
 use crate::dialog::{Anchor, Dialog};
@@ -38,7 +38,7 @@ impl View for TrafficForm {
             ("path,query", text!("traffic.key.path-query")),
         ];
         let keys = keys.map(|(value, words)| html! { <option {value} selected={value.parse() == Ok(self.key_parts)}>{ words }</option> });
-        // The columns are an element of their own, where the sentence has a place for them.
+        // Split the sentence at its placeholder, to insert the column names as a `<code>` element.
         let files = text!("traffic.files", columns = "{columns}");
         let (before, after) = files.split_once("{columns}").unwrap_or((&files, ""));
         html! {
@@ -59,7 +59,7 @@ impl View for TrafficForm {
 pub struct RecordedReport {
     pub taken: u64,
     pub skipped: u64,
-    /// The first for each reason.
+    /// For each reason why lines of recorded traffic were skipped, the first such line.
     pub first_skipped: Vec<String>,
     pub notes: Vec<String>,
     pub send: Callback<Message>,

@@ -12,10 +12,11 @@ use faultline_texts::text;
 use web_sys::{HtmlInputElement, InputEvent, MouseEvent};
 use yew::prelude::*;
 
-/// Slow enough to follow single messages: one between zones takes about a third of a second.
+/// A playback speed slow enough to follow single messages: a cross-zone message takes about a third of a
+/// second.
 const SPEED_OF_MESSAGES: f64 = 0.002;
 
-/// What stands before the timeline: play, the end, and the clock.
+/// The controls before the timeline: play, skip to the end, and the clock.
 #[derive(PartialEq)]
 pub struct Transport {
     pub moment: Moment,
@@ -51,7 +52,7 @@ impl View for Transport {
     }
 }
 
-/// What the speed opens: the finer controls of time, and what makes the run this one.
+/// The playback menu: fine time controls, and the seed and trace hash that identify the run.
 #[derive(PartialEq)]
 pub struct Playback {
     pub asked_speed: f64,
@@ -66,7 +67,7 @@ pub struct Playback {
 impl View for Playback {
     fn view(&self) -> Html {
         let (send, hash) = (&self.send, number::short_hash(self.trace_hash));
-        // These leave the dialog open: people press them again and again.
+        // These keep the dialog open, since they are pressed repeatedly.
         let step = |sign: &str, words: &'static str, keys: &'static str, message: fn() -> Message| {
             html! { <button title={keys} onclick={send.reform(move |_| message())}>{ icon(sign) }<span>{ words }</span></button> }
         };
@@ -92,7 +93,7 @@ impl View for Playback {
     }
 }
 
-/// What stands behind the timeline.
+/// The buttons after the timeline: branches, playback speed and all charts.
 #[derive(PartialEq)]
 pub struct TimeTools {
     pub asked_speed: f64,
@@ -124,15 +125,15 @@ impl View for TimeTools {
     }
 }
 
-/// Where a run is being taken and how far it has come, unless it will be there before that could be read.
+/// Returns a fast-forward's target time and progress, unless it will finish too soon for them to be read.
 fn far_to_go(moment: &Moment) -> Option<(u64, u64)> {
     const FAR_NS: u64 = 2_000_000_000;
     moment.progress().filter(|(goal_ns, _)| goal_ns - moment.time_ns > FAR_NS)
 }
 
-/// The speed that was reached, where it is clearly lower than the one asked for.
+/// Returns the achieved playback speed if it is clearly below the requested speed.
 pub fn reached(moment: &Moment, asked: f64) -> Option<f64> {
-    // A run that goes as fast as it can was not asked for a speed.
+    // A fast-forward has no requested speed.
     let has_speed = moment.is_playing && moment.leads_to_ns.is_none();
     let is_behind = has_speed && moment.reached_speed > 0.0 && moment.reached_speed < asked * 0.8;
     // Two digits are enough, and change less often.
@@ -145,18 +146,18 @@ pub fn reached(moment: &Moment, asked: f64) -> Option<f64> {
 #[derive(PartialEq)]
 pub struct Speed {
     pub asked: f64,
-    /// The speed that is reached instead.
+    /// The achieved playback speed, if it falls short of the requested speed.
     pub reached: Option<f64>,
     pub send: Callback<Message>,
 }
 
-/// From 1/1000 to 100, by powers of ten.
+/// Renders a logarithmic speed slider from 1/1000× to 100×.
 impl View for Speed {
     fn view(&self) -> Html {
         let send = self.send.clone();
         let oninput = Callback::from(move |event: InputEvent| {
             if let Some(input) = event.target_dyn_into::<HtmlInputElement>() {
-                // The slider's steps are tenths: whole powers of ten are exact.
+                // Round to tenths, so that whole powers of ten are exact.
                 let power = (input.value_as_number() * 10.0).round() / 10.0;
                 send.emit(Message::SetSpeed(libm::pow(10.0, power)));
             }
@@ -169,7 +170,7 @@ impl View for Speed {
                     <input type="range" min="-3" max="2" step="0.1" value={format!("{:.1}", libm::log10(self.asked))}
                         aria-valuetext={text!("transport.real-time", speed = words)} {oninput} list="speeds" />
                 </label>
-                // Where several stand on a page, all have the same ticks.
+                // Several sliders on a page can share this id, since their ticks are the same.
                 <datalist id="speeds">{ for (-3..=2).map(|power| html! { <option value={power.to_string()} /> }) }</datalist>
                 <output>{ words }</output>
                 if let Some(reached) = self.reached {

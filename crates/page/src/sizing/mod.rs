@@ -1,9 +1,9 @@
-//! Many runs at once, to find a better design of one cluster: a search for the cheapest that keeps a target,
-//! or every combination of some values.
+//! Right-sizing: many parallel runs to find a better design of one cluster, either by searching for the
+//! cheapest that meets a target or by sweeping every combination of some values.
 //!
-//! Workers of their own run the page's own module, each one run at a time; cancelling ends them.
-//! [`state`] is what was asked for and what has come of it, [`work`] says which run is next, [`view`] and
-//! [`plot`] show it. All of it is loaded when the first is opened: the page holds it as an [`AnySizing`].
+//! Dedicated workers execute one run at a time, and cancelling stops them. [`state`] holds the form and the
+//! results, [`work`] picks the next run, and [`view`] and [`plot`] render them. The module is loaded on first
+//! use, so the page holds it as an [`AnySizing`].
 
 mod plot;
 mod state;
@@ -18,19 +18,19 @@ use yew::{Callback, Html};
 
 pub use state::Act;
 
-/// The text of recorded traffic, and what its keys are made of.
+/// The text of recorded traffic, and the URL components that form its keys.
 type Traffic = (Rc<str>, faultline_workload::recorded::KeyParts);
 
-/// A search or a sweep of one scenario.
+/// The interface to a lazily loaded right-sizing search or parameter sweep.
 pub trait AnySizing {
-    /// Carries out what happened; whether there is something new to see.
+    /// Handles a right-sizing message. Returns whether the view must be redrawn.
     fn act(&mut self, act: Act) -> bool;
     fn view(&self) -> Html;
 }
 
 in_later_part! {
     sizing,
-    /// Of a scenario as it runs in the playground; none where it is no scenario.
+    /// Opens right-sizing for the playground's running scenario. Yields `None` if the scenario is invalid.
     pub fn open(
         running: Rc<Value>,
         traffic: Option<Traffic>,

@@ -1,4 +1,4 @@
-//! Cost against latency: a mark for each row, and the frontier as a line.
+//! A scatter plot of cost against latency, with the Pareto frontier as a line.
 
 use super::work::Row;
 use crate::number::{dollars, milliseconds};
@@ -6,7 +6,7 @@ use faultline_sweep::frontier::figures_of;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// In the drawing's own units.
+/// The plot's width, in SVG units.
 const WIDTH: f64 = 420.0;
 const HEIGHT: f64 = 260.0;
 const LEFT: f64 = 44.0;
@@ -14,7 +14,7 @@ const RIGHT: f64 = 10.0;
 const TOP: f64 = 10.0;
 const BOTTOM: f64 = 34.0;
 
-/// From figures to places: dollars evenly, milliseconds by their logarithm.
+/// Maps metrics to plot coordinates: cost linearly, and latency logarithmically.
 struct Scale {
     usd_max: f64,
     ms_min: f64,
@@ -46,14 +46,14 @@ impl Scale {
         TOP + (HEIGHT - TOP - BOTTOM) * (1.0 - log(ms.min(self.ms_max)))
     }
 
-    /// Round numbers along an axis.
+    /// Returns round tick values for the cost axis.
     fn dollars(&self) -> Vec<f64> {
         let mut steps = round_numbers(&[1.0, 2.0, 5.0], 0.01, self.usd_max).into_iter();
         let step = steps.find(|step| self.usd_max / step <= 5.0).unwrap_or(1.0);
         (0..=5).map(|number| step * f64::from(number)).filter(|usd| *usd <= self.usd_max).collect()
     }
 
-    /// As many as have room.
+    /// Returns as many round tick values for the latency axis as fit.
     fn milliseconds(&self) -> Vec<f64> {
         let of = |digits| round_numbers(digits, self.ms_min, self.ms_max);
         let fine = of(&[1.0, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0, 7.0]);
@@ -68,7 +68,7 @@ impl Scale {
     }
 }
 
-/// These digits and their decimal multiples.
+/// Returns each of `digits` times each power of ten, within `from..=to`.
 fn round_numbers(digits: &[f64], from: f64, to: f64) -> Vec<f64> {
     let mut numbers = Vec::new();
     let mut decade = 0.01;
@@ -112,7 +112,8 @@ pub fn plot(rows: &[Row]) -> Html {
     }
 }
 
-/// Through those that are faster than all that is cheaper.
+/// Returns the SVG path of the cost-latency frontier, through the points that are faster than every cheaper
+/// point.
 fn line(rows: &[Row], scale: &Scale) -> String {
     let mut path = String::new();
     let mut fastest = f64::INFINITY;
@@ -127,7 +128,7 @@ fn line(rows: &[Row], scale: &Scale) -> String {
     path
 }
 
-/// Filled where the target is kept; the best has a ring around it.
+/// Renders one result as a dot, filled if it meets the target and ringed if it is the best.
 fn mark(row: &Row, scale: &Scale) -> Html {
     let [usd, ms, _] = figures_of(&row.measured);
     let (x, y) = (format!("{:.1}", scale.x(usd)), format!("{:.1}", scale.y(ms)));

@@ -1,4 +1,4 @@
-//! What was asked for, who works on it, and what has come of it.
+//! The right-sizing page's state: the form, the workers and the results.
 
 use super::AnySizing;
 use super::view::SizingPage;
@@ -7,7 +7,7 @@ use crate::number::{count, dollars};
 use crate::route;
 use crate::shared::Shared;
 use crate::view::draw;
-use crate::worker_pool::{Heard, WorkerPool, pool_size};
+use crate::worker_pool::{WorkerEvent, WorkerPool, pool_size};
 use faultline_quantity::typed::Typed;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::Design;
@@ -22,17 +22,18 @@ use faultline_texts::text;
 use serde_json::Value;
 use yew::{Callback, Html};
 
-/// Workers at most: each holds a world.
+/// Maximum number of workers. Each holds a simulation in memory.
 const WORKERS_MAX: usize = 32;
-/// Runs of a search, unless another number is asked for.
+/// Default number of runs in a search.
 const RUNS: f64 = 60.0;
 pub const RUNS_MAX: f64 = 1_000.0;
 
-/// The limits of a target; the last so many are those of a counting service.
+/// Number of limits, such as p99 latency, that a cost search can require. The last `OF_VIEWS` apply only to a
+/// counting service.
 const LIMITS: usize = 8;
 const OF_VIEWS: usize = 3;
 
-/// What they are called and their units, in the order of the form's fields.
+/// Returns the label and unit of each limit that a cost search can require, in form order.
 pub fn limits() -> [(&'static str, &'static str); LIMITS] {
     [
         (text!("sizing.read-limit"), "ms"),
@@ -46,9 +47,9 @@ pub fn limits() -> [(&'static str, &'static str); LIMITS] {
     ]
 }
 
-/// What can happen on the page.
+/// A message for the right-sizing page.
 pub enum Act {
-    /// Every combination, in place of a search.
+    /// Switches between sweeping every combination (`true`) and searching.
     Sweep(bool),
     Cluster(u8),
     Limit(usize, Typed),
@@ -57,42 +58,42 @@ pub enum Act {
     Seeds(String),
     Start,
     Cancel,
-    Heard(Heard),
+    WorkerEvent(WorkerEvent),
 }
 
-/// What stands in the form.
+/// The values in the right-sizing form.
 #[derive(Clone, PartialEq)]
 pub struct Form {
     pub is_sweep: bool,
     pub cluster: u8,
     pub limits: [Typed; LIMITS],
     pub runs: Typed,
-    /// A path with its values a line.
+    /// The parameters to sweep: one setting path with its values per line.
     pub vary: String,
     pub seeds: String,
 }
 
-/// All that there is to see.
+/// A snapshot of everything that the right-sizing page displays.
 #[derive(Clone, PartialEq)]
-pub struct Now {
+pub struct Snapshot {
     pub title: String,
     pub clusters: Vec<String>,
-    /// Which of them have a counting service.
+    /// Whether each cluster has a counting service.
     pub count_views: Vec<bool>,
-    /// Where we came from, as an address.
+    /// The URL fragment of the page to go back to.
     pub back: String,
     pub form: Form,
     pub is_running: bool,
     pub done: usize,
     pub runs: usize,
     pub status: String,
-    /// The choices of a search, in words.
+    /// A description of the search space, or `None` for a sweep.
     pub range: Option<String>,
     pub refusal: Option<String>,
     pub rows: Vec<Row>,
 }
 
-/// A search or a sweep of one scenario.
+/// A right-sizing search or parameter sweep of one scenario.
 pub struct Sizing {
     traffic: Option<super::Traffic>,
     scenario: Scenario,
@@ -102,11 +103,12 @@ pub struct Sizing {
     workers: WorkerPool<Task>,
     runs_max: usize,
     links: Vec<Option<String>>,
-    now: Shared<Now>,
+    now: Shared<Snapshot>,
 }
 
 impl Sizing {
-    /// Of a scenario as it runs in the playground.
+    /// Creates the right-sizing state for the playground's running scenario. Returns `None` if the scenario
+    /// is invalid.
     pub fn new(
         running: &Value,
         traffic: Option<super::Traffic>,
@@ -135,7 +137,7 @@ impl Sizing {
             vary,
             seeds: format!("{seed}"),
         };
-        let now = Now {
+        let now = Snapshot {
             title: scenario.title.clone(),
             clusters: scenario.clusters.iter().map(|cluster| cluster.name().to_string()).collect(),
             count_views: scenario
@@ -166,13 +168,13 @@ impl Sizing {
         })
     }
 
-    fn broke(&mut self, why: String, now: &mut Now) {
+    fn broke(&mut self, why: String, now: &mut Snapshot) {
         self.workers.stop_all();
         now.is_running = false;
         now.refusal = Some(text!("sizing.broke", why));
     }
 
-    /// Starts what the form asks for. The error is for users.
+    /// Starts the search or sweep that the form describes. The error is a message for the user.
     fn begin(&mut self, form: &Form) -> Result<(), String> {
         let asked = target(form, self.now.limits_shown())?;
         let target = asked.with_success(&self.scenario);
@@ -208,7 +210,7 @@ impl Sizing {
         self.work = Some(work);
         self.links.clear();
 
-        let heard = self.send.reform(Act::Heard);
+        let heard = self.send.reform(Act::WorkerEvent);
         for _ in 0..pool_size(WORKERS_MAX) {
             let link = self.workers.start(&heard)?;
             if let Some((text, key)) = &self.traffic {
@@ -219,7 +221,7 @@ impl Sizing {
         Ok(())
     }
 
-    /// Gives everybody who is free something to do.
+    /// Assigns runs to all idle workers.
     fn feed(&mut self) {
         let Some(work) = &mut self.work else { return };
         let cluster = self.now.form.cluster;
@@ -255,13 +257,13 @@ impl AnySizing for Sizing {
                 self.now = Shared::new(now);
                 return true;
             }
-            Act::Heard(Heard(worker, _)) if !self.workers.contains(worker) => return false,
-            Act::Heard(Heard(worker, said)) => match said {
+            Act::WorkerEvent(WorkerEvent(worker, _)) if !self.workers.contains(worker) => return false,
+            Act::WorkerEvent(WorkerEvent(worker, said)) => match said {
                 Ok(FromWorker::Measured(measured)) => {
                     let (Some(work), Some(task)) = (&mut self.work, self.workers.finish(worker)) else {
                         return false;
                     };
-                    work.hear(task, measured);
+                    work.receive(task, measured);
                     self.feed();
                     now.is_running = self.work.as_ref().is_some_and(|work| !work.is_over());
                     if !now.is_running {
@@ -275,7 +277,7 @@ impl AnySizing for Sizing {
         if let Some(work) = &self.work {
             (now.done, now.runs) = work.progress(self.runs_max);
             now.rows = work.rows(&self.links);
-            // No link holds recorded traffic, but the page has it still.
+            // A share link cannot hold recorded traffic, so link to the route that replays the page's copy.
             for link in
                 now.rows.iter_mut().filter_map(|row| row.link.as_mut()).filter(|_| self.traffic.is_some())
             {
@@ -294,15 +296,15 @@ impl AnySizing for Sizing {
     }
 }
 
-impl Now {
-    /// How many of the limits mean something for the cluster that is chosen.
+impl Snapshot {
+    /// Returns how many of the cost search's limits apply to the selected cluster.
     pub fn limits_shown(&self) -> usize {
         let counts_views = self.count_views.get(usize::from(self.form.cluster)) == Some(&true);
         if counts_views { LIMITS } else { LIMITS - OF_VIEWS }
     }
 }
 
-/// From the first so many fields of the form.
+/// Builds the requirements of the cost search from the form's first `shown` limits.
 fn target(form: &Form, shown: usize) -> Result<Target, String> {
     let mut numbers = [None; LIMITS];
     for (place, (limit, _)) in limits().into_iter().enumerate().take(shown) {
@@ -325,7 +327,7 @@ fn target(form: &Form, shown: usize) -> Result<Target, String> {
     })
 }
 
-fn status(work: &Work, now: &Now) -> String {
+fn status(work: &Work, now: &Snapshot) -> String {
     let Work::Search(ahead) = work else {
         let ended = if now.is_running { text!("sizing.sweeps") } else { text!("sizing.swept") };
         return match work {

@@ -1,7 +1,7 @@
-//! The page: what is asked for, how far it is, and what was found, as a picture and as a table.
+//! Renders the right-sizing page: the form, the progress, and the results as a plot and a table.
 
 use super::plot::plot;
-use super::state::{Act, Form, Now, RUNS_MAX, limits};
+use super::state::{Act, Form, RUNS_MAX, Snapshot, limits};
 use super::work::Row;
 use crate::number::{count, dollars, milliseconds};
 use crate::number_field::NumberField;
@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 #[derive(PartialEq)]
 pub struct SizingPage {
-    pub now: Shared<Now>,
+    pub now: Shared<Snapshot>,
     pub send: Callback<Act>,
 }
 
@@ -64,7 +64,7 @@ impl SizingPage {
             Act::Cluster(js_sys::parse_float(&value) as u8)
         });
         let option = |(number, name): (usize, &String)| {
-            html! { <option value={number.to_string()} selected={number == usize::from(form.cluster)}>{ name.clone() }</option> }
+            html! { <option value={number.to_string()} selected={number == usize::from(form.cluster)}>{ faultline_texts::name(name).to_string() }</option> }
         };
         let (start, cancel) = (self.send.reform(|_| Act::Start), self.send.reform(|_| Act::Cancel));
         html! {
@@ -118,7 +118,7 @@ fn number(
     value: &Typed,
     on_typed: Callback<Typed>,
 ) -> Html {
-    // What has no unit here is counted.
+    // A field without a unit is a count.
     let field = Field::called(unit).whole(unit.is_empty()).within(least, most);
     html! {
         <div class="field one" key={id.clone()}>

@@ -1,4 +1,4 @@
-//! The runs that are to be done, whether by a search or by a sweep, and a line for each.
+//! The runs of a search or sweep, and the result rows built from them.
 
 use faultline_engine::order::{key_of, places_by};
 use faultline_scenario::Scenario;
@@ -11,7 +11,7 @@ use faultline_sweep::right_size::{Job, Search};
 use faultline_sweep::target::{Miss, Target};
 use faultline_texts::text;
 
-/// Runs of a sweep in the page; the command line has larger ones.
+/// Maximum number of runs in a sweep in the browser. The command line allows more.
 pub const SWEEP_RUNS_MAX: u64 = 400;
 
 pub enum Work {
@@ -22,28 +22,28 @@ pub enum Work {
         cluster: usize,
         next: u64,
         results: Vec<Option<Measured>>,
-        /// By run: the limits of the target that its design leaves undecided.
+        /// For each run of a sweep, the required limits that cannot be judged for its design.
         undecided: Vec<Vec<Miss>>,
     },
 }
 
-/// A configuration or a run of the table.
+/// One row of the results table: a search configuration or a sweep run.
 #[derive(Clone, PartialEq)]
 pub struct Row {
     pub measured: Measured,
     pub words: String,
-    /// Of the target: what is not kept, in words; empty if all is.
+    /// The names of the target's limits that are missed. Empty if all are met.
     pub misses: String,
-    /// Not every seed has been run.
+    /// Whether some of the configuration's seeds have not been run yet.
     pub is_open: bool,
     pub is_best: bool,
     pub is_on_frontier: bool,
-    /// Its run, as an address.
+    /// The share link of the row's run.
     pub link: Option<String>,
 }
 
 impl Work {
-    /// The next run that may begin, with its scenario as JSON and its seed.
+    /// Returns the next run that can start, with its scenario as JSON and its seed.
     pub fn take(&mut self) -> Option<(Task, String, u64)> {
         let (task, scenario, seed) = match self {
             Work::Search(ahead) => ahead.take()?,
@@ -53,7 +53,7 @@ impl Work {
                 }
                 let run = *next;
                 *next += 1;
-                // What can't be run stays without a result.
+                // An invalid combination gets no result.
                 if let Ok(scenario) = plan.scenario_of(run) {
                     let seed = plan.seed(run);
                     undecided[run as usize] = target.undecided(&scenario, *cluster);
@@ -64,16 +64,16 @@ impl Work {
         Some((task, as_json(&scenario), seed))
     }
 
-    pub fn hear(&mut self, task: Task, measured: Measured) {
+    pub fn receive(&mut self, task: Task, measured: Measured) {
         match (self, task) {
             (Work::Search(ahead), task) => ahead.hear(task, measured),
             (Work::Sweep { results, .. }, Task::Job(job)) => results[job.point] = Some(measured),
-            // A sweep knows all its runs, and guesses none.
+            // A sweep makes no speculative runs.
             (Work::Sweep { .. }, Task::Guess(_)) => {}
         }
     }
 
-    /// Runs that are over, and how many there are to be, at most.
+    /// Returns the number of finished runs and the maximum total.
     pub fn progress(&self, runs_max: usize) -> (usize, usize) {
         match self {
             Work::Search(ahead) => (ahead.search.runs_done(), runs_max),
@@ -93,7 +93,7 @@ impl Work {
         }
     }
 
-    /// Adds the links of the rows that have been begun since. A search began with `seed`.
+    /// Appends share links for the rows started since the last call. `seed` is the search's first seed.
     pub fn add_links(&self, links: &mut Vec<Option<String>>, seed: u64) {
         let begun = match self {
             Work::Search(ahead) => ahead.search.points.len(),
@@ -111,7 +111,7 @@ impl Work {
         link.encode().ok()
     }
 
-    /// A line for everything that was run, by cost.
+    /// Returns a result row for everything that was run, sorted by cost.
     pub fn rows(&self, links: &[Option<String>]) -> Vec<Row> {
         let mut rows = match self {
             Work::Search(ahead) => rows_of_search(&ahead.search, links),
@@ -155,7 +155,7 @@ fn rows_of_sweep(
     undecided: &[Vec<Miss>],
     links: &[Option<String>],
 ) -> Vec<Row> {
-    // As in a search, what fails too often is on no frontier.
+    // As in a search, a run that fails too often is excluded from the frontier.
     let is_sound = |result: &&Measured| !target.misses(result).iter().any(Miss::is_unsound);
     let figures: Vec<_> =
         results.iter().map(|result| result.as_ref().filter(is_sound).map(figures_of)).collect();

@@ -1,4 +1,4 @@
-//! The students' own answers: all those of one hand-in, and all those to one free-text question.
+//! Shows students' answers, by submission and by free-text question.
 
 use super::state::{Message, Teach};
 use super::tables::notes;
@@ -27,7 +27,8 @@ impl Teach {
     }
 }
 
-/// `mark_field` is shown for a written answer.
+/// Renders one graded answer of a submission. `mark_field`, the input for the teacher's points, is shown for
+/// a free-text answer.
 fn part(part: &Part, mark_field: Html) -> Html {
     let most = part.weight;
     let verdict = match part.is_right {
@@ -72,7 +73,7 @@ fn expected(part: &Part) -> Option<Html> {
     Some(html! { <p class="hint">{ said }</p> })
 }
 
-/// Each free-text question with the answers of all students, to be read in one go.
+/// Renders each free-text question with all students' answers, for marking in one pass.
 pub fn written(page: &Teach, book: &Book) -> Html {
     let mut questions: Vec<Vec<(usize, &Sheet, &Part)>> = Vec::new();
     for (place, sheet) in book.sheets.iter().enumerate() {

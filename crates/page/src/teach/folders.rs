@@ -1,6 +1,7 @@
-//! The files in folders that were dropped or chosen.
+//! Lists the files in dropped or chosen folders.
 //!
-//! The browser's entries are called by name. Bindings for them would be downloaded with the first page.
+//! The browser's entries API is called through reflection, because bindings would enlarge the initial
+//! download.
 
 use faultline_learn::grades::{FILES_MAX, FOLDER_DEPTH_MAX, is_hidden};
 use faultline_texts::text;
@@ -9,10 +10,11 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
-/// The property of a dropped file that holds its entry.
+/// Name of the JavaScript property in which a dropped file's directory entry is stashed.
 const ENTRY: &str = "entry";
 
-/// The files of a drop, each with its entry: only that leads into a folder, and browsers give it only during the event.
+/// Returns a drop event's files, each with its directory entry attached. The entry is needed to read a
+/// folder, and is available only during the event.
 pub fn dropped(event: &JsValue) -> Vec<File> {
     let mut files = Vec::new();
     let items = js_property(&js_property(event, "dataTransfer"), "items");
@@ -30,7 +32,7 @@ pub fn is_folder(file: &File) -> bool {
     js_property(&js_property(file, ENTRY), "isDirectory").is_truthy()
 }
 
-/// Every file by its path, those within folders included. A file is none where it cannot be reached.
+/// Lists all files by path, recursing into folders. An unreadable file is `None`.
 pub async fn files_in(given: &[File]) -> Result<Vec<(String, Option<File>)>, String> {
     let (mut files, mut folders) = (Vec::new(), Vec::new());
     for file in given {
@@ -67,7 +69,7 @@ pub async fn files_in(given: &[File]) -> Result<Vec<(String, Option<File>)>, Str
     if seen > FILES_MAX { Err(text!("teach.too-many", most = FILES_MAX)) } else { Ok(files) }
 }
 
-/// What stands in a folder. Chrome gives a hundred entries at a time.
+/// Reads all entries of a folder. Chrome returns them 100 at a time.
 async fn entries(folder: &JsValue) -> Option<Vec<JsValue>> {
     let (reader, mut all) = (js_method(folder, "createReader"), Vec::new());
     loop {
@@ -87,7 +89,7 @@ fn js_method(object: &JsValue, method: &str) -> JsValue {
     js_property(object, method).unchecked_into::<Function>().call0(object).unwrap_or_default()
 }
 
-/// Calls a method that answers by one of two callbacks.
+/// Calls a JavaScript method that takes success and error callbacks, and awaits its result.
 async fn awaited_js_method(object: &JsValue, method: &str) -> Option<JsValue> {
     let answer = Promise::new(&mut |resolve, reject| {
         if js_property(object, method).unchecked_into::<Function>().call2(object, &resolve, &reject).is_err()

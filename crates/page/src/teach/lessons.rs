@@ -1,9 +1,9 @@
-//! The lessons on the teacher's page: those that were given, with what checking them found, and those of the site.
+//! The lessons on the teacher's page: the teacher's own, with their check results, and the site's.
 
-use super::pile::Pile;
+use super::inbox::Inbox;
 use super::state::{Message, Teach};
 use crate::icon::icon;
-use faultline_learn::grades::shelf::Source;
+use faultline_learn::grades::catalog::Source;
 use faultline_learn::plan::Plan;
 use faultline_learn::review::Review;
 use faultline_learn::scorm;
@@ -11,11 +11,11 @@ use faultline_texts::text;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-/// The numbers of students that a lesson can be tried with.
+/// The numbers of sample student seeds that a teacher can choose to check a lesson with.
 const STUDENTS: [u64; 4] = [0, 5, 20, 80];
 
 impl Teach {
-    /// What a teacher can do with any lesson. This tab has it under the name `shown_as`.
+    /// Renders a lesson's Open and SCORM package buttons. `shown_as` is the lesson's name in this tab.
     fn actions(&self, shown_as: &str, name: &str, file: &str) -> Html {
         let (name, file) = (name.to_string(), file.to_string());
         let pack = self.send.reform(move |_| Message::Pack { name: name.clone(), file: file.clone() });
@@ -28,7 +28,7 @@ impl Teach {
         }
     }
 
-    /// How far the package of a lesson is, if it was the last to be asked for.
+    /// Renders the status of a lesson's SCORM package, if it was the last one requested.
     fn packed(&self, name: &str, file: &str) -> Html {
         let packing = self.packing.as_ref().filter(|packing| packing.name == name && packing.file == file);
         let (class, said) = match packing.map(|packing| &packing.outcome) {
@@ -40,18 +40,18 @@ impl Teach {
         html! { <p {class} role="alert">{ said }</p> }
     }
 
-    pub fn lessons(&self, pile: &Pile) -> Html {
+    pub fn lessons(&self, inbox: &Inbox) -> Html {
         let given = self
             .materials
             .lessons
             .iter()
-            .filter(|lesson| lesson.is_given && pile.files.contains_key(&lesson.file));
-        let given: Vec<Html> = given.map(|lesson| self.given(lesson, pile)).collect();
+            .filter(|lesson| lesson.is_given && inbox.files.contains_key(&lesson.file));
+        let given: Vec<Html> = given.map(|lesson| self.given(lesson, inbox)).collect();
         let onchange = self.send.reform(|event: Event| {
             Message::Students(event.target_unchecked_into::<HtmlSelectElement>().value().parse().unwrap_or(0))
         });
         let option = |students: u64| {
-            html! { <option value={students.to_string()} selected={students == pile.students}>{ text!("teach.students", students) }</option> }
+            html! { <option value={students.to_string()} selected={students == inbox.students}>{ text!("teach.students", students) }</option> }
         };
         let listed = self.materials.listed.iter().map(|entry| html! {
             <li key={entry.name().to_string()} >
@@ -64,7 +64,7 @@ impl Teach {
                 if !self.materials.plans.is_empty() {
                     <section>
                         <h2>{ text!("teach.own-plans") }</h2>
-                        <ul class="reviews">{ for self.materials.plans.iter().map(|plan| self.given_plan(plan, pile)) }</ul>
+                        <ul class="reviews">{ for self.materials.plans.iter().map(|plan| self.given_plan(plan, inbox)) }</ul>
                     </section>
                 }
                 if !given.is_empty() {
@@ -82,7 +82,7 @@ impl Teach {
         }
     }
 
-    /// For every package, so it stands above each list of lessons.
+    /// Renders the pass mark dropdown, which applies to every SCORM package.
     fn pass_mark_field(&self) -> Html {
         let pass_mark = self.send.reform(|event: Event| {
             Message::PassMark(event.target_unchecked_into::<HtmlSelectElement>().value().parse().ok())
@@ -101,10 +101,10 @@ impl Teach {
         }
     }
 
-    fn given_plan(&self, plan: &Source, pile: &Pile) -> Html {
+    fn given_plan(&self, plan: &Source, inbox: &Inbox) -> Html {
         let path = plan.file.clone();
         let remove = self.send.reform(move |_| Message::Remove(path.clone()));
-        let files = pile.sheets.values().filter(|sheet| sheet.graded_by == plan.file).count();
+        let files = inbox.sheets.values().filter(|sheet| sheet.graded_by == plan.file).count();
         html! {
             <li key={plan.file.clone()}>
                 <div class="in-a-row">
@@ -119,10 +119,10 @@ impl Teach {
         }
     }
 
-    fn given(&self, lesson: &Source, pile: &Pile) -> Html {
+    fn given(&self, lesson: &Source, inbox: &Inbox) -> Html {
         let path = lesson.file.clone();
         let remove = self.send.reform(move |_| Message::Remove(path.clone()));
-        let files = pile.sheets.values().filter(|sheet| sheet.graded_by == lesson.file).count();
+        let files = inbox.sheets.values().filter(|sheet| sheet.graded_by == lesson.file).count();
         html! {
             <li key={lesson.file.clone()}>
                 <div class="in-a-row">
@@ -132,7 +132,7 @@ impl Teach {
                 </div>
                 { self.packed(&lesson.name, &lesson.file) }
                 if files > 0 { <p class="hint">{ text!("teach.grades-files", files) }</p> }
-                <div role="status">{ match pile.reviews.get(&lesson.file) {
+                <div role="status">{ match inbox.reviews.get(&lesson.file) {
                     None => html! { <p>{ text!("teach.checking") }</p> },
                     Some(Err(why)) => html! { <p class="refusal">{ why.clone() }</p> },
                     Some(Ok(review)) => self.review(&lesson.file, review),

@@ -1,4 +1,5 @@
-//! Points for written answers. The teacher enters them, and the browser keeps them for when the same files are dropped again.
+//! The teacher's points for free-text answers, stored in the browser for when the same files are dropped
+//! again.
 
 use super::state::{Message, Teach};
 use crate::language;
@@ -10,7 +11,8 @@ use std::collections::BTreeMap;
 use web_sys::{HtmlInputElement, Storage};
 use yew::prelude::*;
 
-/// The browser's entry: points by [`Sheet::answer_key`], which holds neither a name nor an answer.
+/// Storage key of the teacher's points. They are keyed by [`Sheet::answer_key`], which contains neither a
+/// name nor an answer.
 const KEPT: &str = "faultline-marks";
 
 fn storage() -> Option<Storage> {
@@ -22,7 +24,7 @@ fn kept() -> BTreeMap<String, f64> {
     text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
 }
 
-/// Gives each answer the points that it was given before, unless its question is worth less by now.
+/// Restores each answer's stored points, unless they exceed the question's current weight.
 pub fn recall(book: &mut Book) {
     let kept = kept();
     for sheet in &mut book.sheets {
@@ -34,7 +36,8 @@ pub fn recall(book: &mut Book) {
 }
 
 impl Teach {
-    /// Takes the points that were typed for an answer; nothing takes them back. The error is for the teacher.
+    /// Sets and stores the points typed for an answer. Empty text clears them. The error is a message for the
+    /// teacher.
     pub fn mark(&mut self, place: usize, question: &str, typed: &str) -> Result<(), String> {
         let Some(sheet) = self.book.as_mut().and_then(|book| book.sheets.get_mut(place)) else {
             return Ok(());
@@ -57,7 +60,7 @@ impl Teach {
             .ok_or_else(|| text!("teach.mark-not-kept").to_string())
     }
 
-    /// The field for the points of one answer.
+    /// Renders the input for the points of one free-text answer.
     pub fn mark_field(&self, place: usize, sheet: &Sheet, part: &Part) -> Html {
         let question = part.id.clone();
         let onchange = self.send.reform(move |event: Event| {

@@ -1,12 +1,13 @@
-//! The lessons that the pile needs, each with its scenarios: those that were given, and those of the site that hand-ins name.
+//! The lessons needed for grading, with their scenarios: the teacher's own, and the site's lessons that
+//! submissions refer to.
 
-use super::pile::{Given, PILE};
+use super::inbox::{INBOX, InboxFile};
 use crate::learn::{Entry, read_entries};
 use crate::opening::LESSONS;
 use crate::{gallery, site};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use faultline_learn::files::name_of;
-use faultline_learn::grades::shelf::Source;
+use faultline_learn::grades::catalog::Source;
 use faultline_learn::hand_in::field_in;
 use faultline_learn::lesson::Lesson;
 use faultline_learn::plan::Plan;
@@ -18,33 +19,33 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Materials {
     pub lessons: Vec<Source>,
     pub plans: Vec<Source>,
-    /// For each given lesson that can be read, by its path: the name under which this tab shows it.
+    /// The name under which this tab shows each of the teacher's valid lessons, by file path.
     pub shown_as: BTreeMap<String, String>,
-    /// The paths of the given files that a lesson uses.
+    /// The paths of the teacher's files that some lesson uses.
     pub used: BTreeSet<String>,
     /// The lessons that the site lists.
     pub listed: Vec<Entry>,
-    /// The text of the site's glossary, where a lesson is checked.
+    /// The text of the site's glossary, loaded only if there is a lesson to check.
     pub glossary: Option<String>,
 }
 
 impl Materials {
-    pub async fn of_pile() -> Materials {
+    pub async fn of_inbox() -> Materials {
         let (mut given, mut plans, mut named) = (Vec::new(), Vec::new(), BTreeSet::new());
-        PILE.with_borrow_mut(|pile| {
-            pile.take_back();
-            for (path, file) in &pile.files {
+        INBOX.with_borrow_mut(|inbox| {
+            inbox.remove_overrides();
+            for (path, file) in &inbox.files {
                 match file {
-                    Given::Lesson(text) => given.push((path.clone(), text.clone())),
-                    Given::Plan(text) => {
+                    InboxFile::Lesson(text) => given.push((path.clone(), text.clone())),
+                    InboxFile::Plan(text) => {
                         named.extend(Plan::parse(text).iter().flat_map(Plan::lessons).map(String::from));
                         plans.push(Source { file: path.clone(), text: text.clone(), ..Source::default() });
                     }
-                    Given::HandIn(text) if is_submission(text) => {
+                    InboxFile::HandIn(text) if is_submission(text) => {
                         let submission = Submission::parse(text);
                         named.extend(submission.iter().flat_map(|one| one.plan.lessons()).map(String::from));
                     }
-                    Given::HandIn(text) => named.extend(field_in(text, "lesson")),
+                    InboxFile::HandIn(text) => named.extend(field_in(text, "lesson")),
                     _ => {}
                 }
             }
@@ -70,23 +71,24 @@ impl Materials {
                 materials.add(Source { file, name, text, ..Source::default() }).await;
             }
         }
-        // This comes last, so that the site's lessons were read with the site's scenarios.
+        // Do this last, so that the site's lessons were read with the site's own scenarios.
         readable.into_iter().for_each(|place| materials.show(place));
         materials
     }
 
-    /// The files that a lesson can name, as paths from its folder: those that were given, and the site's lessons.
+    /// Returns the paths that a lesson can refer to, relative to its folder: the teacher's files and the
+    /// site's lessons.
     pub fn beside(&self, lesson: &str) -> Vec<String> {
         let mut paths: Vec<String> = self.listed.iter().map(|entry| format!("{}.md", entry.name())).collect();
-        PILE.with_borrow(|pile| {
+        INBOX.with_borrow(|inbox| {
             paths.extend(
-                pile.files.keys().filter_map(|path| path.strip_prefix(split(lesson).0)).map(String::from),
+                inbox.files.keys().filter_map(|path| path.strip_prefix(split(lesson).0)).map(String::from),
             );
         });
         paths
     }
 
-    /// A given lesson with its scenarios and images, by their paths in a site.
+    /// Returns one of the teacher's lessons with its scenarios and images, keyed by site path.
     pub fn files_of(&self, path: &str) -> Files {
         let mut files = Files::new();
         if let Some(source) = self.lessons.iter().find(|lesson| lesson.file == path) {
@@ -105,7 +107,7 @@ impl Materials {
         self.listed.iter().any(|entry| entry.name() == name)
     }
 
-    /// Adds a lesson with its scenarios. False if it cannot be read.
+    /// Adds a lesson with its scenarios. Returns `false` if the lesson cannot be parsed.
     async fn add(&mut self, mut source: Source) -> bool {
         let lesson = Lesson::parse(&source.text).ok();
         let names: BTreeSet<String> =
@@ -117,7 +119,7 @@ impl Materials {
             if text.is_none() && gallery::is_name(&name) {
                 text = site::read(&gallery::file_of(&name)).await.ok();
             }
-            // A scenario that lies elsewhere may be a student's, so it never takes the place of the site's.
+            // A scenario in another folder may be a student's, so it never overrides the site's.
             if let Some(text) = text.or_else(|| self.scenario(&name, &|_| true)) {
                 source.scenarios.insert(name, Ok(text));
             }
@@ -126,11 +128,11 @@ impl Materials {
         lesson.is_some()
     }
 
-    /// The text of a given scenario with this name, from a folder that is accepted.
+    /// Returns the text of the teacher's scenario with this name, from a folder that `accepts` allows.
     fn scenario(&mut self, name: &str, accepts: &dyn Fn(&str) -> bool) -> Option<String> {
-        PILE.with_borrow(|pile| {
-            pile.files.iter().find_map(|(path, given)| match (given, split(path)) {
-                (Given::Scenario(text), (folder, file)) if accepts(folder) && name_of(file) == name => {
+        INBOX.with_borrow(|inbox| {
+            inbox.files.iter().find_map(|(path, given)| match (given, split(path)) {
+                (InboxFile::Scenario(text), (folder, file)) if accepts(folder) && name_of(file) == name => {
                     self.used.insert(path.clone());
                     Some(text.clone())
                 }
@@ -139,7 +141,7 @@ impl Materials {
         })
     }
 
-    /// Keeps a given lesson for this tab, so that it can be opened like one of the site.
+    /// Stores one of the teacher's lessons for this tab, so that it opens like a bundled lesson.
     fn show(&mut self, place: usize) {
         let source = &self.lessons[place];
         let mut name = source.name.clone();
@@ -150,16 +152,16 @@ impl Materials {
             if let Ok(text) = text
                 && self.used.iter().any(|path| name_of(split(path).1) == *scenario)
             {
-                bring(gallery::file_of(scenario), text);
+                override_file(gallery::file_of(scenario), text);
             }
         }
-        if bring(format!("{LESSONS}/{name}.md"), &source.text) {
+        if override_file(format!("{LESSONS}/{name}.md"), &source.text) {
             self.shown_as.insert(source.file.clone(), name);
         }
         for (image, bytes) in images_of(source) {
-            // Browsers tell the other kinds of images apart by their content.
+            // Browsers detect the other image formats from their content.
             let kind = if image.to_ascii_lowercase().ends_with(".svg") { "svg+xml" } else { "png" };
-            bring(
+            override_file(
                 scorm::image_path(&image),
                 &format!("data:image/{kind};base64,{}", BASE64_STANDARD.encode(bytes)),
             );
@@ -168,25 +170,25 @@ impl Materials {
     }
 }
 
-/// The given images that a lesson names, by their paths from its folder.
+/// Returns the teacher's images that a lesson refers to, by path relative to its folder.
 fn images_of(source: &Source) -> Files {
     let Ok(lesson) = Lesson::parse(&source.text) else { return Files::new() };
-    PILE.with_borrow(|pile| {
-        let given = |image: &str| match pile.files.get(&format!("{}{image}", split(&source.file).0))? {
-            Given::Image(bytes) => Some((image.to_string(), bytes.clone())),
+    INBOX.with_borrow(|inbox| {
+        let given = |image: &str| match inbox.files.get(&format!("{}{image}", split(&source.file).0))? {
+            InboxFile::Image(bytes) => Some((image.to_string(), bytes.clone())),
             _ => None,
         };
         lesson.files().images.into_iter().filter_map(given).collect()
     })
 }
 
-fn bring(name: String, text: &str) -> bool {
-    let is_kept = site::bring(&name, text).is_some();
-    PILE.with_borrow_mut(|pile| pile.brought.push(name));
+fn override_file(name: String, text: &str) -> bool {
+    let is_kept = site::override_file(&name, text).is_some();
+    INBOX.with_borrow_mut(|inbox| inbox.overridden.push(name));
     is_kept
 }
 
-/// A path's folder, with its last slash, and its file.
+/// Splits a path into its folder, with the trailing slash, and its file name.
 pub fn split(path: &str) -> (&str, &str) {
     path.split_at(path.rfind('/').map_or(0, |slash| slash + 1))
 }

@@ -1,16 +1,18 @@
-//! The teacher's page (`#/learn/for-teachers`): it grades hand-ins and checks lessons, by the code of the command line.
+//! The teacher's page (`#/learn/for-teachers`), which grades submissions and checks lessons with the same
+//! code as the command line.
 //!
-//! [`folders`] finds the files of a drop, and the [`pile`] keeps them with their results while the page is loaded. The [`materials`]
-//! are the lessons and scenarios that they need. [`state`] gives the jobs to workers. [`view`] draws the page, out of
-//! [`tables`], [`answers`] and [`lessons`]. A lesson can be saved as a [`package`].
+//! [`folders`] lists the dropped files, and the [`inbox`] holds them and their results in memory. The
+//! [`materials`] are the lessons and scenarios that they need. [`state`] hands the jobs to workers. [`view`]
+//! renders the page from [`tables`], [`answers`] and [`lessons`]. A lesson can be exported as a SCORM
+//! [`package`].
 
 mod answers;
 pub mod folders;
+pub mod inbox;
 mod lessons;
 mod marks;
 mod materials;
 pub mod package;
-pub mod pile;
 mod state;
 mod tables;
 mod view;
@@ -18,12 +20,12 @@ mod view;
 use super::view::View;
 use yew::prelude::*;
 
-/// The page's address, behind `#/learn/`.
+/// The teacher's page's URL path after `#/learn/`.
 pub const PATH: &str = "for-teachers";
 
 #[derive(PartialEq)]
 pub struct TeachPage {
-    /// How often files were opened in this tab: they may have come onto the pile.
+    /// Count of files opened in this tab. A change refreshes the page, since the files may be for grading.
     pub files: u32,
 }
 

@@ -1,4 +1,4 @@
-//! A lesson or a plan saved as a SCORM package, made of the host's files and those that the teacher gave.
+//! Exports a lesson or plan as a SCORM package, built from the host's files and the teacher's.
 
 use crate::download::download_bytes;
 use crate::site;
@@ -7,7 +7,8 @@ use faultline_learn::plan::Plan;
 use faultline_learn::scorm::{self, Files};
 use faultline_texts::text;
 
-/// `own` has the files that were given for the lesson, by their paths in a site. The error is for users.
+/// Downloads a lesson as a SCORM package. `own` holds the teacher's files by site path. The error is a
+/// message for the user.
 pub async fn save(name: &str, mut own: Files, pass_mark: Option<u8>) -> Result<(), String> {
     let path = scorm::lesson_path(name);
     fetch(&mut own, vec![path.clone(), scorm::LIST.to_string()]).await?;
@@ -21,7 +22,7 @@ pub async fn save(name: &str, mut own: Files, pass_mark: Option<u8>) -> Result<(
     download_bytes(&scorm::file_name(name), &zip).ok_or_else(|| text!("learn.not_saved").to_string())
 }
 
-/// Packs a plan with the host's files. The error is for users.
+/// Downloads a plan as a SCORM package, built from the host's files. The error is a message for the user.
 pub async fn save_plan(plan: &Plan, pass_mark: Option<u8>) -> Result<(), String> {
     let mut files = Files::new();
     fetch(
@@ -50,7 +51,7 @@ fn paths_of(lesson: &Lesson) -> Vec<String> {
         .collect()
 }
 
-/// Adds the host's files that are not there yet. Packing names those that the host lacks.
+/// Fetches the `paths` that `files` lacks from the host. Packing later reports any that the host lacks too.
 async fn fetch(files: &mut Files, mut paths: Vec<String>) -> Result<(), String> {
     paths.retain(|path| !files.contains_key(path));
     let asked: Vec<_> = paths.iter().map(|path| site::bytes(path)).collect();

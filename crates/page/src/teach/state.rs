@@ -1,9 +1,9 @@
-//! What the teacher's page knows, and the workers that go through the pile.
+//! The state of the teacher's page, and the workers that grade and check its files.
 
+use super::inbox::{self, INBOX, InboxFile};
 use super::materials::{Materials, split};
-use super::pile::{self, Given, PILE};
 use crate::download::download;
-use crate::worker_pool::{Heard, WorkerPool, cores};
+use crate::worker_pool::{WorkerEvent, WorkerPool, cores};
 use crate::{gallery, language};
 use faultline_learn::grades::book::Book;
 use faultline_learn::grades::job::{Done, Job};
@@ -16,40 +16,42 @@ use faultline_texts::text;
 use web_sys::File;
 use yew::prelude::*;
 
-/// The most workers at once. Each holds a simulation in memory.
+/// Maximum number of grading workers. Each holds a simulation in memory.
 const WORKERS_MAX: usize = 6;
 
 pub enum Message {
     Chosen(Vec<File>),
     Added(Result<usize, String>),
-    /// The materials of the pile as it was in this round.
+    /// The lessons and scenarios needed for grading have loaded. The number identifies the version of the
+    /// teacher's files that they belong to.
     Gathered(u32, Box<Materials>),
-    Heard(Heard),
+    WorkerEvent(WorkerEvent),
     Remove(String),
     Clear,
-    /// Does the jobs again that a worker failed at.
+    /// Retries the jobs on which a worker failed.
     Retry,
-    /// Checks the lessons with the seeds of this many students too.
+    /// Sets the number of students' seeds with which lessons are also checked.
     Students(u64),
     Style(Style),
     SaveStudents,
     SaveFiles,
     SaveMended(String),
-    /// Saves a lesson as a package. `file` is its path in the pile, or empty for a lesson of the site.
+    /// Downloads a lesson as a SCORM package. `file` is its path among the teacher's files, or empty for a
+    /// bundled lesson.
     Pack {
         name: String,
         file: String,
     },
     Packed(Result<(), String>),
-    /// The pass mark of packages from now on.
+    /// Sets the pass mark of SCORM packages, in percent.
     PassMark(Option<u8>),
-    /// The points for a written answer, as they were typed: by the place of its sheet, and its question.
+    /// Sets a free-text answer's points: the submission's index, the question id and the typed text.
     Mark(usize, String, String),
-    /// Shows the answers of the sheet at this place, or of none.
+    /// Shows the answers of the submission with this index, or closes them with `None`.
     Look(Option<usize>),
 }
 
-/// The package that was last asked for.
+/// The most recently requested SCORM package and its outcome.
 pub struct Packing {
     pub name: String,
     pub file: String,
@@ -59,7 +61,7 @@ pub struct Packing {
 pub struct Teach {
     pub send: Callback<Message>,
     pub materials: Materials,
-    /// The grades, once every hand-in has its sheet.
+    /// The grade book, once every submission has been graded.
     pub book: Option<Book>,
     pub style: Style,
     pub looked_at: Option<usize>,
@@ -67,13 +69,13 @@ pub struct Teach {
     pub refusal: Option<String>,
     pub packing: Option<Packing>,
     pub pass_mark: Option<u8>,
-    /// Points that could not be taken: the place of their sheet, their question, and why.
+    /// The last rejected points: the submission's index, the question id and the error.
     pub wrong_mark: Option<(usize, String, String)>,
-    /// The pile's round that the work is for.
+    /// The generation of the teacher's files that the current jobs belong to.
     round: u32,
-    /// The paths of the files that wait for a worker; the last is next.
+    /// The paths of the files waiting for a worker. The last is taken next.
     waiting: Vec<String>,
-    /// Each has the path of its file. A worker without a next file is stopped.
+    /// The grading workers, each with the path of its file. A worker with no next file is stopped.
     workers: WorkerPool<String>,
 }
 
@@ -107,24 +109,26 @@ impl Component for Teach {
             Message::Chosen(files) => {
                 self.is_reading = true;
                 let send = self.send.clone();
-                yew::platform::spawn_local(async move { send.emit(Message::Added(pile::add(&files).await)) });
+                yew::platform::spawn_local(
+                    async move { send.emit(Message::Added(inbox::add(&files).await)) },
+                );
             }
             Message::Added(Ok(_)) => self.change(|_| {}),
             Message::Added(Err(why)) => (self.is_reading, self.refusal) = (false, Some(why)),
             Message::Gathered(round, materials) if round == self.round => self.begin(*materials),
             Message::Gathered(..) => return false,
-            Message::Heard(heard) => self.hear(heard),
-            Message::Remove(path) => self.change(|pile| pile.remove(&path)),
-            Message::Clear => self.change(pile::Pile::clear),
-            Message::Retry => self.change(|pile| {
-                for path in std::mem::take(&mut pile.failed) {
-                    pile.sheets.remove(&path);
-                    pile.reviews.remove(&path);
+            Message::WorkerEvent(heard) => self.receive(heard),
+            Message::Remove(path) => self.change(|inbox| inbox.remove(&path)),
+            Message::Clear => self.change(inbox::Inbox::clear),
+            Message::Retry => self.change(|inbox| {
+                for path in std::mem::take(&mut inbox.failed) {
+                    inbox.sheets.remove(&path);
+                    inbox.reviews.remove(&path);
                 }
             }),
-            Message::Students(students) => self.change(|pile| {
-                pile.students = students;
-                pile.reviews.clear();
+            Message::Students(students) => self.change(|inbox| {
+                inbox.students = students;
+                inbox.reviews.clear();
             }),
             Message::Style(style) => self.style = style,
             Message::SaveStudents => {
@@ -140,7 +144,8 @@ impl Component for Teach {
                 );
             }
             Message::SaveMended(path) => {
-                let mended = PILE.with_borrow(|pile| pile.reviews.get(&path)?.as_ref().ok()?.mended.clone());
+                let mended =
+                    INBOX.with_borrow(|inbox| inbox.reviews.get(&path)?.as_ref().ok()?.mended.clone());
                 self.save(split(&path).1, mended);
             }
             Message::Pack { name, file } => {
@@ -166,17 +171,17 @@ impl Component for Teach {
     }
 
     fn view(&self, _: &Context<Self>) -> Html {
-        PILE.with_borrow(|pile| self.draw(pile))
+        INBOX.with_borrow(|inbox| self.draw(inbox))
     }
 }
 
 impl Teach {
-    /// Changes the pile, ends all work, and finds out anew what is left to do.
-    fn change(&mut self, change: impl FnOnce(&mut pile::Pile)) {
-        PILE.with_borrow_mut(|pile| {
-            change(pile);
-            pile.round += 1;
-            (self.round, self.is_reading) = (pile.round, !pile.files.is_empty());
+    /// Changes the teacher's files, stops all jobs, and works out again which jobs remain.
+    fn change(&mut self, change: impl FnOnce(&mut inbox::Inbox)) {
+        INBOX.with_borrow_mut(|inbox| {
+            change(inbox);
+            inbox.round += 1;
+            (self.round, self.is_reading) = (inbox.round, !inbox.files.is_empty());
         });
         (self.looked_at, self.refusal) = (None, None);
         self.packing.take_if(|packing| packing.outcome.is_some());
@@ -184,16 +189,16 @@ impl Teach {
         self.close_book();
         let (send, round) = (self.send.clone(), self.round);
         yew::platform::spawn_local(async move {
-            send.emit(Message::Gathered(round, Box::new(Materials::of_pile().await)))
+            send.emit(Message::Gathered(round, Box::new(Materials::of_inbox().await)))
         });
     }
 
     fn begin(&mut self, materials: Materials) {
-        self.waiting = PILE.with_borrow(|pile| {
+        self.waiting = INBOX.with_borrow(|inbox| {
             let lessons =
                 materials.lessons.iter().filter(|lesson| lesson.is_given).map(|lesson| &lesson.file);
-            let all = pile.hand_ins().map(|(path, _)| path).chain(lessons);
-            all.filter(|path| !pile.sheets.contains_key(*path) && !pile.reviews.contains_key(*path))
+            let all = inbox.hand_ins().map(|(path, _)| path).chain(lessons);
+            all.filter(|path| !inbox.sheets.contains_key(*path) && !inbox.reviews.contains_key(*path))
                 .cloned()
                 .collect()
         });
@@ -206,7 +211,7 @@ impl Teach {
         while self.workers.size() < cores().clamp(1, WORKERS_MAX)
             && let Some(path) = self.waiting.pop()
         {
-            match self.workers.start(&self.send.reform(Message::Heard)) {
+            match self.workers.start(&self.send.reform(Message::WorkerEvent)) {
                 Ok(_) => self.give(path),
                 Err(why) => keep(path, Err(why)),
             }
@@ -217,10 +222,10 @@ impl Teach {
     }
 
     fn give(&mut self, path: String) {
-        let (given, students) = PILE.with_borrow(|pile| (pile.files.get(&path).cloned(), pile.students));
+        let (given, students) = INBOX.with_borrow(|inbox| (inbox.files.get(&path).cloned(), inbox.students));
         let lessons = &self.materials.lessons;
         let job = match (given, lessons.iter().find(|lesson| lesson.file == path)) {
-            (Some(Given::HandIn(text)), _) => Job::Grade {
+            (Some(InboxFile::HandIn(text)), _) => Job::Grade {
                 file: path.clone(),
                 text,
                 lessons: [&lessons[..], &self.materials.plans].concat(),
@@ -237,18 +242,18 @@ impl Teach {
         self.workers.submit(path, ToWorker::Ask(Question::Teach(job).to_bytes()));
     }
 
-    fn hear(&mut self, Heard(worker, said): Heard) {
+    fn receive(&mut self, WorkerEvent(worker, said): WorkerEvent) {
         let answer = match said {
             Ok(FromWorker::Told(bytes)) => Ok(bytes),
             Ok(FromWorker::Refused(why)) | Err(why) => Err(why),
             Ok(_) => return,
         };
         let Some(path) = self.workers.finish(worker) else { return };
-        if PILE.with_borrow(|pile| pile.round) != self.round {
+        if INBOX.with_borrow(|inbox| inbox.round) != self.round {
             return self.change(|_| {});
         }
         let done = answer.and_then(|bytes| postcard::from_bytes(&bytes).map_err(|error| error.to_string()));
-        // A worker that failed is replaced, so that one file cannot stop the others.
+        // A failed worker is replaced, so that one file cannot block the others.
         let next = if done.is_ok() { self.waiting.pop() } else { None };
         keep(path, done);
         match next {
@@ -258,11 +263,11 @@ impl Teach {
         self.start_workers();
     }
 
-    /// Makes the book, if there are hand-ins and all have their sheets.
+    /// Builds the grade book, if there are submissions and all have been graded.
     fn close_book(&mut self) {
-        self.book = PILE.with_borrow(|pile| {
-            let is_whole = !pile.sheets.is_empty() && pile.sheets.len() == pile.hand_ins().count();
-            is_whole.then(|| Book::new(pile.sheets.values().cloned().collect()))
+        self.book = INBOX.with_borrow(|inbox| {
+            let is_whole = !inbox.sheets.is_empty() && inbox.sheets.len() == inbox.hand_ins().count();
+            is_whole.then(|| Book::new(inbox.sheets.values().cloned().collect()))
         });
         self.wrong_mark = None;
         self.book.iter_mut().for_each(super::marks::recall);
@@ -276,18 +281,18 @@ impl Teach {
     }
 }
 
-/// Puts the result of a file onto the pile.
+/// Records the grading or check result of a file.
 fn keep(path: String, done: Result<Done, String>) {
-    PILE.with_borrow_mut(|pile| {
-        pile.failed.retain(|other| *other != path);
-        pile.failed.extend(done.is_err().then(|| path.clone()));
-        match (done, pile.files.get(&path)) {
-            (Ok(Done::Graded(sheet)), _) => drop(pile.sheets.insert(path, sheet)),
-            (Ok(Done::Checked(review)), _) => drop(pile.reviews.insert(path, Ok(review))),
-            (Err(why), Some(Given::HandIn(text))) => {
-                drop(pile.sheets.insert(path.clone(), Sheet::refused(&path, text, &why)))
+    INBOX.with_borrow_mut(|inbox| {
+        inbox.failed.retain(|other| *other != path);
+        inbox.failed.extend(done.is_err().then(|| path.clone()));
+        match (done, inbox.files.get(&path)) {
+            (Ok(Done::Graded(sheet)), _) => drop(inbox.sheets.insert(path, sheet)),
+            (Ok(Done::Checked(review)), _) => drop(inbox.reviews.insert(path, Ok(review))),
+            (Err(why), Some(InboxFile::HandIn(text))) => {
+                drop(inbox.sheets.insert(path.clone(), Sheet::refused(&path, text, &why)))
             }
-            (Err(why), _) => drop(pile.reviews.insert(path, Err(why))),
+            (Err(why), _) => drop(inbox.reviews.insert(path, Err(why))),
         }
     });
 }

@@ -107,7 +107,7 @@ impl Teach {
         }
     }
 
-    /// Words that open the answers of a sheet.
+    /// Renders a button that opens a submission's answers.
     fn look(&self, place: usize, words: String) -> Html {
         let onclick = self.send.reform(move |_| Message::Look(Some(place)));
         html! { <button class="plain" aria-haspopup="dialog" {onclick}>{ words }</button> }

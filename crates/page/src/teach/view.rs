@@ -1,6 +1,6 @@
-//! The teacher's page as a whole: where files come in, and how far the work is.
+//! Renders the teacher's page: the drop area and the grading progress.
 
-use super::pile::{Given, Pile};
+use super::inbox::{Inbox, InboxFile};
 use super::state::{Message, Teach};
 use crate::icon::icon;
 use crate::opening::all_of;
@@ -9,7 +9,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 impl Teach {
-    pub fn draw(&self, pile: &Pile) -> Html {
+    pub fn draw(&self, inbox: &Inbox) -> Html {
         html! {
             <main class="gallery learn teach">
                 <div class="gallery-head">
@@ -18,26 +18,26 @@ impl Teach {
                     <p>{ text!("teach.about") }</p>
                     <p><a class="button" href="#/plan/new">{ icon("add") }{ text!("plan.make") }</a></p>
                 </div>
-                { self.intake(pile) }
-                { self.standing(pile) }
-                { self.left_out(pile) }
+                { self.intake(inbox) }
+                { self.status(inbox) }
+                { self.left_out(inbox) }
                 if let Some(book) = &self.book { { self.grades(book) } }
-                { self.lessons(pile) }
+                { self.lessons(inbox) }
                 { self.looked_at() }
             </main>
         }
     }
 
-    fn intake(&self, pile: &Pile) -> Html {
+    fn intake(&self, inbox: &Inbox) -> Html {
         let onchange = self.send.reform(|event: Event| {
             let input: HtmlInputElement = event.target_unchecked_into();
             let files = all_of(input.files());
-            // The same file can then be chosen again, after it was edited.
+            // Clear the input, so that the same file can be chosen again after an edit.
             input.set_value("");
             Message::Chosen(files)
         });
         html! {
-            <div class={classes!("intake", pile.files.is_empty().then_some("vacant"))}>
+            <div class={classes!("intake", inbox.files.is_empty().then_some("vacant"))}>
                 <p><b>{ text!("teach.drop") }</b>{ " " }{ text!("teach.drop-about") }</p>
                 <div class="in-a-row">
                     <label class="button">
@@ -48,7 +48,7 @@ impl Teach {
                         <input class="hidden" type="file" multiple=true {onchange} />
                         { icon("file") }{ text!("teach.choose-files") }
                     </label>
-                    if !pile.files.is_empty() {
+                    if !inbox.files.is_empty() {
                         <button onclick={self.send.reform(|_| Message::Clear)}>{ icon("close") }{ text!("teach.clear") }</button>
                     }
                 </div>
@@ -56,8 +56,8 @@ impl Teach {
         }
     }
 
-    fn standing(&self, pile: &Pile) -> Html {
-        let (done, files) = (pile.sheets.len(), pile.hand_ins().count());
+    fn status(&self, inbox: &Inbox) -> Html {
+        let (done, files) = (inbox.sheets.len(), inbox.hand_ins().count());
         let said = match &self.book {
             Some(book) => {
                 let graded = book.sheets.iter().filter(|sheet| sheet.is_graded()).count();
@@ -80,7 +80,7 @@ impl Teach {
                 }
                 if lacking > 0 { <p class="refusal">{ text!("teach.lacks-lesson", files = lacking) }</p> }
                 if let Some(why) = &self.refusal { <p class="refusal" role="alert">{ why.clone() }</p> }
-                if !pile.failed.is_empty() {
+                if !inbox.failed.is_empty() {
                     <p class="refusal in-a-row" role="alert">
                         { text!("teach.failed") }
                         <button onclick={self.send.reform(|_| Message::Retry)}>{ text!("page.try-again") }</button>
@@ -90,14 +90,14 @@ impl Teach {
         }
     }
 
-    /// The files that nothing uses. Among them may be all that some student handed in.
-    fn left_out(&self, pile: &Pile) -> Html {
+    /// Renders the list of unused files, which may include a student's only submission.
+    fn left_out(&self, inbox: &Inbox) -> Html {
         let unused =
-            pile.files.iter().filter(|(path, _)| !self.is_reading && !self.materials.used.contains(*path));
+            inbox.files.iter().filter(|(path, _)| !self.is_reading && !self.materials.used.contains(*path));
         let reasons = unused.filter_map(|(file, given)| match given {
-            Given::Other(why) => Some(why.clone()),
-            Given::Image(_) => Some(text!("teach.unused-image", file)),
-            Given::Scenario(_) => Some(text!("teach.unused-scenario", file)),
+            InboxFile::Other(why) => Some(why.clone()),
+            InboxFile::Image(_) => Some(text!("teach.unused-image", file)),
+            InboxFile::Scenario(_) => Some(text!("teach.unused-scenario", file)),
             _ => None,
         });
         let reasons: Vec<Html> = reasons.map(|why| html! { <li>{ why }</li> }).collect();

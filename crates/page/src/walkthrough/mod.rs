@@ -23,14 +23,14 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 const FOLDER: &str = "static/walkthroughs";
-/// The beginning of the browser's entry for a walkthrough that was read.
+/// Prefix of the storage key that marks a walkthrough as read.
 const READ: &str = "faultline-walkthrough-";
-/// What stands in place of a step in the address of the summary.
+/// The URL segment, used in place of a step, for the printable summary.
 const PRINT: &str = "print";
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct WalkthroughPage {
-    /// The name of a question and of a step. Either may be missing.
+    /// The URL path `question/step`. Both segments are optional.
     pub path: AttrValue,
 }
 
@@ -46,18 +46,18 @@ impl View for WalkthroughPage {
     }
 }
 
-/// Whether the reader has been at the last step of a walkthrough.
+/// Returns whether the reader has reached a walkthrough's last step.
 pub fn is_read(name: &str) -> bool {
     storage::read_text(&format!("{READ}{name}")).is_some()
 }
 
-/// The walkthroughs of the site. A site need not have any.
+/// Loads the index of walkthroughs. Empty if the site has none.
 pub async fn listed() -> Vec<Entry> {
     read_index(FOLDER).await.unwrap_or_default()
 }
 
 enum Loaded {
-    /// With the reason why the address led no further.
+    /// The list of walkthroughs, with an error if the requested one could not be opened.
     List(Vec<Entry>, Option<String>),
     Open(Rc<Lesson>),
 }
@@ -65,14 +65,14 @@ enum Loaded {
 enum Act {
     Loaded(Loaded),
     GlossaryRead(Option<Glossary>),
-    /// Shows the run of one of the step's figures, by its name.
+    /// Shows the run of the step's figure with this id.
     Choose(String),
     Explain(Option<(Explained, Anchor)>),
 }
 
 struct Reader {
     act: Callback<Act>,
-    /// For the words of the text that explain themselves.
+    /// The callback for clicks on glossary terms and measured numbers in the text.
     explain: Callback<learn::Message>,
     loaded: Option<Loaded>,
     glossary: Option<Glossary>,
@@ -138,7 +138,7 @@ impl Component for Reader {
         {
             storage::write_text(&format!("{READ}{name}"), "read");
         }
-        // A new step is read from its top, by eye and by keyboard.
+        // A new step starts at the top, for both scrolling and focus.
         if std::mem::take(&mut self.has_moved)
             && let Some((heading, window)) = self.heading.cast::<HtmlElement>().zip(web_sys::window())
         {
@@ -158,7 +158,7 @@ impl Component for Reader {
             Some(Loaded::Open(lesson)) => {
                 let steps = steps(lesson);
                 let place = steps.iter().position(|one| one.id == step).unwrap_or(0);
-                let walk = step::Walk { reader: self, name, lesson, steps: &steps, place };
+                let walk = step::StepView { reader: self, name, lesson, steps: &steps, place };
                 html! { <>{ walk.view() }{ self.card(name, &steps) }</> }
             }
         }
@@ -166,7 +166,7 @@ impl Component for Reader {
 }
 
 impl Reader {
-    /// Explains a word, or says where a number comes from.
+    /// Renders the open popup, which explains a term or the origin of a number.
     fn card(&self, name: &str, steps: &[Step]) -> Html {
         let Some((explained, anchor)) = &self.card else { return Html::default() };
         let (title, content) = match explained {
@@ -235,7 +235,7 @@ fn list(entries: &[Entry], failure: Option<&str>) -> Html {
     html! {
         <main class="gallery walk-list">
             if let Some(why) = failure { <p class="live-problem" role="alert">{ why }</p> }
-            <div class="gallery-head"><h1>{ text!("walk.title") }</h1><p>{ text!("walk.intro") }</p></div>
+            <div class="gallery-head"><h1>{ text!("walk.title") }</h1><p>{ text!("walk.intro") }</p>{ crate::language::english_note() }</div>
             <ul class="cards">{ for entries.iter().map(card) }</ul>
         </main>
     }

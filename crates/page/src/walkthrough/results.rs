@@ -11,7 +11,7 @@ use faultline_session::answers::percent;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// The answer to a question, and its tone.
+/// Returns a run's value for a headline result, such as latency or cost, and the CSS class of its severity.
 fn answer(question: Question, results: &RunResults) -> (String, &'static str) {
     match question {
         Question::Answers => {
@@ -26,7 +26,8 @@ fn answer(question: Question, results: &RunResults) -> (String, &'static str) {
     }
 }
 
-/// The four answers, each with what it was in an earlier run if that differs.
+/// Renders a run's four headline results (availability, correctness, latency and cost), each with an earlier
+/// run's value if that differs.
 pub fn four_answers(results: &RunResults, before: Option<&RunResults>) -> Html {
     let one = |question: Question| {
         let (value, tone) = answer(question, results);
@@ -57,7 +58,7 @@ fn value_of(measure: &Measured, results: &RunResults) -> String {
         .map_or("–".to_string(), |value| measured(value, &measure.unit, Notation::default()))
 }
 
-/// The measures of a run that has no alternatives.
+/// Renders the custom metrics of a walkthrough step that has a single run.
 pub fn measures(live: &LiveFigure) -> Html {
     let Some(results) = live.results.as_ref().filter(|_| !live.figure.measures.is_empty()) else {
         return Html::default();
@@ -66,7 +67,7 @@ pub fn measures(live: &LiveFigure) -> Html {
     html! { <p class="walk-measures">{ for live.figure.measures.iter().map(one) }</p> }
 }
 
-/// A row for each run. Pressing one shows that run.
+/// Renders a table with one row per run. Clicking a row shows that run.
 pub fn table(figures: &[&LiveFigure], shown: &LiveFigure, on_choose: &Callback<String>) -> Html {
     let mut measures: Vec<&Measured> = Vec::new();
     for measure in figures.iter().flat_map(|live| &live.figure.measures) {
@@ -88,7 +89,7 @@ pub fn table(figures: &[&LiveFigure], shown: &LiveFigure, on_choose: &Callback<S
             </tr>
         })
     };
-    // The step's own measures decide between its runs, so they come first, where a phone shows them.
+    // The step's own measures distinguish its runs, so they come first, where a phone shows them.
     let standard = [text!("walk.answered"), text!("walk.right"), text!("walk.p99"), text!("cluster.month")];
     let own = measures.iter().map(|measure| measure.label.as_str());
     let heads = [text!("walk.run")].into_iter().chain(own).chain(standard).map(String::from);

@@ -15,7 +15,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 /// A walkthrough at one of its steps.
-pub struct Walk<'a> {
+pub struct StepView<'a> {
     pub reader: &'a Reader,
     pub name: &'a str,
     pub lesson: &'a Lesson,
@@ -23,7 +23,7 @@ pub struct Walk<'a> {
     pub place: usize,
 }
 
-impl Walk<'_> {
+impl StepView<'_> {
     pub fn view(&self) -> Html {
         let step = &self.steps[self.place];
         let chosen = step.figures.iter().find(|live| Some(&live.id) == self.reader.chosen.as_ref());
@@ -35,6 +35,7 @@ impl Walk<'_> {
             <main class={classes!("walk", is_text_only.then_some("text-only"))}>
                 <div class="walk-head">
                     { self.progress() }
+                    { crate::language::english_note() }
                     <h1 tabindex="-1" ref={self.reader.heading.clone()} lang={self.language()}>{ line(step.title, &self.reader.explain) }</h1>
                     if let Some(asks) = step.asks {
                         <blockquote class="walk-asks" lang={self.language()}><span class="hidden">{ text!("interview.interviewer") }</span>{ self.text(asks) }</blockquote>
@@ -46,7 +47,7 @@ impl Walk<'_> {
                 </article>
                 if let Some(shown) = shown { { self.run(step, shown) } }
                 else if !is_text_only { <div class="lesson walk-stage walk-aside" lang={self.language()} tabindex="0">{ self.text(aside) }</div> }
-                { self.ways_on(shown) }
+                { self.nav_links(shown) }
             </main>
         }
     }
@@ -59,7 +60,7 @@ impl Walk<'_> {
         parts.into_iter().map(|text| part(text, &self.reader.explain)).collect()
     }
 
-    /// Where the reader is, and a link to every step.
+    /// Renders the reader's position in the walkthrough, with a link to every step.
     fn progress(&self) -> Html {
         let stop = |(place, step): (usize, &Step)| {
             let (title, is_here) = (words(step.title), place == self.place);
@@ -105,8 +106,8 @@ impl Walk<'_> {
         }
     }
 
-    /// The run to compare with: the first of the step, or else the last of an earlier step if it has the same design or the same
-    /// traffic and faults. The summary stands alone.
+    /// Returns the run to compare with: the step's first run, or else the previous step's last run if it has
+    /// the same design or the same traffic and faults. The summary step is not compared with earlier steps.
     fn baseline<'s>(&'s self, step: &Step<'s>, shown: &Written) -> Option<&'s Written> {
         if let Some(first) = step.figures.first().filter(|first| first.id != shown.id) {
             return Some(first);
@@ -118,7 +119,7 @@ impl Walk<'_> {
         (is_comparable && self.place + 1 < self.steps.len()).then_some(earlier)
     }
 
-    fn ways_on(&self, shown: Option<&Written>) -> Html {
+    fn nav_links(&self, shown: Option<&Written>) -> Html {
         let back = self.place.checked_sub(1).map(|place| &self.steps[place]);
         html! {
             <nav class="walk-ways" aria-label={text!("walk.ways")}>
@@ -135,12 +136,12 @@ impl Walk<'_> {
     }
 }
 
-/// None if the figure cannot run, which it then says itself.
+/// Returns a figure's scenario, or `None` if it is invalid, which the figure itself reports.
 fn scenario_of(figure: &Figure) -> Option<Scenario> {
     figure.applied_to(&figure.base(|_| Err(String::new())).ok()?).ok()
 }
 
-/// The link that opens a figure's run on the board.
+/// Returns the link that opens a figure's run in the design editor.
 fn link_to(figure: &Figure) -> Option<String> {
     let scenario = Scenario { title: figure.caption.clone(), ..scenario_of(figure)? };
     let seed = figure.seed.unwrap_or(scenario.seed);

@@ -13,7 +13,8 @@ use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The moment that the picture shows. The four answers are those of the whole run.
+/// The default simulated time at which the printed diagram is captured, in ms. The printed results still
+/// cover the whole run.
 const MOMENT_MS: f64 = 3_000.0;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -53,7 +54,7 @@ fn Sheet(Summary { name, lesson }: &Summary) -> Html {
         .chain(step.reasoning.iter().copied())
         .chain(step.says.into_iter().flatten());
     html! {
-        <Paper ways={html! { <a href={address(name, &step.id)}>{ text!("walk.back") }</a> }} {waits}>
+        <Paper toolbar={html! { <a href={address(name, &step.id)}>{ text!("walk.back") }</a> }} {waits}>
             <article class="walk-sheet" lang={lesson.language.clone().unwrap_or_else(|| "en".to_string())}>
                 <h1>{ lesson.title.clone() }</h1>
                 if let Some(shown) = shown {

@@ -1,17 +1,17 @@
-//! The page's worker: runs a session off the main thread.
+//! The web worker, which runs a session off the main thread.
 //!
-//! The page and its worker are one WebAssembly module, which is downloaded and compiled once: `main` asks where it is. This
-//! file is only glue. Messages come in and go out as postcard bytes, and everything in between belongs to the [`Driver`],
-//! which is tested natively.
+//! The page and the worker are one WebAssembly module, downloaded and compiled once; `main` detects which it
+//! is running as. This file is only glue. Messages come in and go out as postcard bytes, and all logic is in
+//! the [`Driver`], which is tested natively.
 
-mod crew;
+mod lane_pool;
 mod reports;
 
-use crew::Crew;
 use faultline_session::driver::Driver;
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use js_sys::Function;
+use lane_pool::LanePool;
 use reports::{Reply, Reports, Search, is_for_reports};
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -20,32 +20,32 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageChannel, MessageEvent};
 
-/// The driver, and the ways in and out of it.
+/// The worker's state: the session driver and its message channels.
 struct Worker {
     scope: DedicatedWorkerGlobalScope,
     driver: Driver,
-    /// A message to itself ends a slice: whatever the page said meanwhile comes first.
+    /// A channel for yielding between time slices, so that pending messages from the page are handled first.
     to_itself: MessageChannel,
-    /// Takes the next slice.
+    /// The callback that runs the next time slice.
     on_slice: Function,
-    /// A message to itself is under way, or a rest.
+    /// Whether the next time slice is already scheduled, by message or by timer.
     slice_is_due: bool,
-    /// Messages as they came. They wait while lanes work, and while reports are being loaded.
+    /// Incoming encoded messages, queued while helper workers are busy or the report code is loading.
     waiting: VecDeque<Vec<u8>>,
-    /// None until they are loaded.
+    /// The handler for report requests, or `None` until its code has loaded.
     reports: Option<Reports>,
     is_loading: bool,
     search: Option<Search>,
-    /// Other workers that simulate the run. Only the playground's worker has them.
-    crew: Option<Crew>,
+    /// The helper workers that simulate the run. Only the playground's worker has them.
+    lane_pool: Option<LanePool>,
 }
 
 pub fn start() {
     let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-    std::panic::set_hook(Box::new(tell_panic));
+    std::panic::set_hook(Box::new(log_panic));
     let to_itself = MessageChannel::new().expect("every browser with module workers has message channels");
     let worker = Rc::new_cyclic(|worker: &Weak<RefCell<Worker>>| {
-        let crew = Crew::hire(&scope, worker);
+        let lane_pool = LanePool::for_playground(&scope, worker);
         let worker = worker.clone();
         let on_slice = Closure::<dyn FnMut()>::new(move || {
             if let Some(worker) = worker.upgrade() {
@@ -62,7 +62,7 @@ pub fn start() {
             reports: None,
             is_loading: false,
             search: None,
-            crew,
+            lane_pool,
         })
     });
 
@@ -76,12 +76,12 @@ pub fn start() {
     let worker = worker.borrow();
     worker.to_itself.port1().set_onmessage(Some(&worker.on_slice));
     worker.scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-    // It lives as long as the worker.
+    // The closure must live as long as the worker.
     on_message.forget();
     post(&worker.scope, &FromWorker::Ready);
 }
 
-/// Handles the messages that wait, up to the first that has to wait on.
+/// Handles queued messages until one has to wait for helper workers or for the report code.
 fn resume(owner: &Rc<RefCell<Worker>>) {
     let mut worker = owner.borrow_mut();
     while !worker.is_loading
@@ -100,7 +100,7 @@ fn resume(owner: &Rc<RefCell<Worker>>) {
     }
 }
 
-/// If they cannot be loaded, the message that waits for them is refused, and the next one tries again.
+/// Loads the report code. On failure, the waiting message is rejected and the next request retries.
 async fn load_reports(owner: Rc<RefCell<Worker>>) {
     let reports = reports::load().await.ok();
     let mut worker = owner.borrow_mut();
@@ -115,19 +115,19 @@ async fn load_reports(owner: Rc<RefCell<Worker>>) {
 
 impl Worker {
     fn waits_for_lanes(&self) -> bool {
-        self.crew.as_ref().is_some_and(Crew::is_waiting)
+        self.lane_pool.as_ref().is_some_and(LanePool::is_waiting)
     }
 
-    /// Goes on without the crew unless `work` says that all is well.
-    fn with_crew(&mut self, work: impl FnOnce(&mut Crew, &mut Driver) -> bool) {
-        if let Some(failed) = self.crew.take_if(|crew| !work(crew, &mut self.driver)) {
+    /// Runs `work` with the helper workers, and continues without them if it returns `false`.
+    fn with_lane_pool(&mut self, work: impl FnOnce(&mut LanePool, &mut Driver) -> bool) {
+        if let Some(failed) = self.lane_pool.take_if(|lane_pool| !work(lane_pool, &mut self.driver)) {
             failed.give_up(&mut self.driver);
         }
     }
 
     fn handle(&mut self, message: ToWorker) {
-        let left = match &mut self.crew {
-            Some(crew) => crew.hear_page(&mut self.driver, message),
+        let left = match &mut self.lane_pool {
+            Some(lane_pool) => lane_pool.hear_page(&mut self.driver, message),
             None => Some(message),
         };
         let answers = match (left, self.reports) {
@@ -167,8 +167,8 @@ impl Worker {
     }
 
     fn answer(&mut self, answers: Vec<FromWorker>) {
-        match self.crew {
-            Some(_) => self.with_crew(|crew, driver| crew.hear_driver(driver, answers)),
+        match self.lane_pool {
+            Some(_) => self.with_lane_pool(|lane_pool, driver| lane_pool.hear_driver(driver, answers)),
             None => answers.iter().for_each(|answer| post(&self.scope, answer)),
         }
         if (self.driver.wants_slice() || self.search.is_some())
@@ -187,7 +187,7 @@ impl Worker {
     }
 }
 
-/// Milliseconds since the worker started.
+/// Returns a clock that reads the milliseconds since the worker started.
 fn clock(scope: &DedicatedWorkerGlobalScope) -> impl FnMut() -> f64 + use<> {
     let performance = scope.performance().expect("every browser with workers has a clock in them");
     move || performance.now()
@@ -197,11 +197,11 @@ fn post(scope: &DedicatedWorkerGlobalScope, message: &FromWorker) {
     let bytes = postcard::to_allocvec(message).expect("every message can be encoded");
     let array = js_sys::Uint8Array::from(bytes.as_slice());
     let transfer = js_sys::Array::of1(&array.buffer());
-    // Fails only where the page is gone, and then nobody misses it.
+    // Fails only if the page is gone.
     let _ = scope.post_message_with_transfer(&array, &transfer);
 }
 
-/// The page hears of a panic as of any error that a worker does not catch; the console gets its words.
-fn tell_panic(panic: &std::panic::PanicHookInfo<'_>) {
+/// Logs a panic to the console. The page sees it as an uncaught worker error.
+fn log_panic(panic: &std::panic::PanicHookInfo<'_>) {
     web_sys::console::error_1(&JsValue::from_str(&panic.to_string()));
 }

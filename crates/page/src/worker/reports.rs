@@ -1,13 +1,14 @@
-//! Answers that stand above sessions, so that a driver knows none of them: reports, searches, verdicts and grades.
+//! Handles the requests that are layered above sessions and unknown to the driver: reports, searches,
+//! verdicts and grades.
 //!
-//! No run needs this code to play. It is a later part of the site's WebAssembly, loaded when the page first asks.
+//! Playback does not need this code, so it is loaded on the first such request.
 
 use super::post;
 use crate::in_later_part;
 use faultline_by_hand::{self as by_hand, follow::follow};
 use faultline_challenge::attempt::{Attempt, design_in};
 use faultline_challenge::file::Challenge;
-use faultline_on_call::night;
+use faultline_on_call::variant;
 use faultline_report::for_page;
 use faultline_report::outcome::outcome;
 use faultline_report::questions;
@@ -25,17 +26,18 @@ use std::cell::RefCell;
 use wasm_bindgen::JsCast;
 use wasm_split_helpers::SplitLoaderError;
 
-/// Answers a message that [is for reports](is_for_reports).
+/// A function that handles a [report request](is_for_reports).
 pub type Reports = fn(&Driver, &ToWorker) -> Reply;
 
-/// What comes of such a message.
+/// The result of handling a report request.
 pub enum Reply {
-    /// None if the answer is posted later.
+    /// An immediate reply, or `None` if the reply is posted later.
     Now(Option<FromWorker>),
     Begun(Search),
 }
 
-/// Takes one more run each time; the answer, and whether it was the last one.
+/// An incremental job. Each call executes one more run, and returns the encoded answer and whether the job is
+/// finished.
 pub type Search = Box<dyn FnMut() -> (Vec<u8>, bool)>;
 
 type Teach = fn(&[u8]) -> Result<Vec<u8>, String>;
@@ -96,7 +98,7 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
             wasm_bindgen_futures::spawn_local(teach(job));
             return Ok(Reply::Now(None));
         }
-        Question::Work { quest, job } => Answer::Worked(work(quest, &job)?),
+        Question::Work { quest: request, job } => Answer::Worked(work(request, &job)?),
         Question::Shrink { link, cluster, broken } => {
             let run = ShareLink::decode(&link).map_err(|error| error.to_string())?;
             let wanted = (usize::from(cluster), broken);
@@ -109,7 +111,7 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
             })));
         }
         Question::OnCall { incident, seed } => {
-            let answers = night::answers(&incident, seed).map_err(|error| error.to_string())?;
+            let answers = variant::answers(&incident, seed).map_err(|error| error.to_string())?;
             return Ok(Reply::Begun(Box::new(answers)));
         }
         Question::Attempt { challenge, design } => {
@@ -138,7 +140,7 @@ async fn teach(job: Vec<u8>) {
     post(&js_sys::global().unchecked_into(), &answer);
 }
 
-/// The player stays for the next press.
+/// Plays a script of single requests. The script player is cached for the next call.
 fn play(scenario: &str) -> Result<Vec<u8>, ScenarioError> {
     thread_local! {
         static PLAYER: RefCell<ScriptPlayer> = RefCell::default();
@@ -147,19 +149,18 @@ fn play(scenario: &str) -> Result<Vec<u8>, ScenarioError> {
     Ok(PLAYER.with_borrow_mut(|player| by_hand::play(player, scenario))?.to_bytes())
 }
 
-/// Does a job of a search. The rig stays for the next job of the same quest.
-fn work(quest: String, job: &str) -> Result<String, String> {
+/// Executes one job of a fault search. The simulation setup is cached for the next job of the same search.
+fn work(request: String, job: &str) -> Result<String, String> {
     thread_local! {
         static RIG: RefCell<Option<(String, Rig)>> = const { RefCell::new(None) };
     }
     let said = |error: ScenarioError| error.to_string();
     let mut rig = match RIG.take() {
-        Some((known, rig)) if known == quest => rig,
-        _ => {
-            Rig::new(&read_file(&quest, |_| Vec::new()).map_err(said)?).map_err(|error| error.to_string())?
-        }
+        Some((known, rig)) if known == request => rig,
+        _ => Rig::new(&read_file(&request, |_| Vec::new()).map_err(said)?)
+            .map_err(|error| error.to_string())?,
     };
     let done = rig.work(&read_file(job, |_| Vec::new()).map_err(said)?);
-    RIG.set(Some((quest, rig)));
+    RIG.set(Some((request, rig)));
     serde_json::to_string(&done).map_err(|error| error.to_string())
 }

@@ -1,4 +1,4 @@
-//! What the cards of some scenarios show.
+//! Tests the contents of the cards in some bundled scenarios.
 
 use faultline_content::presets::PRESETS;
 use faultline_engine::SimTime;
@@ -8,7 +8,7 @@ use faultline_session::frames::cluster_frame;
 use faultline_session::layout::layout;
 use faultline_session::run::Session;
 
-/// On a laptop with one, two, three and four designs.
+/// Picture sizes on a laptop with one, two, three and four designs, in pixels.
 const SIZES: [(f32, f32); 4] = [(960.0, 500.0), (480.0, 470.0), (320.0, 450.0), (480.0, 190.0)];
 
 fn open(name: &str) -> Session {
@@ -24,7 +24,8 @@ fn picture_of(layout: &Layout, cluster: usize, size: (f32, f32)) -> Cards {
     Cards::of(layout, &layout.clusters[cluster], false, size)
 }
 
-/// Each zone against the rest, and each of the first nodes against the rest.
+/// Returns network partitions to test: each zone against the rest, and each of the first 24 nodes against the
+/// rest.
 pub fn cuts(cluster: &ClusterLayout) -> Vec<Vec<u8>> {
     let zones = (0..3).map(|zone| cluster.nodes.iter().map(|node| u8::from(node.zone == zone)).collect());
     let alone = |alone: usize| (0..cluster.nodes.len()).map(|node| u8::from(node == alone)).collect();

@@ -21,9 +21,9 @@ use faultline_test_runs::sketches::{drawn, sketch};
 
 const LAPTOP: (f32, f32) = (980.0, 480.0);
 const PHONE: (f32, f32) = (390.0, 355.0);
-/// On a laptop with two designs beside and above each other, and with three and four.
+/// Picture sizes on a laptop: two designs side by side, two stacked, three, and four.
 const SHARED: [(f32, f32); 4] = [(490.0, 470.0), (980.0, 240.0), (326.0, 450.0), (490.0, 190.0)];
-/// In a lesson: alone, beside another design, and on a phone.
+/// Picture sizes in a lesson: alone, beside another design, and on a phone.
 const FIGURES: [(f32, f32); 3] = [(920.0, 270.0), (450.0, 270.0), (330.0, 270.0)];
 const BADGE_RADIUS: f32 = 8.0;
 
@@ -102,7 +102,7 @@ fn problems(picture: &Cards, cluster: &ClusterLayout, width: f32) -> Vec<String>
     found
 }
 
-/// The problems of each design of a run, as it opens and as its board.
+/// Returns the legibility problems of each design of a run at each size, in the default layout or as a board.
 fn check(name: &str, layout: &Layout, sizes: &[(f32, f32)], arrangements: &[bool]) -> Vec<String> {
     let mut found = Vec::new();
     for (cluster, size) in

@@ -1,11 +1,11 @@
-//! Drawn groups under drawn faults: crashes, cuts, and messages that are lost, doubled and overtaken.
+//! Randomised Raft groups under random faults: crashes, cuts, and lost, duplicated and reordered messages.
 
 use crate::group::{Group, settings};
 use faultline_engine::{Purpose, SimTime, Stream};
 use faultline_raft::{Members, Raft, Settings};
 use faultline_test_worlds::seeds::{Dice, seeds_asked_for};
 
-/// What the runs have been through together.
+/// Coverage counters, summed over all randomised runs.
 #[derive(Debug, Default)]
 struct Covered {
     elections: usize,
@@ -15,7 +15,7 @@ struct Covered {
     lease_reads: usize,
 }
 
-/// A server has looked at its state at a time, when so much was committed.
+/// A read that a leader started at time `at`, and whether that leader's state was current then.
 struct Read {
     server: usize,
     term: u32,
@@ -65,7 +65,8 @@ fn drawn_run(seed: u64, covered: &mut Covered) {
     covered.snapshots += group.around.snapshots_sent;
 }
 
-/// Every server that believes that it leads begins a read. None is confirmed, or has a lease, with an old state.
+/// Starts a read on every server that believes it is leader, and asserts that no confirmed or lease-based
+/// read saw stale state.
 fn check_reads(group: &mut Group, reads: &mut Vec<Read>, covered: &mut Covered, seed: u64) {
     let now = group.around.now;
     let is_confirmed = |read: &mut Read| {
@@ -84,7 +85,7 @@ fn check_reads(group: &mut Group, reads: &mut Vec<Read>, covered: &mut Covered, 
     }
 }
 
-/// Without faults, a command is committed and all servers come to the same state.
+/// Removes all faults, and asserts that a new command commits and all servers converge.
 fn heals(group: &mut Group, servers: usize, seed: u64) {
     group.around.cuts.clear();
     (group.around.loss, group.around.latency_ms) = (0.0, (1.0, 2.0));

@@ -12,7 +12,7 @@ fn group((shortest, longest): (f64, f64), latency_ms: (f64, f64), seed: u64) -> 
     group
 }
 
-/// The time until a server leads, or ten seconds.
+/// Returns the milliseconds until a leader is elected, up to ten seconds.
 fn time_without_leader(group: &mut Group) -> f64 {
     let crashed = group.around.now;
     group.run_until(10_000.0, |group| group.leader().is_some());
@@ -34,8 +34,9 @@ fn assert_near(what: &str, measured: f64, published: f64, share: f64) {
     assert!((measured / published - 1.0).abs() <= share, "{what}: {measured}, not {published}");
 }
 
-/// Figure 16 of the paper. Two followers have logs that are too short to win. A broadcast of 15 ms is two trips and two fsyncs.
-/// The thesis does not say how their times varied, and the result depends on it: see docs/proved.md.
+/// Measures election times as in figure 16 of the Raft paper. Two followers' logs are too short to win, and a
+/// 15 ms broadcast is two trips and two fsyncs. The thesis does not give the variance of these times, which
+/// affects the result: see docs/proved.md.
 fn on_lan(timeout_ms: (f64, f64), trials: u64) -> Vec<f64> {
     sorted(trials, |seed| {
         let mut group = group(timeout_ms, (0.1, 0.3), seed);

@@ -1,4 +1,5 @@
-//! A group on a network and disks that a test controls. The paper's five properties are checked after every step of a server.
+//! A test harness for a Raft group, with a controllable network and disks. It checks the paper's five safety
+//! properties after every step of a server.
 
 use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
 use faultline_raft::{Durable, Entry, Host, Members, Message, Raft, Record, Settings, StateMachine, Synced};
@@ -26,7 +27,7 @@ impl Entry for Command {
     }
 }
 
-/// Depends on every command and on their order.
+/// A test state machine whose value is a hash of all applied commands, in order.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Digest(u64);
 
@@ -52,7 +53,7 @@ enum Event {
         from: usize,
         message: Message<Digest>,
     },
-    /// So many records were written when the fsync began.
+    /// An fsync has completed; it covers the `records` records written before it started.
     Synced {
         token: Synced,
         records: usize,
@@ -68,20 +69,20 @@ struct Disk {
     durable: Durable<Digest>,
     written: Vec<Record<Digest>>,
     synced: usize,
-    /// Raised by each crash.
+    /// The server's incarnation, incremented by each crash.
     life: u32,
 }
 
 pub struct Surroundings {
     pub now: SimTime,
     pub dice: Stream,
-    /// The shortest and the longest time of a message.
+    /// The minimum and maximum message latency, in milliseconds.
     pub latency_ms: (f64, f64),
-    /// The mean time of an fsync, which is distributed exponentially.
+    /// The mean of the exponentially distributed fsync time, in milliseconds.
     pub sync_ms: f64,
     pub loss: f64,
     pub duplication: f64,
-    /// Messages from the first server to the second are lost.
+    /// The cut links, as (sender, receiver) pairs whose messages are dropped.
     pub cuts: Vec<(usize, usize)>,
     pub snapshots_sent: usize,
     disks: Vec<Disk>,
@@ -142,18 +143,18 @@ impl Host<Digest> for Surroundings {
 
 pub struct Group {
     settings: Settings,
-    /// None while a server is down.
+    /// Each server's Raft state; `None` while the server is down.
     servers: Vec<Option<Raft<Digest>>>,
     pub around: Surroundings,
     pub safety: Safety<Digest>,
-    /// The first property that was broken. A group that is dropped with one fails its test.
+    /// The first safety violation. Dropping a group that has one fails the test.
     pub violation: Option<String>,
-    /// Whether timers run by themselves.
+    /// Whether the servers' timers fire automatically.
     pub ticks: bool,
 }
 
 impl Group {
-    /// Its first server leads term 1.
+    /// Creates a group in which server 0 leads term 1.
     pub fn new(settings: Settings, seed: u64) -> Group {
         let around = Surroundings {
             now: SimTime::ZERO,
@@ -188,12 +189,12 @@ impl Group {
         self.servers.iter().flatten()
     }
 
-    /// The one of the latest term.
+    /// Returns the running leader with the highest term.
     pub fn leader(&self) -> Option<usize> {
         self.running().filter(|raft| raft.is_leader()).max_by_key(|raft| raft.term()).map(Raft::id)
     }
 
-    /// None if the server is down.
+    /// Calls `act` on a server and then checks safety. Returns `None` if the server is down.
     pub fn act<T>(
         &mut self,
         id: usize,
@@ -236,7 +237,7 @@ impl Group {
         }
     }
 
-    /// Only servers of the same list reach each other.
+    /// Partitions the network, so that only servers listed on the same side reach each other.
     pub fn partition(&mut self, sides: &[&[usize]]) {
         let all = 0..self.servers.len();
         let pairs = all.clone().flat_map(|from| all.clone().map(move |to| (from, to)));
@@ -254,7 +255,7 @@ impl Group {
         self.run_until(time_ms, |_| false);
     }
 
-    /// Whether something has become true within a time.
+    /// Runs the group until `is_done` holds, for at most `time_ms`. Returns whether it came to hold.
     pub fn run_until(&mut self, time_ms: f64, is_done: impl Fn(&Group) -> bool) -> bool {
         let end = self.around.now + ms(time_ms);
         while !is_done(self) {
@@ -294,7 +295,7 @@ impl Group {
         }
     }
 
-    /// What a server's state machine is after all that it knows to be committed.
+    /// Returns a server's commit index, and its state machine after applying all committed entries.
     pub fn state(&self, id: usize) -> (u64, Digest) {
         let mut log = self.server(id).entries().clone();
         log.compact(self.server(id).commit_index());

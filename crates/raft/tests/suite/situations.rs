@@ -3,7 +3,7 @@
 use crate::group::{Group, settings};
 use faultline_raft::{Members, Settings};
 
-/// Timers run out only when a test says so, and a message carries one entry.
+/// Creates a five-server group whose timers fire only on request, and whose messages carry one entry each.
 fn by_hand(counts_old_terms: bool) -> Group {
     let plain =
         Settings { pre_vote: false, check_quorum: false, entries_max: 1, counts_old_terms, ..settings(5) };
@@ -12,7 +12,7 @@ fn by_hand(counts_old_terms: bool) -> Group {
     group
 }
 
-/// Lets a server stand until it leads.
+/// Triggers elections on a server until it becomes leader.
 fn elect(group: &mut Group, id: usize) {
     for _ in 0..3 {
         group.time_out(id);
@@ -23,7 +23,7 @@ fn elect(group: &mut Group, id: usize) {
     panic!("server {id} is not elected");
 }
 
-/// Figure 8 up to (d). Returns what the first server took for committed in (c).
+/// Plays figure 8 of the Raft paper up to step (d). Returns the first server's commit index in step (c).
 fn figure_8(group: &mut Group) -> u64 {
     // (a) The first server's entry reaches one follower.
     group.partition(&[&[0, 1]]);

@@ -1,35 +1,39 @@
-//! What a condition asks for, part by part, with what a run has of each: for whoever wants to reach it.
+//! Splits a condition into its `and` terms, each with its target and measured value, to show a user what is
+//! still unmet.
 
 use super::{Expression, ExpressionError, Figure, Function, Node, Operator};
 use faultline_texts::{content, text};
 use serde_json::Value;
 
-/// The area of translations that has the names of figures.
+/// The section of the translation catalogue that holds the names of metrics.
 pub const FIGURES: &str = "figures";
 
-/// One of several conditions that must hold together.
+/// One `and`-separated term of an expression over a run's report, with its measured value and its target.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Condition {
-    /// What it is about, in the report's words: `stale reads of Gossip ring`.
+    /// A readable name of the measured quantity, such as `stale reads of Gossip ring`.
     pub what: String,
-    /// Behind a number of it: `ms`, `$`; mostly nothing.
+    /// The unit shown with the quantity, such as `ms` or `$`; usually empty.
     pub unit: &'static str,
-    /// What the run has; none where there was none of it, or where it is no comparison.
+    /// The value measured in the run; `None` if it is null or the condition is not a comparison.
     pub measured: Option<f64>,
-    /// What it has to be; none where it is no comparison.
-    pub asked: Option<Asked>,
+    /// The target that the value must meet; `None` if the condition is not a comparison.
+    pub asked: Option<Comparison>,
     pub holds: bool,
 }
 
-/// How a number has to be to another.
+/// The target of a comparison: a relation and its right-hand side.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Asked {
+pub struct Comparison {
     pub relation: Relation,
-    /// None where there was none of it.
+    /// The value of the right-hand side, or `None` if it is null.
     pub number: Option<f64>,
-    /// What that is, if it is measured too; else empty.
+    /// A readable name of the right-hand side if it is measured too; empty for a constant.
     pub what: String,
 }
+
+#[doc(hidden)]
+pub use self::Comparison as Asked;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
@@ -42,16 +46,16 @@ pub enum Relation {
 }
 
 impl Expression {
-    /// The conditions that it joins by `and`, with what a run has of each.
+    /// Splits the expression at `and`, and evaluates each term against a report.
     pub fn conditions(&self, report: &Value) -> Result<Vec<Condition>, ExpressionError> {
-        // Whatever cannot be asked is said here.
+        // Report evaluation errors up front.
         self.holds(report)?;
         let mut conditions = Vec::new();
         self.root.conditions(report, &mut conditions);
         Ok(conditions)
     }
 
-    /// The number of [`Expression::conditions`].
+    /// Returns the number of terms that [`Expression::conditions`] yields.
     pub fn condition_count(&self) -> usize {
         fn count(node: &Node) -> usize {
             if let Node::Both(Operator::And, sides) = node { sides.iter().map(count).sum() } else { 1 }
@@ -59,7 +63,7 @@ impl Expression {
         count(&self.root)
     }
 
-    /// The English names of its figures, for translators.
+    /// Returns the English names of the expression's metrics, for translators.
     pub fn figure_names(&self) -> Vec<String> {
         let (mut names, mut left) = (Vec::new(), vec![&self.root]);
         while let Some(node) = left.pop() {
@@ -86,7 +90,7 @@ impl Node {
             Some((relation, [left, right])) => {
                 let number = |side: &Node| side.number(report).ok().flatten();
                 let what = if matches!(right, Node::Number(_)) { String::new() } else { right.words() };
-                let asked = Asked { relation, number: number(right), what };
+                let asked = Comparison { relation, number: number(right), what };
                 Condition {
                     what: left.words(),
                     unit: left.unit(),
@@ -112,7 +116,7 @@ impl Node {
         Some((relation, sides))
     }
 
-    /// Of a figure itself; what is calculated may have any.
+    /// Returns the unit of a plain metric. Computed values get no unit.
     fn unit(&self) -> &'static str {
         match self {
             Node::Figure(figure) => figure.words().1,
@@ -149,7 +153,7 @@ impl Node {
 }
 
 impl Operator {
-    /// As people write it.
+    /// Returns the operator's display symbol, such as `≤`.
     fn sign(self) -> &'static str {
         match self {
             Operator::Or => text!("condition.or"),
@@ -169,7 +173,7 @@ impl Operator {
 }
 
 impl Figure {
-    /// `latency_ms.read.p99` is `read latency p99`, in ms.
+    /// Returns a metric's readable name and unit: `latency_ms.read.p99` gives `read latency p99` and `ms`.
     fn words(&self) -> (String, &'static str) {
         let mut unit = "";
         let path: Vec<&str> = self.path.iter().map(String::as_str).collect();
@@ -195,12 +199,12 @@ impl Figure {
             match word {
                 "ms" => unit = "ms",
                 "usd" => unit = "$",
-                // The group that it stands in; what is missing there are views.
+                // Drop the leading section name.
                 "service" | "script" if words.is_empty() => {}
                 _ => words.push(word),
             }
         }
-        // How many times were taken is no time.
+        // A sample count has no time unit.
         if words.last() == Some(&"count") {
             unit = "";
         }

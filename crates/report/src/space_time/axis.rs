@@ -1,41 +1,42 @@
-//! The time axis of a diagram, which leaves out stretches in which nothing happens.
+//! The time axis of a space-time diagram, which collapses idle periods.
 
-/// A gap is left out if it would take more than this share of what is left without it.
+/// An idle gap is collapsed if it would take up more than this fraction of the remaining time axis.
 const CUT_SHARE: f64 = 0.33;
-/// Width of what stands in its place.
+/// Width of the marker that replaces a collapsed gap in the time axis.
 const CUT_WIDTH: f64 = 34.0;
-/// Gaps that are left out at most.
+/// Maximum number of gaps that the time axis collapses.
 const CUTS_MAX: usize = 4;
-/// Least distance between two ticks.
+/// Minimum distance between two axis ticks, in pixels.
 const TICK_WIDTH: f64 = 96.0;
 
-/// A stretch of time that is drawn to scale.
+/// A time range that the axis draws to scale.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Stretch {
     pub from: u64,
     pub to: u64,
-    /// Where it begins.
+    /// The x coordinate at which the range begins.
     pub x: f64,
 }
 
-/// From times to places.
+/// A mapping from simulated times to x coordinates.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Axis {
     stretches: Vec<Stretch>,
     per_ns: f64,
 }
 
-/// A time that stands at the axis.
+/// A labelled tick on the time axis.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tick {
     pub x: f64,
     pub at: u64,
-    /// Digits after the point that tell it from its neighbours, in seconds.
+    /// Decimal places, in seconds, needed to distinguish the tick from its neighbours.
     pub digits: usize,
 }
 
 impl Axis {
-    /// From `from` to `to` over a width that begins at `x`; something happens at each of the moments.
+    /// Lays out the time range `from..to` over `width` pixels starting at `x`. Long gaps between the
+    /// `moments` are collapsed.
     pub fn new((from, to): (u64, u64), mut moments: Vec<u64>, x: f64, width: f64) -> Axis {
         let to = to.max(from + 1);
         moments.push(from);
@@ -55,7 +56,7 @@ impl Axis {
             cuts.push((begin, end));
         }
         cuts.sort_unstable();
-        // A little of each stays on both sides, so that nothing seems to touch.
+        // Keep a margin on both sides of each collapsed gap, so that events do not seem to touch it.
         let around = left.max(1) / 16 + 1;
         for (begin, end) in &mut cuts {
             let margin = around.min((*end - *begin) / 3);
@@ -72,7 +73,8 @@ impl Axis {
         Axis { stretches, per_ns }
     }
 
-    /// Where a time is; what lies in a part that is left out is in the middle of its place.
+    /// Returns the x coordinate of a time. A time inside a collapsed gap maps to the middle of the gap's
+    /// marker.
     pub fn x(&self, at: u64) -> f64 {
         let mut last = 0.0;
         for stretch in &self.stretches {
@@ -91,7 +93,7 @@ impl Axis {
         &self.stretches
     }
 
-    /// The parts that are left out, from where to where.
+    /// Returns each collapsed gap as its start x, end x and duration in ns.
     pub fn cuts(&self) -> impl Iterator<Item = (f64, f64, u64)> + '_ {
         self.stretches.windows(2).map(|pair| {
             let end = pair[0].x + (pair[0].to - pair[0].from) as f64 * self.per_ns;
@@ -99,7 +101,8 @@ impl Axis {
         })
     }
 
-    /// Round times, far enough from each other; every stretch has one at least.
+    /// Returns well-spaced axis ticks at round times. Each time range gets a tick unless it would crowd the
+    /// previous one.
     pub fn ticks(&self) -> Vec<Tick> {
         let mut step = 1;
         let mut power = 0;

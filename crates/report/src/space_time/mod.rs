@@ -1,4 +1,4 @@
-//! Space-time diagrams: who did what when, and what travelled between them.
+//! Space-time diagrams of operations and messages.
 //!
 //! ```text
 //!            12.190 s          12.304 s
@@ -8,10 +8,13 @@
 //! mysql        ▼───┘
 //! ```
 //!
-//! Time goes to the right, every operation and every node has a lane, messages go from lane to lane (Lamport, "Time, clocks,
-//! and the ordering of events in a distributed system", CACM 1978). Where nothing happens for long the [`axis`] leaves time
-//! out. A [`Diagram`] is plain: [`of_run`] makes one of a stretch of a run, [`of_turn`] of what led to a turning point,
-//! [`of_history`] of a checked history, and [`svg`] draws it, for the page and for files.
+//! Time runs to the right, every operation and node has a lane, and messages are arrows between lanes
+//! (Lamport, "Time, clocks, and the ordering of events in a distributed system", CACM 1978). The [`axis`]
+//! collapses long idle periods.
+//!
+//! A [`Diagram`] is plain data. [`of_run`] builds one from a time range of a run, [`of_turn`] from the events
+//! before a turning point, and [`of_history`] from a checked history. [`svg`] renders it, for the page and
+//! for files.
 
 pub mod axis;
 pub mod of_history;
@@ -19,22 +22,22 @@ pub mod of_run;
 pub mod of_turn;
 pub mod svg;
 
-/// What is drawn. Times are nanoseconds.
+/// The contents of a space-time diagram. Times are in nanoseconds.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Diagram {
     pub from_ns: u64,
     pub to_ns: u64,
-    /// From top to bottom.
+    /// The diagram's lanes, from top to bottom.
     pub lanes: Vec<Lane>,
     pub bars: Vec<Bar>,
     pub arrows: Vec<Arrow>,
     pub flags: Vec<Flag>,
     pub bands: Vec<Band>,
-    /// Whether times are places in a file, not seconds.
+    /// Whether the time axis shows positions in a history file instead of seconds.
     pub counts_lines: bool,
 }
 
-/// A line of the diagram: an operation's, or a node's.
+/// A horizontal lane of a space-time diagram, for one operation or one node.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lane {
     pub name: String,
@@ -42,40 +45,40 @@ pub struct Lane {
     pub is_node: bool,
 }
 
-/// How much an operation matters.
+/// The emphasis with which a diagram draws an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
-    /// It shows that a promise was broken.
+    /// The operation that exposes the violation.
     Culprit,
-    /// It contradicts that one.
+    /// An operation that the violating operation contradicts.
     Witness,
     Plain,
-    /// It failed, or nobody knows.
+    /// An operation that failed or has an unknown outcome.
     Failed,
 }
 
-/// An operation, from when it was asked for until it was answered.
+/// An operation drawn as a bar from its invocation to its response.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Bar {
     pub lane: usize,
     pub from_ns: u64,
-    /// None if no answer came.
+    /// The response time in ns, or `None` if no response arrived.
     pub to_ns: Option<u64>,
     pub tone: Tone,
     pub words: String,
 }
 
-/// What a message is for.
+/// The purpose of a message, which determines the style of its arrow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Use {
     Request,
     Answer,
-    /// Copies of what was written.
+    /// A message that replicates writes.
     Replication,
     Other,
 }
 
-/// A message.
+/// A message drawn as an arrow between two lanes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrow {
     pub from_lane: usize,
@@ -85,11 +88,11 @@ pub struct Arrow {
     pub is_for: Use,
     pub is_stopped: bool,
     pub words: String,
-    /// What is written beside it, where there is room.
+    /// The label drawn beside the arrow, if there is room.
     pub label: Option<&'static str>,
 }
 
-/// Something that happened to a node.
+/// A marker for an event at a node, such as a promotion.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Flag {
     pub lane: usize,
@@ -97,7 +100,7 @@ pub struct Flag {
     pub words: String,
 }
 
-/// A fault while it lasted.
+/// A shaded band that shows the duration of a fault.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Band {
     pub from_ns: u64,
@@ -106,7 +109,7 @@ pub struct Band {
 }
 
 impl Diagram {
-    /// Begins shortly before the first and ends shortly after the last thing that is drawn.
+    /// Narrows the diagram's time range to its contents, with a small margin.
     pub fn close_up(&mut self) {
         let moments = self.moments();
         let busy: u64 = self.bars.iter().map(|bar| bar.to_ns.unwrap_or(self.to_ns) - bar.from_ns).sum();
@@ -117,7 +120,7 @@ impl Diagram {
         self.to_ns = self.to_ns.min(last + around);
     }
 
-    /// Every moment at which something begins or ends, faults aside.
+    /// Returns the start and end times of all operations, messages and markers, but not of faults.
     pub fn moments(&self) -> Vec<u64> {
         let bars = self.bars.iter().flat_map(|bar| [Some(bar.from_ns), bar.to_ns]).flatten();
         let arrows = self.arrows.iter().flat_map(|arrow| [arrow.sent_ns, arrow.ended_ns]);

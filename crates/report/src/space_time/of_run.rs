@@ -1,4 +1,4 @@
-//! The diagram of a stretch of a run: the evidence of a broken promise, or whatever went on.
+//! Builds the diagram of a time range of a run, such as the evidence for a violation.
 
 use super::svg::seconds;
 use super::{Arrow, Band, Bar, Diagram, Flag, Lane, Tone, Use};
@@ -16,30 +16,33 @@ use faultline_texts::text;
 use faultline_workload::operation::{OperationId, OperationKind, Outcome, ServedBy};
 use std::collections::BTreeMap;
 
-/// Operations that a diagram shows at most.
+/// Maximum number of operations in the diagram of a run.
 pub const OPERATIONS_SHOWN: usize = 24;
-/// Messages about no operation are shown if there are no more.
+/// Messages unrelated to any operation are drawn only if there are at most this many.
 const OTHERS_SHOWN: usize = 100;
-/// Steps that are told in words.
+/// Maximum number of steps in a diagram's text description.
 const STEPS_MAX: usize = 120;
-/// What is seen before the first and after the last operation of a violation, at least.
+/// Minimum time shown before the first and after the last operation of a violation.
 const PAD_MIN: SimDuration = SimDuration(300_000);
-/// How long it is looked on for copies of a write that come too late.
+/// Maximum extra time shown after a violation, to include replication messages that arrive late.
 const LATE_MAX: SimDuration = SimDuration::from_ms(1_000);
 
-/// A diagram with what is to be said of it.
+/// A space-time diagram with its explanation in text.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Told {
+pub struct Explanation {
     pub diagram: Diagram,
-    /// What went wrong, if anything did; names stand between `**`.
+    /// A sentence describing the violation, or empty if there is none. Names are wrapped in `**`.
     pub sentence: String,
-    /// What happened, in order: when, and what.
+    /// The diagram's events as text, in order, each with its time in ns.
     pub steps: Vec<(u64, String)>,
     pub operations_shown: usize,
     pub operations: usize,
 }
 
-/// Where to look for the evidence of a broken promise.
+#[doc(hidden)]
+pub use self::Explanation as Told;
+
+/// Returns the time range and operations to replay for the evidence of a violation.
 pub fn stretch_of(mark: &Mark, end: SimTime) -> Stretch {
     let (from, mut to) = mark.violation.span();
     let found = SimTime(mark.at_ns);
@@ -57,28 +60,28 @@ pub fn stretch_of(mark: &Mark, end: SimTime) -> Stretch {
     }
 }
 
-/// Goes through a stretch once more, and tells what it saw.
-pub fn look(session: &Session, stretch: Stretch, violation: Option<&Violation>) -> Told {
+/// Replays a time range of a run, and returns its diagram and explanation.
+pub fn look(session: &Session, stretch: Stretch, violation: Option<&Violation>) -> Explanation {
     let mut lookback = Lookback::new(session, stretch);
     while !lookback.run_until(SimTime::MAX) {}
     let tap = lookback.take_tap();
-    tell(session, lookback.stretch(), &tap, violation)
+    explain(session, lookback.stretch(), &tap, violation)
 }
 
-/// Something that is noticed at a node.
+/// An event to highlight in a diagram, such as a node noticing a failure.
 pub struct Moment {
     pub at: SimTime,
     pub node: Option<NodeId>,
     pub words: &'static str,
 }
 
-/// What was seen in a stretch; with the promise that was broken, if it is looked at for its sake.
-fn tell(session: &Session, stretch: &Stretch, tap: &Tap, violation: Option<&Violation>) -> Told {
+/// Builds a diagram from a replayed time range, highlighting the given violation if any.
+fn explain(session: &Session, stretch: &Stretch, tap: &Tap, violation: Option<&Violation>) -> Explanation {
     draw(session, stretch, tap, violation, None)
 }
 
-/// What was seen before something was noticed, and no more than that.
-pub fn tell_close(session: &Session, stretch: &Stretch, tap: &Tap, moment: Option<&Moment>) -> Told {
+/// Builds a diagram from a replayed time range, cropped to the events that lead up to `moment`.
+pub fn tell_close(session: &Session, stretch: &Stretch, tap: &Tap, moment: Option<&Moment>) -> Explanation {
     draw(session, stretch, tap, None, moment)
 }
 
@@ -88,11 +91,14 @@ fn draw(
     tap: &Tap,
     violation: Option<&Violation>,
     moment: Option<&Moment>,
-) -> Told {
+) -> Explanation {
     let run = &session.clusters()[stretch.cluster];
     let shown = choose(tap, violation);
-    let mut told =
-        Told { operations: tap.operations.len(), operations_shown: shown.len(), ..Told::default() };
+    let mut told = Explanation {
+        operations: tap.operations.len(),
+        operations_shown: shown.len(),
+        ..Explanation::default()
+    };
     let mut lanes = Lanes::of(run, &shown);
     let diagram = &mut told.diagram;
     (diagram.from_ns, diagram.to_ns) = (stretch.from.0, stretch.to.0);
@@ -155,7 +161,7 @@ fn draw(
     told
 }
 
-/// The operations of a violation, or some of all, evenly.
+/// Selects the operations to draw: all of a violation's, or otherwise an evenly spaced sample.
 fn choose<'a>(tap: &'a Tap, violation: Option<&Violation>) -> Vec<&'a Operation> {
     let mut all: Vec<&Operation> = tap.operations.iter().collect();
     all.sort_by_key(|operation| (operation.invoked, operation.id));
@@ -166,11 +172,11 @@ fn choose<'a>(tap: &'a Tap, violation: Option<&Violation>) -> Vec<&'a Operation>
     all
 }
 
-/// Lanes of operations first, then those of nodes as they are needed, in the order of the cluster.
+/// Assigns the rows of a space-time diagram: operations first, then the nodes involved, in cluster order.
 struct Lanes {
     operations: Vec<OperationId>,
     clients: Vec<NodeId>,
-    /// By node: a number that its lane gets for now.
+    /// The diagram row of each node, before the rows are put in their final order.
     nodes: BTreeMap<NodeId, usize>,
 }
 
@@ -184,7 +190,8 @@ impl Lanes {
         }
     }
 
-    /// A client's messages belong to its operations.
+    /// Returns the diagram row on which a message starts or ends. A client's messages use the row of their
+    /// operation.
     fn find(&mut self, node: NodeId, journey: &Journey) -> Option<usize> {
         if self.clients.contains(&node) {
             return self.operations.iter().position(|operation| journey.about.contains(operation));
@@ -197,7 +204,7 @@ impl Lanes {
         *self.nodes.entry(node).or_insert(next)
     }
 
-    /// Puts the nodes in their order.
+    /// Adds a diagram row for each node, in cluster order, and renumbers arrows and markers to match.
     fn close(&self, run: &ClusterRun, diagram: &mut Diagram) {
         let directory = &run.blueprint().directory;
         let mut place = vec![0; self.operations.len() + self.nodes.len()];
@@ -274,7 +281,8 @@ fn name(run: &ClusterRun, node: NodeId) -> String {
     run.world().body(node).name().to_string()
 }
 
-/// What was written, by who wrote it, unlike any number or time: `2#40` is what the 40th operation of client 2 wrote. Of a counter its count.
+/// Formats a written value by its origin: `2#40` is the value that client 2 wrote in its 40th operation. A
+/// counter is shown as its count.
 pub fn value(run: &ClusterRun, value: u64) -> String {
     let by = OperationId(value);
     match value {
@@ -284,7 +292,7 @@ pub fn value(run: &ClusterRun, value: u64) -> String {
     }
 }
 
-/// What is asked for.
+/// Describes an operation's request in text.
 fn asked_words(run: &ClusterRun, operation: &Operation) -> String {
     let key = run.blueprint().traffic.keys.name(operation.key);
     match operation.kind {
@@ -294,7 +302,7 @@ fn asked_words(run: &ClusterRun, operation: &Operation) -> String {
     }
 }
 
-/// The same, with what came of it.
+/// Describes an operation's request and its outcome in text.
 fn operation_words(run: &ClusterRun, operation: &Operation) -> String {
     let asked = asked_words(run, operation);
     match operation.outcome {
@@ -307,7 +315,7 @@ fn operation_words(run: &ClusterRun, operation: &Operation) -> String {
     }
 }
 
-/// What went wrong, in one sentence.
+/// Describes a violation in one sentence.
 fn sentence(run: &ClusterRun, tap: &Tap, violation: &Violation) -> String {
     let Some(first) = violation.witnesses.first() else { return String::new() };
     let second = violation.witnesses.get(1);

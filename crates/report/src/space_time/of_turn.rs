@@ -1,6 +1,7 @@
-//! The diagram of a turning point: what nodes heard and did not hear before it, or which requests failed.
+//! Builds the diagram of a turning point in a run: the messages that led up to it, or the requests that
+//! failed.
 
-use super::of_run::{self, Moment, Told};
+use super::of_run::{self, Explanation, Moment};
 use faultline_cluster::tap::{Journey, Tap};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_session::Session;
@@ -10,23 +11,25 @@ use faultline_session::lookback::{Lookback, Stretch, Wanted};
 use faultline_texts::text;
 use faultline_workload::operation::Outcome;
 
-/// Messages that are drawn, the latest before it.
+/// Maximum number of messages drawn before the event that a diagram explains. The latest ones are kept.
 const MESSAGES_SHOWN: usize = 36;
-/// Failed requests that are drawn.
+/// Maximum number of failed requests drawn in a diagram.
 const FAILURES_SHOWN: usize = 8;
-/// How far it is looked back for what broke or was mended before, and how far where nothing was.
+/// The furthest that a diagram goes back in time to include the fault behind an event. `BACK` applies if
+/// there is no such fault.
 const BACK_MAX: SimDuration = SimDuration::from_ms(12_000);
 const BACK: SimDuration = SimDuration::from_ms(2_000);
-/// How much further back the last heartbeat of a silent node is looked for.
+/// How much further back in time to search for the last heartbeat of a silent node.
 const BACK_FOR_HEARTBEAT: SimDuration = SimDuration::from_ms(5_000);
-/// Copies come thick and fast.
+/// How far back in time a diagram shows replication messages; short because they are frequent.
 const BACK_FOR_COPIES: SimDuration = SimDuration::from_ms(300);
-/// How long everything was well, before what broke; and how long it is looked on.
+/// Time that a diagram shows before the causing fault, and after the event that it explains.
 const BEFORE: SimDuration = SimDuration::from_ms(300);
 const AFTER: SimDuration = SimDuration::from_ms(20);
 
-/// What led to what a line tells; none if nothing can be shown of it.
-pub fn look(session: &Session, line: &Line) -> Option<Told> {
+/// Returns a diagram of the events that led to a narration line, or `None` if the line has no drawable
+/// evidence.
+pub fn look(session: &Session, line: &Line) -> Option<Explanation> {
     let cluster = usize::from(line.cluster?);
     let evidence = line.evidence.as_ref()?;
     let (wanted, nodes) = match evidence {
@@ -58,7 +61,7 @@ pub fn look(session: &Session, line: &Line) -> Option<Told> {
     if tap.journeys.is_empty() && matches!(evidence, Evidence::Messages { .. }) {
         (lookback, tap) = look_back(back + BACK_FOR_HEARTBEAT);
     }
-    // What it says of itself is in the picture already.
+    // A promotion already has its own marker.
     let is_promotion = tap.promoted.iter().any(|(promoted, _)| *promoted == at);
     let node = nodes.first().filter(|_| line.severity == Severity::Warning && !is_promotion);
     let moment = Moment { at, node: node.map(|node| NodeId(*node)), words: text!("space-time.noticed") };
@@ -67,7 +70,8 @@ pub fn look(session: &Session, line: &Line) -> Option<Told> {
     Some(told)
 }
 
-/// How long before it something last broke, or was mended where all is well again: at these nodes, if there was anything.
+/// Returns the time from the last fault start to a narrated event. If the event is good news, a fault's end
+/// counts too. Faults at `nodes` take priority.
 fn since_last_change(session: &Session, line: &Line, nodes: &[u16]) -> Option<SimDuration> {
     let faults = fault_frames(session);
     let last = |is_here: &dyn Fn(&FaultFrame) -> bool| {
@@ -90,7 +94,7 @@ fn choose(tap: &mut Tap, evidence: &Evidence, at: SimTime) {
     match evidence {
         Evidence::Failures => {
             tap.operations.retain(|operation| operation.outcome != Outcome::Ok);
-            // Whoever waits still has not failed.
+            // An operation that is still pending has not failed.
             tap.operations
                 .retain(|operation| operation.completed.is_some_and(|completed| completed <= at + AFTER));
             tap.operations.truncate(FAILURES_SHOWN);

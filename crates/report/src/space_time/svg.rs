@@ -8,7 +8,7 @@ use crate::markup::escape;
 use faultline_texts::text;
 use std::fmt::Write;
 
-/// Width of the drawing, and of the names at its left.
+/// The width of the diagram, and of the column of lane names at its left, in pixels.
 const WIDTH: f64 = 1_080.0;
 const NAMES: f64 = 216.0;
 const MARGIN: f64 = 26.0;
@@ -16,13 +16,13 @@ const AXIS_HEIGHT: f64 = 30.0;
 const BAND_HEIGHT: f64 = 17.0;
 const OPERATION_HEIGHT: f64 = 38.0;
 const NODE_HEIGHT: f64 = 34.0;
-/// About the width of a letter and the height of a line of what is written beside arrows.
+/// Approximate character width and line height of arrow labels, in pixels.
 const LETTER: f64 = 5.8;
 const LINE: f64 = 12.0;
-/// How often the same is written.
+/// Maximum number of times that the same arrow label is drawn.
 const SAID_MAX: usize = 4;
 
-/// The style of a file: as the page's, in light and in dark.
+/// The CSS colours of a standalone SVG file, matching the page's light and dark themes.
 const STYLE: &str = "
 svg { --bg: #fff; --ink: #1b1f27; --ink2: #454e5e; --ink3: #5a6373; --line: #ddd8ce; --edge: #807a6e;
   --bad: #b91f37; --warn: #7d6000; --k0: #0072b2; background: var(--bg); font: 13px system-ui, sans-serif; }
@@ -30,32 +30,32 @@ svg { --bg: #fff; --ink: #1b1f27; --ink2: #454e5e; --ink3: #5a6373; --line: #ddd
   --line: #2a3340; --edge: #6b7789; --bad: #f7707f; --warn: #f0c04a; --k0: #56b4e9; } }
 ";
 
-/// What the page has in its own style sheet, too.
+/// The diagram's CSS classes, which the page's style sheet also includes.
 const CLASSES: &str = include_str!("../../../../static/space-time.css");
 
-/// Where things stand.
-struct Places<'a> {
+/// The computed coordinates of a diagram's axis and lanes.
+struct Layout<'a> {
     diagram: &'a Diagram,
     axis: Axis,
-    /// The middle of each lane.
+    /// The y coordinate of the middle of each lane.
     lanes: Vec<f64>,
     top: f64,
     bottom: f64,
 }
 
-/// As a part of a page.
+/// Renders a diagram as SVG for embedding in the page, without styles.
 pub fn inline(diagram: &Diagram, title: &str) -> String {
     drawing(diagram, title, "")
 }
 
-/// As a file of its own.
+/// Renders a diagram as a standalone SVG file, with styles.
 pub fn file(diagram: &Diagram, title: &str) -> String {
     drawing(diagram, title, &format!("<style>{STYLE}{CLASSES}</style>"))
 }
 
 fn drawing(diagram: &Diagram, title: &str, style: &str) -> String {
-    let places = Places::of(diagram);
-    let height = places.bottom + if places.axis.stretches().len() > 1 { 20.0 } else { 10.0 };
+    let layout = Layout::of(diagram);
+    let height = layout.bottom + if layout.axis.stretches().len() > 1 { 20.0 } else { 10.0 };
     let mut out = String::new();
     let _ = write!(
         out,
@@ -63,19 +63,19 @@ fn drawing(diagram: &Diagram, title: &str, style: &str) -> String {
          width=\"{WIDTH}\" height=\"{height}\" role=\"img\" aria-label=\"{0}\"><title>{0}</title>{style}",
         escape(title)
     );
-    diagram.bands.iter().enumerate().for_each(|(row, band)| places.band(&mut out, row, band));
-    places.ticks(&mut out);
-    diagram.lanes.iter().enumerate().for_each(|(at, lane)| places.lane(&mut out, at, lane));
-    diagram.arrows.iter().for_each(|arrow| places.arrow(&mut out, arrow));
-    places.labels(&mut out);
-    diagram.bars.iter().for_each(|bar| places.bar(&mut out, bar));
-    diagram.flags.iter().for_each(|flag| places.flag(&mut out, flag));
+    diagram.bands.iter().enumerate().for_each(|(row, band)| layout.band(&mut out, row, band));
+    layout.ticks(&mut out);
+    diagram.lanes.iter().enumerate().for_each(|(at, lane)| layout.lane(&mut out, at, lane));
+    diagram.arrows.iter().for_each(|arrow| layout.arrow(&mut out, arrow));
+    layout.labels(&mut out);
+    diagram.bars.iter().for_each(|bar| layout.bar(&mut out, bar));
+    diagram.flags.iter().for_each(|flag| layout.flag(&mut out, flag));
     out.push_str("</svg>");
     out
 }
 
-impl<'a> Places<'a> {
-    fn of(diagram: &'a Diagram) -> Places<'a> {
+impl<'a> Layout<'a> {
+    fn of(diagram: &'a Diagram) -> Layout<'a> {
         let times = (diagram.from_ns, diagram.to_ns);
         let axis = Axis::new(times, diagram.moments(), NAMES, WIDTH - NAMES - MARGIN);
         let top = AXIS_HEIGHT + BAND_HEIGHT * diagram.bands.len() as f64;
@@ -86,7 +86,7 @@ impl<'a> Places<'a> {
             bottom - height / 2.0
         };
         let lanes = diagram.lanes.iter().map(middle).collect();
-        Places { diagram, axis, lanes, top, bottom }
+        Layout { diagram, axis, lanes, top, bottom }
     }
 
     fn ticks(&self, out: &mut String) {
@@ -178,7 +178,7 @@ impl<'a> Places<'a> {
         let (x1, y1) = (self.axis.x(arrow.sent_ns), self.lanes[arrow.from_lane]);
         let (mut x2, mut y2) = (self.axis.x(arrow.ended_ns), self.lanes[arrow.to_lane]);
         if arrow.is_stopped {
-            // It dies on its way.
+            // A dropped message ends halfway.
             (x2, y2) = ((x1 + x2) / 2.0, (y1 + y2) / 2.0);
         }
         let class = match arrow.is_for {
@@ -216,7 +216,7 @@ impl<'a> Places<'a> {
         };
     }
 
-    /// What messages say, beside those that have room for it.
+    /// Draws message labels beside the arrows that have room for one.
     fn labels(&self, out: &mut String) {
         let (mut taken, mut said) = (Vec::<[f64; 4]>::new(), Vec::new());
         for arrow in &self.diagram.arrows {
@@ -257,12 +257,12 @@ impl<'a> Places<'a> {
     }
 }
 
-/// A time in seconds.
+/// Formats a time in ns as seconds, with the given decimal places.
 pub fn seconds(at_ns: u64, digits: usize) -> String {
     format!("{:.digits$} s", at_ns as f64 / 1e9)
 }
 
-/// A length of time, in the unit that it is read best in.
+/// Formats a duration in ns as µs, ms or s, whichever reads best.
 pub fn length(ns: u64) -> String {
     match ns as f64 {
         short if short < 1e6 => format!("{:.0} µs", short / 1e3),

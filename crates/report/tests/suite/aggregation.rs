@@ -1,4 +1,4 @@
-//! Ordinary workers add events up: from a log or a queue, into any store, with each kind of delivery.
+//! Tests of workers that aggregate events from a log or a queue into any store, under each delivery mode.
 
 use super::architectures::{Drawn, draw, handled, kill, unanswered};
 use faultline_engine::{Purpose, Stream};
@@ -15,7 +15,8 @@ pub const QUEUED: &str = "people>app app>queue app>db queue>workers workers>db w
 const CLICKS: &str = "people>app app>db app>log log>workers workers>db2";
 pub const ONCE: &str = "every-view-counted-once";
 
-/// The part `workers` adds up. The users stop after 10 s, so that everything can arrive.
+/// Builds a design whose `workers` part aggregates events. Traffic stops after 10 s, so that everything can
+/// arrive.
 fn counting(wires: &str) -> Drawn {
     draw(wires)
         .set("workers", json!({"window_ms": 2_000}))
@@ -28,7 +29,7 @@ fn figures(report: &ClusterReport) -> &ServiceReport {
     report.service.as_ref().expect("it has the figures of counting")
 }
 
-/// The events that are missing, lost and counted twice.
+/// Runs a design, and returns the numbers of missing, lost and double-counted events.
 fn errors(design: &Drawn) -> (u64, u64, u64) {
     let views = figures(&design.run()).views;
     (views.missing, views.lost.expect("it is decided"), views.counted_twice)

@@ -1,4 +1,5 @@
-//! What people draw runs: each meaning of a wire, each part before and behind the stores, and the trouble that each is known for.
+//! Tests of commonly drawn architectures: each wire meaning, each part in front of and behind the stores, and
+//! their known problems.
 
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_scenario::design::Design;

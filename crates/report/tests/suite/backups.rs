@@ -6,6 +6,7 @@ use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_session::Session;
 use faultline_sql::mysql::MySql;
+use faultline_test_runs::story::tells;
 use faultline_test_worlds::seeds::seeds_asked_for;
 use faultline_workload::operation::{OperationKind, Outcome, Versioned};
 use serde_json::{Value, json};
@@ -19,7 +20,7 @@ fn cluster(backups: Option<Value>) -> Value {
     cluster
 }
 
-/// All nodes of the first shard lose their disks.
+/// Returns a fault in which all nodes of the first shard lose their disks at 15 s.
 fn loss_at_15_s() -> Value {
     json!([{"at_ms": 15000, "for_ms": 500,
             "do": {"crash": {"nodes": {"nodes": ["mysql-1-1", "mysql-1-2"]}, "disk_lost": true}}}])
@@ -29,8 +30,8 @@ fn report(session: &Session) -> ClusterReport {
     RunReport::of(session, None, None).clusters.remove(0)
 }
 
-fn told(session: &Session, what: &str) -> usize {
-    session.narration().filter(|line| line.text.contains(what)).count()
+fn told(session: &Session, key: &str) -> usize {
+    session.narration().filter(|line| tells(&line.text, key)).count()
 }
 
 fn primary(run: &ClusterRun, shard: usize) -> &MySql {
@@ -140,7 +141,7 @@ fn nothing_is_undone_where_there_is_no_backup() {
     {
         let faults = json!([{"at_ms": 18000, "do": {"restore": {"shard": 1, "back_ms": back_ms}}}]);
         let session = run(scenario(cluster(backups), faults));
-        assert_eq!(told(&session, "There is no backup"), 1);
+        assert_eq!(told(&session, "said.nothing_to_restore"), 1);
         let run = &session.clusters()[0];
         assert_eq!((run.lost_acknowledged_writes(), report(&session).restores), (0, 0));
         every_row_once(run).unwrap_or_else(|why| panic!("{why}"));
@@ -149,7 +150,7 @@ fn nothing_is_undone_where_there_is_no_backup() {
     }
 }
 
-/// A restore, with crashes, pauses and cuts in the middle of it.
+/// Checks a restore that is interrupted by random crashes, pauses and partitions.
 fn check_broken(seed: u64) {
     let mut dice = Stream::new(seed, Purpose::Swarm, 10);
     let mut cluster = cluster(Some(json!({"snapshot_every_ms": 3000, "binlog_every_ms": 300})));
@@ -203,7 +204,7 @@ fn a_restore_in_which_things_break_ends_with_a_shard_that_serves() {
     (1..=40).for_each(check_broken);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored restores_many`.
+/// Run with `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored restores_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn restores_many() {

@@ -1,8 +1,8 @@
-//! The number of the simulator's behaviour goes up when trace hashes change: a table of runs that touch every mechanism
-//! holds it to that.
+//! Checks that the simulator's behaviour version is raised whenever trace hashes change, using runs that
+//! cover every mechanism.
 //!
-//! `tests/behaviours/hashes.json` has the trace hash of each cluster of each run in `tests/behaviours/runs.json`, by
-//! behaviour. Neither runs nor entries are ever changed, only added.
+//! `tests/behaviours/hashes.json` has the trace hash of each cluster of each run in
+//! `tests/behaviours/runs.json`, by behaviour version. Both files are append-only.
 
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::parse::fault_names;
@@ -12,7 +12,7 @@ use faultline_test_runs as runs;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// By run and cluster.
+/// Trace hashes keyed by run name and cluster name.
 type Hashes = BTreeMap<String, BTreeMap<String, String>>;
 
 fn every_run() -> Vec<Value> {
@@ -24,7 +24,7 @@ fn table() -> BTreeMap<u16, Hashes> {
         .expect("hashes by behaviour")
 }
 
-/// Name and trace hash of each cluster, at the end of its run.
+/// Runs a scenario, and returns each cluster's name and final trace hash.
 fn traces(scenario: &Value) -> Vec<(String, String)> {
     let mut session = Session::open(runs::scenario(scenario), None, Vec::new(), None).expect("it is valid");
     session.without_checkpoints();
@@ -120,7 +120,7 @@ fn equal_clusters_side_by_side_have_equal_traces() {
     }
 }
 
-/// What a field of a scenario is called where it is one of several kinds: `{"every_ms": 100}` is `every_ms`.
+/// Returns the variant name of a scenario field: `{"every_ms": 100}` gives `every_ms`.
 fn kind(value: &Value) -> String {
     match value {
         Value::Object(fields) if fields.len() == 1 => fields.keys().cloned().collect(),

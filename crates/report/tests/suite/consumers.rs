@@ -1,10 +1,11 @@
-//! Workers drain their log after a burst, however long a fetch takes to work off.
+//! Checks that workers drain their log after a burst, however long a fetched batch takes to process.
 
 use faultline_report::run_report::RunReport;
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 
-/// A burst of one second, and then time to catch up. Returns the writes that were acknowledged, and those that still wait.
+/// Runs a one-second burst followed by time to catch up. Returns the numbers of acknowledged and of still
+/// waiting writes.
 fn after_a_burst(rate_per_s: u32, partitions: u32, workers: Value) -> (u64, u64) {
     let parts = json!({
         "u": {"users": {}}, "app": {"service": {}}, "log": {"event_log": {"partitions": partitions}},

@@ -1,4 +1,4 @@
-//! What a fuzzer starts from, and what it once found: everything under `fuzz/corpus` is read without a panic.
+//! Checks that every fuzzer seed and past finding in `fuzz/corpus` is parsed without a panic.
 
 use faultline_check::import::Format;
 use faultline_check::linearizability::Object;

@@ -1,4 +1,4 @@
-//! What a cluster costs, what it would need and what people have to do: counted, and held against runs.
+//! Tests of cost, forecast and effort, compared with runs.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_content::presets;
@@ -23,7 +23,7 @@ use serde_json::{Value, json};
 
 const HOURS_PER_MONTH: f64 = 730.0;
 
-/// A scenario that comes with the program, changed.
+/// Runs a bundled scenario with the given changes merged in.
 fn preset(name: &str, changes: Value) -> Session {
     let scenario_of = presets::find(name).expect("a bundled scenario").scenario().expect("it is valid");
     let mut changed = serde_json::to_value(scenario_of).expect("serialises");
@@ -31,7 +31,7 @@ fn preset(name: &str, changes: Value) -> Session {
     run(scenario(&changed))
 }
 
-/// A scenario with one cluster and no faults.
+/// Runs a scenario with one cluster and no faults.
 fn one(cluster: Value, workload: Value, more: Value) -> Session {
     let mut changed = json!({
         "version": 1, "name": "one", "title": "One", "duration_ms": 10_000, "workload": workload, "clusters": [cluster],

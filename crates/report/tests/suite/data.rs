@@ -1,4 +1,4 @@
-//! Kinds of data with a store for each: every row is where it belongs, and is judged there.
+//! Checks that each kind of data is routed to its own store, and is checked there.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_report::run_report::RunReport;
@@ -7,7 +7,8 @@ use faultline_session::Session;
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 
-/// Photos in a ring and accounts in a database, each behind a service of its own, with a gate before both.
+/// Builds a scenario with photos in a ring and accounts in a database, each behind its own service, with a
+/// shared gateway in front.
 fn two_stores(ring: Value, database: Value, faults: Value) -> Value {
     json!({
         "version": 1, "name": "two-stores", "title": "Two stores", "duration_ms": 10_000, "faults": faults,

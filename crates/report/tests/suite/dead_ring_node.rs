@@ -1,4 +1,5 @@
-//! Callers of a ring leave a dead node out until it answers a heartbeat, and lose no request to finding that out.
+//! Checks that a ring's callers avoid a dead node until it answers a heartbeat, without losing requests on
+//! probes.
 
 use faultline_engine::SimTime;
 use faultline_measure::cause::describe;
@@ -9,7 +10,8 @@ use faultline_test_runs::scenario;
 use faultline_workload::operation::Cause;
 use serde_json::{Value, json};
 
-/// Three nodes with three copies, at level ONE. `c-ring-2` is dead from the fifth second to the thirtieth.
+/// Opens a session with a three-node ring, three replicas and consistency level ONE. `c-ring-2` is down from
+/// 5 s to 30 s.
 fn session(mut parts: Value, wires: &Value, token_aware: bool) -> Session {
     parts["u"] = json!({"users": {}});
     parts["c"] = json!({"ring": {"nodes": 3, "n": 3, "write_level": "one", "read_level": "one", "token_aware": token_aware}});
@@ -22,7 +24,7 @@ fn session(mut parts: Value, wires: &Value, token_aware: bool) -> Session {
     Session::open(scenario, None, Vec::new(), None).expect("it is valid")
 }
 
-/// Operations that have ended without success up to a second of the run.
+/// Advances a run to the given second, and returns the number of operations that ended unsuccessfully.
 fn not_ok_until(session: &mut Session, second: u64) -> u64 {
     session.run_until(SimTime::from_ms(1_000 * second));
     let causes = RunReport::of(session, None, None).clusters.remove(0).causes;

@@ -1,4 +1,4 @@
-//! Drawn designs: parts and wires, the least that there can be, and what each part does for the whole.
+//! Tests of drawn designs: minimal ones, and the effect of each part on the whole.
 
 use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
@@ -9,10 +9,11 @@ use faultline_scenario::design::{Design, draw};
 use faultline_scenario::{Scenario, parse};
 use faultline_session::Session;
 use faultline_session::layout::layout;
+use faultline_test_runs::story::{tells, tells_with};
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 
-/// A run of ten seconds of one drawn design, with 2,000 keys and 12 clients.
+/// Builds a ten-second scenario of one drawn design, with 2,000 keys and 12 clients.
 fn drawn(workload: Value, parts: Value, wires: Value, faults: Value) -> Scenario {
     let mut all = json!({"rate_per_s": 200, "reads": 0.9, "keys": 2_000});
     let own = workload.as_object().expect("an object").clone();
@@ -27,7 +28,7 @@ fn report(session: &Session) -> Value {
     serde_json::to_value(RunReport::of(session, None, None)).expect("it is JSON")["clusters"][0].clone()
 }
 
-/// Operations that failed or of which nobody knows, by cause.
+/// Returns the counts of failed and unknown operations by cause.
 fn errors(cluster: &ClusterRun) -> Vec<(String, u64)> {
     cluster.recorder().causes()
 }
@@ -74,7 +75,7 @@ fn a_system_that_was_written_out_is_another_one_once_it_gets_a_part_of_another_k
     assert_eq!(kind(&scenario), "design", "a service stands before it");
 }
 
-/// What the narrator said of a run.
+/// Returns a run's whole narration as one string.
 fn told(session: &Session) -> String {
     session.narration().map(|line| line.text.as_str()).collect::<Vec<_>>().join("\n")
 }
@@ -86,13 +87,18 @@ fn who_has_no_copy_or_nobody_to_promote_one_is_told_so_once_it_is_down() {
         let parts = json!({"people": {"users": {}}, "db": {"database": database}});
         told(&run(drawn(json!({}), parts, json!([["people", "db"]]), crash.clone())))
     };
-    let (alone, by_hand) = ("**db-mysql-1-1** is down and has no copy", "when a person promotes it");
+    let counts = |story: &str| {
+        let alone = story
+            .lines()
+            .filter(|line| tells_with(line, "said.unattended.alone", &[("node", "db-mysql-1-1")]));
+        (alone.count(), story.lines().filter(|line| tells(line, "said.unattended")).count())
+    };
     let told = down(json!({}));
-    assert_eq!((told.matches(alone).count(), told.matches(by_hand).count()), (1, 0), "{told}");
+    assert_eq!(counts(&told), (1, 0), "{told}");
     let told = down(json!({"replicas": 1}));
-    assert_eq!((told.matches(alone).count(), told.matches(by_hand).count()), (0, 1), "{told}");
+    assert_eq!(counts(&told), (0, 1), "{told}");
     let told = down(json!({"replicas": 1, "config_nodes": 1}));
-    assert_eq!((told.matches(alone).count(), told.matches(by_hand).count()), (0, 0), "{told}");
+    assert_eq!(counts(&told), (0, 0), "{told}");
 }
 
 #[test]
@@ -112,7 +118,7 @@ fn a_fault_whose_nodes_are_not_there_says_so() {
     let has_target: Vec<bool> = report.faults.iter().map(|fault| fault.has_target).collect();
     assert_eq!(has_target, [false, true, true]);
     let line =
-        "0.1 s to the end: db-mysql-9-9 crashed; it touched nothing, for it names no machine that is here";
+        "0.1 s to the end: db-mysql-9-9 crashed; it had no effect, because this design has no such machine";
     assert_eq!(fault_line(&report.faults[0]), line);
 }
 
@@ -259,8 +265,8 @@ fn a_dead_process_takes_its_part_of_the_requests_from_a_load_balancer_that_check
     let under_way: Vec<usize> = balancers.collect();
     assert!(under_way[0] < 150, "{under_way:?} requests are under way");
     let told = told(&session);
-    let line = "**balancer-load-balancer-1** goes on passing requests to **app-service-2**, which is down";
-    assert_eq!(told.matches(line).count(), 1, "{told}");
+    let nodes = [("by", "balancer-load-balancer-1"), ("node", "app-service-2")];
+    assert_eq!(told.lines().filter(|line| tells_with(line, "said.still_asked", &nodes)).count(), 1, "{told}");
 }
 
 #[test]
@@ -363,10 +369,7 @@ fn a_fault_whose_target_was_removed_stays_and_says_that_it_has_none() {
     let parts = json!({"people": {"users": {}}, "db": {"database": {}}});
     let session = run(drawn(json!({}), parts, json!([["people", "db"]]), crash));
     let told: Vec<&str> = session.narration().map(|line| line.text.as_str()).collect();
-    assert!(
-        told.iter().any(|line| line.contains("memory") && line.contains("it names no machine that is here")),
-        "{told:?}"
-    );
+    assert!(told.iter().any(|line| line.contains("memory") && tells(line, "said.no_target")), "{told:?}");
 }
 
 #[test]
@@ -434,7 +437,7 @@ fn the_story_says_which_part_is_full_and_whom_a_service_waits_for() {
     );
     let crash = json!([{"at_ms": 1_000, "do": {"crash": {"nodes": {"parts": ["db"]}}}}]);
     let waits = told(json!({}), crash);
-    assert!(waits.contains("Their waiting ends at **db-mysql-1-1**"), "{waits}");
+    assert!(waits.lines().any(|line| tells_with(line, "said.crowded", &[("by", "db-mysql-1-1")])), "{waits}");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Drawn graphs of parts and wires: each runs, or says what is idle in a sentence that the board can show, beside an edit that helps.
+//! Checks that a random graph of parts and wires either runs, or explains what is idle and offers a fix.
 
 use faultline_board::refusal::{fixes, in_words};
 use faultline_board::{Drawing, Kind};
@@ -12,7 +12,7 @@ use faultline_session::layout::layout;
 use faultline_test_runs::run;
 use faultline_test_runs::sketches::{KINDS, drawn};
 
-/// Wires that grow out from the users, as people draw them. A few lead where none can, or join parts that are there already.
+/// Generates random wires that grow outward from the users. A few are invalid, or connect existing parts.
 fn graph(seed: u64) -> String {
     let mut dice = Stream::new(seed, Purpose::Swarm, 0);
     let (mut parts, mut wires) = (vec![("people".to_string(), Kind::Users)], Vec::<String>::new());
@@ -38,7 +38,7 @@ fn graph(seed: u64) -> String {
     wires.join(" ")
 }
 
-/// What is wrong with the sentence of an error, as the board shows it.
+/// Returns what is wrong with an error message as the board shows it, if anything.
 fn flaw(error: &ScenarioError, drawing: &Drawing) -> Option<String> {
     let said = error.to_string();
     let words = in_words(said.split_once(": ").map_or("", |(_, problem)| problem), drawing, |_| None);
@@ -78,7 +78,7 @@ fn a_thousand_graphs_run_or_say_in_plain_words_what_is_idle() {
     assert!(running > 850, "only {running} run");
 }
 
-/// What is wrong with a short run without faults.
+/// Runs a scenario briefly without faults, and describes any problem.
 fn trouble(scenario: Scenario) -> Option<String> {
     let design = Design::of(&scenario.clusters[0]);
     let session = run(scenario);

@@ -1,6 +1,6 @@
-//! Questions about a run's report.
+//! Tests of the expression language for querying reports.
 
-use faultline_report::expression::condition::{Asked, Relation};
+use faultline_report::expression::condition::{Comparison, Relation};
 use faultline_report::expression::{Answer, Expression, ExpressionError};
 use serde_json::{Value, json};
 
@@ -139,7 +139,7 @@ fn a_condition_says_part_by_part_what_a_run_has_and_what_it_needs() {
     );
     assert_eq!(
         stale.asked,
-        Some(Asked { relation: Relation::Equal, number: Some(0.0), what: String::new() })
+        Some(Comparison { relation: Relation::Equal, number: Some(0.0), what: String::new() })
     );
     assert_eq!((fast.what.as_str(), fast.unit), ("read latency p50 of Sharded SQL", "ms"));
     assert!(fast.holds);

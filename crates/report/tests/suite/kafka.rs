@@ -1,17 +1,18 @@
-//! The event log as Kafka has it: in-sync replicas, elections outside the set, rebalances and evictions.
+//! Tests of the event log's Kafka behaviour: in-sync replicas, unclean elections, rebalances and evictions.
 
 use faultline_content::presets;
 use faultline_engine::SimTime;
 use faultline_report::service::ServiceReport;
 use faultline_session::Session;
+use faultline_test_runs::story::tells;
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 
-fn tells(session: &Session, words: &str) -> bool {
-    session.narration().any(|line| line.text.contains(words))
+fn is_told(session: &Session, key: &str) -> bool {
+    session.narration().any(|line| tells(&line.text, key))
 }
 
-/// Of each cluster, the writes that succeed between two seconds of the run.
+/// Returns each cluster's number of successful writes between two seconds of the run.
 fn answered(session: &mut Session, from_s: u64, to_s: u64) -> Vec<u64> {
     let [before, after] = [from_s, to_s].map(|second| {
         session.run_until(SimTime::from_ms(second * 1_000));
@@ -37,12 +38,12 @@ fn all_copies_are_those_in_sync_and_an_unclean_election_loses_views() {
         "lost views"
     );
     assert!(
-        tells(&session, "leads though it was not in sync") && tells(&session, "is in sync again"),
+        is_told(&session, "said.unclean_leader") && is_told(&session, "said.in_sync"),
         "the story tells it"
     );
 }
 
-/// People write through a log, and workers store it.
+/// Builds a scenario in which users write through an event log, and workers store the writes.
 fn logged(log: Value, faults: Value) -> Value {
     json!({"version": 1, "name": "logged", "title": "Logged", "duration_ms": 20_000, "faults": faults,
         "workload": {"rate_per_s": 100, "reads": 0, "keys": 500, "zipf_theta": 0},
@@ -99,7 +100,7 @@ fn a_stuck_worker_keeps_its_partitions_unless_it_is_evicted() {
             run(scenario(&logged(json!({"partitions": 3, "poll_interval_ms": interval}), cut.clone())));
         let (_, log) = session.clusters()[0].logs_now()[0];
         assert_eq!(log.written - log.done < 50, is_evicted, "whether others do its events: {log:?}");
-        assert_eq!(tells(&session, "took too long"), is_evicted, "whether that is told");
+        assert_eq!(is_told(&session, "said.worker_evicted"), is_evicted, "whether that is told");
     }
 }
 
@@ -112,7 +113,7 @@ fn an_evicted_worker_returns_and_every_view_counts_once() {
         "faults": [{"at_ms": 3_000, "for_ms": 6_000, "do": {"slow_machine": {"nodes": {"nodes": ["worker-1"]}, "factor": 200}}},
             {"at_ms": 15_000, "do": {"load_spike": {"factor": 0}}}]}),
     ));
-    assert!(tells(&session, "took too long"), "it is evicted");
+    assert!(is_told(&session, "said.worker_evicted"), "it is evicted");
     let cluster = &session.clusters()[0];
     let views = ServiceReport::of(cluster, session.now()).expect("a service").views;
     assert_eq!((views.missing, views.counted_twice), (0, 0), "missing, and counted twice");

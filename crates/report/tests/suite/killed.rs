@@ -1,4 +1,4 @@
-//! A killed process is not a dead machine: what each leaves behind, and what each kind of caller makes of it.
+//! Tests the difference between a killed process and a dead machine, as each kind of caller sees it.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_session::Session;
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 const FAULT_MS: f64 = 3_000.0;
 
-/// A design whose wires join its parts, with one fault of 2 s at some nodes.
+/// Runs a design with one two-second fault at the given nodes.
 fn ran(parts: &Value, wires: &Value, workload: &Value, fault: &str, nodes: &[&str]) -> Session {
     let mut all = json!({"people": {"users": {}}});
     merge(&mut all, parts);
@@ -29,7 +29,7 @@ fn count(session: &Session, cause: Cause) -> u64 {
     only(session).recorder().causes_so_far()[cause as usize]
 }
 
-/// Requests that failed, or took longer than 40 ms.
+/// Returns the number of requests since the fault that failed or took longer than 40 ms.
 fn hurt(session: &Session) -> usize {
     let ended = only(session)
         .history()
@@ -188,7 +188,7 @@ fn too_few_replicas_in_sync_stop_a_service_that_asks_for_all_and_none_that_asks_
     assert_eq!(refused("leader"), 0);
 }
 
-/// Failures of requests that began in a span of time, behind HAProxy with `redispatch` or without.
+/// Returns the number of failed requests begun in a time range, behind HAProxy with or without `redispatch`.
 fn failed_behind_haproxy(
     redispatch: bool,
     nodes: u32,

@@ -87,7 +87,7 @@ fn mailer(queue: Value) -> Drawn {
         .traffic(json!({"rate_per_s": 30, "reads": 0, "keys": 100_000, "zipf_theta": 0}))
 }
 
-/// The messages that are left in the queue after the traffic has stopped.
+/// Returns the number of messages left in the queue after traffic has stopped.
 fn left(design: Drawn) -> u64 {
     let report = design.lasting(45_000).fault(40_000, 5_000, json!({"load_spike": {"factor": 0}})).run();
     report.parts["queue"].events_waiting.unwrap()

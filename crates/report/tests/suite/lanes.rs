@@ -1,4 +1,4 @@
-//! A run that is spread over lanes shows the page what one driver alone shows, whatever is done to it.
+//! Checks that a run spread over several workers ("lanes") shows the page exactly what a single driver would.
 
 use faultline_content::presets::{self, PRESETS};
 use faultline_report::{for_page, questions};
@@ -6,13 +6,13 @@ use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::driver::Driver;
 use faultline_session::frame::{Evidence, Frame, Line, MarkFrame, SeriesPoint};
-use faultline_session::lanes::{Leader, Post};
+use faultline_session::lanes::{Leader, Outgoing};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::{Question, Sight};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 
-/// A page with its worker and that worker's lanes.
+/// A test double of the page, with its main worker and that worker's lanes.
 #[derive(Default)]
 struct Page {
     driver: Driver,
@@ -22,14 +22,14 @@ struct Page {
     story: BTreeMap<u32, Line>,
     marks: Vec<MarkFrame>,
     series: [Vec<SeriesPoint>; 4],
-    /// Answers other than frames.
+    /// The worker's responses other than frames.
     heard: Vec<FromWorker>,
     has_to_draw: bool,
-    /// Of each frame: where the run stood, and where it was being taken.
+    /// For each frame, the run's current time and its target time.
     moments: Vec<(u64, Option<u64>)>,
 }
 
-/// What the page's worker does with a message.
+/// Handles a message as the page's worker would, and returns the responses.
 fn answer(driver: &mut Driver, message: ToWorker) -> Vec<FromWorker> {
     match &message {
         ToWorker::Follow(order) => vec![driver.follow(order)],
@@ -46,7 +46,7 @@ fn answer(driver: &mut Driver, message: ToWorker) -> Vec<FromWorker> {
 }
 
 impl Page {
-    /// Says something, and waits until all of it is done and drawn.
+    /// Sends a message, and waits until it is fully processed and drawn.
     fn say(&mut self, message: ToWorker) {
         let left = match &mut self.leader {
             Some(leader) => leader.hear_page(&mut self.driver, message, &mut || 0.0),
@@ -71,8 +71,8 @@ impl Page {
         let (mut posts, mut for_page) = (leader.take_posts(), Vec::new());
         while !posts.is_empty() {
             match posts.remove(0) {
-                Post::Page(said) => for_page.push(said),
-                Post::Lane(lane, message) => {
+                Outgoing::Page(said) => for_page.push(said),
+                Outgoing::Lane(lane, message) => {
                     for said in answer(&mut self.lanes[lane], message) {
                         assert!(
                             leader.hear_lane(&mut self.driver, lane, said, &mut || 0.0),
@@ -110,7 +110,7 @@ impl Page {
         self.leader.as_ref()?.lanes()
     }
 
-    /// As text, in which a missing number equals a missing number.
+    /// Returns the page's state as text, so that NaN values compare equal.
     fn shown(&self) -> String {
         // Lines of different designs in one nanosecond have no order.
         let mut story: Vec<Line> =
@@ -124,7 +124,7 @@ impl Page {
     }
 }
 
-/// A page whose driver stays alone, and one that has lanes.
+/// Two pages for comparison: one with a single driver, and one with lanes.
 #[derive(Default)]
 struct Both {
     alone: Page,

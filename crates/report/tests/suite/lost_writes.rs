@@ -3,7 +3,7 @@
 use faultline_ledger::loss::LossCause;
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_report::verdict::Verdict;
-use faultline_session::unknown_names::warnings;
+use faultline_session::warnings::warnings;
 use faultline_test_runs as runs;
 use serde_json::{Value, json};
 

@@ -1,10 +1,11 @@
-//! The ring against PBS, "Probabilistically Bounded Staleness" (Bailis, Venkataraman, Franklin, Hellerstein,
-//! Stoica, PVLDB 5(8), 2012): what its model leaves out is switched off in the scenario, the rest is run.
+//! Compares the ring with PBS, "Probabilistically Bounded Staleness" (Bailis, Venkataraman, Franklin,
+//! Hellerstein, Stoica, PVLDB 5(8), 2012). The scenarios disable everything that the paper's model leaves
+//! out.
 //!
-//! Figures are those of the paper's table 4 and text, and exact ones computed anew for them by an
-//! independent Monte Carlo of the model, 8 million trials a row. How far a measured figure may be off is
-//! what these figures are good for (3 % of a latency, 2 % of the heaviest tail), and standard errors of
-//! the run on top: of a share among n reads, `sqrt(p (1 - p) / n)`.
+//! Expected values come from the paper's table 4 and text, and from an independent Monte Carlo of the model
+//! with 8 million trials per row. The tolerance is the precision of those values (3 % of a latency, 2 % of
+//! the heaviest tail) plus the run's standard error, which is `sqrt(p (1 - p) / n)` for a fraction of n
+//! reads.
 
 use faultline_content::presets;
 use faultline_engine::Distribution;
@@ -17,10 +18,10 @@ use faultline_test_runs::run;
 use faultline_workload::operation::{OperationKind, Outcome};
 use std::collections::BTreeMap;
 
-/// Standard errors that a share may be off by.
+/// Tolerance for a measured fraction, in standard errors.
 const ERRORS_ALLOWED: f64 = 4.0;
 
-/// A bundled scenario with its first cluster only, for so many writes.
+/// Returns a bundled scenario reduced to its first cluster, with the given quorums and number of writes.
 fn scenario(preset: &str, n: u32, r: u32, w: u32, writes: u32) -> Scenario {
     let mut scenario = presets::find(preset).expect("it is bundled").scenario().expect("it is valid");
     scenario.duration_ms = f64::from(writes) / scenario.workload.rate_per_s * 1_000.0;
@@ -46,8 +47,8 @@ fn consistent(cluster: &ClusterReport, at_ms: &str) -> f64 {
     shares.iter().find(|(ms, _)| ms == at_ms).and_then(|(_, share)| *share).expect("there were reads")
 }
 
-/// A share among `n` is the exact one, to so many standard errors; where they are nothing, as the exact one
-/// is rounded to 1, to three reads.
+/// Asserts that a fraction of `n` reads matches the exact value, within the allowed standard errors plus
+/// three reads for values rounded to 1.
 fn near_share(what: &str, found: f64, exact: f64, n: f64) {
     let error = f64::sqrt(exact * (1.0 - exact) / n);
     assert!((found - exact).abs() <= ERRORS_ALLOWED * error + 3.0 / n, "{what}: {found}, exact {exact}");
@@ -58,8 +59,8 @@ fn near(what: &str, found: Option<f64>, exact: f64, within: f64) {
     assert!((found / exact - 1.0).abs() <= within, "{what}: {found}, exact {exact}");
 }
 
-/// Of the operations of a kind, one in a thousand takes longer than the published latency, give or take
-/// `within` of it and the standard errors of the count.
+/// Asserts that the p99.9 latency of an operation kind matches the published one, within `within` and the
+/// sampling error.
 fn latency_p999(session: &Session, kind: OperationKind, published_ms: f64, within: f64) {
     let latencies: Vec<f64> = session.clusters()[0]
         .history()
@@ -98,7 +99,7 @@ const DISK: [Row; 6] = [
     (1, 3, 0.65, 112.65, [1.0, 1.0, 1.0]),
 ];
 
-/// 40,000 writes a row, each read at one of three delays: 13,333 reads a delay.
+/// Checks rows of the paper's table 4, with 40,000 writes per row and 13,333 reads at each of three delays.
 fn rows(preset: &str, rows: &[Row]) {
     for (r, w, read_ms, write_ms, shares) in rows {
         let mut scenario = scenario(preset, 3, *r, *w, 40_000);
@@ -130,8 +131,8 @@ fn every_row_of_table_4_on_disks() {
     rows("pbs-lnkd-disk", &DISK);
 }
 
-/// Exact 99.9 % quantiles of the rows in which quorums need not meet. Of 100,000 writes the estimate has a
-/// standard error of 3 % on SSDs and of 5 % on disks, less where R = 2; three of them are allowed.
+/// Compares t-visibility with the exact 99.9 % quantiles for non-overlapping quorums. With 100,000 writes the
+/// standard error is 3 % on SSDs and 5 % on disks, less for R = 2; three standard errors are allowed.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn t_visibility_on_ssds() {
@@ -221,7 +222,8 @@ const K_STALENESS: [(u32, u32, u32, &str, f64); 11] = [
     (3, 2, 1, "5", 0.995885),
 ];
 
-/// 120,000 operations on 20 keys, a tenth of them reads: what one read finds says nearly nothing of the next.
+/// Uses 120,000 operations on 20 keys, a tenth of them reads, so that consecutive reads are nearly
+/// independent.
 #[test]
 fn k_staleness_of_quorums_that_do_not_expand() {
     for (n, r, w) in [(3, 1, 1), (3, 1, 2), (3, 2, 1)] {
@@ -241,7 +243,7 @@ fn k_staleness_of_quorums_that_do_not_expand() {
     }
 }
 
-/// What the report says of staleness, counted anew from the history that `--history` writes.
+/// Recomputes the report's staleness metrics from the `--history` output.
 #[test]
 fn staleness_is_what_the_history_says() {
     for preset in ["pbs-lnkd-disk", "video-views"] {
@@ -284,7 +286,7 @@ fn staleness_is_what_the_history_says() {
     }
 }
 
-/// A client that has little room follows few writes, and nothing that follows is turned away.
+/// A client with a low concurrency limit probes few writes, and none of its probe reads is rejected.
 #[test]
 fn reads_that_follow_are_bounded_like_all_others() {
     let mut scenario = scenario("pbs-lnkd-disk", 3, 1, 1, 3_000);

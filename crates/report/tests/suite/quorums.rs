@@ -1,4 +1,4 @@
-//! Quorums of the ring, and what heals replicas: each mechanism on and off.
+//! Tests of the ring's quorums and repair mechanisms, each on and off.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{Purpose, Stream};
@@ -7,11 +7,12 @@ use faultline_ring::ring_node::RingNode;
 use faultline_scenario::parse::parse;
 use faultline_scenario::schema::Scenario;
 use faultline_session::Session;
+use faultline_test_runs::story::tells;
 use faultline_test_runs::{self as runs, merge};
 use faultline_workload::operation::{OperationKind, Outcome};
 use serde_json::{Value, json};
 
-/// Six nodes, three replicas, no repair of any kind. What a replica acknowledged is on its disk.
+/// Returns the settings of a six-node ring with three replicas, no repair, and a sync on every write.
 fn ring(more: Value) -> Value {
     let mut ring = json!({"nodes": 6, "n": 3, "r": 1, "w": 1, "read_repair": "none", "commit_log_sync": "every_write", "gossip": {"interval_ms": 50}});
     merge(&mut ring, &more);
@@ -40,7 +41,7 @@ fn nodes(run: &ClusterRun) -> Vec<&RingNode> {
     run.world().node_ids().filter_map(|node| run.world().process(node).as_ring()).collect()
 }
 
-/// Replicas that do not have the newest version of their key, of all keys.
+/// Returns the number of replicas, over all keys, that lack their key's newest version.
 fn behind(run: &ClusterRun) -> usize {
     let nodes = nodes(run);
     let settings = nodes[0].settings();
@@ -60,7 +61,7 @@ fn bytes_sent(session: &Session) -> u64 {
     traffic.bytes_same_zone + traffic.bytes_cross_zone + traffic.bytes_cross_region
 }
 
-/// One node is down for a while, and writes stop before the end.
+/// Returns faults that crash one node for a while, and stop traffic before the end.
 fn one_away() -> Value {
     json!([
         {"at_ms": 4000, "for_ms": 6000, "do": {"crash": {"nodes": {"nodes": ["ring-2"]}}}},
@@ -74,7 +75,7 @@ fn hints_bring_a_replica_what_it_missed() {
     let with = run(ring(json!({"hinted_handoff": {}})), one_away());
     assert!(behind(&without.clusters()[0]) > 50, "{}", behind(&without.clusters()[0]));
     assert_eq!(behind(&with.clusters()[0]), 0);
-    let told = with.narration().filter(|line| line.text.contains("had kept for")).count();
+    let told = with.narration().filter(|line| tells(&line.text, "said.handed_off")).count();
     assert!(told > 0);
     assert!(nodes(&with.clusters()[0]).iter().all(|node| node.hints().is_empty()), "nothing is left over");
 }
@@ -96,7 +97,7 @@ fn hints_are_kept_for_a_window_only_and_survive_a_restart() {
 fn the_rate_of_handoff_is_kept() {
     let waited = |rate: f64| {
         let session = run(ring(json!({"hinted_handoff": {"rate_per_s": rate}})), one_away());
-        let back = session.narration().filter(|line| line.text.contains("had kept for")).last();
+        let back = session.narration().filter(|line| tells(&line.text, "said.handed_off")).last();
         back.map(|line| line.at_ns as f64 / 1e9)
     };
     let (fast, slow) = (waited(10_000.0).expect("all is delivered"), waited(10.0).unwrap_or(20.0));
@@ -179,7 +180,7 @@ fn names_of_levels_are_numbers_of_replicas_and_places() {
     assert!(each_ms > local_ms + 20.0, "a region away: {each_ms} ms, {local_ms} ms");
 }
 
-/// Reads of a key that return an older version than a read which had ended before they began.
+/// Counts reads that returned an older version than a read which had completed before they began.
 fn backward_reads(run: &ClusterRun) -> usize {
     let mut reads: Vec<_> =
         run.history().filter(|op| op.kind == OperationKind::Read && op.outcome == Outcome::Ok).collect();
@@ -264,7 +265,7 @@ fn replicas_that_nobody_reads_are_brought_together_by_trees() {
     assert_ne!(bytes_sent(&with), bytes_sent(&coarse), "the depth of the tree decides how much is sent");
 }
 
-/// Reads that return a version from before an acknowledged delete of their key.
+/// Counts reads that returned a version from before an acknowledged delete of their key.
 fn resurrected(run: &ClusterRun) -> usize {
     let deletes: Vec<_> =
         run.history().filter(|op| op.kind == OperationKind::Delete && op.outcome == Outcome::Ok).collect();
@@ -296,7 +297,14 @@ fn what_was_deleted_comes_back_if_repair_comes_after_the_grace_period() {
     assert!(resurrected(&short.clusters()[0]) > 0, "tombstones are gone when the replica is back");
     assert_eq!(resurrected(&long.clusters()[0]), 0, "tombstones are there");
     assert_eq!(resurrected(&handed.clusters()[0]), 0, "hints bring it the deletes within the grace period");
-    let told = short.narration().filter(|line| line.text.contains("grace period")).count();
+    let told = short
+        .narration()
+        .filter(|line| {
+            ["said.purged", "said.hints_expired", "said.repair_overdue"]
+                .iter()
+                .any(|key| tells(&line.text, key))
+        })
+        .count();
     assert!(told > 0);
 }
 
@@ -310,7 +318,7 @@ fn clients_that_know_where_keys_are_save_a_hop() {
     assert!(aware < 0.95 * random, "{aware} ms, {random} ms");
 }
 
-/// A ring with drawn settings, whose quorums overlap or just do not; nothing is broken, no clock is wrong.
+/// Builds a fault-free ring with random settings, whose quorums either just overlap or just do not.
 fn drawn(seed: u64, overlap: bool) -> Scenario {
     let mut dice = Stream::new(seed, Purpose::Swarm, 40);
     let n = 2 + dice.below(4);

@@ -4,10 +4,11 @@ use faultline_content::presets;
 use faultline_report::run_report::RunReport;
 use faultline_scenario::parse;
 use faultline_session::Session;
+use faultline_test_runs::story::{tells, tells_with};
 use faultline_test_runs::{merge, run, scenario};
 use serde_json::{Value, json};
 
-/// Users and one Raft shard of three servers, for ten seconds.
+/// Builds a ten-second scenario with users and one Raft shard of three servers.
 fn shard(more: Value, faults: Value) -> Value {
     let mut database = json!({"replication": "raft"});
     merge(&mut database, &more);
@@ -18,7 +19,7 @@ fn shard(more: Value, faults: Value) -> Value {
     })
 }
 
-/// The same behind a service, with these steps.
+/// Builds a scenario with one Raft shard behind a service that runs the given steps.
 fn served(more: Value, data: Value, steps: &str, faults: Value) -> Value {
     let mut tree = shard(more, faults);
     tree["workload"] = json!({
@@ -58,7 +59,7 @@ fn answered(report: &Value) -> f64 {
     number(report, "operations/ok") / number(report, "operations/invoked")
 }
 
-/// Term, snapshot index and last index of each server that runs.
+/// Returns the term, snapshot index and last log index of each running server.
 fn logs(session: &Session) -> Vec<(u32, u64, u64)> {
     let world = session.clusters()[0].world();
     let running = world.node_ids().filter(|node| !world.body(*node).is_down());
@@ -283,8 +284,11 @@ fn the_story_says_when_a_server_without_its_disk_abstains_and_why_it_votes_again
         story(&run(scenario(&tree)))
     };
     let (one, two) = (told(&[2]), told(&[2, 3]));
-    assert!(one.contains("does not vote until") && one.contains("has caught up, and votes again"), "{one}");
-    assert!(!one.contains("votes with an empty log") && two.contains("votes with an empty log"), "{two}");
+    let votes_again = |story: &str, has_caught_up: &str| {
+        story.lines().any(|line| tells_with(line, "said.votes_again", &[("has_caught_up", has_caught_up)]))
+    };
+    assert!(one.lines().any(|line| tells(line, "said.abstains")) && votes_again(&one, "true"), "{one}");
+    assert!(!votes_again(&one, "false") && votes_again(&two, "false"), "{two}");
 }
 
 #[test]
@@ -302,11 +306,7 @@ fn an_order_that_nobody_can_carry_out_is_warned_of_and_has_no_target() {
             tree["duration_ms"] = json!(500);
             let session = run(scenario(&tree));
             assert_eq!(RunReport::of(&session, None, None).faults[0].has_target, has_target, "{fault}");
-            assert_eq!(
-                faultline_session::unknown_names::warnings(&session).is_empty(),
-                has_target,
-                "{fault}"
-            );
+            assert_eq!(faultline_session::warnings::warnings(&session).is_empty(), has_target, "{fault}");
         }
     }
 }

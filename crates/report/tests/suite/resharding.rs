@@ -32,7 +32,8 @@ fn map(run: &ClusterRun) -> &ShardMap {
     run.map().expect("there is a configuration service")
 }
 
-/// Every row that was ever acknowledged is at the primary of its shard, as new as was acknowledged, and at no other.
+/// Checks that every acknowledged row is on its own shard's primary, at least as new as acknowledged, and on
+/// no other primary.
 pub fn every_row_once(run: &ClusterRun) -> Result<(), String> {
     let (world, map) = (run.world(), map(run));
     let keys = &run.blueprint().traffic.keys;
@@ -152,7 +153,7 @@ fn add_schema_change(scenario: &mut Scenario, dice: &mut Stream) {
     }
 }
 
-/// Crashes, pauses and cuts in the middle of it.
+/// Checks a resharding that is interrupted by random crashes, pauses and partitions.
 fn check_broken(seed: u64) {
     let mut dice = Stream::new(seed, Purpose::Swarm, 9);
     let cluster = json!({"shards": [{"from": "A", "to": "Z"}], "spare_shards": 1, "replicas": 2, "config_nodes": 3,
@@ -199,7 +200,7 @@ fn a_move_in_which_things_break_leaves_every_row_once() {
     (1..=60).for_each(check_broken);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored resharding_many`.
+/// Run with `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored resharding_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn resharding_many() {

@@ -8,12 +8,12 @@ use faultline_test_runs::{self as runs, merge};
 use faultline_workload::operation::{KeyId, OperationKind};
 use serde_json::{Value, json};
 
-/// A run of two that differ in what is given for the second.
+/// Runs two rings that differ only in the settings `on`, which the second one gets.
 fn pair(workload: Value, common: Value, on: Value, faults: Value, duration_ms: u32) -> Session {
     runs::pair("gossip_ring", workload, [common, on], faults, duration_ms)
 }
 
-/// Core time that all nodes of each ring used, in ms.
+/// Returns the total CPU time of each ring's nodes, in ms.
 fn busy(session: &Session) -> [f64; 2] {
     [0, 1].map(|cluster| {
         let world = session.clusters()[cluster].world();
@@ -25,7 +25,7 @@ fn reports(session: &Session) -> [ClusterReport; 2] {
     RunReport::of(session, None, None).clusters.try_into().expect("two clusters")
 }
 
-/// Service times that are the same for every draw.
+/// Returns ring settings with constant service times.
 fn constant_services() -> Value {
     json!({"nodes": 3, "n": 3, "r": 2, "w": 2, "coordinator_service": {"constant_ms": 0.04},
            "read_service": {"constant_ms": 0.2}, "write_service": {"constant_ms": 0.1},
@@ -85,8 +85,8 @@ fn encryption_that_is_off_changes_nothing() {
 
 // Wide rows.
 
-/// Rows that scans of the second ring may have returned, each with how many it did return:
-/// acknowledged before the scan began at least, begun before its end at most.
+/// Returns the lower bound, actual row count and upper bound of each scan in the second ring. The bounds are
+/// the rows acknowledged before the scan began, and those invoked before it ended.
 fn scans_between(session: &Session, query_rows: usize) -> Vec<(usize, u64, usize)> {
     let run = &session.clusters()[1];
     let keys = &run.blueprint().traffic.keys;
@@ -221,7 +221,8 @@ fn a_scan_is_refused_where_too_few_replicas_are_believed_alive() {
 
 // The log-structured store.
 
-/// Every replica has everything: three nodes, constant times, all reads from disk.
+/// Returns settings for three fully replicated nodes with constant service times, which serve all reads from
+/// disk.
 fn on_disk(storage: Value) -> Value {
     let mut common = constant_services();
     let mut section = json!({"memtable_mb": 0.1, "block_cache_mb": 0, "compaction": null});

@@ -1,5 +1,5 @@
-//! What the scenarios about the ring show, as ranges over several seeds: won with
-//! the mechanism on, lost with it off.
+//! Checks over several seeds that each bundled ring scenario succeeds with its mechanism on, and fails with
+//! it off.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_content::presets;
@@ -165,7 +165,7 @@ fn busy(run: &ClusterRun) -> f32 {
     ring.take(6).map(|node| run.loads()[node.index()]).sum::<f32>() / 6.0
 }
 
-/// The mean over buckets of their p99.
+/// Returns the mean of the per-bucket p99 read latencies in a time range.
 fn read_ms_p99(run: &ClusterRun, seconds: std::ops::Range<f64>) -> f64 {
     let per_second = run.buckets().len() as f64 / 50.0;
     let at = |second: f64| (second * per_second) as usize;

@@ -1,4 +1,4 @@
-//! What makes a ring act as a named system does, each on and off; and the defaults of those systems.
+//! Tests the settings that make a ring behave like specific real systems, and those systems' defaults.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_content::presets;
@@ -6,6 +6,7 @@ use faultline_engine::SimTime;
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_scenario::parse::parse;
 use faultline_session::Session;
+use faultline_test_runs::story::{tells, tells_with};
 use faultline_test_runs::{self as runs, merge};
 use serde_json::{Value, json};
 
@@ -13,9 +14,9 @@ fn reports(session: &Session) -> [ClusterReport; 2] {
     RunReport::of(session, None, None).clusters.try_into().expect("two clusters")
 }
 
-/// Whether the story of each of two clusters has these words.
-fn told(session: &Session, words: &str) -> [bool; 2] {
-    [0, 1].map(|at| session.narration().any(|line| line.cluster == Some(at) && line.text.contains(words)))
+/// Returns whether each of two clusters' narration has a line made from the given text key.
+fn told(session: &Session, key: &str) -> [bool; 2] {
+    [0, 1].map(|at| session.narration().any(|line| line.cluster == Some(at) && tells(&line.text, key)))
 }
 
 fn bundled(name: &str, seed: u64) -> Session {
@@ -82,8 +83,8 @@ fn a_region_keeps_its_replicas_and_too_many_in_all_are_refused() {
         {"at_ms": 3500, "do": {"replace": {"node": "ring-6", "by": "ring-7"}}},
     ]);
     let session = runs::run(runs::scenario(&in_two_regions(json!({"gossip_ring": ring}), faults)));
-    assert!(told(&session, "does not leave")[0], "the east would have two nodes for three replicas");
-    assert!(told(&session, "replaces nobody")[0], "the spare stands in the other region");
+    assert!(told(&session, "said.does_not_leave")[0], "the east would have two nodes for three replicas");
+    assert!(told(&session, "said.replaces_nobody")[0], "the spare stands in the other region");
     let many = in_two_regions(json!({"gossip_ring": {"nodes": 20, "n": 8, "n_per_region": true}}), json!([]));
     let error = parse(&many.to_string()).expect_err("there is no room").to_string();
     assert!(error.contains("16 replicas in all regions"), "{error}");
@@ -172,9 +173,9 @@ fn deleted_rows_come_back_if_a_repair_job_takes_longer_than_the_grace_period() {
             slow > 0 && fast == 0,
             "seed {seed}: {slow} reads of deleted rows, and {fast} with a fast job"
         );
-        assert_eq!(told(&session, "is late"), [true, false]);
-        assert_eq!(told(&session, "has compared all rows"), [false, true]);
-        assert_eq!(told(&session, "has left out a replica"), [false, true]);
+        assert_eq!(told(&session, "said.repair_overdue"), [true, false]);
+        assert_eq!(told(&session, "said.repair_complete"), [false, true]);
+        assert_eq!(told(&session, "said.repair_incomplete"), [false, true]);
     }
 }
 
@@ -211,7 +212,7 @@ fn hints_that_outlive_tombstones_bring_rows_back_unless_they_are_dropped() {
     let session = runs::pair("gossip_ring", workload, rings, faults, 9_000);
     let [kept, dropped] = reports(&session).map(|ring| ring.reads_of_deleted_rows);
     assert!(kept > 0 && dropped == 0, "{kept} reads of deleted rows, and {dropped} if old hints are dropped");
-    assert_eq!(told(&session, "Hints that are older"), [false, true]);
+    assert_eq!(told(&session, "said.hints_expired"), [false, true]);
 }
 
 #[test]
@@ -227,7 +228,11 @@ fn a_node_that_notices_its_own_pause_convicts_only_the_dead() {
     let session = runs::pair("gossip_ring", json!({"rate_per_s": 1}), rings, faults, 12_000);
     let [without, with] = [0, 1].map(|at| session.clusters()[at].false_convictions());
     assert!(without > 0 && with == 0, "{without} living nodes are convicted, and {with} with the guard");
-    assert_eq!(told(&session, "stood still, and waits"), [false, true]);
+    assert_eq!(
+        [0, 1].map(|at| session.narration().any(|line| line.cluster == Some(at)
+            && tells_with(&line.text, "said.pause_noticed", &[("one", "true")]))),
+        [false, true]
+    );
     let world = session.clusters()[1].world();
     let paused = world.process(world.find("ring-3").expect("it is there")).as_ring().expect("of the ring");
     assert!(!paused.gossip().believes_alive(5), "it judges again after the wait");

@@ -5,6 +5,7 @@ use faultline_cluster::run::ClusterRun;
 use faultline_session::Session;
 use faultline_session::frames::fault_frames;
 use faultline_sql::mysql::MySql;
+use faultline_test_runs::story::{tells, tells_with};
 use faultline_workload::operation::Outcome;
 use serde_json::{Value, json};
 
@@ -26,8 +27,8 @@ fn at_5_s() -> Value {
     json!([{"at_ms": 5000, "do": {"schema_change": {"shard": 1}}}])
 }
 
-fn told(session: &Session, what: &str) -> usize {
-    session.narration().filter(|line| line.text.contains(what)).count()
+fn told(session: &Session, key: &str) -> usize {
+    session.narration().filter(|line| tells(&line.text, key)).count()
 }
 
 #[test]
@@ -41,7 +42,7 @@ fn every_server_gets_the_new_schema_and_keeps_its_rows() {
         let run = &session.clusters()[0];
         assert_eq!(changed(run), [true, true, true], "online: {online}");
         every_row_once(run).unwrap_or_else(|why| panic!("online: {online}: {why}"));
-        assert_eq!(told(&session, "has its new schema"), 1, "once");
+        assert_eq!(told(&session, "said.schema_changed"), 1, "once");
         // All servers agree on every row: the ghost table had what the table had.
         let servers = servers(run);
         for key in 0..600 {
@@ -51,7 +52,7 @@ fn every_server_gets_the_new_schema_and_keeps_its_rows() {
     }
 }
 
-/// The longest that a write took which was sent while the schema changed, in ms.
+/// Returns the longest write latency in a run with a schema change, in ms.
 fn longest_write(run: &ClusterRun) -> f64 {
     let writes = run.history().filter(|op| op.outcome == Outcome::Ok && op.result.version > 0);
     let latencies = writes.filter_map(|op| Some(op.completed?.since(op.invoked).as_ms_f64()));
@@ -95,7 +96,10 @@ fn a_change_that_is_lifted_leaves_the_old_schema_and_every_row() {
             let session = run(scenario(cluster(change), faults));
             let run = &session.clusters()[0];
             every_row_once(run).unwrap_or_else(|why| panic!("lifted after {for_ms} ms: {why}"));
-            let given_up = told(&session, "given up");
+            let given_up = ["said.schema_change_given_up", "said.move_given_up", "said.switchover_given_up"]
+                .iter()
+                .map(|key| told(&session, key))
+                .sum::<usize>();
             let is_changed = changed(run);
             assert!(is_changed.iter().all(|one| *one == is_changed[0]), "all or none");
             assert_eq!(given_up, usize::from(!is_changed[0]), "online: {online}, lifted after {for_ms} ms");
@@ -121,7 +125,11 @@ fn a_change_begins_anew_where_another_is_primary() {
         let session = run(scenario(cluster, faults));
         let run = &session.clusters()[0];
         assert_eq!(changed(run), [true, true, true], "online: {online}");
-        let begun = told(&session, if online { "beside the old one" } else { "locks the table" });
+        let begun = if online {
+            told(&session, "said.copies_table")
+        } else {
+            told(&session, "said.locks_table") + told(&session, "said.alters_instantly")
+        };
         assert_eq!(begun, 2, "online: {online}");
         every_row_once(run).unwrap_or_else(|why| panic!("online: {online}: {why}"));
     }
@@ -138,7 +146,7 @@ fn an_online_change_waits_for_a_replica_that_is_behind() {
             {"at_ms": 1000, "for_ms": 9000, "do": {"slow_machine": {"nodes": {"nodes": ["mysql-1-2"]}, "factor": 60}}}
         ]);
         let session = run(scenario(cluster, faults));
-        let ended = session.narration().find(|line| line.text.contains("has its new schema"));
+        let ended = session.narration().find(|line| tells(&line.text, "said.schema_changed"));
         ended.expect("it ends").at_ns as f64 / 1e9
     };
     let (patient, careless) = (took(500.0), took(60_000.0));
@@ -158,7 +166,7 @@ fn a_cut_over_that_takes_too_long_lets_writes_go_on_and_is_tried_again() {
     ]);
     let session = run(scenario(cluster, faults));
     let run = &session.clusters()[0];
-    assert!(told(&session, "the last step is tried again") > 0);
+    assert!(told(&session, "said.cut_over_postponed") > 0);
     assert_eq!(changed(run), [true, true, true]);
     every_row_once(run).unwrap_or_else(|why| panic!("{why}"));
 }
@@ -166,7 +174,7 @@ fn a_cut_over_that_takes_too_long_lets_writes_go_on_and_is_tried_again() {
 #[test]
 fn what_is_done_is_over_and_cannot_be_lifted() {
     let session = run(scenario(cluster(json!({})), at_5_s()));
-    let done = session.narration().find(|line| line.text.contains("has its new schema")).expect("it is done");
+    let done = session.narration().find(|line| tells(&line.text, "said.schema_changed")).expect("it is done");
     let fault = &fault_frames(&session)[0];
     assert_eq!((fault.active, fault.end_ns), (false, Some(done.at_ns)));
     let session = run(scenario(cluster(json!({"row_service": {"constant_ms": 60_000.0}})), at_5_s()));
@@ -178,5 +186,7 @@ fn what_is_done_is_over_and_cannot_be_lifted() {
 fn a_shard_that_is_not_there_is_told() {
     let session =
         run(scenario(cluster(json!({})), json!([{"at_ms": 5000, "do": {"schema_change": {"shard": 7}}}])));
-    assert_eq!(told(&session, "There is no shard 7"), 1);
+    let refusals =
+        session.narration().filter(|line| tells_with(&line.text, "said.no_such_shard", &[("shard", "7")]));
+    assert_eq!(refusals.count(), 1);
 }

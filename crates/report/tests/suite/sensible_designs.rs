@@ -3,7 +3,7 @@
 use super::architectures::unanswered;
 use faultline_report::run_report::RunReport;
 use faultline_scenario::parse::parse;
-use faultline_session::unknown_names::warnings;
+use faultline_session::warnings::warnings;
 use faultline_test_runs::sketches::{drawn, sketch};
 use faultline_test_runs::{run, scenario};
 use serde_json::json;
@@ -18,7 +18,7 @@ fn none_of_a_thousand_sensible_designs_is_refused() {
     assert!(refusals.is_empty(), "{} are refused:\n{}", refusals.len(), refusals.join("\n"));
 }
 
-/// What is wrong with a run without faults.
+/// Runs a design without faults, and describes any problem.
 fn trouble(wires: &str) -> Option<String> {
     let mut tree = drawn(wires);
     (tree["duration_ms"], tree["workload"]) = (

@@ -1,4 +1,4 @@
-//! Counting views, end to end: what is taken is counted, once, whatever crashes.
+//! End-to-end tests of view counting: every acknowledged view is counted exactly once, whatever crashes.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{Purpose, SimTime, Stream};
@@ -9,7 +9,7 @@ use faultline_session::Session;
 use faultline_test_runs::{merge, run, scenario};
 use serde_json::{Value, json};
 
-/// A small service in front of a SQL cluster, with fields of its own.
+/// Builds a scenario with a small counting service in front of a SQL cluster, with the given overrides.
 fn small(service: Value, more: Value) -> Value {
     let mut section = json!({
         "workers": {"nodes": 3, "window_ms": 2_000, "flush_ms": 500, "checkpoint_ms": 1_000},
@@ -32,12 +32,12 @@ fn small(service: Value, more: Value) -> Value {
     whole
 }
 
-/// What came of the one cluster of a run.
+/// Returns the counting service's report for a run's only cluster.
 fn of(session: &Session) -> ServiceReport {
     ServiceReport::of(&session.clusters()[0], session.now()).expect("it has a service")
 }
 
-/// Viewers stop some time before the end, so that all can be counted by then.
+/// Adds a fault that stops traffic before the end, so that every view can be counted.
 fn silent_at_the_end(mut faults: Vec<Value>, at_ms: u64) -> Value {
     faults.push(json!({"at_ms": at_ms, "do": {"load_spike": {"factor": 0}}}));
     json!({"faults": faults})
@@ -128,7 +128,7 @@ fn drawn_faults(stream: &mut Stream, until_ms: u32) -> Vec<Value> {
     faults
 }
 
-/// A drawn service under drawn faults, until all that can be counted is.
+/// Runs a random service under random faults, until everything countable is counted.
 fn drawn_run(seed: u64, delivery: &str) -> ServiceReport {
     let mut stream = Stream::new(seed, Purpose::Swarm, 6);
     let stop_ms = 18_000;
@@ -181,7 +181,8 @@ fn no_mode_breaks_its_promise_under_drawn_crashes_and_outages() {
     }
 }
 
-/// By hand: `FAULTLINE_SWARM_SEED=… FAULTLINE_SWARM_RUNS=… cargo test --profile checked -- --ignored deliveries_many`.
+/// Run with `FAULTLINE_SWARM_SEED=… FAULTLINE_SWARM_RUNS=… cargo test --profile checked -- --ignored
+/// deliveries_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn deliveries_many() {
@@ -194,7 +195,7 @@ fn deliveries_many() {
     }
 }
 
-/// A worker crashes between two checkpoints.
+/// Runs a counting service whose workers crash between two checkpoints.
 fn with_a_crash(delivery: &str) -> ServiceReport {
     let service = json!({"workers": {"delivery": delivery, "checkpoint_ms": 3_000, "flush_ms": 200}});
     let crash = json!({"at_ms": 7_900, "for_ms": 2_000, "do": {"crash": {"nodes": {"nodes": ["worker-1", "worker-2"]}}}});

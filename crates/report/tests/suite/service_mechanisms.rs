@@ -1,11 +1,11 @@
-//! Mechanisms of the counting service, each on and off: what it is there for shows in what is measured.
+//! Checks that each mechanism of the counting service has its intended, measurable effect.
 
 use faultline_report::service::ServiceReport;
 use faultline_session::Session;
 use faultline_test_runs::{merge, run, scenario};
 use serde_json::{Value, json};
 
-/// One service that differs in what is given for each cluster; viewers stop five seconds before the end.
+/// Runs variants of one counting service side by side. Traffic stops five seconds before the end.
 fn compare(more: Value, differences: &[Value], mut faults: Vec<Value>) -> (Session, Vec<ServiceReport>) {
     let cluster = |(number, difference): (usize, &Value)| {
         let mut service = json!({
@@ -34,7 +34,7 @@ fn compare(more: Value, differences: &[Value], mut faults: Vec<Value>) -> (Sessi
     (session, reports)
 }
 
-/// The database cannot be reached from four to twelve seconds.
+/// Returns a fault that makes the database unreachable from 4 s to 12 s.
 fn outage() -> Vec<Value> {
     let groups = json!([{"roles": ["worker"]}, {"roles": ["query-proxy"]}]);
     vec![json!({"at_ms": 4_000, "for_ms": 8_000, "do": {"partition": {"groups": groups}}})]

@@ -1,4 +1,4 @@
-//! The bundled scenarios of the counting service, over two seeds: what each is there to show.
+//! Checks over two seeds that each bundled counting scenario shows its intended effect.
 
 use faultline_content::presets;
 use faultline_report::service::ServiceReport;
@@ -6,7 +6,7 @@ use faultline_session::Session;
 use faultline_session::bill::effort;
 use faultline_test_runs::run;
 
-/// The clusters of a bundled scenario with a seed.
+/// Runs a bundled scenario with a seed. Returns the seed, each cluster's service report, and the session.
 fn with_seed(name: &str, seed: u64) -> (u64, Vec<ServiceReport>, Session) {
     let mut scenario = presets::find(name).expect("it is bundled").scenario().expect("valid");
     scenario.seed = seed;
@@ -16,7 +16,7 @@ fn with_seed(name: &str, seed: u64) -> (u64, Vec<ServiceReport>, Session) {
     (seed, reports, session)
 }
 
-/// And with each of two.
+/// Runs a bundled scenario with seeds 1 and 2.
 fn over_seeds(name: &str) -> Vec<(u64, Vec<ServiceReport>, Session)> {
     (1..=2).map(|seed| with_seed(name, seed)).collect()
 }

@@ -1,5 +1,4 @@
-//! What clients can rely on, and what became of their writes: clusters that break the rules, and ones that
-//! don't.
+//! Tests session guarantees and write outcomes, on clusters that do and do not violate them.
 
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_test_runs::{self as runs, merge};
@@ -16,7 +15,7 @@ fn report(cluster: Value, workload: Value, faults: Value) -> ClusterReport {
     RunReport::of(&runs::run(runs::scenario(&scenario)), None, None).clusters.remove(0)
 }
 
-/// One zone is on its own for a while.
+/// Returns a fault that partitions one zone from the others for five seconds.
 fn cut() -> Value {
     let groups = json!([{"zones": ["a"]}, {"zones": ["b", "c"]}]);
     json!([{"at_ms": 2000, "for_ms": 5000, "do": {"partition": {"groups": groups}}}])

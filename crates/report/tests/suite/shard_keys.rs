@@ -13,7 +13,7 @@ fn file(parts: Value, wires: Value, shard_key: Value) -> Value {
         "clusters": [{"design": {"parts": parts, "wires": wires}}]})
 }
 
-/// How full the busiest machine is.
+/// Runs a scenario, and returns the utilization of its busiest machine.
 fn busiest(file: &Value) -> f64 {
     let report = json!(RunReport::of(&run(scenario(file)), None, None));
     assert_eq!(report["clusters"][0]["operations"]["failed"], 0);

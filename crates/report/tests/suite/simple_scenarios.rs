@@ -1,11 +1,11 @@
-//! The scenarios that begin simply: what each says under `try` comes true, whatever the seed.
+//! Checks that the suggestions under `try` in the introductory scenarios hold for several seeds.
 
 use faultline_content::presets;
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 
-/// The three runs of a bundled scenario with something changed.
+/// Runs a modified bundled scenario with three seeds, and returns the reports.
 fn reports(name: &str, change: impl Fn(&mut Value)) -> Vec<ClusterReport> {
     let preset = presets::find(name).unwrap_or_else(|| panic!("no scenario {name}"));
     let mut tree: Value = serde_json::from_str(preset.json).expect("it is JSON");
@@ -19,7 +19,7 @@ fn reports(name: &str, change: impl Fn(&mut Value)) -> Vec<ClusterReport> {
 
 fn as_it_is(_: &mut Value) {}
 
-/// Sets a field of a part.
+/// Returns a scenario edit that sets one field of a part.
 fn set(part: &'static str, field: &'static str, value: Value) -> impl Fn(&mut Value) {
     move |tree| {
         let part = &mut tree["clusters"][0]["design"]["parts"][part];
@@ -28,12 +28,12 @@ fn set(part: &'static str, field: &'static str, value: Value) -> impl Fn(&mut Va
     }
 }
 
-/// Does one thing more to the run.
+/// Returns a scenario edit that adds a fault.
 fn also(fault: Value) -> impl Fn(&mut Value) {
     move |tree| tree["faults"].as_array_mut().expect("it has faults").push(fault.clone())
 }
 
-/// Operations that ended without success.
+/// Returns the number of operations that ended unsuccessfully.
 fn failures(report: &ClusterReport) -> u64 {
     report.operations.failed + report.operations.unknown - report.operations.under_way
 }

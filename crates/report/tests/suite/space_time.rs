@@ -1,4 +1,4 @@
-//! Space-time diagrams: the axis that leaves time out, and evidence that is what happened.
+//! Tests of space-time diagrams: the collapsing time axis, and evidence that matches the run.
 
 use faultline_check::history::Operation;
 use faultline_check::violation::Broken;
@@ -7,16 +7,17 @@ use faultline_engine::SimTime;
 use faultline_report::questions;
 use faultline_report::space_time::Use;
 use faultline_report::space_time::axis::Axis;
-use faultline_report::space_time::of_run::{self, Told};
+use faultline_report::space_time::of_run::{self, Explanation};
 use faultline_report::space_time::of_turn;
 use faultline_session::Session;
 use faultline_session::frame::Evidence;
 use faultline_session::lookback::{Lookback, Stretch, Wanted};
 use faultline_session::question::Sight;
 use faultline_session::state::Mark;
+use faultline_test_runs::story::tells;
 use proptest::prelude::*;
 
-/// A scenario that comes with the program, run to a time.
+/// Runs a bundled scenario until the given time, or to its end.
 fn run_to(name: &str, until: Option<SimTime>) -> Session {
     let scenario = presets::find(name).expect(name).scenario().expect("bundled scenarios are valid");
     let mut session = Session::open(scenario, None, Vec::new(), None).expect("they can be run");
@@ -101,19 +102,18 @@ fn a_lost_write_shows_the_copy_that_never_came() {
     assert!(told.sentence.contains("did not have it"), "{}", told.sentence);
 }
 
-/// What led to the first line that says something, and that line.
-fn led_to(session: &Session, words: &str) -> Told {
+/// Returns the diagram for the first narration line that was made from the given text key.
+fn led_to(session: &Session, key: &str) -> Explanation {
     let mut lines = session.narration();
-    let line =
-        lines.find(|line| line.text.contains(words)).unwrap_or_else(|| panic!("nothing says {words:?}"));
+    let line = lines.find(|line| tells(&line.text, key)).unwrap_or_else(|| panic!("nothing tells {key}"));
     of_turn::look(session, line).unwrap_or_else(|| panic!("nothing led to {:?}", line.text))
 }
 
 #[test]
 fn a_turning_point_shows_what_was_heard_and_what_was_not() {
     let session = run_to("primary-crash", None);
-    let noticed = led_to(&session, "it counts as dead");
-    let unanswered = |told: &Told| {
+    let noticed = led_to(&session, "said.counts_as_dead");
+    let unanswered = |told: &Explanation| {
         let asked = told.diagram.arrows.iter().filter(|arrow| arrow.words.contains("are you there?"));
         asked.filter(|arrow| arrow.is_stopped).count()
     };
@@ -124,11 +124,11 @@ fn a_turning_point_shows_what_was_heard_and_what_was_not() {
         "{:?}",
         noticed.diagram.flags
     );
-    let promoted = led_to(&session, "takes over");
+    let promoted = led_to(&session, "said.promoted");
     let steps: Vec<&str> = promoted.steps.iter().map(|(_, words)| words.as_str()).collect();
     assert!(steps.iter().any(|words| words.ends_with("become the primary")), "{steps:#?}");
     // It can be asked for by the page, by the line's number.
-    let line = session.narration().find(|line| line.text.contains("takes over")).expect("it is told");
+    let line = session.narration().find(|line| tells(&line.text, "said.promoted")).expect("it is told");
     let sight = Sight::Turn { cluster: line.cluster.expect("of a cluster"), line: line.number };
     let picture = questions::look(&session, &sight).expect("it can be seen");
     assert_eq!(picture.sentence, line.text.replace("mysql-1-2", "Database, shard 1, copy 2"));

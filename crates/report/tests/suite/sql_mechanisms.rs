@@ -7,7 +7,7 @@ use faultline_test_runs as runs;
 use faultline_workload::operation::{Outcome, ServedBy};
 use serde_json::{Value, json};
 
-/// A run of two that differ in what is given for the second.
+/// Runs two SQL clusters that differ only in the settings `on`, which the second one gets.
 fn pair(workload: Value, common: Value, on: Value, faults: Value, duration_ms: u32) -> Session {
     runs::pair("sharded_sql", workload, [common, on], faults, duration_ms)
 }

@@ -1,5 +1,5 @@
-//! What the scenarios about the sharded SQL cluster show, as ranges over several
-//! seeds: won with the mechanism on, lost with it off.
+//! Checks over several seeds that each bundled SQL scenario succeeds with its mechanism on, and fails with it
+//! off.
 
 use faultline_content::presets;
 use faultline_engine::distribution::{Distribution, Exponential};
@@ -38,7 +38,7 @@ fn success(cluster: &ClusterReport) -> f64 {
     cluster.operations.ok as f64 / ended as f64
 }
 
-/// Share of the operations that were invoked in a stretch and succeeded.
+/// Returns the success rate of the operations invoked in a time range.
 fn success_between(session: &Session, cluster: usize, from_s: f64, to_s: f64) -> f64 {
     let stretch = (from_s * 1e9) as u64..(to_s * 1e9) as u64;
     let mut counts = [0_u64; 2];
@@ -62,7 +62,7 @@ fn more_shards_carry_more_load_at_the_same_latency() {
     }
 }
 
-/// The most that a number of shards carries with a p99 of 20 ms, to a twentieth.
+/// Returns the highest request rate that `shards` shards sustain with a p99 of 20 ms, to within 5 %.
 fn capacity(shards: u32) -> f64 {
     let mut scenario = preset("shards-under-load");
     scenario.clusters.truncate(1);
@@ -199,8 +199,8 @@ fn the_github_partition_leaves_writes_on_both_sides_only_as_it_was() {
     }
 }
 
-/// Success after everything has been as before for thirty seconds, in the OSDI'22 experiment
-/// (Huang et al., "Metastable Failures in the Wild", retry experiment): its four cases.
+/// Returns whether a system has recovered thirty seconds after the trigger, in the retry experiment of Huang
+/// et al., "Metastable Failures in the Wild" (OSDI 2022).
 fn recovers(trigger_cpus: f64, trigger_s: f64, load: f64, seed: u64) -> bool {
     let mut scenario = preset("retry-storm");
     scenario.clusters.truncate(1);

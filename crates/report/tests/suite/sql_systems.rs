@@ -1,4 +1,4 @@
-//! What MySQL, Vitess, ProxySQL and Orchestrator do, each on and off.
+//! Tests the behaviours of MySQL, Vitess, ProxySQL and Orchestrator, each on and off.
 
 use faultline_content::presets;
 use faultline_report::run_report::{ClusterReport, RunReport};
@@ -6,11 +6,12 @@ use faultline_scenario::parse::parse;
 use faultline_session::Session;
 use faultline_sql::mysql::MySql;
 use faultline_test_runs as runs;
+use faultline_test_runs::story::tells;
 use faultline_workload::operation::{Outcome, ServedBy};
 use serde_json::{Value, json};
 use std::ops::Range;
 
-/// Eight seconds of two clusters of one shard without a cache, which differ in what is given for the second.
+/// Runs two single-shard clusters without a cache for eight seconds. Only the second gets the settings `on`.
 fn pair(common: Value, on: Value, faults: &[Value]) -> Session {
     let mut both = json!({"hash_shards": 1, "cache": {"entries": 0}});
     runs::merge(&mut both, &common);
@@ -41,12 +42,12 @@ fn reports(session: &Session) -> [ClusterReport; 2] {
     RunReport::of(session, None, None).clusters.try_into().expect("two clusters")
 }
 
-/// By cluster: whether it has lost an acknowledged write.
+/// Returns whether each of two clusters lost an acknowledged write.
 fn loses(session: &Session) -> [bool; 2] {
     [0, 1].map(|at| session.clusters()[at].lost_acknowledged_writes() > 0)
 }
 
-/// By cluster: whether a read has failed that began in a stretch of time, and whether a write has.
+/// Returns whether any read, and any write, begun in a time range failed, for each of two clusters.
 fn fails(session: &Session, ms: Range<u32>) -> [[bool; 2]; 2] {
     [0, 1].map(|at| {
         [false, true].map(|is_write| {
@@ -62,7 +63,7 @@ const NONE: [bool; 2] = [false, false];
 const WRITES: [bool; 2] = [false, true];
 const BOTH: [bool; 2] = [true, true];
 
-/// By cluster: something about the server that was primary first.
+/// Evaluates a predicate on the original primary of each of two clusters.
 fn first_server(session: &Session, is: impl Fn(&MySql) -> bool) -> [bool; 2] {
     [0, 1].map(|at| {
         let world = session.clusters()[at].world();
@@ -70,9 +71,12 @@ fn first_server(session: &Session, is: impl Fn(&MySql) -> bool) -> [bool; 2] {
     })
 }
 
-fn assert_told(session: &Session, what: &str) {
+fn assert_told(session: &Session, keys: &[&str]) {
     let lines: Vec<&String> = session.narration().map(|line| &line.text).collect();
-    assert!(lines.iter().any(|line| line.contains(what)), "nothing says {what:?}: {lines:#?}");
+    assert!(
+        lines.iter().any(|line| keys.iter().any(|key| tells(line, key))),
+        "nothing tells {keys:?}: {lines:#?}"
+    );
 }
 
 #[test]
@@ -81,10 +85,10 @@ fn a_switchover_loses_nothing_and_with_a_buffer_nothing_fails_unlike_in_a_crash(
     assert_eq!(first_server(&planned, MySql::is_primary), NONE, "the replica takes over");
     assert_eq!(loses(&planned), NONE, "it waits for the last write");
     assert_eq!(fails(&planned, 0..12_000), [BOTH, NONE], "the buffer holds reads and writes");
-    assert_told(&planned, "A planned switchover begins");
+    assert_told(&planned, &["said.switchover_begins"]);
     let crashed = bundled("planned-switchover", |faults| faults.push(crash(3_000..12_000, "mysql-1-1")));
     assert_eq!(fails(&crashed, 0..12_000), [BOTH, BOTH], "nothing is buffered");
-    assert_told(&crashed, "cannot switch over");
+    assert_told(&crashed, &["said.switchover_refused"]);
 }
 
 #[test]
@@ -124,7 +128,7 @@ fn a_switchover_is_given_up_if_no_replica_catches_up_in_time() {
     assert_eq!(first_server(&session, MySql::is_primary), [false, true], "the old primary stays");
     assert_eq!(fails(&session, 2_400..8_000), [BOTH, NONE], "and serves again");
     assert_eq!(loses(&session), NONE, "either way");
-    assert_told(&session, "is given up");
+    assert_told(&session, &["said.switchover_given_up", "said.move_given_up", "said.schema_change_given_up"]);
 }
 
 #[test]
@@ -155,7 +159,7 @@ fn nobody_is_promoted_while_the_old_primary_may_still_have_a_replica() {
     let session = semi_sync(2, cut(1_000..5_000, &["mysql-1-1", "mysql-1-2"], &["mysql-1-3", "config-1"]));
     assert_eq!(loses(&session), [true, false], "the third server lacks confirmed writes");
     assert_eq!(fails(&session, 7_000..8_000)[1], NONE, "it serves after the cut");
-    assert_told(&session, "gets no new primary");
+    assert_told(&session, &["said.failover_unsafe"]);
 }
 
 #[test]
@@ -164,7 +168,7 @@ fn without_a_time_out_writes_stand_still_while_the_replica_is_gone() {
     // With its start, the replica is away for three seconds.
     assert_eq!(fails(&session, 0..4_000), [NONE, WRITES], "the price");
     assert_eq!(fails(&session, 6_000..8_000), [NONE, NONE], "the replica is back");
-    assert_told(&session, "cannot confirm writes");
+    assert_told(&session, &["said.stalled"]);
 }
 
 #[test]
@@ -180,7 +184,7 @@ fn a_diverged_server_stays_out_until_a_person_rebuilds_it() {
             [NONE, NONE],
             "reads go elsewhere: proxies {query}, {shard}"
         );
-        assert_told(&session, "until a person rebuilds it");
+        assert_told(&session, &["said.diverged"]);
     }
     let session = pair(
         json!({"start_ms": 0}),
@@ -208,7 +212,7 @@ fn queries_pile_up_behind_a_change_that_waits_for_a_long_transaction() {
     assert_eq!(fails(&session, 0..3_990), [NONE, NONE], "the transaction alone is harmless");
     assert_eq!(fails(&session, 0..12_000), [BOTH, NONE], "a short wait is, too");
     assert_eq!(first_server(&session, |server| server.schema() > 0), BOTH, "it is made in the end");
-    assert_told(&session, "waits for a long transaction");
+    assert_told(&session, &["said.awaits_lock"]);
     let lifted = bundled("metadata-lock", |faults| faults[0]["for_ms"] = json!(3_000));
     assert_eq!(fails(&lifted, 5_500..12_000), [NONE, NONE], "it ends with the transaction");
 }

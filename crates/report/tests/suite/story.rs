@@ -1,4 +1,4 @@
-//! What is told of a run: its turning points, each once, and nothing that did not happen.
+//! Checks that the narration reports each turning point once, and nothing that did not happen.
 
 use faultline_content::presets;
 use faultline_engine::SimTime;
@@ -7,8 +7,9 @@ use faultline_session::copy_figures::CopyFigures;
 use faultline_session::ending::ending;
 use faultline_session::frame::{Figures, Line, NARRATION_MAX, Severity};
 use faultline_session::frames::ending_of;
-use faultline_session::story::{Story, Told, Topic, read};
+use faultline_session::story::{PendingLine, Story, Topic, read};
 use faultline_session::{driver::Driver, protocol::FromWorker, protocol::ToWorker};
+use faultline_test_runs::story::{tells, tells_with};
 
 fn ran(name: &str) -> Session {
     let scenario = presets::find(name).expect("a bundled scenario").scenario().expect("it is valid");
@@ -21,47 +22,54 @@ fn lines(session: &Session) -> Vec<&Line> {
     session.narration().collect()
 }
 
-/// Where in the story something stands.
-fn at(lines: &[&Line], what: &str) -> usize {
-    let found = lines.iter().position(|line| line.text.contains(what));
-    found.unwrap_or_else(|| panic!("nothing says {what:?}: {lines:#?}"))
+/// Returns the index of the first narration line that was made from the given text key.
+fn at(lines: &[&Line], key: &str) -> usize {
+    let found = lines.iter().position(|line| tells(&line.text, key));
+    found.unwrap_or_else(|| panic!("nothing tells {key}: {lines:#?}"))
 }
 
 #[test]
 fn a_crash_is_told_by_what_broke_who_noticed_who_took_over_and_what_was_lost() {
     let session = ran("primary-crash");
     let lines = lines(&session);
-    let turns = [
-        "**mysql-1-1 and ring-1 crashed**",
-        "requests failed** or got no answer",
-        "it counts as dead",
-        "**mysql-1-2** takes over",
-        "had not reached the new primary: lost",
-        "**All requests succeed again.**",
-        "This has ended: **mysql-1-1 and ring-1 crashed**",
+    let fault = "mysql-1-1 and ring-1 crashed";
+    let turns: [&dyn Fn(&str) -> bool; 7] = [
+        &|text| text.contains(&format!("**{fault}**")),
+        &|text| tells(text, "said.failing") && !tells_with(text, "said.failing", &[("errors", "1")]),
+        &|text| tells(text, "said.counts_as_dead"),
+        &|text| tells_with(text, "said.promoted", &[("node", "mysql-1-2")]),
+        &|text| tells(text, "said.promotion_lost"),
+        &|text| tells(text, "said.succeeding"),
+        &|text| tells_with(text, "said.lifted", &[("fault", fault)]),
     ];
-    let places = turns.map(|turn| at(&lines, turn));
+    let places = turns.map(|is_turn| lines.iter().position(|line| is_turn(&line.text)));
+    let places =
+        places.map(|place| place.unwrap_or_else(|| panic!("a turn is missing: {places:?} {lines:#?}")));
     assert!(places.is_sorted(), "{places:?}");
     assert!(lines.len() < 40, "{} lines", lines.len());
     let lost = session.clusters()[0].lost_acknowledged_writes();
-    assert!(lines[places[4]].text.starts_with(&format!("**{lost}** writes")), "{}", lines[places[4]].text);
+    let text = &lines[places[4]].text;
+    assert!(
+        lost > 1 && tells_with(text, "said.promotion_lost", &[("lost", lost.to_string().as_str())]),
+        "{text}"
+    );
 }
 
 #[test]
 fn a_lease_is_told_to_run_out_when_it_does_and_before_somebody_takes_over() {
     let session = ran("github-2018");
     let lines = lines(&session);
-    let ran_out = lines[at(&lines, "has run out")];
+    let ran_out = lines[at(&lines, "said.lease_ran_out")];
     let of_cluster: Vec<&Line> =
         lines.iter().filter(|line| line.cluster == ran_out.cluster).copied().collect();
-    let takes_over = of_cluster[at(&of_cluster, "takes over")];
+    let takes_over = of_cluster[at(&of_cluster, "said.promoted")];
     assert!(ran_out.at_ns < takes_over.at_ns, "{} and {}", ran_out.text, takes_over.text);
 }
 
 #[test]
 fn what_happens_again_is_one_line_that_counts_all_of_it() {
     let session = ran("with-a-cache");
-    let of_cache = |line: &&&Line| line.text.contains("got old data");
+    let of_cache = |line: &&&Line| tells(&line.text, "said.stale_reads");
     let lines = lines(&session);
     let stale: Vec<&&Line> = lines.iter().filter(of_cache).collect();
     // Before the one fault of this run, and after it.
@@ -88,7 +96,7 @@ fn a_story_is_the_same_however_often_it_is_listened_to() {
     assert_eq!(lines(&often), lines(&once));
 }
 
-/// A page that hears only what is new has the same story as one that reads all of it.
+/// A page that receives only incremental updates ends up with the complete narration.
 #[test]
 fn frames_bring_each_line_as_it_is_now() {
     let mut driver = Driver::new();
@@ -127,7 +135,14 @@ fn frames_bring_each_line_as_it_is_now() {
 
 fn tell(story: &mut Story, at: u64, cluster: u8, topic: Option<Topic>, text: &str) {
     let (at, severity) = (SimTime(at), Severity::Plain);
-    story.tell(Told { at, cluster: Some(cluster), topic, severity, text: text.to_string(), evidence: None });
+    story.tell(PendingLine {
+        at,
+        cluster: Some(cluster),
+        topic,
+        severity,
+        text: text.to_string(),
+        evidence: None,
+    });
 }
 
 #[test]
@@ -152,7 +167,14 @@ fn a_long_story_keeps_its_beginning_and_its_end() {
     for number in 0..NARRATION_MAX as u64 + 50 {
         let severity = if number < 3 { Severity::Warning } else { Severity::Plain };
         let text = format!("number {number}");
-        story.tell(Told { at: SimTime(number), cluster: None, topic: None, severity, text, evidence: None });
+        story.tell(PendingLine {
+            at: SimTime(number),
+            cluster: None,
+            topic: None,
+            severity,
+            text,
+            evidence: None,
+        });
     }
     let told: Vec<&str> = story.lines().map(|line| line.text.as_str()).collect();
     assert_eq!(told.len(), NARRATION_MAX);
@@ -218,7 +240,7 @@ fn a_run_ends_with_what_it_lost_and_one_thing_to_try() {
     };
     assert!(
         of_copies(CopyFigures { diverged_rows: 1, ..Default::default() }, false)
-            .contains("1 row has another value")
+            .contains("1 row has a different value")
     );
     assert!(
         of_copies(CopyFigures { waiting: 330, ..Default::default() }, true)
@@ -237,7 +259,7 @@ fn a_run_ends_with_what_it_lost_and_one_thing_to_try() {
     let answered = ended.designs.iter().map(|came| came.cells[0].as_str()).collect::<Vec<_>>();
     assert_eq!(answered, ["100 %", "99.99 %"], "all of them only where it is so");
     let sentences = ended.designs.iter().map(|came| came.sentence.as_str()).collect::<Vec<_>>();
-    assert!(sentences[0].contains("answered everybody"), "{sentences:?}");
+    assert!(sentences[0].contains("answered every request"), "{sentences:?}");
     assert!(sentences[1].contains("all but **1** request"), "{sentences:?}");
     assert!(ended.designs.iter().all(|came| came.is_good));
 }
@@ -251,7 +273,7 @@ fn a_new_primary_that_has_no_copy_left_to_wait_for_is_told() {
             "faults": [{"at_ms": 1_000, "do": {"crash": {"nodes": {"nodes": ["mysql-1-1"]}}}}]
         })));
         assert_eq!(
-            session.narration().any(|line| line.text.contains("all its copies are down")),
+            session.narration().any(|line| tells(&line.text, "said.waits_alone")),
             is_told,
             "with {replicas} copies"
         );
@@ -314,15 +336,15 @@ fn the_headlines_are_the_fault_what_it_did_to_each_design_and_its_end() {
     let short = Vec::from_iter(short.iter().map(|at| &sentences[*at]));
     let told = Vec::from_iter(short.iter().map(|sentence| &sentence.line.text));
     assert!(sentences.len() > 15 && short.len() == 5, "{told:#?}");
-    assert!(
-        told[0].contains("cut") && told.iter().any(|text| text.starts_with("This has ended")),
-        "{told:#?}"
-    );
+    assert!(told[0].contains("cut") && told.iter().any(|text| tells(text, "said.lifted")), "{told:#?}");
     assert!(
         (0..3).all(|design| short.iter().any(|sentence| sentence.clusters.contains(&design))),
         "{told:#?}"
     );
-    assert!(told.iter().any(|text| text.contains("lost")), "{told:#?}");
+    assert!(
+        short.iter().any(|sentence| sentence.line.lost_writes.is_some()),
+        "no headline reports lost writes: {told:#?}"
+    );
 }
 
 #[test]
@@ -369,7 +391,7 @@ fn a_fault_that_lasts_stays_a_headline_when_a_later_one_has_ended() {
     for (cluster, severity, text) in
         faults.map(|(severity, text)| (None, severity, text.to_string())).into_iter().chain(others)
     {
-        story.tell(Told { at: SimTime::ZERO, cluster, topic: None, severity, text, evidence: None });
+        story.tell(PendingLine { at: SimTime::ZERO, cluster, topic: None, severity, text, evidence: None });
     }
     let sentences = read(story.lines());
     assert_eq!(faultline_session::headlines::headlines(&Vec::from_iter(&sentences), 1)[0], 0);

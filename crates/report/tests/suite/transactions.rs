@@ -17,7 +17,7 @@ const SAGA: &str =
 /// The saga that the scenario `book-and-pay` suggests.
 const BOOKING: &str = "saga, subtract 10 from wallets, compensate add 10 to wallets, add 10 to bookings";
 
-/// Users, a service and a store, with these requests for four seconds.
+/// Builds a four-second scenario with users, a service and a store, running the given requests.
 fn served(store: Value, data: Value, requests: &[&str]) -> Value {
     let request = |(number, steps): (usize, &&str)| {
         (format!("r{number}"), json!({"steps": Vec::from_iter(steps.split(", "))}))
@@ -54,7 +54,7 @@ fn count(report: &Value, path: &str) -> i64 {
         .unwrap_or_else(|| panic!("no {path} in {report}"))
 }
 
-/// The kinds of anomalies that requests show which can have all of them.
+/// Runs requests that can exhibit every anomaly, and returns the kinds of anomaly that occur.
 fn anomalies(engine: &str, isolation: &str, faults: Value) -> Vec<&'static str> {
     let requests = [
         "begin, read stock, write stock = stock + 1, commit",
@@ -392,7 +392,7 @@ fn all_content_about_transactions_does_what_its_texts_say() {
     assert_eq!(are_there(&reports("book-and-pay", Some(BOOKING)), "total_change"), [false]);
 }
 
-/// Two shards that commit in two phases and lose no confirmed write.
+/// Generates settings for two shards with two-phase commit that lose no acknowledged write.
 fn any_database() -> impl Strategy<Value = Value> {
     let level = (
         select(&["mysql", "postgresql"][..]),

@@ -28,13 +28,14 @@ struct Twin {
 struct Figure {
     figure: String,
     of: String,
-    /// None where the two sides are known to differ. The manual says why.
+    /// The tolerance for a compared metric, or `None` if the real and simulated sides are known to differ, as
+    /// the manual explains.
     band: Option<f64>,
     from_ms: Option<f64>,
     to_ms: Option<f64>,
 }
 
-/// What one side did. A request is when it began, how long it took, its kind and its outcome.
+/// The results of the real or the simulated experiment. Each request is (start, duration, kind, outcome).
 #[derive(Deserialize)]
 struct Side {
     requests: Vec<(f64, f64, String, String)>,
@@ -53,7 +54,8 @@ fn real(twin: &Twin) -> Side {
         .unwrap()
 }
 
-/// An outage depends on a random timer, so it is the median of as many runs as the real side has kills.
+/// Runs the simulated side of an experiment. An outage depends on a random timer, so it is the median over as
+/// many runs as the real side has kills.
 fn simulated(twin: &Twin, seed: u64) -> Side {
     let mut side = one_run(twin, seed);
     if let Some(kills) = real(twin).facts["kills"].as_u64() {
@@ -137,7 +139,7 @@ impl Figure {
         }
     }
 
-    /// Its cells in the table of the manual.
+    /// Formats a compared metric as cells of the manual's table.
     fn row(&self, real: f64, simulated: f64) -> String {
         let of = match self.of.as_str() {
             "all" => "requests",

@@ -1,5 +1,4 @@
-//! What a ring makes of writes that did not know of each other: by the last write, by siblings, by
-//! counters, and by compare-and-set.
+//! Tests how a ring resolves concurrent writes: last-write-wins, siblings, counters and compare-and-set.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_report::run_report::{ClusterReport, RunReport};
@@ -9,7 +8,7 @@ use faultline_test_runs::{self as runs, merge};
 use faultline_workload::operation::{OperationKind, Outcome};
 use serde_json::{Value, json};
 
-/// Five nodes; what a replica acknowledged is on its disk; five clients count on three keys.
+/// Runs a five-node ring that syncs every write, with five clients incrementing three keys.
 fn run(versions: &str, more: Value, workload: Value, faults: Value) -> Session {
     let mut ring = json!({
         "nodes": 5, "r": 2, "w": 2, "versions": versions, "read_repair": "blocking", "commit_log_sync": "every_write",
@@ -28,7 +27,7 @@ fn run(versions: &str, more: Value, workload: Value, faults: Value) -> Session {
     runs::run(runs::scenario(&scenario))
 }
 
-/// Two nodes and two or three clients on one side, the others on the other; nobody writes at the end.
+/// Returns faults that partition two zones from each other, and stop traffic before the end.
 fn cut() -> Value {
     json!([
         {"at_ms": 4000, "for_ms": 7000, "do": {"partition": {"groups": [{"zones": ["a"]}, {"zones": ["b"]}]}}},
@@ -49,7 +48,7 @@ fn acknowledged(session: &Session, kind: OperationKind) -> u64 {
     history.filter(|operation| operation.kind == kind && operation.outcome.is_ok()).count() as u64
 }
 
-/// What all nodes together hold of a key.
+/// Returns a key's row merged over all ring nodes.
 fn left(run: &ClusterRun, key: u32) -> Row {
     let world = run.world();
     let mut left = Row::default();
@@ -147,7 +146,8 @@ fn a_counter_that_lost_its_memory_counts_on_under_another_name() {
     }
 }
 
-/// Every operation on one row, in real time, sees and leaves a later state than those that ended before it began.
+/// Asserts that every operation on a row sees and leaves a later state than the operations that completed
+/// before it began.
 fn assert_linearizable(run: &ClusterRun) {
     let mut failed: Vec<u64> = Vec::new();
     let mut operations: Vec<(u32, u64, u64, u64, u64, bool)> = Vec::new();

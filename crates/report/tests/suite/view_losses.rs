@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 const NONE_LOST: &str = "no-acknowledged-write-lost";
 
-/// All views go into one sum, so that any two errors meet there.
+/// Builds a design in which all views go into one sum, so that any two errors can cancel out.
 fn one_sum(wires: &str) -> Drawn {
     draw(wires)
         .set("workers", json!({"window_ms": 12_000, "delivery": "at_least_once", "checkpoint_ms": 2_500}))

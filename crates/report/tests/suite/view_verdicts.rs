@@ -1,7 +1,7 @@
 //! Lost, waiting and twice counted views: the header, the ending, the story, the chart, the report and the verdicts agree.
 
 use faultline_engine::SimTime;
-use faultline_report::promises::Standing;
+use faultline_report::promises::PromiseStatus;
 use faultline_report::questions::look;
 use faultline_report::service::ServiceReport;
 use faultline_report::verdict::Verdict;
@@ -10,10 +10,11 @@ use faultline_session::Session;
 use faultline_session::ending::inconsistency;
 use faultline_session::frames::{cluster_frame, ending_of};
 use faultline_session::question::{Picture, Sight};
+use faultline_test_runs::story::tells;
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 
-/// One broker, three workers, and a database behind one query proxy.
+/// Builds a scenario with one broker, three workers, and a database behind one query proxy.
 fn counting(workers: &Value, faults: &[Value], duration_ms: u64) -> Value {
     let mut all = json!({"nodes": 3, "checkpoint_ms": 5_000});
     faultline_test_runs::merge(&mut all, workers);
@@ -51,11 +52,12 @@ fn crash(nodes: &[&str], at_ms: u64) -> Value {
     json!({"at_ms": at_ms, "do": {"crash": {"nodes": {"nodes": nodes}}}})
 }
 
-fn standing(session: &Session, promise: Promise) -> Standing {
-    Standing::of(promise, &session.clusters()[0], session.script())
+fn standing(session: &Session, promise: Promise) -> PromiseStatus {
+    PromiseStatus::of(promise, &session.clusters()[0], session.script())
 }
 
-/// The lost, the waiting and the twice counted views. Fails unless every place shows the same three numbers.
+/// Returns the lost, waiting and double-counted views, asserting that every display shows the same three
+/// numbers.
 fn agreed(session: &Session) -> [u64; 3] {
     let cluster = &session.clusters()[0];
     let report = ServiceReport::of(cluster, session.now()).expect("it has a service").views;
@@ -80,19 +82,17 @@ fn agreed(session: &Session) -> [u64; 3] {
     let sentence = &ending_of(session).designs[0].sentence;
     assert_eq!(sentence.contains("lost nothing"), all == 0, "the ending: {sentence}");
 
-    for (views, words) in
-        found.into_iter().zip(["lost so far", "overdue, but not lost", "counted twice so far"])
-    {
-        let last = session.narration().filter(|line| line.text.contains(words)).last();
+    for (views, key) in found.into_iter().zip(["said.views.lost", "said.views.waiting", "said.views.twice"]) {
+        let last = session.narration().filter(|line| tells(&line.text, key)).last();
         let told = last.and_then(|line| line.text.split(' ').next()?.replace(',', "").parse().ok());
-        assert!(views == 0 || told == Some(views), "the story says {told:?} and not {views} {words}");
+        assert!(views == 0 || told == Some(views), "the story says {told:?} and not {views} in {key}");
     }
     found
 }
 
-/// What "Why?" shows beside the line of the story that has these words.
-fn why(session: &Session, words: &str) -> Picture {
-    let line = session.narration().find(|line| line.text.contains(words)).expect("the story tells it");
+/// Returns the "Why?" picture for the narration line that was made from the given text key.
+fn why(session: &Session, key: &str) -> Picture {
+    let line = session.narration().find(|line| tells(&line.text, key)).expect("the story tells it");
     look(session, &Sight::Turn { cluster: 0, line: line.number }).expect("the line has evidence")
 }
 
@@ -110,7 +110,7 @@ fn views_that_at_least_once_workers_count_twice_are_told_everywhere() {
     assert_eq!(ending.designs[0].sentence, "It counted **28** views **twice**, so its counts are too high.");
     assert!(ending.next.contains("effectively once"), "{}", ending.next);
 
-    let picture = why(&session, "counted twice so far");
+    let picture = why(&session, "said.views.twice");
     assert!(picture.parts.contains(&("counted twice".to_string(), 28)), "{:?}", picture.parts);
     assert!(picture.steps.iter().any(|(_, step)| step.contains("crashed")), "{:?}", picture.steps);
 }
@@ -118,7 +118,7 @@ fn views_that_at_least_once_workers_count_twice_are_told_everywhere() {
 #[test]
 fn the_diagram_of_a_worker_that_crashed_between_two_heartbeats_shows_its_last_one() {
     let session = ran(&json!({"delivery": "at_least_once"}), &[crash(&["worker-1"], 9_500)], 15_000);
-    let picture = why(&session, "has not been heard of");
+    let picture = why(&session, "said.worker_lost");
     assert!(picture.svg.contains("I am here"), "the diagram has no heartbeat: {:?}", picture.steps);
 }
 
@@ -144,7 +144,7 @@ fn waiting_views_are_counted_once_the_proxy_is_back_and_were_never_called_lost()
         |seconds: u64| session.clusters()[0].audited_views(SimTime(seconds * 1_000_000_000)).expect("views");
     assert_eq!(at(30).waiting, 1_649);
     assert!((0..=50).all(|seconds| at(seconds).lost == 0));
-    assert!(session.narration().any(|line| line.text == "No overdue view is waiting any more."));
+    assert!(session.narration().any(|line| tells(&line.text, "said.views.none_waiting")));
 }
 
 #[test]

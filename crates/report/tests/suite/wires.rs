@@ -5,7 +5,8 @@ use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_report::verdict::Verdict;
 use faultline_scenario::design::Design;
 use faultline_scenario::parse::parse;
-use faultline_session::unknown_names::warnings;
+use faultline_session::warnings::warnings;
+use faultline_test_runs::story::tells;
 use faultline_test_runs::{merge, run, scenario};
 use serde_json::{Value, json};
 
@@ -218,10 +219,7 @@ fn workers_recover_only_when_the_part_that_failed_takes_a_write() {
         let design =
             draw("people>queue queue>workers workers>files workers>db").fault(1_000, down_ms, kill("db"));
         let session = run(scenario(&design.lasting(20_000).0));
-        session
-            .narration()
-            .filter(|line| line.text.contains("writes of") && line.text.contains("succeed again"))
-            .count()
+        session.narration().filter(|line| tells(&line.text, "said.worker.answered")).count()
     };
     assert_eq!(recoveries(60_000), 0);
     assert!(recoveries(4_000) > 0);

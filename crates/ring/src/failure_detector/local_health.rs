@@ -1,24 +1,23 @@
-//! How well a node itself is, by its own experience.
+//! A node's estimate of its own health.
 //!
-//! Lifeguard's local health multiplier (Dadgar, Phillips, Currey, "Lifeguard:
-//! local health awareness for more accurate failure detection", DSN-W 2018,
-//! section IV.A; memberlist, `awareness.go`): probes that fail, missing negative
-//! acknowledgements and suspicions of itself make a node worse, probes that
-//! succeed make it better, and its intervals and time-outs grow with it.
+//! This is Lifeguard's local health multiplier (Dadgar, Phillips, Currey, "Lifeguard: local health awareness
+//! for more accurate failure detection", DSN-W 2018, section IV.A; memberlist, `awareness.go`). Failed
+//! probes, missing negative acknowledgements and being suspected raise the score, and successful probes lower
+//! it. The node's probe intervals and time-outs grow with the score.
 
 use faultline_engine::SimDuration;
 
-/// Time-outs grow so many times at most (memberlist, `AwarenessMaxMultiplier`).
+/// Maximum factor by which poor local health stretches time-outs (memberlist, `AwarenessMaxMultiplier`).
 pub const MULTIPLIER_MAX: u32 = 8;
 
-/// From 0, well, to [`MULTIPLIER_MAX`] - 1.
+/// A node's local health score, from 0 (healthy) to [`MULTIPLIER_MAX`] - 1.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct LocalHealth {
     score: u32,
 }
 
 impl LocalHealth {
-    /// Worse by so much; better if negative.
+    /// Adds `by` to the health score. Positive values mean worse health.
     pub fn change(&mut self, by: i32) {
         self.score = self.score.saturating_add_signed(by).min(MULTIPLIER_MAX - 1);
     }
@@ -27,7 +26,7 @@ impl LocalHealth {
         self.score
     }
 
-    /// A time-out, as long as it should be at this health.
+    /// Returns `timeout` multiplied by the health score plus one.
     pub fn scale(self, timeout: SimDuration) -> SimDuration {
         timeout.scaled(f64::from(self.score + 1))
     }

@@ -1,21 +1,22 @@
-//! A node that stood still has heard nothing, and that says nothing about the others.
+//! Local pause detection: a paused node hears no heartbeats, which is no evidence that its peers are dead.
 //!
-//! The node notices its own pause because a round of gossip comes late. If the round is later than a limit, the node
-//! convicts nobody for as long as the limit (Cassandra, `FailureDetector.interpret`: 5 s). Shorter pauses go unnoticed.
+//! A node detects its own pause when a gossip round fires late. If the delay exceeds a limit, the node
+//! convicts no peer for the length of that limit (Cassandra, `FailureDetector.interpret`: 5 s). Shorter
+//! pauses go unnoticed.
 
 use faultline_engine::{SimDuration, SimTime};
 
-/// What one node remembers of its own rounds.
+/// Detects pauses of the local node from the timing of its gossip rounds.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct LocalPause {
-    /// The time of the next round, if nothing delays it; none before the first round.
+    /// When the next gossip round is due, or `None` before the first round.
     round_due: Option<SimTime>,
-    /// The end of the time in which it convicts nobody.
+    /// The time until which the node declares no peer dead, after it was paused itself.
     patient_until: SimTime,
 }
 
 impl LocalPause {
-    /// Notes a round; true if it is late by more than `limit`.
+    /// Records a gossip round, and returns whether the round was late by more than `limit`.
     pub fn notices(&mut self, now: SimTime, interval: SimDuration, limit: SimDuration) -> bool {
         let is_late = self.round_due.replace(now + interval).is_some_and(|due| now > due + limit);
         if is_late {
@@ -24,7 +25,7 @@ impl LocalPause {
         is_late
     }
 
-    /// Whether the others have had the time to be heard again.
+    /// Returns whether the grace time after a local pause has ended, so that peers may be convicted again.
     pub fn is_over(&self, now: SimTime) -> bool {
         now >= self.patient_until
     }

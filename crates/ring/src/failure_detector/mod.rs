@@ -1,14 +1,15 @@
-//! How a node comes to believe another one dead.
+//! Failure detectors: how a node decides that a peer is dead.
 //!
-//! [`phi_accrual`] and [`time_out`] judge by how long there has been no news of a
-//! heartbeat; each node judges for itself. [`swim`] asks nodes whether they are
-//! there, and tells all what came of it: first a [`suspicion`], which who is
-//! suspected can refute. [`local_health`] makes a node that is itself slow judge
-//! more slowly, and [`local_pause`] makes a node that stood still wait.
+//! With [`phi_accrual`] and [`time_out`], each node decides alone, from the time since a peer's last
+//! heartbeat. [`swim`] probes peers and broadcasts the result, first as a [`suspicion`] that the suspect can
+//! refute. [`local_health`] makes a slow node convict more slowly, and [`local_pause`] makes a node wait
+//! after its own pause.
 //!
-//! **To add a failure detector.** Its file in `crates/ring/src/failure_detector` and its variant in `FailureDetection`;
-//! `crates/ring/src/membership.rs` asks it. Its settings in `crates/scenario/src/membership_schema.rs`, brought there by
-//! `crates/cluster/src/building/ring_settings.rs`. Tests: `crates/session/tests/suite/failure_detection.rs`, drawn in
+//! **To add a failure detector.** Add a file in `crates/ring/src/failure_detector` and a variant of
+//! `FailureDetection`, and call it from `crates/ring/src/membership.rs`. Declare its settings in
+//! `crates/scenario/src/membership_schema.rs`, and convert them in
+//! `crates/cluster/src/building/ring_settings.rs`. Test it in
+//! `crates/session/tests/suite/failure_detection.rs`, and add it to the random options of
 //! `crates/session/tests/suite/swarm.rs`.
 
 pub mod local_health;
@@ -21,16 +22,16 @@ pub mod time_out;
 use self::swim::SwimSettings;
 use faultline_engine::SimDuration;
 
-/// Which detector, and how it is set.
+/// The choice of failure detector, with its settings.
 #[derive(Clone, Debug)]
 pub enum FailureDetection {
     PhiAccrual {
         /// Phi above which a node is believed dead.
         threshold: f64,
-        /// Intervals that the mean is taken of.
+        /// Number of heartbeat intervals over which the mean is taken.
         window: u32,
     },
-    /// Dead after so long without news.
+    /// Declares a peer dead after this long without a new heartbeat.
     TimeOut(SimDuration),
     Swim(SwimSettings),
 }

@@ -1,19 +1,17 @@
 //! Phi accrual failure detection (Hayashibara et al., SRDS 2004).
 //!
-//! For each peer the detector keeps the mean time between news of it, and phi,
-//! the suspicion: -log10 of the probability that news is merely late, with
-//! exponential intervals, which makes phi = time since the last news / mean /
-//! ln 10, as Cassandra computes it (`gms/FailureDetector.java`; the paper fits a
-//! normal distribution). A peer is believed dead when phi exceeds the threshold
-//! (8: after 18.42 mean intervals), and alive as soon as there is news.
+//! For each peer, the detector keeps the mean interval between new heartbeats. The suspicion level phi is
+//! -log10 of the probability that the next heartbeat is merely late. With exponential intervals, phi = time
+//! since the last heartbeat / mean / ln 10, as Cassandra computes it (`gms/FailureDetector.java`; the paper
+//! fits a normal distribution). A peer is convicted when phi exceeds the threshold (8: after 18.42 mean
+//! intervals), and trusted again at its next heartbeat.
 //!
-//! Simplified: the mean is of all intervals until the window is full, and from
-//! then on forgets the old ones little by little, where Cassandra drops the oldest
-//! of its 1,000: so a peer takes a few bytes, not thousands.
+//! Simplified: once the window is full, the mean becomes an exponential moving average, whereas Cassandra
+//! drops the oldest of its 1,000 samples. A peer therefore takes a few bytes, not thousands.
 
 use faultline_engine::{SimDuration, SimTime};
 
-/// When there was news of one peer.
+/// Heartbeat arrival statistics for one peer.
 #[derive(Clone, Copy, Debug)]
 pub struct ArrivalWindow {
     last_news: SimTime,
@@ -22,12 +20,12 @@ pub struct ArrivalWindow {
 }
 
 impl ArrivalWindow {
-    /// As if news had just come, with an expected interval as the first in the mean.
+    /// Creates a window as if a heartbeat had just arrived, with `expected` as the first interval sample.
     pub fn new(now: SimTime, expected: SimDuration) -> ArrivalWindow {
         ArrivalWindow { last_news: now, mean_interval_ns: expected.0 as f64, intervals: 1 }
     }
 
-    /// News of the peer; `window` is how many intervals the mean is of.
+    /// Records a heartbeat from the peer, and updates the mean over `window` intervals.
     pub fn heard(&mut self, now: SimTime, window: u32) {
         let interval = now.since(self.last_news).0 as f64;
         self.intervals = self.intervals.saturating_add(1).min(window);
@@ -35,12 +33,12 @@ impl ArrivalWindow {
         self.last_news = now;
     }
 
-    /// News after an absence: the gap says nothing of the usual interval.
+    /// Records a heartbeat after an absence, without counting the gap as an interval sample.
     pub fn returned(&mut self, now: SimTime) {
         self.last_news = now;
     }
 
-    /// How long there has been no news.
+    /// Returns the time since the peer's last heartbeat.
     #[inline]
     pub fn silent_for(&self, now: SimTime) -> SimDuration {
         now.since(self.last_news)

@@ -1,22 +1,21 @@
-//! A suspicion: how long a suspected node has to refute it.
+//! The suspicion time-out: how long a suspected node has to refute the suspicion.
 //!
-//! Formulas of memberlist (`suspicion.go`, `util.go`), which are Lifeguard's (section
-//! IV.B): it begins long, in case the one who suspects is itself the slow one, and
-//! becomes shorter with each other node that suspects independently.
+//! The formulas are memberlist's (`suspicion.go`, `util.go`), from Lifeguard (section IV.B). The time-out
+//! starts long, in case the accuser is itself the slow node, and shrinks with each independent confirmation.
 
 use faultline_engine::{SimDuration, SimTime};
 
 /// One node's suspicion of another.
 #[derive(Clone, Debug)]
 pub struct Suspicion {
-    /// Which one; a timer of an earlier one is void.
+    /// Serial number of the suspicion, used to ignore timers of earlier suspicions.
     pub serial: u32,
     began: SimTime,
     shortest: SimDuration,
     longest: SimDuration,
-    /// Confirmations that make it as short as may be.
+    /// Number of confirmations at which the time-out reaches its minimum.
     wanted: u32,
-    /// Who suspects, the first one included.
+    /// The nodes that suspect the peer, including the first accuser.
     accusers: Vec<u16>,
 }
 
@@ -31,7 +30,8 @@ impl Suspicion {
         Suspicion { serial, began, shortest, longest, wanted, accusers: vec![by] }
     }
 
-    /// Another one suspects; whether it is a new confirmation that counts.
+    /// Records that node `by` also suspects the peer. Returns whether this confirmation is new and shortens
+    /// the time-out.
     pub fn confirm(&mut self, by: u16) -> bool {
         if self.confirmations() >= self.wanted || self.accusers.contains(&by) {
             return false;
@@ -44,38 +44,38 @@ impl Suspicion {
         self.accusers.len() as u32 - 1
     }
 
-    /// When it becomes certainty.
+    /// Returns when the suspicion expires and the peer is declared dead.
     pub fn ends(&self) -> SimTime {
         let left =
             remaining_ms(self.confirmations(), self.wanted, SimDuration::ZERO, self.shortest, self.longest);
         self.began + SimDuration::from_ms(left.max(0.0) as u64)
     }
 
-    /// How much of its time is over, from 0 to 1.
+    /// Returns the elapsed fraction of the suspicion time-out, from 0 to 1.
     pub fn share(&self, now: SimTime) -> f64 {
         let whole = self.ends().since(self.began).0.max(1);
         (now.since(self.began).0 as f64 / whole as f64).min(1.0)
     }
 }
 
-/// How long a suspicion lasts at least, in a cluster of `nodes` that probe every `interval`:
-/// multiplier × log10(nodes) × interval, the logarithm at least 1 and cut off after three
-/// decimals (memberlist, `suspicionTimeout`).
+/// Returns the minimum time-out of a SWIM suspicion, for `nodes` nodes that probe every `interval`:
+/// multiplier × log10(nodes) × interval. The logarithm is at least 1, and truncated to three decimals
+/// (memberlist, `suspicionTimeout`).
 pub fn shortest(multiplier: u32, nodes: usize, interval: SimDuration) -> SimDuration {
     let scale = libm::log10((nodes as f64).max(1.0)).max(1.0);
     let thousandths = (scale * 1_000.0) as u64;
     SimDuration(u64::from(multiplier) * thousandths * interval.0 / 1_000)
 }
 
-/// How many confirmations are wanted: multiplier - 2, or none where there are too few nodes to
-/// give them (memberlist, `suspectNode` in `state.go`).
+/// Returns the number of confirmations that minimise a suspicion's time-out: multiplier - 2, or 0 if the
+/// cluster is too small to provide them (memberlist, `suspectNode` in `state.go`).
 pub fn confirmations_wanted(multiplier: u32, nodes: usize) -> u32 {
     let wanted = multiplier.saturating_sub(2);
     if nodes < wanted as usize + 2 { 0 } else { wanted }
 }
 
-/// What is left of a suspicion that has `confirmations` of the `wanted` ones after `elapsed`, in ms;
-/// negative if it should have ended (memberlist, `remainingSuspicionTime`).
+/// Returns the milliseconds left of a suspicion after `elapsed`, given `confirmations` out of `wanted`.
+/// Negative if the suspicion is overdue (memberlist, `remainingSuspicionTime`).
 pub fn remaining_ms(
     confirmations: u32,
     wanted: u32,

@@ -1,19 +1,18 @@
-//! SWIM: nodes ask each other whether they are there.
+//! SWIM: failure detection by direct and indirect probes.
 //!
-//! Every period a node pings one other (Das, Gupta, Motivala, "SWIM", DSN 2002,
-//! section 3.1). If no acknowledgement comes in time, it asks some others to ping it;
-//! if none comes by the end of the period either, it suspects it. Whom it pings is
-//! drawn at random, or goes round a shuffled list, so that everyone is pinged once
-//! in a while (section 4.3). A suspicion that is not refuted becomes death.
+//! Every period, a node pings one peer (Das, Gupta, Motivala, "SWIM", DSN 2002, section 3.1). If no
+//! acknowledgement arrives in time, it asks other nodes to ping that peer. If none arrives by the end of the
+//! period either, it suspects the peer. Targets are drawn at random, or taken round-robin from a shuffled
+//! list so that every peer is probed regularly (section 4.3). A suspect that does not refute in time is
+//! declared dead.
 //!
-//! Defaults are memberlist's for a local network (`DefaultLANConfig`). With Lifeguard
-//! (DSN-W 2018) a node that is itself slow waits longer, those who ping for another
-//! say so if they hear nothing, who is pinged hears that it is suspected, and
-//! suspicions that others share end sooner.
+//! Defaults are memberlist's for a local network (`DefaultLANConfig`). With Lifeguard (DSN-W 2018), a slow
+//! node waits longer, relays send negative acknowledgements, a ping tells its target that it is suspected,
+//! and confirmed suspicions expire sooner.
 //!
-//! Left out: the ping over TCP beside the indirect ones, leaving on purpose, and
-//! memberlist's change of a heard death into a suspicion. Rounds of gossip carry digests of all
-//! nodes here; memberlist's carry changes only, and it exchanges everything every 30 s.
+//! Left out: the TCP ping beside the indirect pings, graceful leaving, and memberlist's downgrade of a
+//! rumoured death to a suspicion. Gossip rounds carry digests of all nodes here; memberlist's carry changes
+//! only, with a full exchange every 30 s.
 
 use super::local_health::LocalHealth;
 use super::suspicion::{Suspicion, confirmations_wanted, shortest};
@@ -22,30 +21,31 @@ use faultline_engine::table::Table;
 use faultline_engine::{SimDuration, SimTime, Stream};
 use std::collections::VecDeque;
 
-/// Pings for others that are under way at most; beyond, the oldest is forgotten.
+/// Maximum number of in-flight pings relayed for other nodes. Beyond it, the oldest is forgotten.
 const RELAYS_MAX: usize = 64;
-/// Of a ping's time-out, when one who pings for another says that it heard nothing (Lifeguard, section IV.A).
+/// Fraction of the ping time-out after which a relay sends a negative acknowledgement (Lifeguard, section
+/// IV.A).
 const NACK_AFTER: f64 = 0.8;
 
-/// How SWIM is set.
+/// Settings of the SWIM failure detector.
 #[derive(Clone, Debug)]
 pub struct SwimSettings {
-    /// From one ping to the next.
+    /// The interval between two probes.
     pub period: SimDuration,
-    /// After this without an acknowledgement others are asked.
+    /// How long to wait for a direct ping's acknowledgement before probing indirectly.
     pub timeout: SimDuration,
-    /// How many.
+    /// Number of nodes asked to probe a silent peer indirectly.
     pub indirect: usize,
-    /// Goes round a shuffled list, instead of drawing each time.
+    /// Whether probe targets are taken in turn from a shuffled list, instead of drawn each time.
     pub round_robin: bool,
     pub suspicion_multiplier: u32,
-    /// A suspicion that nobody shares lasts so many times longer; with Lifeguard only.
+    /// Factor by which an unconfirmed suspicion outlasts the minimum time-out. Used with Lifeguard only.
     pub suspicion_max_multiplier: u32,
     pub retransmit_multiplier: u32,
     pub lifeguard: bool,
 }
 
-/// A ping under way.
+/// The probe of the current SWIM period.
 #[derive(Clone, Copy, Debug)]
 struct Probe {
     number: u32,
@@ -55,7 +55,7 @@ struct Probe {
     nacks: u32,
 }
 
-/// A ping for another node.
+/// A ping sent on behalf of another node.
 #[derive(Clone, Copy, Debug)]
 struct Relay {
     number: u32,
@@ -63,16 +63,16 @@ struct Relay {
     their_number: u32,
 }
 
-/// What an acknowledgement was for.
+/// The kind of ping that an acknowledgement answers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Acknowledged {
-    /// A ping of one's own, or one that is over.
+    /// This node's own ping, or a ping that is no longer tracked.
     Own,
-    /// Another's: it is to be told, with its number.
+    /// A relayed ping. The acknowledgement is forwarded to `asked_by` with that node's sequence number.
     Relayed { asked_by: u16, their_number: u32 },
 }
 
-/// One node's part in SWIM.
+/// One node's SWIM protocol state.
 #[derive(Clone, Debug)]
 pub struct Swim {
     settings: SwimSettings,
@@ -109,7 +109,7 @@ impl Swim {
         self.health
     }
 
-    /// The period, as long as it is at this health.
+    /// Returns the probe period, stretched by the local health multiplier.
     pub fn period(&self) -> SimDuration {
         self.health.scale(self.settings.period)
     }
@@ -126,27 +126,28 @@ impl Swim {
         retransmit_limit(self.settings.retransmit_multiplier, nodes)
     }
 
-    /// Experience that makes the node worse, or better if negative.
+    /// Adds `by` to the local health score if Lifeguard is on. Positive values mean worse health.
     pub fn feel(&mut self, by: i32) {
         if self.settings.lifeguard {
             self.health.change(by);
         }
     }
 
-    /// Ends the ping of this period: whom it suspects.
+    /// Ends this period's probe. Returns the peer to suspect if the probe went unacknowledged.
     pub fn conclude(&mut self) -> Option<u16> {
         let probe = self.probe.take()?;
         if probe.is_acknowledged {
             self.feel(-1);
             return None;
         }
-        // Who asked others and was told that they heard nothing either is well itself.
+        // Negative acknowledgements from the relays show that this node itself is healthy.
         let worse = if probe.nacks_due > 0 { probe.nacks_due.saturating_sub(probe.nacks) } else { 1 };
         self.feel(worse as i32);
         Some(probe.target)
     }
 
-    /// Begins the ping of this period: whom, and its number.
+    /// Starts this period's probe. Returns the target and the sequence number, or `None` if there is no peer
+    /// to probe.
     pub fn begin(
         &mut self,
         is_member: impl Fn(u16) -> bool,
@@ -181,20 +182,21 @@ impl Swim {
         }
     }
 
-    /// The time-out of a ping: whom to ask others about, unless the ping was answered.
+    /// Handles a ping time-out. Returns the peer to probe indirectly, or `None` if the ping was answered.
     pub fn timed_out(&mut self, number: u32) -> Option<u16> {
         let probe = self.probe.as_ref().filter(|probe| probe.number == number && !probe.is_acknowledged)?;
         Some(probe.target)
     }
 
-    /// So many were asked to ping too.
+    /// Records how many relays were asked to probe indirectly, and so how many negative acknowledgements to
+    /// expect.
     pub fn asked(&mut self, others: usize) {
         if let Some(probe) = self.probe.as_mut().filter(|_| self.settings.lifeguard) {
             probe.nacks_due = others as u32;
         }
     }
 
-    /// Pings for another node; the number of that ping.
+    /// Registers a ping on behalf of `asked_by`, and returns the ping's sequence number.
     pub fn relay(&mut self, asked_by: u16, their_number: u32) -> u32 {
         self.number = self.number.wrapping_add(1);
         if self.relays.len() == RELAYS_MAX {
@@ -215,21 +217,22 @@ impl Swim {
         Acknowledged::Own
     }
 
-    /// Who is to be told that nothing was heard, with its number.
+    /// Returns the requester and its sequence number for a negative acknowledgement, or `None` if the relayed
+    /// ping was answered.
     pub fn nack_due(&self, number: u32) -> Option<(u16, u32)> {
         let relay = self.relays.iter().find(|relay| relay.number == number)?;
         Some((relay.asked_by, relay.their_number))
     }
 
-    /// One who pinged for this node heard nothing.
+    /// Records a negative acknowledgement from a relay.
     pub fn nacked(&mut self, number: u32) {
         if let Some(probe) = self.probe.as_mut().filter(|probe| probe.number == number) {
             probe.nacks += 1;
         }
     }
 
-    /// A suspicion begins, or `by` confirms one; when it ends with the number that its timer
-    /// carries, if that is new.
+    /// Starts a suspicion of `peer`, or records `by`'s confirmation. Returns the new deadline and the serial
+    /// number for its timer, or `None` if nothing changed.
     pub fn suspect(&mut self, peer: u16, by: u16, nodes: usize, now: SimTime) -> Option<(SimTime, u32)> {
         if let Some(suspicion) = self.suspicions.get_mut(peer.into()) {
             return suspicion.confirm(by).then(|| (suspicion.ends(), suspicion.serial));
@@ -248,7 +251,7 @@ impl Swim {
         Some((ends, self.number))
     }
 
-    /// The peer was refuted or is dead.
+    /// Clears the suspicion of a peer that has refuted it or was declared dead.
     pub fn forget(&mut self, peer: u16) {
         self.suspicions.remove(peer.into());
     }
@@ -257,14 +260,15 @@ impl Swim {
         self.suspicions.get(peer.into())
     }
 
-    /// Whether a suspicion is over: the timer may be of one that was refuted, or has become shorter.
+    /// Returns whether the suspicion has expired. A timer may be stale, because its suspicion was refuted or
+    /// shortened.
     pub fn is_over(&self, peer: u16, serial: u32, now: SimTime) -> bool {
         let suspicion = self.suspicions.get(peer.into());
         suspicion.is_some_and(|suspicion| suspicion.serial == serial && suspicion.ends() <= now)
     }
 }
 
-/// Fisher and Yates, as Durstenfeld has it.
+/// Shuffles a list in place (Fisher–Yates, in Durstenfeld's form).
 fn shuffle(list: &mut [u16], random: &mut Stream) {
     for at in (1..list.len()).rev() {
         list.swap(at, random.below(at as u32 + 1) as usize);

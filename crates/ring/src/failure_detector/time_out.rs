@@ -1,12 +1,12 @@
-//! A plain time-out: a node of which there was no news for so long is believed dead.
+//! A fixed time-out: a peer with no new heartbeat for that long is believed dead.
 //!
-//! What most systems begin with. It is right for one delay of rumours only: a larger
-//! ring, a slower machine or a lossy network needs another one, and nothing adapts.
+//! Most systems start with this detector. It suits only one propagation delay and does not adapt: a larger
+//! ring, a slower machine or a lossy network needs a different time-out.
 
 use super::phi_accrual::ArrivalWindow;
 use faultline_engine::{SimDuration, SimTime};
 
-/// Whether the time is over.
+/// Returns whether a peer has been silent for longer than `after`.
 #[inline]
 pub fn is_over(news: &ArrivalWindow, after: SimDuration, now: SimTime) -> bool {
     news.silent_for(now) > after

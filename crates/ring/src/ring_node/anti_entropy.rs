@@ -1,17 +1,16 @@
-//! Anti-entropy: replicas compare what they have by Merkle trees, and exchange what differs.
+//! Anti-entropy: replicas compare Merkle trees of their rows, and exchange the rows that differ.
 //!
-//! As in Dynamo (SOSP 2007, section 4.7): at an interval
-//! a node asks one replica with which it shares keys for a tree of hashes over
-//! them; both build theirs, which takes core time for every key; the leaves that
-//! differ are exchanged, and each merges what it gets.
+//! As in Dynamo (SOSP 2007, section 4.7), a node periodically asks one replica for a hash tree over their
+//! shared keys. Both build a tree, which takes CPU time for every key. They then exchange and merge the rows
+//! of the leaves that differ.
 //!
 //! ```text
 //! TreeRequest ─► both hash their keys ─► Tree ─► leaves that differ: Sync, rows both ways
 //! ```
 //!
-//! Cassandra compares only when a repair is run, which `repair_job` does, segment by segment.
+//! Cassandra compares trees only during a repair, which `repair_job` runs segment by segment.
 //!
-//! Simplified: one tree for all keys that two nodes compare, sent as its leaves; a
+//! Simplified: one tree covers all keys that two nodes compare, and only its leaves are sent. A node runs one
 //! session at a time.
 
 use super::RingNode;
@@ -25,20 +24,20 @@ use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
-/// A session that got no answer is given up after this.
+/// Time after which an unanswered anti-entropy session is abandoned.
 const SESSION_MAX: SimDuration = SimDuration::from_ms(30_000);
 
-/// The first bits of a token name its segment of the ring.
+/// Number of leading token bits that select a segment of the ring.
 const SEGMENT_BITS: u32 = 4;
 pub(super) const SEGMENTS: u8 = 1 << SEGMENT_BITS;
 
-/// A comparison with one peer.
+/// An anti-entropy session: a Merkle tree comparison with one peer.
 #[derive(Clone)]
 pub(super) struct Session {
     peer: NodeId,
     segment: Segment,
     pub(super) begun: SimTime,
-    /// The own leaves, once they are hashed, and the peer's.
+    /// The local Merkle tree leaves, or `None` until they are hashed.
     own: Option<Rc<Vec<u64>>>,
     theirs: Option<Rc<Vec<u64>>>,
 }
@@ -56,7 +55,7 @@ impl RingNode {
         }
     }
 
-    /// Begins a session with the next replica that is believed alive.
+    /// Begins an anti-entropy session with the next replica that is believed alive.
     pub(super) fn begin_anti_entropy<P: RingHost>(&mut self, ctx: &mut Context<P>) {
         if let Some(AntiEntropy { interval, job_per_key: Some(per_key), .. }) = self.settings.anti_entropy {
             return self.repair_next(interval, per_key, ctx);
@@ -89,7 +88,7 @@ impl RingNode {
             as u64
     }
 
-    /// Whether both are replicas of a key, and it lies in the segment.
+    /// Returns whether `key` is in `segment` and is replicated on both this node and `node`.
     fn is_shared(&self, key: KeyId, node: u16, segment: Segment) -> bool {
         if segment.is_some_and(|segment| self.leaf_of(key, None, SEGMENT_BITS) != usize::from(segment)) {
             return false;
@@ -98,7 +97,7 @@ impl RingNode {
         replicas.contains(&self.index) && replicas.contains(&node)
     }
 
-    /// Lets a core read and hash what is shared with a peer.
+    /// Submits the CPU work of hashing the keys shared with `peer`.
     fn build_tree<P: RingHost>(&mut self, peer: NodeId, segment: Segment, ctx: &mut Context<P>) {
         let (Some(node), Some(anti_entropy)) = (self.member(peer), &self.settings.anti_entropy) else {
             return;
@@ -112,7 +111,7 @@ impl RingNode {
         self.build_tree(from, segment, ctx);
     }
 
-    /// A leaf of the tree for each part of the ring.
+    /// Computes the Merkle tree leaves over the keys shared with `peer`, one leaf for each equal token range.
     fn leaves(&self, peer: u16, segment: Segment, depth: u32) -> Rc<Vec<u64>> {
         let mut leaves = vec![0; 1 << depth];
         for key in 0..self.settings.keys.len() as KeyId {
@@ -178,7 +177,7 @@ impl RingNode {
         }
     }
 
-    /// What it has in some leaves of the tree that it shares with a peer.
+    /// Returns the local rows, shared with `peer`, that fall into the given Merkle tree leaves.
     fn rows_of(&self, peer: NodeId, segment: Segment, leaves: &[u32]) -> Rc<Vec<(KeyId, Row)>> {
         let (Some(node), Some(anti_entropy)) = (self.member(peer), &self.settings.anti_entropy) else {
             return Rc::default();
@@ -191,7 +190,7 @@ impl RingNode {
         Rc::new(keys.map(|key| (key, self.row(key))).filter(|(_, row)| !row.is_empty()).collect())
     }
 
-    /// Rows that a peer has; with leaves, it wants what is here of them.
+    /// Merges a peer's anti-entropy rows. If `leaves` is set, replies with the local rows in those leaves.
     pub fn on_sync<P: RingHost>(
         &mut self,
         from: NodeId,

@@ -4,7 +4,7 @@
 //! store the batch on two other nodes (the batchlog) ► write each row as usual ► answer, and remove the batch from the batchlog
 //! ```
 //!
-//! All rows get the same time stamp, so of two writes of one row a deletion wins, and else the greater value. A node that still has a batch after a while writes its rows itself, so the death of the
+//! All rows get the same timestamp, so of two writes of one row a deletion wins, and else the greater value. A node that still has a batch after a while writes its rows itself, so the death of the
 //! coordinator leaves no batch half done. Nothing is isolated: readers can see one row before another.
 //! Cassandra isolates the updates of a batch within one partition; this models a batch whose rows are all in different partitions.
 
@@ -18,37 +18,38 @@ use faultline_workload::steps::Steps;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-/// Nodes that keep a batch.
+/// Number of nodes that store a logged batch in their batchlog.
 const BATCHLOG_COPIES: usize = 2;
-/// After this a node replays a batch (Cassandra: twice the time-out of a write), and again until that succeeds.
+/// Delay before a node replays a batch from its batchlog, and between retries (Cassandra: twice the write
+/// time-out).
 pub const REPLAY_AFTER: SimDuration = SimDuration::from_ms(4_000);
-/// Batches that a node coordinates at a time.
+/// Maximum number of batches that a node coordinates at a time.
 const BATCHES_MAX: usize = 16_384;
 
-/// What a node has to do with batches.
+/// A node's batchlog and the logged batches that it coordinates.
 #[derive(Clone, Default)]
 pub(super) struct Batches {
-    /// The batchlog, by the commit that each batch begins with.
+    /// The batchlog, keyed by the id of each batch's commit operation.
     kept: BTreeMap<OperationId, Steps>,
     running: BTreeMap<OperationId, Running>,
-    /// The batch of each write that is under way.
+    /// Maps each in-flight write to its batch.
     writes: BTreeMap<OperationId, OperationId>,
 }
 
 #[derive(Clone)]
 struct Running {
-    /// None of a replay.
+    /// The client to answer, or `None` for a batchlog replay.
     client: Option<NodeId>,
     batch: Steps,
     keepers: Vec<NodeId>,
-    /// Confirmations of the batchlog that are missing, and then writes.
+    /// Number of outstanding batchlog confirmations. `writing` then counts the outstanding writes.
     storing: usize,
     writing: usize,
     failure: Option<Cause>,
 }
 
 impl RingNode {
-    /// The writes of the batches in its batchlog.
+    /// Returns the writes of all batches in this node's batchlog.
     pub fn batched_writes(&self) -> impl Iterator<Item = &Request> {
         self.batches.kept.values().flat_map(Steps::writes)
     }
@@ -110,7 +111,8 @@ impl RingNode {
         }
     }
 
-    /// The batchlog has not confirmed a batch in time. A node of it may have the batch nevertheless.
+    /// Times out a batch that the batchlog has not confirmed. The outcome is unknown, because a batchlog node
+    /// may have stored it.
     pub(super) fn storing_timed_out<P: RingHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         if self.batches.running.get(&id).is_some_and(|running| running.storing > 0)
             && let Some(Running { client: Some(client), .. }) = self.batches.running.remove(&id)
@@ -136,7 +138,7 @@ impl RingNode {
         }
     }
 
-    /// The node is its own client for the rows, and hears of each as any client does.
+    /// Writes each row of a batch as an ordinary request, with this node as its own client.
     fn write_batch<P: RingHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let Some(running) = self.batches.running.get_mut(&id) else { return };
         let batch = running.batch.clone();
@@ -147,7 +149,7 @@ impl RingNode {
         }
     }
 
-    /// Whether a write belongs to a batch, whose time stamp it has.
+    /// Returns whether a write belongs to a batch, and so carries the batch's timestamp.
     pub(super) fn is_of_batch(&self, write: &Request) -> bool {
         self.batches.writes.contains_key(&write.id)
     }
@@ -165,7 +167,7 @@ impl RingNode {
         if failure.is_none() {
             keepers.into_iter().for_each(|keeper| ctx.send(keeper, RingMessage::RemoveBatch { batch: id }));
         }
-        // What has failed is replayed later.
+        // A failed batch stays in the batchlog, and is replayed later.
         let response = failure.map_or(Response::ok(id, Versioned::of(0, batch.0[0].after), 0), |cause| {
             Response::unknown(id, cause)
         });

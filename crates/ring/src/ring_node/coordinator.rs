@@ -9,9 +9,9 @@ use super::RingNode;
 use super::scan::SliceRead;
 use crate::consistency::{ConsistencyLevel, Requirement};
 use crate::message::{RingHost, RingMessage};
-use crate::place::Places;
+use crate::ring_status::RingStatuses;
 use crate::row::Row;
-use crate::settings::{Asked, RingSettings, Versions};
+use crate::settings::{ReplicaSelection, RingSettings, Versions};
 use crate::timer::RingTimer;
 use crate::token_ring::REPLICAS_MAX;
 use crate::view::Replicas;
@@ -20,47 +20,49 @@ use faultline_workload::operation::{Cause, Cell, KeyId, OperationId, Outcome, Re
 use faultline_workload::version_vector::VersionVector;
 use std::rc::Rc;
 
-/// A request that this node coordinates. Replicas are bits, by their place among the key's replicas.
+/// An in-flight request at its coordinator. Sets of replicas are bit masks, indexed by position in the key's
+/// replica list.
 #[derive(Clone)]
 pub(super) struct Coordinated {
     pub(super) client: NodeId,
     pub(super) id: OperationId,
     pub(super) key: KeyId,
     pub(super) is_write: bool,
-    /// What was seen, merged, or what is being written.
+    /// For a read, the merged replies. For a write, the row being written.
     pub(super) row: Row,
-    /// What a write has become.
+    /// The version that a write produced, which is returned to the client.
     pub(super) written: Versioned,
-    /// Not all of it is known: some came as a digest.
+    /// Whether the newest state of the row is known only from a digest.
     pub(super) is_digest: bool,
-    /// Whom it is sent to if all are there, by the ring of this number.
+    /// The key's replicas, alive or not, in the ring version `view`.
     pub(super) replicas: Replicas,
     pub(super) view: u32,
     pub(super) requirement: Requirement,
     pub(super) asked: u16,
     pub(super) answered: u16,
-    /// Replicas that are being repaired, and that the answer waits for.
+    /// Mask of the replicas whose blocking read repair the response waits for.
     pub(super) repairing: u16,
     pub(super) responded: bool,
-    /// A second round, because digests differed.
+    /// Whether the read is in its second round, after a digest mismatch.
     pub(super) asks_again: bool,
-    /// Who was asked for each place: the replica, or who stands in for it.
+    /// The node contacted for each of the key's replicas: the replica itself, or its substitute in a sloppy
+    /// quorum.
     pub(super) nodes: [u16; REPLICAS_MAX],
-    /// The stamp of what each showed, of a read.
+    /// The fingerprint of the row version in each replica's reply to a read.
     pub(super) stamps: [u64; REPLICAS_MAX],
-    /// On this node's clock, in nanoseconds.
+    /// When the request began, in nanoseconds on this node's monotonic clock.
     pub(super) begun: u64,
-    /// Of a read of several rows of a partition; `row` stays empty then.
+    /// The state of a multi-row read within one partition. If set, `row` stays empty.
     pub(super) slice: Option<Box<SliceRead>>,
 }
 
 pub(super) const NOBODY: u16 = u16::MAX;
 
 pub(super) fn bits(mask: u16) -> impl Iterator<Item = usize> {
-    (0..REPLICAS_MAX).filter(move |place| mask >> place & 1 == 1)
+    (0..REPLICAS_MAX).filter(move |position| mask >> position & 1 == 1)
 }
 
-/// Whom a request goes to, and how many of them have to answer.
+/// The nodes that a request is sent to, and the answers that it requires.
 struct Plan {
     replicas: Replicas,
     view: u32,
@@ -70,7 +72,7 @@ struct Plan {
 }
 
 impl Coordinated {
-    /// A request of which nothing is known yet.
+    /// Creates the coordinator's state for a request that has no replies yet.
     fn new(client: NodeId, request: &Request, plan: Plan, begun: u64) -> Coordinated {
         let Plan { replicas, view, requirement, asked, nodes } = plan;
         Coordinated {
@@ -96,11 +98,11 @@ impl Coordinated {
         }
     }
 
-    pub(super) fn place_of(&self, node: u16) -> Option<usize> {
-        bits(self.asked).find(|place| self.nodes[*place] == node)
+    pub(super) fn position_of(&self, node: u16) -> Option<usize> {
+        bits(self.asked).find(|position| self.nodes[*position] == node)
     }
 
-    /// The stamp of all that was seen, merged.
+    /// Returns the fingerprint of the data merged from all replicas' replies.
     pub(super) fn whole(&self) -> u64 {
         self.slice.as_ref().map_or_else(|| self.row.stamp(), |slice| slice.stamp())
     }
@@ -112,21 +114,22 @@ impl Coordinated {
         }
     }
 
-    /// What the replica at a place lacked in its answer.
-    pub(super) fn repair_message(&self, place: usize, ticket: Option<Ticket>) -> RingMessage {
+    /// Builds the read repair message for the replica at `position`.
+    pub(super) fn repair_message(&self, position: usize, ticket: Option<Ticket>) -> RingMessage {
         match &self.slice {
-            Some(read) => RingMessage::RepairSlice { rows: read.lacked_by(place), ticket },
+            Some(read) => RingMessage::RepairSlice { rows: read.lacked_by(position), ticket },
             None => RingMessage::Repair { key: self.key, row: self.row.clone(), ticket },
         }
     }
 }
 
 impl RingNode {
-    /// For each request that it has not answered, the replicas that it waits for.
+    /// Returns the replicas that this coordinator is waiting for, once for each unanswered request.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
         let open = self.pending.iter().filter(|request| !request.responded);
-        let silent = open
-            .flat_map(|request| bits(request.asked & !request.answered).map(|place| request.nodes[place]));
+        let silent = open.flat_map(|request| {
+            bits(request.asked & !request.answered).map(|position| request.nodes[position])
+        });
         silent.filter_map(|node| self.settings.nodes.get(usize::from(node)).copied())
     }
 
@@ -141,7 +144,7 @@ impl RingNode {
         }
     }
 
-    /// Coordinates a request of one row; a write may come with the context of what its client had read.
+    /// Coordinates a single-row request. A write may carry the causal context of its client's last read.
     pub fn serve<P: RingHost>(
         &mut self,
         client: NodeId,
@@ -154,7 +157,7 @@ impl RingNode {
         }
     }
 
-    /// Asks the replicas of a key, or of several rows of its partition.
+    /// Sends a read or write to the replicas of its key, or a slice read to the replicas of its partition.
     pub(super) fn coordinate<P: RingHost>(
         &mut self,
         client: NodeId,
@@ -180,9 +183,9 @@ impl RingNode {
         }
         let is_write = request.is_write();
         let asked = match if is_write { settings.write_to } else { settings.read_from } {
-            Asked::All => reachable,
-            Asked::Nearest => self.nearest(reachable, &nodes, requirement, replicas),
-            Asked::Drawn => self.drawn(reachable, requirement, replicas, ctx),
+            ReplicaSelection::All => reachable,
+            ReplicaSelection::Nearest => self.nearest(reachable, &nodes, requirement, replicas),
+            ReplicaSelection::Drawn => self.drawn(reachable, requirement, replicas, ctx),
         };
         let (row, written) = match is_write {
             true => self.row_of_write(&request, context.as_deref(), ctx)?,
@@ -201,7 +204,8 @@ impl RingNode {
         Ok(())
     }
 
-    /// Waits for answers; none if it waits for as many as it may.
+    /// Registers an in-flight request and arms its time-out. Returns `None` if too many requests are in
+    /// flight.
     fn open<P: RingHost>(&mut self, coordinated: Coordinated, ctx: &mut Context<P>) -> Option<Ticket> {
         let ticket = self.pending.insert(ctx.monotonic(), coordinated).ok()?;
         if let Some(at) = self.pending.arm() {
@@ -210,14 +214,14 @@ impl RingNode {
         Some(ticket)
     }
 
-    /// The replicas of a key that are believed alive.
+    /// Returns the replicas that are believed alive, as an array by replica position and as a bit mask.
     pub(super) fn believed_alive(&self, replicas: &[u16]) -> ([u16; REPLICAS_MAX], u16) {
         let mut nodes = [NOBODY; REPLICAS_MAX];
         let mut alive = 0_u16;
-        for (place, replica) in replicas.iter().enumerate() {
+        for (position, replica) in replicas.iter().enumerate() {
             if self.gossip.believes_alive(*replica) {
-                nodes[place] = *replica;
-                alive |= 1 << place;
+                nodes[position] = *replica;
+                alive |= 1 << position;
             }
         }
         (nodes, alive)
@@ -228,25 +232,28 @@ impl RingNode {
         Requirement::of(level, data_centres(&self.settings, replicas), own, replicas.pending())
     }
 
-    /// Healthy nodes further along the ring, for the replicas that are not believed alive.
+    /// Fills the positions of dead replicas with the next live nodes on the ring (sloppy quorum). Returns the
+    /// mask of filled positions.
     fn find_stand_ins(&self, token: i64, replicas: &[u16], nodes: &mut [u16; REPLICAS_MAX]) -> u16 {
-        let mut missing = (0..replicas.len()).filter(|place| nodes[*place] == NOBODY).collect::<Vec<_>>();
+        let mut missing =
+            (0..replicas.len()).filter(|position| nodes[*position] == NOBODY).collect::<Vec<_>>();
         missing.reverse();
         let mut found = 0_u16;
         for node in self.view.ring().walk(token) {
-            let Some(place) = missing.last() else {
+            let Some(position) = missing.last() else {
                 break;
             };
             if !replicas.contains(&node) && self.gossip.believes_alive(node) {
-                nodes[*place] = node;
-                found |= 1 << place;
+                nodes[*position] = node;
+                found |= 1 << position;
                 missing.pop();
             }
         }
         found
     }
 
-    /// As many as are needed: itself first, then its zone, its data centre, the others.
+    /// Chooses enough replicas for the consistency level, nearest first: this node, its zone, its data
+    /// centre, then the rest.
     fn nearest(
         &self,
         reachable: u16,
@@ -255,19 +262,19 @@ impl RingNode {
         replicas: &[u16],
     ) -> u16 {
         let mut chosen = 0_u16;
-        let distance = |place: usize| self.distance(nodes[place]);
+        let distance = |position: usize| self.distance(nodes[position]);
         for wanted in 0..4 {
-            for place in bits(reachable).filter(|place| distance(*place) == wanted) {
+            for position in bits(reachable).filter(|position| distance(*position) == wanted) {
                 if requirement.is_met(chosen, data_centres(&self.settings, replicas)) {
                     return chosen;
                 }
-                chosen |= 1 << place;
+                chosen |= 1 << position;
             }
         }
         chosen
     }
 
-    /// As many as are needed, drawn.
+    /// Chooses enough replicas for the consistency level at random.
     fn drawn<P: RingHost>(
         &self,
         reachable: u16,
@@ -277,13 +284,13 @@ impl RingNode {
     ) -> u16 {
         let mut left = reachable;
         let mut kept = 0_u16;
-        // One after the other, in an order that is drawn, is left out if it is not needed.
+        // Visit the replicas in random order, and drop each one that is not needed.
         while left != 0 {
             let which = ctx.random().below(left.count_ones()) as usize;
-            let place = 1 << bits(left).nth(which).unwrap_or_default();
-            left &= !place;
+            let position = 1 << bits(left).nth(which).unwrap_or_default();
+            left &= !position;
             if !requirement.is_met(left | kept, data_centres(&self.settings, replicas)) {
-                kept |= place;
+                kept |= position;
             }
         }
         kept
@@ -309,12 +316,12 @@ impl RingNode {
         (asked, nodes): (u16, &[u16; REPLICAS_MAX]),
         ctx: &mut Context<P>,
     ) {
-        for (place, replica) in replicas.iter().enumerate() {
-            let node = nodes[place];
+        for (position, replica) in replicas.iter().enumerate() {
+            let node = nodes[position];
             if node == NOBODY {
                 self.keep_hint(*replica, key, row, ctx);
             }
-            if asked >> place & 1 == 0 {
+            if asked >> position & 1 == 0 {
                 continue;
             }
             let owner = (node != *replica).then_some(*replica);
@@ -326,16 +333,16 @@ impl RingNode {
 
     fn send_reads<P: RingHost>(&self, ticket: Ticket, ctx: &mut Context<P>) {
         let Some(read) = self.pending.get(ticket) else { return };
-        // The nearest sends the data.
-        let data = bits(read.asked).min_by_key(|place| self.distance(read.nodes[*place]));
-        for place in bits(read.asked) {
-            let is_digest = self.settings.digest_reads && Some(place) != data;
-            let to = self.settings.nodes[usize::from(read.nodes[place])];
+        // The nearest replica sends the data.
+        let data = bits(read.asked).min_by_key(|position| self.distance(read.nodes[*position]));
+        for position in bits(read.asked) {
+            let is_digest = self.settings.digest_reads && Some(position) != data;
+            let to = self.settings.nodes[usize::from(read.nodes[position])];
             ctx.send(to, read.read_message(ticket, is_digest));
         }
     }
 
-    /// Writes what a transaction has chosen; its client hears of it when enough replicas have it.
+    /// Commits the value that Paxos chose. The client is answered once enough replicas have stored it.
     pub(super) fn commit<P: RingHost>(
         &mut self,
         client: NodeId,
@@ -364,15 +371,15 @@ impl RingNode {
         else {
             return;
         };
-        let Some(place) = node.and_then(|node| coordinated.place_of(node)) else {
+        let Some(position) = node.and_then(|node| coordinated.position_of(node)) else {
             return;
         };
-        coordinated.answered |= 1 << place;
+        coordinated.answered |= 1 << position;
         self.conclude_write(ticket, ctx);
     }
 
     fn conclude_write<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
-        self.plan_anew(ticket, ctx);
+        self.replan_write(ticket, ctx);
         let Some(write) = self.pending.get_mut(ticket) else {
             return;
         };
@@ -387,9 +394,9 @@ impl RingNode {
         }
     }
 
-    /// If the ring has changed since a write was sent, it goes to those who are replicas now too, and
-    /// needs as many of them as one that is sent now.
-    fn plan_anew<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
+    /// Replans a write if the ring changed after it was sent: new replicas receive it too, and the quorum is
+    /// recomputed.
+    fn replan_write<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let view = Rc::clone(&self.view);
         let Some(write) = self.pending.get_mut(ticket).filter(|write| write.view != view.number) else {
             return;
@@ -400,22 +407,22 @@ impl RingNode {
             return;
         }
         let (mut asked, mut answered, mut nodes) = (0, 0, [NOBODY; REPLICAS_MAX]);
-        for (place, replica) in replicas.iter().enumerate() {
-            nodes[place] = *replica;
-            // Who stood in for another one has not got it as its own.
+        for (position, replica) in replicas.iter().enumerate() {
+            nodes[position] = *replica;
+            // A stand-in holds the write only as a hint, so its acknowledgement does not carry over.
             let own = |old: &usize| write.replicas.get(*old) == Some(replica);
-            if let Some(old) = write.place_of(*replica).filter(own) {
-                asked |= 1 << place;
-                answered |= (write.answered >> old & 1) << place;
+            if let Some(old) = write.position_of(*replica).filter(own) {
+                asked |= 1 << position;
+                answered |= (write.answered >> old & 1) << position;
             }
         }
         (write.replicas, write.nodes, write.answered) = (replicas, nodes, answered);
         let (key, row) = (write.key, write.row.clone());
-        let unasked = bits(!asked).filter(|place| *place < replicas.len());
-        for place in unasked {
-            let node = replicas[place];
+        let unasked = bits(!asked).filter(|position| *position < replicas.len());
+        for position in unasked {
+            let node = replicas[position];
             if self.gossip.believes_alive(node) {
-                asked |= 1 << place;
+                asked |= 1 << position;
                 let (owner, view) = (None, view.number);
                 let write = RingMessage::Write { ticket, key, row: row.clone(), owner, view };
                 ctx.send(self.settings.nodes[usize::from(node)], write);
@@ -428,7 +435,7 @@ impl RingNode {
         (write.asked, write.requirement) = (asked, requirement);
     }
 
-    /// A read takes longer than most: one more replica is asked.
+    /// Sends a slow read to one more replica (speculative retry).
     pub(super) fn speculate<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
         let Some(read) = self.pending.get_mut(ticket).filter(|read| !read.responded && read.repairing == 0)
@@ -436,38 +443,39 @@ impl RingNode {
             return;
         };
         let (asked, replicas) = (read.asked, read.replicas);
-        let unasked = (0..replicas.len()).filter(|place| asked >> place & 1 == 0);
-        let next = unasked.min_by_key(|place| self.distance(replicas[*place]));
-        let Some(place) = next.filter(|place| self.gossip.believes_alive(replicas[*place])) else {
+        let unasked = (0..replicas.len()).filter(|position| asked >> position & 1 == 0);
+        let next = unasked.min_by_key(|position| self.distance(replicas[*position]));
+        let Some(position) = next.filter(|position| self.gossip.believes_alive(replicas[*position])) else {
             return;
         };
         self.speculations += 1;
         if let Some(read) = self.pending.get_mut(ticket) {
-            read.asked |= 1 << place;
-            read.nodes[place] = replicas[place];
-            let to = settings.nodes[usize::from(replicas[place])];
+            read.asked |= 1 << position;
+            read.nodes[position] = replicas[position];
+            let to = settings.nodes[usize::from(replicas[position])];
             ctx.send(to, read.read_message(ticket, false));
         }
     }
 
-    /// A replica knows of a change of the ring that this node did not: now it does.
+    /// Handles a write that a replica refused for a stale ring view: adopts the newer view, and resends the
+    /// write.
     pub fn on_refused<P: RingHost>(
         &mut self,
         from: NodeId,
         ticket: Ticket,
-        places: &Places,
+        places: &RingStatuses,
         ctx: &mut Context<P>,
     ) {
-        self.hear_places(places, ctx);
-        self.plan_anew(ticket, ctx);
+        self.merge_statuses(places, ctx);
+        self.replan_write(ticket, ctx);
         let (node, view) = (self.member(from), self.view.number);
         let Some(write) = self.pending.get_mut(ticket).filter(|write| write.is_write) else {
             return;
         };
-        // It may be no replica any more; then it is not asked again.
-        if let Some(place) = node.and_then(|node| write.place_of(node)) {
+        // Resend only if the node is still a replica.
+        if let Some(position) = node.and_then(|node| write.position_of(node)) {
             let (key, row) = (write.key, write.row.clone());
-            let owner = write.replicas.get(place).copied().filter(|replica| Some(*replica) != node);
+            let owner = write.replicas.get(position).copied().filter(|replica| Some(*replica) != node);
             ctx.send(from, RingMessage::Write { ticket, key, row, owner, view });
         }
         self.conclude_write(ticket, ctx);
@@ -482,7 +490,7 @@ impl RingNode {
                 None => ctx.send(coordinated.client, Response::unknown(coordinated.id, Cause::TimedOut)),
             }
             if coordinated.is_write {
-                self.hint_the_silent(&coordinated, ctx);
+                self.hint_silent_replicas(&coordinated, ctx);
             } else {
                 self.repair(&coordinated, ctx);
             }
@@ -492,10 +500,10 @@ impl RingNode {
         }
     }
 
-    /// Replicas that were asked and did not answer may have missed the write.
-    fn hint_the_silent<P: RingHost>(&mut self, write: &Coordinated, ctx: &mut Context<P>) {
-        for place in bits(write.asked & !write.answered) {
-            self.keep_hint(write.replicas[place], write.key, &write.row, ctx);
+    /// Stores a hint for each replica that did not acknowledge a write in time.
+    fn hint_silent_replicas<P: RingHost>(&mut self, write: &Coordinated, ctx: &mut Context<P>) {
+        for position in bits(write.asked & !write.answered) {
+            self.keep_hint(write.replicas[position], write.key, &write.row, ctx);
         }
     }
 }

@@ -1,7 +1,7 @@
-//! Hinted handoff: what is kept for replicas that were not there, and how they get it.
+//! Hinted handoff: storing writes for unreachable replicas, and delivering them later.
 //!
-//! A hint that is older than the grace period may hold a row whose tombstone is gone by now. Cassandra drops such a hint
-//! (`Hint.isLive`). Simplified: the age of a hint is that of its row's time stamp.
+//! A hint that is older than the grace period may hold a row whose tombstone is already purged, so Cassandra
+//! drops it (`Hint.isLive`). Simplified: a hint's age is measured from its row's timestamp.
 
 use super::RingNode;
 use super::holding::report_stored;
@@ -15,12 +15,13 @@ use faultline_engine::{Context, NodeId, SimDuration};
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
-/// How often hints are delivered, and what is not acknowledged after this is sent again.
+/// The interval between rounds of hint delivery. Unacknowledged hints are resent after `AGAIN_AFTER`.
 const DELIVER_EVERY: SimDuration = SimDuration::from_ms(100);
 const AGAIN_AFTER: SimDuration = SimDuration::from_ms(2_000);
 
 impl RingNode {
-    /// Keeps a write for a replica; false if hints are off, too old or too many.
+    /// Stores a hint for `owner`. Returns false if handoff is off, the hint window has passed, or there is no
+    /// room.
     pub(super) fn keep_hint<P: RingHost>(
         &mut self,
         owner: u16,
@@ -72,7 +73,7 @@ impl RingNode {
                     self.forget_hint(owner, key, row.stamp(), ctx);
                     expired += 1;
                 } else if !replicas.contains(&owner) {
-                    self.hand_on(owner, key, &row, &replicas, ctx);
+                    self.redirect_hint(owner, key, &row, &replicas, ctx);
                 } else if is_alive {
                     ctx.send(to, RingMessage::Hint { key, row });
                 }
@@ -84,8 +85,8 @@ impl RingNode {
         self.arm_handoff(ctx);
     }
 
-    /// What was kept for a node that is no replica any more goes to those who are.
-    fn hand_on<P: RingHost>(
+    /// Redirects a hint whose target is no longer a replica to the key's current replicas.
+    fn redirect_hint<P: RingHost>(
         &mut self,
         owner: u16,
         key: KeyId,
@@ -103,7 +104,7 @@ impl RingNode {
         self.forget_hint(owner, key, row.stamp(), ctx);
     }
 
-    /// In memory and on disk; false if no hint with this stamp is kept.
+    /// Removes a hinted write from memory and disk. Returns false if none has this version fingerprint.
     fn forget_hint<P: RingHost>(&mut self, owner: u16, key: KeyId, stamp: u64, ctx: &mut Context<P>) -> bool {
         let is_gone = self.hints.delivered(owner, key, stamp);
         if is_gone {
@@ -113,7 +114,7 @@ impl RingNode {
         is_gone
     }
 
-    /// A write that another node kept for this one.
+    /// Stores a hinted write that another node delivers, and acknowledges it.
     pub fn on_hint<P: RingHost>(&mut self, from: NodeId, key: KeyId, row: &Row, ctx: &mut Context<P>) {
         if self.store(key, row, ctx) {
             ctx.send(from, RingMessage::HintStored { key, stamp: row.stamp() });

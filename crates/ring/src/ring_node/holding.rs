@@ -9,12 +9,14 @@ use faultline_engine::custody::{Effect, Report, Write};
 use faultline_engine::process::LOCAL_EPOCH_NS;
 use faultline_engine::{Context, NodeId};
 use faultline_workload::holding::{
-    Carrier, Custody, Held, Holder, Holding, Inspection, Keeping, Medium, Value, Version, Visit, visit_writes,
+    Carrier, Custody, Held, Holder, Holding, Inspection, Medium, StorageState, Value, Version, Visit,
+    visit_writes,
 };
 use faultline_workload::operation::{Cell, KeyId, Versioned};
 use faultline_workload::steps::Steps;
 
-/// Visits the value of a register, all siblings, or the shares of a counter.
+/// Passes the writes that a row holds to a visitor: a register's value, all siblings, or each writer's share
+/// of a counter.
 pub(super) fn visit_row(key: KeyId, row: &Row, custody: Custody, visit: Visit) {
     let mut show = |content: Versioned| visit(Held::new(key, content, custody));
     match row {
@@ -29,7 +31,8 @@ pub(super) fn visit_row(key: KeyId, row: &Row, custody: Custody, visit: Visit) {
     }
 }
 
-/// Reports the writes of a row that the node has taken in. A counter's are reported once, where they are counted.
+/// Reports a stored row's writes to the ledger, which tracks where each write is held. Counter increments are
+/// reported elsewhere, once, when they are applied.
 pub(super) fn report_stored<P: RingHost>(key: KeyId, row: &Row, ctx: &mut Context<P>) {
     let mut report = |cell: &Cell| {
         let effect = if cell.is_tombstone() { Effect::Delete } else { Effect::Set };
@@ -44,7 +47,8 @@ pub(super) fn report_stored<P: RingHost>(key: KeyId, row: &Row, ctx: &mut Contex
 }
 
 impl RingNode {
-    /// Visits the row in a replica's answer to a read that this node coordinates. It can come back as a repair.
+    /// Passes the row in a replica's read reply to a visitor, as data held by this coordinator, because read
+    /// repair can write it back.
     pub fn visit_answer(&self, message: &RingMessage, visit: Visit) {
         if let RingMessage::ReadReply { ticket, row, is_digest: false } = message
             && let Some(read) = self.pending.get(*ticket)
@@ -73,7 +77,7 @@ impl Holder for RingNode {
             Medium::Memory => {
                 visit_writes(self.batched_writes(), Custody::Buffered, visit);
                 visit_writes(self.transactions.iter().map(|open| &open.request), Custody::InTransit, visit);
-                // A write can still become a hint, and what a read has found can come back as a repair.
+                // An in-flight write can still become a hint, and a read's result can become a read repair.
                 for open in self.pending.iter() {
                     visit_row(open.key, &open.row, Custody::Replicating, visit);
                 }
@@ -134,28 +138,33 @@ impl Carrier for RingMessage {
     }
 }
 
-/// Lists the value of a stored row, and the proposals, batched writes and hints for it.
+/// Lists, for display, a stored row's value and the Paxos proposals, batched writes and hints for that row.
 fn show_row(node: &RingNode, row: KeyId, at: &mut Inspection) {
     let (disk, is_up) = (at.disk.downcast_ref::<RingDisk>(), at.is_up);
     let durable = disk.map(|disk| disk.row(row, &node.settings().keys)).unwrap_or_default();
     let shown = if is_up { node.row(row) } else { durable.clone() };
-    show_state(at, node, &shown, if durable.lacks(&shown) { Keeping::InMemory } else { Keeping::Durable });
+    show_state(
+        at,
+        node,
+        &shown,
+        if durable.lacks(&shown) { StorageState::InMemory } else { StorageState::Durable },
+    );
     let on_disk = disk.and_then(|disk| disk.acceptors.get(row)).map(|acceptor| &acceptor.accepted);
     if let Some(accepted) = (if is_up { node.accepted(row) } else { on_disk }).filter(|accepted| {
         accepted.shown().content.value != shown.shown().content.value && shown.lacks(accepted)
     }) {
-        show_state(at, node, accepted, Keeping::Proposed);
+        show_state(at, node, accepted, StorageState::Proposed);
     }
     for write in node.batched_writes().filter(|write| write.key == row) {
-        at.content(&write.written_blindly(1), Keeping::Batched);
+        at.content(&write.written_blindly(1), StorageState::Batched);
     }
     let hints = if is_up { Some(node.hints()) } else { disk.and_then(|disk| disk.hints.as_ref()) };
     for (owner, hint) in hints.into_iter().flat_map(|hints| hints.of(row)) {
-        show_state(at, node, hint, Keeping::HintFor(node.settings().nodes[usize::from(owner)]));
+        show_state(at, node, hint, StorageState::HintFor(node.settings().nodes[usize::from(owner)]));
     }
 }
 
-fn show_state(at: &mut Inspection, node: &RingNode, row: &Row, keeping: Keeping) {
+fn show_state(at: &mut Inspection, node: &RingNode, row: &Row, keeping: StorageState) {
     let version = match row {
         Row::Register(cell)
             if node.settings().versions == Versions::LastWriteWins
@@ -196,7 +205,7 @@ fn show_state(at: &mut Inspection, node: &RingNode, row: &Row, keeping: Keeping)
     }
 }
 
-/// The value of a register or a counter, or all siblings.
+/// Returns the value of a register or a counter, or the values of all siblings.
 pub(super) fn values_of(row: &Row, is_tally: bool) -> Vec<Value> {
     match row {
         Row::Register(cell) => Value::of(&cell.content, is_tally).into_iter().collect(),

@@ -5,16 +5,16 @@
 //!   a read, and it was chosen: answer
 //!   the condition holds:      Propose the new value ─majority accepts─► chosen: Write to all (commit) ─W─► answer
 //!   otherwise, not yet chosen: Propose the current value ─majority accepts─► answer
-//! refused by a later ballot: again after a while, with a later one
+//! refused by a later ballot: back off, and retry with a higher ballot
 //! ```
 //!
-//! Replicas whose promise shows that they missed the last commit get it.
+//! A replica whose promise shows that it missed the last commit is repaired.
 //!
-//! As Cassandra's compare-and-set (4.1), but with the current value read in the first round:
-//! Cassandra's default, Paxos v1, reads in a round of its own, and so takes longer. An operation whose value may have been accepted before another ballot
-//! won is unknown, as its CasWriteUnknown is. A majority of all replicas decides,
-//! whatever the consistency levels are; the write level says how many replicas
-//! must have the committed row before the client hears of it.
+//! This follows Cassandra's compare-and-set (4.1), except that the prepare round also reads the current
+//! value. Cassandra's default, Paxos v1, reads in a separate round, and so takes longer. If a value may have
+//! been accepted before another ballot won, the outcome is unknown (Cassandra's `CasWriteUnknown`). A
+//! majority of all replicas decides, regardless of the consistency levels. The write level sets how many
+//! replicas must store the committed row before the client is answered.
 
 use super::RingNode;
 use super::coordinator::bits;
@@ -31,7 +31,7 @@ use faultline_workload::operation::{
     Cause, Cell, KeyId, OperationId, OperationKind, Precondition, Request, Response, Versioned,
 };
 
-/// The longest a proposer waits before it tries again, at first and at all.
+/// Upper bound of a proposer's first backoff, in milliseconds. The bound doubles up to `BACKOFF_MS_MAX`.
 const BACKOFF_MS_FIRST: u32 = 10;
 const BACKOFF_MS_MAX: u32 = 100;
 
@@ -39,11 +39,12 @@ const BACKOFF_MS_MAX: u32 = 100;
 enum Phase {
     Preparing,
     Proposing,
-    /// For another attempt.
+    /// Backing off before the next Paxos attempt.
     Waiting,
 }
 
-/// An operation that this node proposes. Replicas are bits, by their place among the key's replicas.
+/// A lightweight transaction at its proposer. Sets of replicas are bit masks, indexed by position in the
+/// key's replica list.
 #[derive(Clone)]
 pub(super) struct Transaction {
     client: NodeId,
@@ -54,13 +55,14 @@ pub(super) struct Transaction {
     answered: u16,
     nodes: [u16; REPLICAS_MAX],
     majority: u32,
-    /// The newest version that was shown, by whom, and who had it committed.
+    /// The newest value among the promises. `holders` are the replicas that have it, and `committed` those
+    /// that have committed it.
     current: Cell,
     holders: u16,
     committed: u16,
-    /// What is proposed.
+    /// The value proposed in the current ballot.
     proposal: Cell,
-    /// Its own value may have been accepted somewhere.
+    /// Whether the request's own value was proposed, and so may have been accepted by some replica.
     was_proposed: bool,
     attempts: u32,
 }
@@ -70,7 +72,7 @@ impl Transaction {
         self.request.id
     }
 
-    /// Nobody can come to choose another value in place of the current one any more.
+    /// Returns whether the current value is known to be chosen, so that no other value can be chosen instead.
     fn is_chosen(&self) -> bool {
         self.committed != 0 || self.holders.count_ones() >= self.majority || self.current.content.version == 0
     }
@@ -120,7 +122,7 @@ impl RingNode {
         self.prepare(ticket, ctx);
     }
 
-    /// Asks for promises with a ballot later than any that this node has heard of.
+    /// Sends Paxos prepares with a ballot higher than any that this node has seen.
     pub(super) fn prepare<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let time_us = (ctx.local_time() / 1_000).max(self.last_timestamp + 1);
         let Some(transaction) = self.transactions.get_mut(ticket) else {
@@ -137,13 +139,14 @@ impl RingNode {
         transaction.holders = 0;
         transaction.committed = 0;
         let (key, ballot) = (transaction.request.key, transaction.ballot);
-        for place in bits(transaction.asked) {
-            let to = self.settings.nodes[usize::from(transaction.nodes[place])];
+        for position in bits(transaction.asked) {
+            let to = self.settings.nodes[usize::from(transaction.nodes[position])];
             ctx.send(to, RingMessage::Prepare { ticket, key, ballot });
         }
     }
 
-    /// A later ballot is known: another attempt, after a while that is drawn, so that two do not go on forever.
+    /// Retries after losing to a higher ballot, with a random backoff so that two proposers do not duel
+    /// forever.
     fn try_later<P: RingHost>(&mut self, ticket: Ticket, promised: u64, ctx: &mut Context<P>) {
         self.last_timestamp = self.last_timestamp.max(ballot_time_us(promised));
         if let Some(transaction) = self.transactions.get_mut(ticket) {
@@ -155,8 +158,8 @@ impl RingNode {
         }
     }
 
-    /// The transaction that a replica answers, if it still waits for that, and the replica's place. Refused by a
-    /// later ballot it is tried again.
+    /// Matches a Paxos reply to its transaction and the sender's replica position. Returns `None` for a stale
+    /// reply, or for a rejection, which schedules a retry.
     fn answer_to<P: RingHost>(
         &mut self,
         (ticket, phase): (Ticket, Phase),
@@ -174,8 +177,8 @@ impl RingNode {
         }
         let transaction = self.transactions.get_mut(ticket)?;
         let mut unanswered = bits(transaction.asked & !transaction.answered);
-        let place = unanswered.find(|place| transaction.nodes[*place] == node)?;
-        Some((transaction, place))
+        let position = unanswered.find(|position| transaction.nodes[*position] == node)?;
+        Some((transaction, position))
     }
 
     pub fn on_promise<P: RingHost>(
@@ -186,11 +189,11 @@ impl RingNode {
         (row, is_committed): (&Row, bool),
         ctx: &mut Context<P>,
     ) {
-        let Some((transaction, place)) = self.answer_to((ticket, Phase::Preparing), from, ballots, ctx)
+        let Some((transaction, position)) = self.answer_to((ticket, Phase::Preparing), from, ballots, ctx)
         else {
             return;
         };
-        transaction.answered |= 1 << place;
+        transaction.answered |= 1 << position;
         let shown = row.shown();
         if shown.content.version > transaction.current.content.version {
             transaction.current = shown;
@@ -198,15 +201,15 @@ impl RingNode {
             transaction.committed = 0;
         }
         if shown.content.version == transaction.current.content.version {
-            transaction.holders |= 1 << place;
-            transaction.committed |= u16::from(is_committed) << place;
+            transaction.holders |= 1 << position;
+            transaction.committed |= u16::from(is_committed) << position;
         }
         if transaction.answered.count_ones() == transaction.majority {
             self.decide(ticket, ctx);
         }
     }
 
-    /// A majority has promised: what is there now is known.
+    /// Decides whether to propose or to answer, once a majority has promised and the current value is known.
     fn decide<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let Some(transaction) = self.transactions.get_mut(ticket) else {
             return;
@@ -215,15 +218,15 @@ impl RingNode {
         let current = transaction.current;
         if transaction.committed != 0 {
             let key = request.key;
-            for place in bits(transaction.answered & !transaction.committed) {
-                let to = self.settings.nodes[usize::from(transaction.nodes[place])];
+            for position in bits(transaction.answered & !transaction.committed) {
+                let to = self.settings.nodes[usize::from(transaction.nodes[position])];
                 ctx.send(to, RingMessage::Repair { key, row: Row::Register(current), ticket: None });
             }
         }
         let value = current.content.value;
         let is_own = transaction.is_own(&current);
         if transaction.was_proposed && !is_own {
-            // It may have been accepted, and built upon since.
+            // The earlier proposal may have been chosen and then overwritten.
             self.finish(ticket, Response::unknown(request.id, Cause::BallotLost), ctx);
             return;
         }
@@ -239,7 +242,7 @@ impl RingNode {
         } else if !is_own && transaction.is_chosen() {
             self.answer_with(ticket, current, ctx);
         } else {
-            // It is not certain that it was chosen: this makes it so.
+            // The current value may not be chosen yet, so propose it again.
             let content = Versioned { version: transaction.ballot, ..current.content };
             self.propose(ticket, Cell { content, ..current }, ctx);
         }
@@ -253,8 +256,8 @@ impl RingNode {
         transaction.proposal = cell;
         transaction.answered = 0;
         let (key, ballot) = (transaction.request.key, transaction.ballot);
-        for place in bits(transaction.asked) {
-            let to = self.settings.nodes[usize::from(transaction.nodes[place])];
+        for position in bits(transaction.asked) {
+            let to = self.settings.nodes[usize::from(transaction.nodes[position])];
             ctx.send(to, RingMessage::Propose { ticket, key, ballot, row: Row::Register(cell) });
         }
     }
@@ -266,11 +269,11 @@ impl RingNode {
         ballots: (u64, u64),
         ctx: &mut Context<P>,
     ) {
-        let Some((transaction, place)) = self.answer_to((ticket, Phase::Proposing), from, ballots, ctx)
+        let Some((transaction, position)) = self.answer_to((ticket, Phase::Proposing), from, ballots, ctx)
         else {
             return;
         };
-        transaction.answered |= 1 << place;
+        transaction.answered |= 1 << position;
         if transaction.answered.count_ones() < transaction.majority {
             return;
         }
@@ -284,7 +287,7 @@ impl RingNode {
         }
     }
 
-    /// Answers with what is certainly there.
+    /// Answers the client with the chosen value: the result of a read, or a failed condition for a write.
     fn answer_with<P: RingHost>(&mut self, ticket: Ticket, cell: Cell, ctx: &mut Context<P>) {
         let Some(transaction) = self.transactions.get_mut(ticket) else {
             return;
@@ -320,7 +323,7 @@ impl RingNode {
 
     // As an acceptor.
 
-    /// What it has accepted of a key, whether or not that is committed.
+    /// Returns the last Paxos value accepted for `key`, committed or not.
     pub fn accepted(&self, key: KeyId) -> Option<&Row> {
         self.acceptors.get(key).map(|acceptor| &acceptor.accepted)
     }
@@ -329,8 +332,9 @@ impl RingNode {
         self.acceptors.entry(key)
     }
 
-    /// Nothing may leave this node before it is on disk; with too much waiting for that, it does not answer.
-    fn can_remember<P: RingHost>(&self, ctx: &Context<P>) -> bool {
+    /// Returns whether the disk can take more acceptor state. An acceptor syncs before it replies, so it
+    /// stays silent while its disk lags.
+    fn can_persist<P: RingHost>(&self, ctx: &Context<P>) -> bool {
         !ctx.disk_falls_behind()
     }
 
@@ -342,7 +346,7 @@ impl RingNode {
         ballot: u64,
         ctx: &mut Context<P>,
     ) {
-        if !self.can_remember(ctx) {
+        if !self.can_persist(ctx) {
             return;
         }
         if self.acceptor(key).promise(ballot) {
@@ -353,7 +357,7 @@ impl RingNode {
         }
     }
 
-    /// Says what it has promised, and if that is this ballot, what it has accepted before.
+    /// Replies to a Paxos prepare with the highest promised ballot and the newest accepted or committed row.
     pub(super) fn promised<P: RingHost>(
         &mut self,
         coordinator: NodeId,
@@ -377,7 +381,7 @@ impl RingNode {
         row: Row,
         ctx: &mut Context<P>,
     ) {
-        if !self.can_remember(ctx) {
+        if !self.can_persist(ctx) {
             return;
         }
         if self.acceptor(key).accept(ballot, &row) {

@@ -1,48 +1,49 @@
-//! A ring node among its peers: carries out what its membership wants done.
+//! Connects a ring node to its membership state machine, and performs the resulting actions.
 
 use super::RingNode;
 use crate::event::RingEvent;
 use crate::gossip_message::GossipMessage;
 use crate::membership::{Action, Change, MembershipTimer};
 use crate::message::{RingHost, RingMessage};
-use crate::place::Places;
+use crate::ring_status::RingStatuses;
 use crate::timer::RingTimer;
 use faultline_engine::{Context, NodeId};
 use std::rc::Rc;
 
 impl RingNode {
-    /// A generation is the start's time by the node's own clock, in milliseconds (Cassandra: in seconds).
+    /// Starts gossip. The generation is the start time on the node's own clock, in milliseconds (Cassandra
+    /// uses seconds).
     pub(super) fn begin_gossip<P: RingHost>(&mut self, ctx: &mut Context<P>) {
         let (generation, now) = (ctx.local_time() / 1_000_000, ctx.monotonic());
         self.gossip.start(generation, now, ctx.random(), &mut self.actions);
-        self.carry_out(ctx);
+        self.perform_actions(ctx);
     }
 
     pub(super) fn on_membership_timer<P: RingHost>(&mut self, timer: MembershipTimer, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         self.gossip.handle_timer(timer, now, ctx.random(), &mut self.actions);
-        self.carry_out(ctx);
+        self.perform_actions(ctx);
     }
 
     pub fn on_gossip<P: RingHost>(
         &mut self,
         from: NodeId,
         message: &GossipMessage,
-        places: Option<&Places>,
+        places: Option<&RingStatuses>,
         ctx: &mut Context<P>,
     ) {
         let Some(from) = self.member(from) else { return };
         if let Some(places) = places {
-            self.hear_places(places, ctx);
+            self.merge_statuses(places, ctx);
         }
         self.gossip.handle_message(from, message, ctx.monotonic(), &mut self.actions);
-        self.carry_out(ctx);
+        self.perform_actions(ctx);
     }
 
-    fn carry_out<P: RingHost>(&mut self, ctx: &mut Context<P>) {
+    fn perform_actions<P: RingHost>(&mut self, ctx: &mut Context<P>) {
         let node_of = |member: u16| self.settings.nodes[usize::from(member)];
         let state_bytes = self.settings.state_bytes;
-        // Nothing is to be said of a ring that has not changed.
+        // Ring statuses are gossiped only once the ring has changed.
         let has_changed = !Rc::ptr_eq(&self.places, &self.settings.atlas.first);
         for action in self.actions.drain(..) {
             match action {

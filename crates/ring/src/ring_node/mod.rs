@@ -64,10 +64,10 @@ mod handoff;
 mod holding;
 mod light_transaction;
 mod membership;
-mod moving;
 mod reads;
 mod repair_job;
 mod replica;
+mod ring_change;
 mod scan;
 mod storage;
 mod streaming;
@@ -78,7 +78,7 @@ use super::hints::Hints;
 use super::membership::{Action, Membership};
 use super::message::RingHost;
 use super::paxos::Acceptor;
-use super::place::{Place, Places};
+use super::ring_status::{RingStatus, RingStatuses};
 use super::row::Row;
 use super::settings::{CommitLogSync, RingSettings, Versions};
 use super::speculation::Speculation;
@@ -98,50 +98,51 @@ use std::rc::Rc;
 use storage::Storage;
 use streaming::Streaming;
 
-/// One ring node.
+/// A Dynamo-style node: a replica for some token ranges, and a coordinator for any request.
 #[derive(Clone)]
 pub struct RingNode {
     settings: Rc<RingSettings>,
-    /// Place in the ring's list of nodes.
+    /// This node's index in the ring's node list.
     index: u16,
-    /// All that it has, where there is no store.
+    /// The node's rows, if it has no log-structured store.
     rows: Sparse<Row>,
     storage: Option<Box<Storage>>,
-    /// Of each key, if every operation is a transaction.
+    /// The Paxos acceptor state of each key, in compare-and-set mode.
     acceptors: Sparse<Acceptor>,
     transactions: PendingTable<Transaction>,
-    /// What it is called in rows that have actors, since it started.
+    /// This node's actor id in version vectors and counters, drawn anew at each start.
     actor: Actor,
-    /// The dots that it has given.
+    /// Number of dots (sibling version numbers) that this node has issued.
     dots: u32,
     pending: PendingTable<Coordinated>,
-    /// Scans under way, by their number; each has a slice that is pending.
+    /// In-flight scans, by scan number. Each has at least one pending slice read.
     scans: Table<Scan>,
     scans_begun: u64,
     gossip: Membership,
-    /// What its membership wants done; empty between events.
+    /// Buffer for the membership protocol's actions. Empty between events.
     actions: Vec<Action>,
     last_timestamp: u64,
     speculation: Speculation,
-    /// Reads for which one more replica was asked.
+    /// Number of reads for which one more replica was asked (speculative retries).
     speculations: u64,
     hints: Hints,
     handoff_armed: bool,
     session: Option<Session>,
     job: RepairJob,
-    /// With whom trees were compared last.
+    /// The peer of the most recent Merkle tree comparison.
     compared_last: u16,
-    /// How all stand to the ring, as far as it has heard, and the ring that it acts by for that.
-    places: Places,
+    /// Every node's membership status (such as joining or leaving) as known to this node. `view` is derived
+    /// from it.
+    places: RingStatuses,
     view: Rc<View>,
-    /// Those that it acted by before, the oldest first.
+    /// Earlier views of the ring, oldest first.
     former: VecDeque<Rc<View>>,
-    /// Places are on their way to its disk.
-    stores_places: bool,
+    /// Whether a disk sync of the ring statuses is in progress.
+    is_syncing_statuses: bool,
     move_armed: bool,
     streaming: Streaming,
     batches: batch::Batches,
-    /// Reads and writes of its own rows, by their key: for the forecast.
+    /// The most frequently read and written keys at this replica, for the load forecast.
     pub keys_asked: Heaviest,
 }
 
@@ -152,7 +153,7 @@ impl RingNode {
             view: settings.atlas.view(&places),
             places,
             former: VecDeque::new(),
-            stores_places: false,
+            is_syncing_statuses: false,
             move_armed: false,
             streaming: Streaming::default(),
             batches: batch::Batches::default(),
@@ -181,12 +182,12 @@ impl RingNode {
         }
     }
 
-    /// What it believes of who is there.
+    /// Returns this node's membership state: its beliefs about which peers are alive.
     pub fn gossip(&self) -> &Membership {
         &self.gossip
     }
 
-    /// The operation that one of its tickets is for, while it coordinates that.
+    /// Returns the in-flight operation that `ticket` identifies at this coordinator.
     pub fn operation_of(&self, ticket: Ticket) -> Option<OperationId> {
         let coordinated = self.pending.get(ticket).map(|coordinated| coordinated.id);
         coordinated.or_else(|| self.transactions.get(ticket).map(Transaction::operation))
@@ -200,18 +201,18 @@ impl RingNode {
         self.index
     }
 
-    /// A node's place in the ring's list, which is in ascending order.
+    /// Returns a node's index in the ring's sorted node list, or `None` if it is not listed.
     fn member(&self, node: NodeId) -> Option<u16> {
         self.settings.nodes.binary_search(&node).ok().map(|place| place as u16)
     }
 
-    /// The ring that it acts by.
+    /// Returns this node's current view of the ring.
     pub fn view(&self) -> &View {
         &self.view
     }
 
-    /// How a node stands to the ring, as far as this one has heard.
-    pub fn place(&self, node: u16) -> &Place {
+    /// Returns the ring status of `node`, as known to this node.
+    pub fn place(&self, node: u16) -> &RingStatus {
         &self.places[usize::from(node)]
     }
 
@@ -219,7 +220,7 @@ impl RingNode {
         self.pending.len() + self.transactions.len()
     }
 
-    /// Reads for which it asked one more replica.
+    /// Returns the number of speculative retries: reads for which one more replica was asked.
     pub fn speculations(&self) -> u64 {
         self.speculations
     }
@@ -228,7 +229,7 @@ impl RingNode {
         &self.hints
     }
 
-    /// What it holds of a key.
+    /// Returns this replica's row for `key`.
     pub fn row(&self, key: KeyId) -> Row {
         match &self.storage {
             Some(storage) => storage.store.get(key),
@@ -236,18 +237,18 @@ impl RingNode {
         }
     }
 
-    /// All that it knows of a key, for whomever it keeps it.
+    /// Returns the row for `key`, merged with hints for other replicas and the accepted Paxos value.
     pub fn known(&self, key: KeyId) -> Row {
         known(self.row(key), Some(&self.hints), &self.acceptors, key)
     }
 
-    /// Rows of which it holds more than one version.
+    /// Returns the number of rows that have more than one sibling on this node.
     pub fn rows_with_siblings(&self) -> usize {
         let several = |row: &Row| matches!(row, Row::Siblings(siblings) if siblings.versions().len() > 1);
         (0..self.settings.keys.len() as KeyId).map(|key| self.row(key)).filter(several).count()
     }
 
-    /// What it would show of a key.
+    /// Returns the value that this replica would show a reader of `key`.
     pub fn cell(&self, key: KeyId) -> Cell {
         self.row(key).shown()
     }
@@ -275,7 +276,7 @@ impl RingNode {
         }
     }
 
-    /// From now on it serves.
+    /// Starts gossip and the background tasks, once any commit log replay is done.
     fn begin<P: RingHost>(&mut self, ctx: &mut Context<P>) {
         self.arm_handoff(ctx);
         self.job = RepairJob::new(ctx.monotonic());
@@ -288,7 +289,7 @@ impl RingNode {
             self.begin_compaction(ctx);
         }
         self.begin_gossip(ctx);
-        self.places_restored(ctx);
+        self.resume_ring_change(ctx);
         if let CommitLogSync::Interval(interval) = self.settings.commit_log_sync {
             ctx.set_timer(interval, RingTimer::Sync);
         }
@@ -302,7 +303,7 @@ impl RingNode {
             RingTimer::Handoff => self.hand_off(ctx),
             RingTimer::AntiEntropy => self.begin_anti_entropy(ctx),
             RingTimer::Purge => self.purge(ctx),
-            RingTimer::Move => self.move_on(ctx),
+            RingTimer::Move => self.on_change_timer(ctx),
             RingTimer::Stream => self.stream_next(ctx),
             RingTimer::Ballot { ticket } => self.prepare(ticket, ctx),
             RingTimer::TransactionTimeOut => self.transactions_time_out(ctx),

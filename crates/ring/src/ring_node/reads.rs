@@ -1,7 +1,8 @@
-//! How a coordinator reads: replicas answer with data or digests, differences are asked for and repaired.
+//! The coordinator's read path: collecting data and digests from replicas, resolving mismatches, and read
+//! repair.
 //!
 //! ```text
-//! all of them, or as many as needed (one with data, others a digest)
+//! all replicas, or as many as needed (one with data, others a digest)
 //!   ─too slow─► one more   ─digests differ─► all again, with data   ─versions differ─► repair ─► client
 //! ```
 
@@ -29,15 +30,15 @@ impl RingNode {
         let Some(read) = self.pending.get_mut(ticket).filter(|coordinated| !coordinated.is_write) else {
             return;
         };
-        let Some(place) = node.and_then(|node| read.place_of(node)) else {
+        let Some(position) = node.and_then(|node| read.position_of(node)) else {
             return;
         };
-        // A digest that comes while data are asked for is of the first round.
-        if read.asks_again && is_digest || read.answered >> place & 1 == 1 {
+        // A digest that arrives during the second round belongs to the first.
+        if read.asks_again && is_digest || read.answered >> position & 1 == 1 {
             return;
         }
-        read.stamps[place] = row.stamp();
-        read.answered |= 1 << place;
+        read.stamps[position] = row.stamp();
+        read.answered |= 1 << position;
         if read.row.lacks(row) {
             read.row.merge(row);
             read.is_digest = is_digest;
@@ -47,7 +48,7 @@ impl RingNode {
         self.answered(ticket, ctx);
     }
 
-    /// The same of several rows of a partition; of a digest only the stamp is known.
+    /// Handles a replica's reply to a read of a row range. A digest reply has a fingerprint but no rows.
     pub fn on_slice<P: RingHost>(
         &mut self,
         from: NodeId,
@@ -58,19 +59,19 @@ impl RingNode {
     ) {
         let node = self.member(from);
         let Some(read) = self.pending.get_mut(ticket) else { return };
-        let Some(place) = node.and_then(|node| read.place_of(node)) else { return };
-        if read.asks_again && rows.is_none() || read.answered >> place & 1 == 1 {
+        let Some(position) = node.and_then(|node| read.position_of(node)) else { return };
+        if read.asks_again && rows.is_none() || read.answered >> position & 1 == 1 {
             return;
         }
-        read.stamps[place] = stamp;
-        read.answered |= 1 << place;
+        read.stamps[position] = stamp;
+        read.answered |= 1 << position;
         if let (Some(slice), Some(rows)) = (&mut read.slice, rows) {
-            slice.take_in(place, rows);
+            slice.take_in(position, rows);
         }
         self.answered(ticket, ctx);
     }
 
-    /// One more replica has answered a read.
+    /// Advances a read after a replica's reply.
     fn answered<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
         let Some(read) = self.pending.get(ticket) else { return };
@@ -81,15 +82,18 @@ impl RingNode {
         self.finish_read(ticket, ctx);
     }
 
-    /// Enough have answered.
+    /// Resolves a read that has enough replies: retries on a digest mismatch, starts a blocking read repair,
+    /// or answers the client.
     fn conclude_read<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let mode = self.settings.read_repair;
         let Some(read) = self.pending.get_mut(ticket) else {
             return;
         };
         let whole = read.whole();
-        let behind: u16 =
-            bits(read.answered).filter(|place| read.stamps[*place] != whole).map(|place| 1 << place).sum();
+        let behind: u16 = bits(read.answered)
+            .filter(|position| read.stamps[*position] != whole)
+            .map(|position| 1 << position)
+            .sum();
         if self.settings.digest_reads && !read.asks_again && (behind != 0 || read.is_digest) {
             self.ask_again(ticket, ctx);
             return;
@@ -97,9 +101,9 @@ impl RingNode {
         if mode == ReadRepair::Blocking && behind != 0 {
             read.repairing = behind;
             let (key, replicas) = (read.key, behind.count_ones() as u8);
-            for place in bits(behind) {
-                let to = self.settings.nodes[usize::from(read.nodes[place])];
-                ctx.send(to, read.repair_message(place, Some(ticket)));
+            for position in bits(behind) {
+                let to = self.settings.nodes[usize::from(read.nodes[position])];
+                ctx.send(to, read.repair_message(position, Some(ticket)));
             }
             ctx.output(RingEvent::Repaired { node: ctx.id(), key, replicas });
             return;
@@ -107,16 +111,16 @@ impl RingNode {
         self.respond_to_read(ticket, ctx);
     }
 
-    /// Digests say that they differ and not in what: everybody again, with data.
+    /// Repeats a read after a digest mismatch, asking every contacted replica for full data.
     fn ask_again<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let Some(read) = self.pending.get_mut(ticket) else { return };
         read.asks_again = true;
         read.answered = 0;
-        // What is answered and repaired is made of data only: no replica may have all that they have together.
+        // Build the result from data replies only: no single replica may have the merged row.
         read.row = Row::default();
         read.is_digest = false;
-        for place in bits(read.asked) {
-            let to = self.settings.nodes[usize::from(read.nodes[place])];
+        for position in bits(read.asked) {
+            let to = self.settings.nodes[usize::from(read.nodes[position])];
             ctx.send(to, read.read_message(ticket, false));
         }
         let key = read.key;
@@ -150,30 +154,31 @@ impl RingNode {
         self.speculation.took(took);
     }
 
-    /// A replica that the answer waits for has been repaired.
+    /// Handles the acknowledgement of a blocking read repair.
     pub fn on_repaired<P: RingHost>(&mut self, from: NodeId, ticket: Ticket, ctx: &mut Context<P>) {
         let node = self.member(from);
         let Some(read) = self.pending.get_mut(ticket) else {
             return;
         };
-        let Some(place) = node.and_then(|node| read.place_of(node)) else {
+        let Some(position) = node.and_then(|node| read.position_of(node)) else {
             return;
         };
         let was_repairing = read.repairing != 0;
-        read.repairing &= !(1 << place);
-        read.stamps[place] = read.whole();
+        read.repairing &= !(1 << position);
+        read.stamps[position] = read.whole();
         if was_repairing && read.repairing == 0 {
             self.respond_to_read(ticket, ctx);
             self.finish_read(ticket, ctx);
         }
     }
 
-    /// With the last answer, a read is over; unless it was a digest that differs from what was answered.
+    /// Completes a read after its last reply, unless a late digest differs from the result and needs a second
+    /// round.
     fn finish_read<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let over = self.pending.get(ticket).filter(|read| read.responded && read.answered == read.asked);
         let Some(read) = over else { return };
         let (settings, whole) = (&self.settings, read.whole());
-        let differs = bits(read.answered).any(|place| read.stamps[place] != whole);
+        let differs = bits(read.answered).any(|position| read.stamps[position] != whole);
         let may_ask = settings.digest_reads && !read.asks_again && settings.read_repair != ReadRepair::None;
         if may_ask && (read.is_digest || differs && read.slice.is_some()) {
             self.ask_again(ticket, ctx);
@@ -183,17 +188,17 @@ impl RingNode {
         self.repair(&finished, ctx);
     }
 
-    /// Brings replicas that lacked something up to date.
+    /// Sends a background read repair to each replica whose reply was stale.
     pub(super) fn repair<P: RingHost>(&self, read: &Coordinated, ctx: &mut Context<P>) {
         if self.settings.read_repair == ReadRepair::None || read.is_write || read.is_digest {
             return;
         }
         let whole = read.whole();
         let mut behind = 0;
-        for place in bits(read.answered).filter(|place| read.stamps[*place] != whole) {
+        for position in bits(read.answered).filter(|position| read.stamps[*position] != whole) {
             behind += 1;
-            let to = self.settings.nodes[usize::from(read.nodes[place])];
-            ctx.send(to, read.repair_message(place, None));
+            let to = self.settings.nodes[usize::from(read.nodes[position])];
+            ctx.send(to, read.repair_message(position, None));
         }
         if behind > 0 {
             ctx.output(RingEvent::Repaired { node: ctx.id(), key: read.key, replicas: behind });

@@ -17,34 +17,34 @@ use crate::message::RingHost;
 use crate::timer::RingTimer;
 use faultline_engine::{Context, SimDuration, SimTime};
 
-/// The time between two looks at a comparison that is not over yet.
+/// How often a repair job polls an unfinished Merkle tree comparison.
 const LOOK_EVERY: SimDuration = SimDuration::from_ms(10);
-/// The time after which a comparison without an answer is given up.
+/// The time after which an unanswered Merkle tree comparison is abandoned.
 const ANSWER_WITHIN: SimDuration = SimDuration::from_ms(5_000);
 
-/// How far the repair of one node is.
+/// The progress of one node's repair job.
 #[derive(Clone, Default)]
 pub(super) struct RepairJob {
-    /// The start of the job that is under way.
+    /// When the current repair job began, or `None` between jobs.
     begun: Option<SimTime>,
     segment: u8,
     /// The next node to compare the segment with.
     peer: u16,
-    /// Segments of this job in which a replica was left out, as bits.
+    /// Bit mask of the segments in which the current repair job skipped a replica.
     incomplete: u16,
     /// The time at which each segment was last compared with all its replicas.
     repaired: [SimTime; SEGMENTS as usize],
 }
 
 impl RepairJob {
-    /// Of a node that starts.
+    /// Creates the repair state of a starting node, with every segment counted as repaired at `now`.
     pub(super) fn new(now: SimTime) -> RepairJob {
         RepairJob { repaired: [now; SEGMENTS as usize], ..RepairJob::default() }
     }
 }
 
 impl RingNode {
-    /// Begins the next comparison once the last one is over, or ends the job.
+    /// Starts the repair job's next comparison once the last one is over, or ends the job.
     pub(super) fn repair_next<P: RingHost>(
         &mut self,
         interval: SimDuration,
@@ -76,7 +76,8 @@ impl RingNode {
         ctx.set_timer_at((begun + interval).max(now), RingTimer::AntiEntropy);
     }
 
-    /// Gives the number of keys that are compared; none if no replica of the segment is left.
+    /// Starts comparing the current segment with its next replica. Returns the number of keys compared, or
+    /// `None` if no replica is left.
     fn compare_with_next_replica<P: RingHost>(&mut self, ctx: &mut Context<P>) -> Option<u64> {
         let segment = self.job.segment;
         for peer in self.job.peer..self.settings.nodes.len() as u16 {

@@ -1,4 +1,4 @@
-//! A ring node as replica: keeps what it hears of each key, merged, in memory and in its commit log.
+//! A ring node as replica: merges incoming rows into memory, and appends them to the commit log.
 
 use super::RingNode;
 use super::holding::report_stored;
@@ -15,12 +15,13 @@ use faultline_engine::{Context, NodeId, SimDuration, Ticket};
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
-/// Keys looked at in one go for tombstones that may be dropped.
+/// Maximum number of tombstones dropped in one purge pass.
 const PURGED_AT_ONCE: usize = 4_096;
 const PURGE_EVERY_MIN: SimDuration = SimDuration::from_ms(100);
 
 impl RingNode {
-    /// A write of its own, or one that it keeps for another replica.
+    /// Handles a coordinator's write: stores it, or keeps it as a hint if this node is a stand-in for
+    /// `owner`.
     pub fn on_write<P: RingHost>(
         &mut self,
         coordinator: NodeId,
@@ -44,8 +45,8 @@ impl RingNode {
         }
     }
 
-    /// Whether a write that was sent by an older ring would go to other replicas by the one that is known here:
-    /// it could be acknowledged and not be seen by those who go by that one.
+    /// Returns whether a write was sent under an older ring view in which the key has different replicas.
+    /// Such a write could be acknowledged and yet be missed by readers under the current view.
     fn is_outdated(&self, view: u32, key: KeyId) -> bool {
         if view >= self.view.number {
             return false;
@@ -55,7 +56,7 @@ impl RingNode {
         former.is_none_or(|former| former.writers(token) != self.view.writers(token))
     }
 
-    /// At once, or when it is on disk.
+    /// Acknowledges a write, either at once or after an fsync, depending on the commit log's sync mode.
     pub(super) fn acknowledge<P: RingHost>(&mut self, token: RingToken, ctx: &mut Context<P>) {
         match self.settings.commit_log_sync {
             CommitLogSync::EveryWrite => ctx.disk_sync(token),
@@ -63,7 +64,7 @@ impl RingNode {
         }
     }
 
-    /// Takes in what another node has of a key; false if the commit log or the memtable can take no more.
+    /// Merges a row into local storage. Returns false if the commit log or the memtable has no room.
     pub(super) fn store<P: RingHost>(&mut self, key: KeyId, row: &Row, ctx: &mut Context<P>) -> bool {
         if ctx.disk_falls_behind() {
             return false;
@@ -87,11 +88,11 @@ impl RingNode {
         true
     }
 
-    /// What it answers a read with.
+    /// Returns the row with which this replica answers a read, including hints under a sloppy quorum.
     pub(super) fn row_to_show(&self, key: KeyId) -> Row {
         let mut row = self.row(key);
         if self.settings.sloppy_quorum && !self.hints.is_empty() {
-            // It may stand in for a replica.
+            // This node may be a stand-in for a replica.
             self.hints.merge_into(key, &mut row);
         }
         row
@@ -142,7 +143,7 @@ impl RingNode {
             }
             RingToken::TreeBuilt { peer, segment } => self.tree_built(peer, segment, ctx),
             RingToken::RowsRead(pull) => self.stream_rows(pull, ctx),
-            RingToken::PlacesStored { number } => self.places_stored(number, ctx),
+            RingToken::PlacesStored { number } => self.on_statuses_synced(number, ctx),
             RingToken::RowsStored { change } => self.rows_stored(change, ctx),
             RingToken::Storage { is_flush, step } => self.storage_step(is_flush, step, ctx),
             RingToken::BlockRead { operation } => self.block_read(operation, ctx),
@@ -155,7 +156,7 @@ impl RingNode {
     // Tombstones.
 
     pub(super) fn arm_purge<P: RingHost>(&mut self, ctx: &mut Context<P>) {
-        // A compaction drops them, where there is one.
+        // In a log-structured store, compaction drops tombstones instead.
         if self.storage.is_some() {
             return;
         }
@@ -163,7 +164,7 @@ impl RingNode {
         ctx.set_timer(every, RingTimer::Purge);
     }
 
-    /// Whether the time stamp of a row is older than the grace period.
+    /// Returns whether a row's timestamp is older than the tombstone grace period.
     pub(super) fn is_past_grace(&self, row: &Row, local_time_ns: u64) -> bool {
         let version = row.shown().content.version;
         let is_ballot = self.settings.versions == Versions::CompareAndSet;
@@ -171,8 +172,8 @@ impl RingNode {
         written_us.saturating_add(self.settings.gc_grace.0 / 1_000) < local_time_ns / 1_000
     }
 
-    /// Drops tombstones whose grace period is over: from then on a replica that missed the delete can bring
-    /// the row back.
+    /// Drops tombstones whose grace period is over. After that, a replica that missed the delete can
+    /// resurrect the row.
     pub(super) fn purge<P: RingHost>(&mut self, ctx: &mut Context<P>) {
         let mut purged = 0;
         for key in 0..self.settings.keys.len() as KeyId {

@@ -1,20 +1,18 @@
-//! Wide rows: neighbouring keys that form one partition, and scans over them.
+//! Wide rows: adjacent keys that form one partition, and scans over them.
 //!
-//! Cassandra's data model (4.1; "Data definition", partition key and clustering
-//! columns): rows of one partition share a token and so their replicas, and stand
-//! together in their order. A scan within a partition is one read: the coordinator
-//! asks replicas by the read's consistency level, each answers with all rows of the
-//! slice (or a digest over them), the newest of each row counts, and replicas are
-//! repaired row by row. A scan over several partitions is a read of each, all at
-//! once, which the coordinator gathers (`SELECT … WHERE bucket IN (…)`).
+//! In Cassandra's data model (4.1; "Data definition", partition key and clustering columns), the rows of a
+//! partition share a token and replicas, and are stored together in order. A scan within a partition is one
+//! read at the read consistency level. Each replica returns all rows of the slice or a digest, the newest
+//! version of each row wins, and stale replicas are repaired row by row. A scan over several partitions reads
+//! them in parallel, and the coordinator gathers the results (`SELECT … WHERE bucket IN (…)`).
 //!
 //! ```text
 //! scan ─► slice of partition 7: its replicas ─enough─┐
 //!      ─► slice of partition 8: its replicas ─enough─┴► rows in order ─► client
 //! ```
 //!
-//! Simplified: which partitions a range falls into is known to who asks, as with
-//! buckets of time; no paging. Left out: range reads by token, and secondary indexes.
+//! Simplified: the caller knows which partitions a range covers, as with time buckets, and there is no
+//! paging. Left out: range reads by token, and secondary indexes.
 
 use super::RingNode;
 use super::storage::AskedRows;
@@ -34,19 +32,19 @@ use std::rc::Rc;
 /// A read of some rows of one partition.
 #[derive(Clone)]
 pub(super) struct SliceRead {
-    /// Which scan it is part of.
+    /// The number of the scan that this slice read belongs to.
     pub scan: u64,
     pub slice: Slice,
     settings: Rc<RingSettings>,
-    /// What was seen of each row, merged.
+    /// The slice's rows, merged over all replies so far.
     rows: Vec<Row>,
-    /// Answers with data, by the replica's place.
+    /// The full-data replies, each with the sender's replica position.
     answers: Vec<(usize, Rc<Vec<Row>>)>,
-    /// Whether who asks wants the rows themselves.
+    /// Whether the caller wants the rows themselves, instead of only a summary.
     selects: bool,
 }
 
-/// What a scan returns of some rows: how many there are, their bytes, and a hash of what they show.
+/// A summary of scanned rows: their count, total bytes and a hash of their contents.
 #[derive(Clone, Copy, Default)]
 struct Summed {
     rows: u64,
@@ -54,22 +52,22 @@ struct Summed {
     hash: u64,
 }
 
-/// A slice that was read, as a part of its scan.
+/// The rows or summary read from one partition, to be merged into the result of a scan.
 pub(super) struct Part {
     scan: u64,
     summed: Summed,
     rows: Vec<SelectedRow>,
 }
 
-/// A scan that waits for its slices.
+/// A range scan that waits for the reads of the partitions that it covers.
 #[derive(Clone)]
 pub(super) struct Scan {
     client: NodeId,
     id: OperationId,
-    /// Slices that have not been read.
+    /// Number of slice reads that are still outstanding.
     left: u32,
     summed: Summed,
-    /// The rows themselves, for a service.
+    /// The rows gathered so far, or `None` if the caller wants only a summary.
     rows: Option<Vec<SelectedRow>>,
 }
 
@@ -78,16 +76,16 @@ impl SliceRead {
         stamp(&self.rows)
     }
 
-    pub fn take_in(&mut self, place: usize, rows: Rc<Vec<Row>>) {
+    pub fn take_in(&mut self, position: usize, rows: Rc<Vec<Row>>) {
         for (own, other) in self.rows.iter_mut().zip(rows.iter()) {
             own.merge(other);
         }
-        self.answers.push((place, rows));
+        self.answers.push((position, rows));
     }
 
-    /// The rows of which the replica at a place had not all.
-    pub fn lacked_by(&self, place: usize) -> Rc<Vec<(KeyId, Row)>> {
-        let answer = self.answers.iter().rev().find(|(other, _)| *other == place);
+    /// Returns the rows that were stale or missing in the reply of the replica at `position`.
+    pub fn lacked_by(&self, position: usize) -> Rc<Vec<(KeyId, Row)>> {
+        let answer = self.answers.iter().rev().find(|(other, _)| *other == position);
         let lacks = |at: usize, row: &Row| match answer {
             Some((_, rows)) => rows[at].lacks(row),
             None => !row.is_empty(),
@@ -104,7 +102,7 @@ impl SliceRead {
         self.rows.iter().enumerate().filter(|(_, row)| !row.is_empty() && !row.is_tombstone())
     }
 
-    /// Its rows, if who asks wants them.
+    /// Returns the slice's live rows, or nothing if the caller wants only a summary.
     fn selected(&self) -> Vec<SelectedRow> {
         let keys = self.slice.keys(&self.settings.keys);
         let there = self.there().filter(|_| self.selects);
@@ -118,7 +116,7 @@ impl SliceRead {
         selected.collect()
     }
 
-    /// What it comes to.
+    /// Returns the slice's contribution to its scan.
     pub fn part(&self) -> Part {
         Part { scan: self.scan, summed: self.summed(), rows: self.selected() }
     }
@@ -135,7 +133,7 @@ impl SliceRead {
 }
 
 impl RingNode {
-    /// Reads a slice of each partition that a scan touches.
+    /// Starts a range scan by reading the requested rows from each partition that it covers.
     pub(super) fn on_scan<P: RingHost>(&mut self, client: NodeId, request: &Request, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
         let (first, last) = (settings.keys.rank(request.key), settings.keys.rank(request.end));
@@ -162,7 +160,7 @@ impl RingNode {
         }
     }
 
-    /// One slice of a scan has been read.
+    /// Adds one partition's rows to a scan's result, and answers the client after the last partition.
     pub(super) fn slice_done<P: RingHost>(&mut self, part: Part, ctx: &mut Context<P>) {
         let Part { scan, summed: part, rows: selected } = part;
         let Some(Scan { client, id, left, summed, rows }) = self.scans.get_mut(scan) else { return };
@@ -172,7 +170,7 @@ impl RingNode {
         }
         summed.rows += part.rows;
         summed.bytes = summed.bytes.saturating_add(part.bytes);
-        // Whichever comes first.
+        // XOR makes the hash independent of arrival order.
         summed.hash ^= part.hash;
         if *left == 0 {
             let result = Versioned::of(summed.hash, summed.rows);
@@ -185,7 +183,7 @@ impl RingNode {
         }
     }
 
-    /// A scan fails with the first of its slices that does.
+    /// Fails a scan as soon as one of its slice reads fails.
     pub(super) fn scan_failed<P: RingHost>(&mut self, scan: u64, outcome: Outcome, ctx: &mut Context<P>) {
         if let Some(Scan { client, id, .. }) = self.scans.remove(scan) {
             ctx.send(client, Response { outcome, ..Response::failed(id, Cause::TimedOut) });

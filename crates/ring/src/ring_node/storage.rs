@@ -1,23 +1,22 @@
-//! What a ring node's store costs: flushes, compactions, reads from disk, and the replay after a crash.
+//! The time that a ring node's store takes: flushes, compactions, disk reads, and commit log replay after a
+//! crash.
 //!
-//! A flush or a compaction goes through its bytes in chunks: it reads a chunk, a core
-//! merges its rows, and it is written; each step waits in the queues that requests
-//! wait in. So both take disk and cores from requests, a chunk at a time. A record of
-//! the new tables, synced in a file of its own, makes them count: what was unfinished
-//! in a crash is thrown away, and the commit log still has what a flush had not finished.
+//! A flush or compaction works in chunks: read from disk, merge on a core, write to disk. Each step waits in
+//! the same queues as requests, and so competes with them. The new tables take effect when a record of them
+//! is synced to a separate file. A crash discards unfinished work, and the commit log still has the writes of
+//! an unfinished flush.
 //!
 //! ```text
 //! chunk:  disk reads (compaction) ─► core merges ─► disk writes ─► next, not faster than the limit
 //! ```
 //!
-//! A read looks into one table after the other, as Cassandra's thread for a request
-//! does: each costs core time, and a disk read if its block is not in the cache.
-//! While a memtable is full and the one before is not yet on disk, writes wait, for as
-//! long as a coordinator does at most (Cassandra blocks its mutation stage, and drops
-//! mutations that waited for longer than `write_request_timeout`).
+//! A read searches its tables in sequence, as a Cassandra request thread does. Each table costs CPU time,
+//! plus a disk read on a block cache miss. While the memtable is full and the previous one is still flushing,
+//! writes stall, for at most the request time-out (Cassandra blocks its mutation stage, and drops mutations
+//! that waited longer than `write_request_timeout`).
 //!
-//! Simplified: one flush and one compaction at a time; Merkle trees are built without
-//! reading the disk; a repair that comes while writes wait is not taken, and comes again.
+//! Simplified: one flush and one compaction run at a time. Merkle trees are built without disk reads. A
+//! repair that arrives during a write stall is dropped, and comes again later.
 
 use super::RingNode;
 use super::holding::visit_row;
@@ -40,15 +39,15 @@ use std::rc::Rc;
 
 /// Flushes and compactions go through their bytes in chunks of this size.
 const CHUNK_BYTES: u64 = 65_536;
-/// The file that says which tables there are; the commit log is the first one.
+/// The manifest file, which lists the sorted tables. The first file is the commit log.
 const TABLES: File = File::Second;
-/// Writes that wait for a flush at most; further ones are dropped.
+/// Maximum number of writes that wait for a flush. Further writes are dropped.
 pub const WRITES_STALLED_MAX: usize = 4_096;
 
-/// What takes the place of what was there, once a job is done.
+/// The SSTables to install when a flush or compaction finishes.
 #[derive(Clone)]
 enum Outcome {
-    /// The table that a generation of the memtable has become.
+    /// The sorted table written from one generation of the memtable.
     Flushed {
         table: Rc<SortedTable>,
         generation: u32,
@@ -56,16 +55,16 @@ enum Outcome {
     Compacted(Compaction),
 }
 
-/// What a flush or a compaction still has to do.
+/// The remaining work of a flush or compaction.
 #[derive(Clone)]
 struct Job {
     outcome: Outcome,
     chunks_left: u64,
-    /// Of each chunk: time to read it, of a core, and to write it.
+    /// Disk time to read one chunk. `work` and `write` are the chunk's CPU time and write time.
     read: SimDuration,
     work: SimDuration,
     write: SimDuration,
-    /// How long reading a chunk takes at the limit, and when the next may begin.
+    /// Minimum time between chunks under the compaction throughput limit. The next chunk may start at `next`.
     apart: SimDuration,
     next: SimTime,
 }
@@ -79,11 +78,11 @@ struct SuspendedRead {
     is_digest: bool,
     tables: u32,
     blocks: Vec<Block>,
-    /// Core time to decrypt what was read.
+    /// CPU time to decrypt the blocks read from disk.
     decryption: SimDuration,
 }
 
-/// What a replica is asked for.
+/// The target of a replica read: one row, or a slice of a partition.
 #[derive(Clone, Copy)]
 pub(super) enum AskedRows {
     Row(KeyId),
@@ -100,7 +99,7 @@ struct StalledWrite {
     row: Row,
 }
 
-/// A store, and what its node is doing about it.
+/// A log-structured store with its in-progress flush, compaction, reads and stalled writes.
 #[derive(Clone)]
 pub(super) struct Storage {
     pub store: Store,
@@ -131,17 +130,17 @@ impl Storage {
 }
 
 impl RingNode {
-    /// The log-structured store, where there is one.
+    /// Returns the node's log-structured store, or `None` if rows are kept in memory.
     pub fn store_on_disk(&self) -> Option<&Store> {
         self.storage.as_ref().map(|storage| &storage.store)
     }
 
-    /// Whether it still replays its commit log, and serves nobody.
+    /// Returns whether the node is still replaying its commit log, and so serves no requests.
     pub fn is_replaying(&self) -> bool {
         self.storage.as_ref().is_some_and(|storage| storage.replaying)
     }
 
-    /// Writes that wait for a flush.
+    /// Returns the number of writes that are waiting for a flush.
     pub fn writes_stalled(&self) -> usize {
         self.storage.as_ref().map_or(0, |storage| storage.stalled.len())
     }
@@ -152,7 +151,7 @@ impl RingNode {
         }
     }
 
-    /// Reads the commit log and replays it; true if there is something to replay.
+    /// Starts replaying the commit log. Returns false if there is nothing to replay.
     pub(super) fn replay<P: RingHost>(&mut self, ctx: &mut Context<P>) -> bool {
         let Some(storage) = &mut self.storage else { return false };
         let log = storage.store.memtable();
@@ -179,7 +178,7 @@ impl RingNode {
 
     // Writes.
 
-    /// Lets a write wait if there is no room for it; whether it waits, or was dropped.
+    /// Stalls a write if the memtable has no room. Returns true if the write was queued or dropped.
     pub(super) fn stalls<P: RingHost>(
         &mut self,
         coordinator: NodeId,
@@ -206,7 +205,7 @@ impl RingNode {
         true
     }
 
-    /// There may be room again: writes that waited go on, but those whose coordinators no longer wait.
+    /// Resumes stalled writes while there is room, and drops those that have exceeded the request time-out.
     fn end_stall<P: RingHost>(&mut self, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         while let Some(storage) = self.storage.as_mut().filter(|storage| !storage.store.must_wait()) {
@@ -285,7 +284,7 @@ impl RingNode {
         }
     }
 
-    /// A step of a flush or a compaction is done.
+    /// Advances a flush or compaction after one of its steps has finished.
     pub(super) fn storage_step<P: RingHost>(&mut self, is_flush: bool, step: Step, ctx: &mut Context<P>) {
         let Some(job) = self.job(is_flush) else { return };
         let next = |step| RingToken::Storage { is_flush, step };
@@ -324,7 +323,7 @@ impl RingNode {
 
     // Reads.
 
-    /// Answers a read when all that may hold something of it has been looked at.
+    /// Serves a replica read, replying once every table that may hold the rows has been searched.
     pub(super) fn read<P: RingHost>(
         &mut self,
         (coordinator, ticket): (NodeId, Ticket),
@@ -355,13 +354,15 @@ impl RingNode {
             decryption: SimDuration(per_block.0 * reading.blocks.len() as u64),
             blocks: reading.blocks,
         };
-        // With too many under way it gets no answer, and its coordinator asks another or waits in vain.
+        // With too many reads in flight, this one is dropped. Its coordinator asks another replica or times
+        // out.
         if let Ok(operation) = storage.reads.insert(ctx.monotonic(), read) {
             self.read_next(operation, ctx);
         }
     }
 
-    /// Reads the next block, or lets a core merge what was read.
+    /// Continues a read that waits for the disk: fetches its next block, or submits the CPU work of merging
+    /// once all blocks are in memory.
     fn read_next<P: RingHost>(&mut self, operation: Ticket, ctx: &mut Context<P>) {
         let Some(storage) = &mut self.storage else { return };
         let Some(read) = storage.reads.get(operation) else { return };
@@ -416,7 +417,7 @@ impl RingNode {
     }
 }
 
-/// A job that reads and writes so many bytes, and merges so many rows.
+/// Plans the chunks of a flush or compaction from its bytes read, bytes written and rows merged.
 fn job<P: RingHost>(
     settings: &RingSettings,
     outcome: Outcome,

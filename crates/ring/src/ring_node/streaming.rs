@@ -1,16 +1,16 @@
-//! Streaming: how ranges come to a node that takes them.
+//! Streaming: copying token ranges to the node that takes them over.
 //!
-//! Whoever takes the place of a replica gets its rows from that one (Cassandra's
-//! `RangeStreamer` with `consistent.rangemovement`): what a quorum had of old replicas, a
-//! quorum has of new ones. If it is dead, from as many others as have every
-//! acknowledged write among them. It pulls; a source sends one chunk after the other, as
-//! fast as its share of the network allows (`stream_throughput_outbound`); a pull that is not
-//! answered is repeated, and after a crash it begins anew.
+//! A new replica gets its rows from the replica that it displaces (Cassandra's `RangeStreamer` with
+//! `consistent.rangemovement`), so a write held by a quorum of the old replicas is held by a quorum of the
+//! new ones. If that replica is dead, the rows come from enough other replicas to cover every acknowledged
+//! write. The receiver pulls, and each source sends chunks at a throttled rate
+//! (`stream_throughput_outbound`). An unanswered pull is retried, and streaming restarts after a crash.
 //!
-//! The first nodes of a new region take nobody's place. They pull from all replicas, as if they replaced a dead one.
+//! The first nodes of a new region displace no replica. They pull from all replicas, as if they replaced a
+//! dead one.
 //!
 //! ```text
-//! taker ── StreamPull (from a key on) ─► source: reads, waits for its turn ── StreamChunk (rows, next key) ─► taker
+//! receiver ── StreamPull (first key) ─► source: reads, waits for its turn ── StreamChunk (rows, next key) ─► receiver
 //! ```
 
 use super::RingNode;
@@ -22,39 +22,40 @@ use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
-/// Rows of one chunk, their bytes, and keys that are looked at for it, at most.
+/// Maximum number of rows in a streamed chunk. The next two constants limit its bytes and the keys scanned
+/// for it.
 const CHUNK_ROWS_MAX: usize = 16;
 const CHUNK_BYTES_MAX: u32 = 65_536;
 const CHUNK_KEYS_MAX: usize = 65_536;
-/// A pull that is not answered is repeated after this.
+/// Time after which an unanswered stream pull is retried.
 const AGAIN_AFTER: SimDuration = SimDuration::from_ms(2_000);
 
-/// What comes from one source.
+/// The progress of streaming from one source node.
 #[derive(Clone, Copy, Debug)]
 struct Session {
     source: u16,
-    /// Whose place is taken.
+    /// The replica whose ranges are taken over.
     of: u16,
-    /// The key that is next; none if all is there.
+    /// The next key to pull, or `None` when the stream is complete.
     next: Option<KeyId>,
     pulled: Option<SimTime>,
 }
 
-/// What a node takes and gives of a change of the ring.
+/// A node's incoming and outgoing streams during a ring change.
 #[derive(Clone, Default)]
 pub(super) struct Streaming {
-    /// The change that it takes by; zero: none.
+    /// The id of the ring change for which this node receives rows, or zero if there is none.
     change: u64,
-    /// Whose places it takes.
+    /// The replicas whose ranges this node takes over.
     taken_from: Vec<u16>,
     sessions: Vec<Session>,
     received: u32,
     is_stored: bool,
-    /// Who waits for rows, the first one first.
+    /// Other nodes' requests for a chunk of streamed rows that are not yet answered, oldest first.
     pulls: Vec<Pull>,
-    /// Rows are being read for the first.
+    /// Whether the rows for the oldest streaming request are being read.
     reads: bool,
-    /// Until then the last chunk takes its share of the network.
+    /// The earliest time at which the throughput limit allows the next chunk.
     free_at: SimTime,
 }
 
@@ -69,7 +70,8 @@ impl Streaming {
 }
 
 impl RingNode {
-    /// How far it is with what it takes, 0 to 1; none if it takes nothing.
+    /// Returns the progress of incoming streaming, from 0 to 1, or `None` if the node is not receiving
+    /// ranges.
     pub fn streamed(&self) -> Option<f64> {
         let change = self.view.change.as_ref().filter(|change| self.streaming.is_of(change.id))?;
         if change.is_second || self.streaming.sessions.is_empty() {
@@ -81,14 +83,14 @@ impl RingNode {
         Some(done / sessions.len() as f64)
     }
 
-    /// Rows that it has received of the change in which it takes ranges.
+    /// Returns the number of rows streamed to this node in its latest ring change.
     pub fn rows_received(&self) -> u32 {
         self.streaming.received
     }
 
-    // Taking.
+    // Receiving.
 
-    /// Pulls what is still to come of a change.
+    /// Pulls the outstanding rows of the current ring change, and syncs them once all have arrived.
     pub(super) fn stream<P: RingHost>(&mut self, view: &View, ctx: &mut Context<P>) {
         let Some(change) = &view.change else { return };
         if !self.streaming.is_of(change.id) {
@@ -128,10 +130,11 @@ impl RingNode {
         }
     }
 
-    /// From whom it comes: whose place is taken, or else all others who are alive.
+    /// Chooses the nodes to stream rows from: the replica whose ranges this node takes over if it is alive,
+    /// otherwise all other live members.
     fn choose_sources(&mut self, view: &View) {
         let gossip = &self.gossip;
-        // Who died in the middle of it gives nothing any more.
+        // Drop unfinished sessions whose source has died.
         self.streaming.sessions.retain(|one| one.next.is_none() || gossip.believes_alive(one.source));
         for of in self.streaming.taken_from.clone() {
             let is_alive = of != self.index && self.gossip.believes_alive(of);
@@ -149,13 +152,14 @@ impl RingNode {
         }
     }
 
-    /// Whether every key that it takes came from whose place is taken, or from enough others.
+    /// Returns whether every key that this node takes over has been streamed from its previous replica, or
+    /// from enough other replicas.
     fn has_all(&self, view: &View) -> bool {
         let is_done = |source: u16, of: u16| {
             let done = |one: &Session| one.source == source && one.of == of && one.next.is_none();
             self.streaming.sessions.iter().any(done)
         };
-        let needed = self.met_by();
+        let needed = self.quorum_overlap();
         (0..self.settings.keys.len() as KeyId).all(|key| {
             let token = self.settings.keys.token(key);
             let Some(of) = view.taken_from(token, self.index) else { return true };
@@ -183,7 +187,7 @@ impl RingNode {
         }
         for (key, row) in rows {
             if !self.store(*key, row, ctx) {
-                // The commit log can take no more: it is pulled again.
+                // The commit log has no room, so the chunk will be pulled again.
                 return;
             }
         }
@@ -197,7 +201,7 @@ impl RingNode {
         }
     }
 
-    // Giving.
+    // Sending.
 
     pub fn on_stream_pull<P: RingHost>(&mut self, pull: Pull, ctx: &mut Context<P>) {
         if self.change_of(pull).is_none() {
@@ -215,14 +219,14 @@ impl RingNode {
         self.view.change.as_ref().filter(|change| change.id == pull.change && !change.is_second)
     }
 
-    /// Reads the next rows for the first who waits, once it is its turn.
+    /// Starts reading the chunk for the oldest waiting pull, if the throughput limit allows.
     pub(super) fn stream_next<P: RingHost>(&mut self, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         let Some(pull) = self.streaming.pulls.first().copied().filter(|_| !self.streaming.reads) else {
             return;
         };
         if now < self.streaming.free_at {
-            // A timer is set for then.
+            // A timer is already set for `free_at`.
             return;
         }
         self.streaming.reads = true;
@@ -233,7 +237,7 @@ impl RingNode {
         ctx.submit_work(read, RingToken::RowsRead(pull));
     }
 
-    /// What a pull asks for, as far as one chunk goes, and the key to go on with.
+    /// Returns the next chunk of rows for a pull, and the key to resume from.
     fn rows_for(&self, pull: Pull) -> (Vec<(KeyId, Row)>, Option<KeyId>) {
         let (mut rows, mut bytes) = (Vec::new(), 0_u32);
         let keys = self.settings.keys.len() as KeyId;

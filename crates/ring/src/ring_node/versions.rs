@@ -1,9 +1,8 @@
-//! What a write becomes at the node that takes it in: a version, a sibling, or a count.
+//! Turns a client's write into a row: a timestamped version, a sibling, or a counter shard.
 //!
-//! A sibling's dot and a counter's entry belong to one actor, which is a replica of
-//! the key: a coordinator that is none sends the request on to one that is. If none
-//! is believed alive (and a sloppy quorum does without), it is an actor of its own
-//! for this one write.
+//! A sibling's dot and a counter's shard belong to an actor, which is a replica of the key. A coordinator
+//! that is not a replica forwards the request to one. If no replica is believed alive and the quorum is
+//! sloppy, the coordinator acts as a fresh actor for this one write.
 
 use super::RingNode;
 use super::holding::report_stored;
@@ -22,21 +21,21 @@ use faultline_workload::tally::Tally;
 use faultline_workload::version_vector::{Actor, INITIAL_ACTOR, VersionVector};
 use std::rc::Rc;
 
-/// Bits of an actor that are drawn when it starts; the others are its place among the nodes.
+/// Number of random low bits in an actor id. The remaining bits hold the node index.
 const ACTOR_DRAWN_BITS: u32 = 48;
 
 impl RingNode {
-    /// Another actor than any that this node has been before.
+    /// Draws a new random id under which this node writes to version vectors and counters.
     pub(super) fn draw_actor<P: RingHost>(&mut self, ctx: &mut Context<P>) -> Actor {
         u64::from(self.index) << ACTOR_DRAWN_BITS | ctx.random().next_u64() >> (64 - ACTOR_DRAWN_BITS)
     }
 
-    /// The node that an actor was, if it was one.
+    /// Returns the node that an actor id belongs to, if any.
     pub fn node_of(&self, actor: Actor) -> Option<NodeId> {
         self.settings.nodes.get((actor >> ACTOR_DRAWN_BITS) as usize).copied()
     }
 
-    /// Takes a row that is there when the run begins, if it is a replica of the key.
+    /// Preloads a row at the start of a run, if this node is a replica of the key.
     pub fn load<P: RingHost>(&mut self, key: KeyId, number: Number, ctx: &mut Context<P>) {
         if !self.is_replica(key) {
             return;
@@ -51,7 +50,7 @@ impl RingNode {
                 Row::Siblings(Rc::new(siblings))
             }
         };
-        self.keep_at_once(key, &row);
+        self.merge_in_memory(key, &row);
         let content = match &self.storage {
             Some(storage) => Content::Logged { generation: storage.store.generation(), row },
             None => Content::Row(row),
@@ -59,7 +58,8 @@ impl RingNode {
         ctx.disk_preload(RingRecord { key, content });
     }
 
-    /// A write of a row that has actors: taken in here, or by a replica of the key.
+    /// Handles a write to siblings or a counter: coordinates it here, or forwards it to the nearest live
+    /// replica.
     pub fn on_update<P: RingHost>(
         &mut self,
         client: NodeId,
@@ -83,13 +83,13 @@ impl RingNode {
         }
     }
 
-    /// A time stamp by this node's wall clock in microseconds, never twice the same.
+    /// Returns a strictly increasing timestamp from this node's wall clock, in microseconds.
     pub(super) fn new_version<P: RingHost>(&mut self, at_least: u64, ctx: &mut Context<P>) -> u64 {
         self.last_timestamp = (ctx.local_time() / 1_000).max(self.last_timestamp + 1).max(at_least);
         self.last_timestamp
     }
 
-    /// What is sent to the replicas for a write, and what the write has become.
+    /// Returns the row to send to the replicas for a write, and the version to report to the client.
     pub(super) fn row_of_write<P: RingHost>(
         &mut self,
         request: &Request,
@@ -100,7 +100,7 @@ impl RingNode {
             Versions::Siblings => self.new_sibling(request, context, ctx),
             Versions::Counter => Ok(self.counted(request, ctx)),
             Versions::LastWriteWins | Versions::CompareAndSet => {
-                // A row that only rises brings its own time stamp.
+                // A `Raise` uses its value as the timestamp, so the highest value wins.
                 let version = match request.kind {
                     OperationKind::Raise => request.value,
                     _ if self.settings.client_timestamps || self.is_of_batch(request) => request.after,
@@ -121,8 +121,9 @@ impl RingNode {
         (is_replica, if is_replica { self.actor } else { self.draw_actor(ctx) })
     }
 
-    /// The next dot is given here and now; the commit log has it when the write to itself arrives.
-    fn keep_at_once(&mut self, key: KeyId, row: &Row) {
+    /// Merges a row into memory at once, so that the next write builds on it. The commit log gets the row
+    /// when the node's write to itself arrives.
+    fn merge_in_memory(&mut self, key: KeyId, row: &Row) {
         match &mut self.storage {
             Some(storage) => storage.store.merge(key, row),
             None => self.rows.entry(key).merge(row),
@@ -148,7 +149,7 @@ impl RingNode {
         }
         let row = Row::Siblings(Rc::new(siblings));
         if is_replica {
-            self.keep_at_once(request.key, &row);
+            self.merge_in_memory(request.key, &row);
             report_stored(request.key, &row, ctx);
         }
         Ok((row, cell.content))
@@ -172,7 +173,7 @@ impl RingNode {
         let own = Row::Counter(Rc::new(own));
         let whole = Row::Counter(Rc::new(counter));
         if is_replica {
-            self.keep_at_once(request.key, &own);
+            self.merge_in_memory(request.key, &own);
         }
         (own, whole.shown().content)
     }

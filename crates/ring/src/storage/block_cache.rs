@@ -1,19 +1,19 @@
-//! A block cache: the blocks of sorted tables that were read last, so many at most.
+//! A bounded LRU cache of the blocks of sorted tables.
 //!
-//! Cassandra's chunk cache (4.1, `file_cache_size`), least recently used first
-//! out. It is empty after a start, and a table that a compaction writes is not in it.
+//! Models Cassandra's chunk cache (4.1, `file_cache_size`). The cache is empty after a start, and tables
+//! written by a compaction start uncached.
 
 use faultline_engine::PagedVec;
 use faultline_engine::lru::LruList;
 
 const NONE: u32 = u32::MAX;
 
-/// Where each block of one table is in the cache.
+/// Maps each block of one SSTable to its slot in the block cache.
 #[derive(Clone, Default)]
 pub struct Cached(PagedVec<u32>);
 
 impl Cached {
-    /// Of a table with so many blocks, none of which is in the cache.
+    /// Creates the slot map for a table with `blocks` blocks, none of them cached.
     pub fn none_of(blocks: u32) -> Cached {
         Cached(PagedVec::filled(NONE, blocks as usize))
     }
@@ -29,28 +29,28 @@ impl Cached {
     }
 }
 
-/// Which blocks are in memory.
+/// An LRU cache that tracks which blocks of sorted tables are in memory.
 #[derive(Clone)]
 pub struct BlockCache {
     used: LruList,
     room: u32,
-    /// By slot: number of the table, and block.
+    /// The table number and block number in each cache slot.
     blocks: PagedVec<(u32, u32)>,
     free: Vec<u32>,
 }
 
 impl BlockCache {
-    /// A cache with room for so many blocks.
+    /// Creates a cache with a capacity of `room` blocks.
     pub fn new(room: u32) -> BlockCache {
         BlockCache { used: LruList::default(), room, blocks: PagedVec::default(), free: Vec::new() }
     }
 
-    /// Blocks in it, and how many there is room for.
+    /// Returns the number of cached blocks and the cache's capacity.
     pub fn fill(&self) -> (usize, u32) {
         (self.used.len(), self.room)
     }
 
-    /// Whether a block is in it; it is used now, if it is.
+    /// Returns whether a block is cached, and marks it as recently used if so.
     pub fn has(&mut self, cached: &Cached, block: u32) -> bool {
         let slot = cached.slot(block);
         if slot != NONE {
@@ -59,7 +59,8 @@ impl BlockCache {
         slot != NONE
     }
 
-    /// Puts a block in; returns what had to go for it, if anything, to be [forgotten](Self::forget_block).
+    /// Caches a block. Returns the evicted table and block, if any, which the caller passes to
+    /// [`forget_block`](Self::forget_block).
     pub fn put(&mut self, table: u32, cached: &mut Cached, block: u32) -> Option<(u32, u32)> {
         if self.room == 0 || cached.slot(block) != NONE {
             return None;
@@ -85,12 +86,12 @@ impl BlockCache {
         gone
     }
 
-    /// The block of a table had to go.
+    /// Marks an evicted block as uncached in its table's slot map.
     pub fn forget_block(cached: &mut Cached, block: u32) {
         cached.put(block, NONE);
     }
 
-    /// A table is gone, and its blocks with it.
+    /// Frees the cache slots of a deleted table.
     pub fn forget_table(&mut self, cached: &Cached) {
         for slot in cached.0.iter().filter(|slot| **slot != NONE) {
             self.used.remove(*slot);

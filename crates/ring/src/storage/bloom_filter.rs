@@ -8,16 +8,16 @@
 
 use faultline_engine::random::mix;
 
-/// A filter over numbers.
+/// A Bloom filter over 32-bit integers.
 #[derive(Clone, Debug)]
 pub struct BloomFilter {
-    /// Empty: it says yes to everything.
+    /// The filter's bit array. If it is empty, the filter matches everything.
     words: Vec<u64>,
     hashes: u32,
 }
 
 impl BloomFilter {
-    /// An empty filter for so many entries, with a share of false positives above 0 and up to 1.
+    /// Creates an empty Bloom filter for `entries` entries, with a false positive rate in (0, 1].
     pub fn new(entries: usize, false_positives: f64) -> BloomFilter {
         if false_positives >= 1.0 {
             return BloomFilter { words: Vec::new(), hashes: 0 };
@@ -47,7 +47,7 @@ impl BloomFilter {
         }
     }
 
-    /// False: surely not.
+    /// Returns whether `entry` may have been inserted. There are no false negatives.
     pub fn may_hold(&self, entry: u32) -> bool {
         self.places(entry).all(|(word, bit)| self.words[word] & bit != 0)
     }

@@ -1,13 +1,13 @@
-//! Compaction: which sorted tables are merged into new ones, and how.
+//! Compaction strategies: which sorted tables are merged into new ones.
 //!
-//! Size-tiered (Cassandra 4.1, `SizeTieredCompactionStrategy`): tables of like size
-//! form a bucket; a bucket of enough tables is merged into one. Each row is written
-//! anew once for each tier, and a read may have to look into all tables of all tiers.
+//! Size-tiered (Cassandra 4.1, `SizeTieredCompactionStrategy`): tables of similar size form a bucket, and a
+//! bucket with enough tables is merged into one table. Each row is rewritten once for each tier, and a read
+//! may have to search every table.
 //!
-//! Levelled (`LeveledCompactionStrategy`; after LevelDB): new tables stand in level
-//! 0; those of the levels above have a size, do not overlap within their level, and
-//! a level holds so many times as much as the one before. A read looks into one
-//! table of each level at most; for that rows are written anew more often.
+//! Levelled (`LeveledCompactionStrategy`; after LevelDB): new tables enter level 0. Tables in higher levels
+//! have a fixed size and do not overlap within their level, and each level holds a fixed multiple of the
+//! previous one. A read searches at most one table in each of these levels, but rows are rewritten more
+//! often.
 //!
 //! ```text
 //! size-tiered:  ▪▪▪▪ ─► ■        levelled:  0 ▪▪▪▪ ─┐
@@ -15,52 +15,53 @@
 //!                                           2 ▪▪▪▪▪▪◄─┴▪▪▪▪
 //! ```
 //!
-//! Simplified: the bucket with the smallest tables goes first (Cassandra: the one
-//! that is read most); no smallest size below which all tables are alike; tables
-//! are not compacted for their tombstones alone.
+//! Simplified: the bucket with the smallest tables goes first (Cassandra picks the most-read bucket). There
+//! is no minimum size below which all tables share a bucket, and no compaction only for tombstones.
 
 use super::sorted_table::SortedTable;
 use crate::row::Row;
 use faultline_engine::order::places_by;
 use std::rc::Rc;
 
-/// Tables of level 0 that begin a compaction of it (LevelDB, `kL0_CompactionTrigger`).
+/// Number of level 0 tables that triggers a compaction (LevelDB, `kL0_CompactionTrigger`).
 const LEVEL_0_TABLES: usize = 4;
-/// Tables that one compaction takes in at most, by levels (Cassandra, `MAX_COMPACTING_L0`).
+/// Maximum number of level 0 tables in one levelled compaction (Cassandra, `MAX_COMPACTING_L0`).
 const INPUTS_MAX: usize = 32;
 const LEVELS_MAX: u8 = 8;
 
-/// Which tables are merged.
+/// A compaction strategy, which selects the sorted tables to merge.
 #[derive(Clone, Copy, Debug)]
 pub enum Strategy {
     SizeTiered {
-        /// Tables that a bucket must have, and those that are merged at a time at most.
+        /// Number of tables that a bucket needs to be compacted. At most `max_threshold` are merged at a
+        /// time.
         min_threshold: u32,
         max_threshold: u32,
-        /// Tables are alike from so many times to so many times the mean of their bucket.
+        /// A table joins a bucket if its size is between `bucket_low` and `bucket_high` times the bucket's
+        /// mean.
         bucket_low: f64,
         bucket_high: f64,
     },
     Levelled {
         table_bytes: u64,
-        /// How many times as much a level holds as the one before.
+        /// The capacity of each level as a multiple of the previous level's.
         fan_out: u32,
     },
 }
 
-/// What is to be merged.
+/// A planned compaction: the input tables, and the level and size of the output.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plan {
-    /// Numbers of tables.
+    /// The numbers of the tables to merge.
     pub inputs: Vec<u32>,
-    /// Of what comes of it.
+    /// The level of the output tables.
     pub level: u8,
-    /// What comes of it is cut at this size.
+    /// The size in bytes at which the output is split into another table.
     pub table_bytes: u64,
 }
 
 impl Strategy {
-    /// The next compaction, if there is one to do.
+    /// Plans the next compaction, if one is due.
     pub fn plan(&self, tables: &[Rc<SortedTable>]) -> Option<Plan> {
         match *self {
             Strategy::SizeTiered { min_threshold, max_threshold, .. } => {
@@ -74,7 +75,7 @@ impl Strategy {
                 let of_level = |level: u8| tables.iter().filter(move |table| table.level == level);
                 let chosen: Vec<&Rc<SortedTable>> = match level {
                     0 => of_level(0).take(INPUTS_MAX).collect(),
-                    // In turn: the one that was written longest ago.
+                    // Rotate through the level by taking its oldest table.
                     _ => of_level(level).min_by_key(|table| table.number).into_iter().collect(),
                 };
                 let overlaps = |table: &&Rc<SortedTable>| chosen.iter().any(|other| overlap(table, other));
@@ -85,7 +86,7 @@ impl Strategy {
         }
     }
 
-    /// Compactions that would be done now, if there was time: Cassandra's `pending tasks`.
+    /// Returns the number of compactions that are due (Cassandra's `pending tasks`).
     pub fn pending(&self, tables: &[Rc<SortedTable>]) -> u32 {
         match *self {
             Strategy::SizeTiered { min_threshold, max_threshold, .. } => {
@@ -97,7 +98,7 @@ impl Strategy {
         }
     }
 
-    /// Tables of like size, the smallest first.
+    /// Groups tables into buckets of similar size, smallest first.
     fn buckets<'a>(&self, tables: &'a [Rc<SortedTable>]) -> Vec<Vec<&'a SortedTable>> {
         let Strategy::SizeTiered { bucket_low, bucket_high, .. } = *self else { return Vec::new() };
         let mut buckets: Vec<Vec<&SortedTable>> = Vec::new();
@@ -119,7 +120,7 @@ impl Strategy {
         buckets
     }
 
-    /// Compactions that a level needs.
+    /// Returns the number of compactions needed to bring a level within its capacity.
     fn excess(&self, tables: &[Rc<SortedTable>], level: u8) -> u32 {
         let Strategy::Levelled { table_bytes, fan_out } = *self else { return 0 };
         let of_level = tables.iter().filter(|table| table.level == level);
@@ -137,15 +138,15 @@ fn overlap(one: &SortedTable, other: &SortedTable) -> bool {
     from <= other_to && other_from <= to
 }
 
-/// The rows of several tables, merged, in ascending order of place.
+/// Merges the rows of several SSTables, in key order.
 pub fn merged(tables: &[Rc<SortedTable>]) -> Vec<(u32, Row)> {
     let all: Vec<(u32, &Row)> = tables.iter().flat_map(|table| table.rows()).collect();
     let mut rows: Vec<(u32, Row)> = Vec::with_capacity(all.len());
     for at in places_by(all.len(), |at| u64::from(all[at].0)) {
-        let (place, row) = all[at as usize];
+        let (rank, row) = all[at as usize];
         match rows.last_mut() {
-            Some((last, merged)) if *last == place => merged.merge(row),
-            _ => rows.push((place, row.clone())),
+            Some((last, merged)) if *last == rank => merged.merge(row),
+            _ => rows.push((rank, row.clone())),
         }
     }
     rows

@@ -1,8 +1,7 @@
-//! What a log-structured store has on disk: sorted tables, and the commit log's segments.
+//! The durable state of a log-structured store: sorted tables and commit log segments.
 //!
-//! A segment holds the writes that one memtable got; it is dropped when the
-//! memtable has been flushed. Records of a segment that become durable after
-//! that (the flush was faster) are of no use any more.
+//! A segment holds the writes of one memtable, and is dropped once that memtable is flushed. Records that
+//! become durable only after the flush are ignored.
 
 use super::memtable::Memtable;
 use super::sorted_table::SortedTable;
@@ -11,22 +10,22 @@ use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
-/// Tables that came, with those that went for them.
+/// A manifest update: the tables that a flush or compaction added and removed.
 #[derive(Clone, Debug)]
 pub struct Change {
     pub removed: Rc<[u32]>,
     pub added: Vec<Rc<SortedTable>>,
-    /// After a flush: the generation whose segment is no longer needed.
+    /// After a flush, the memtable generation whose commit log segment is no longer needed.
     pub flushed: Option<u32>,
 }
 
-/// The durable part of a store.
+/// The on-disk state of a log-structured store: its commit log and SSTables.
 #[derive(Clone, Default)]
 pub struct LogDisk {
     tables: Vec<Rc<SortedTable>>,
-    /// By generation of memtable, ascending.
+    /// The commit log segments, sorted by memtable generation.
     segments: Vec<(u32, Memtable)>,
-    /// Generations up to this one are in tables.
+    /// The newest memtable generation that has been flushed to a table.
     flushed: u32,
 }
 
@@ -43,7 +42,7 @@ impl LogDisk {
         self.flushed
     }
 
-    /// A record of the commit log.
+    /// Appends a write to the commit log segment of `generation`, unless that generation is already flushed.
     pub fn append(&mut self, generation: u32, key: KeyId, row: &Row) {
         if generation <= self.flushed {
             return;
@@ -55,7 +54,7 @@ impl LogDisk {
         self.segments[at].1.merge(key, row);
     }
 
-    /// A flush or a compaction is complete.
+    /// Applies a completed flush or compaction to the durable table set.
     pub fn change(&mut self, change: Change) {
         self.tables.retain(|table| !change.removed.contains(&table.number));
         self.tables.extend(change.added);
@@ -65,15 +64,15 @@ impl LogDisk {
         }
     }
 
-    /// What is there of a key.
+    /// Returns the durable row for `key`, merged from commit log segments and sorted tables.
     pub fn get(&self, key: KeyId, keys: &KeySpace) -> Row {
         let mut row = Row::default();
         for (_, segment) in &self.segments {
             segment.get(key).into_iter().for_each(|other| row.merge(other));
         }
-        let place = keys.rank(key);
-        for table in self.tables.iter().filter(|table| table.may_hold(place)) {
-            table.get(place).into_iter().for_each(|other| row.merge(other));
+        let rank = keys.rank(key);
+        for table in self.tables.iter().filter(|table| table.may_hold(rank)) {
+            table.get(rank).into_iter().for_each(|other| row.merge(other));
         }
         row
     }

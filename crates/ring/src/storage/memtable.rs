@@ -1,7 +1,7 @@
-//! A memtable: the rows that were written since the last flush, merged.
+//! A memtable: the merged rows written since the last flush.
 //!
-//! The same is what a commit log's segments hold of them, as replaying merges
-//! their records: how many there are says how long that takes.
+//! The type also represents a commit log segment, because replay merges the segment's records. The record
+//! count determines the replay time.
 
 use super::ROW_OVERHEAD_BYTES;
 use crate::row::Row;
@@ -12,7 +12,7 @@ use faultline_workload::operation::KeyId;
 #[derive(Clone, Default)]
 pub struct Memtable {
     rows: Sparse<Row>,
-    /// Keys with a row, in the order in which they came.
+    /// The keys that have a row, in arrival order.
     keys: PagedVec<KeyId>,
     bytes: u64,
     records: u64,
@@ -20,7 +20,7 @@ pub struct Memtable {
 }
 
 impl Memtable {
-    /// Takes in a write.
+    /// Merges a write into the memtable, and counts its commit log record.
     pub fn merge(&mut self, key: KeyId, row: &Row) {
         self.records += 1;
         self.log_bytes += u64::from(row.bytes() + ROW_OVERHEAD_BYTES);
@@ -34,7 +34,7 @@ impl Memtable {
         self.bytes = self.bytes + u64::from(kept.bytes()) - u64::from(before);
     }
 
-    /// Takes in all that another one has, with the records that it came from.
+    /// Merges another memtable into this one, including its commit log record counts.
     pub fn merge_all(&mut self, other: &Memtable) {
         for key in other.keys.iter() {
             if let Some(row) = other.get(*key) {
@@ -49,7 +49,7 @@ impl Memtable {
         self.rows.get(key).filter(|row| !row.is_empty())
     }
 
-    /// Keys with a row, in the order in which they came.
+    /// Returns the keys that have a row, in arrival order.
     pub fn keys(&self) -> impl Iterator<Item = KeyId> + '_ {
         self.keys.iter().copied()
     }
@@ -62,12 +62,12 @@ impl Memtable {
         self.keys.is_empty()
     }
 
-    /// Of its rows.
+    /// Returns the size of the memtable's rows, in bytes.
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// Records of the commit log that it came from, and their bytes.
+    /// Returns the number of commit log records that were merged into the memtable.
     pub fn records(&self) -> u64 {
         self.records
     }

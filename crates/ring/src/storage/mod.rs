@@ -1,21 +1,19 @@
-//! A log-structured store: what one ring node has, in memory and on disk.
+//! A log-structured store: one ring node's rows, in memory and on disk.
 //!
-//! The log-structured merge-tree (O'Neil, Cheng, Gawlick, O'Neil, Acta Informatica
-//! 33, 1996) as Cassandra has it (4.1, "Storage engine"): a write goes to the
-//! commit log and into the [`memtable`]; a full memtable is flushed to a
-//! [`sorted_table`], after which its part of the commit log is dropped; a read
-//! merges the memtable with every table that may hold the row, as the
-//! [`bloom_filter`] says; [`compaction`] merges tables, which is what keeps reads
-//! short, and drops tombstones past their grace.
+//! This is the log-structured merge-tree (O'Neil, Cheng, Gawlick, O'Neil, Acta Informatica 33, 1996) as in
+//! Cassandra (4.1, "Storage engine"). A write goes to the commit log and the [`memtable`]. A full memtable is
+//! flushed to a [`sorted_table`], and its commit log segment is dropped. A read merges the memtable with
+//! every table whose [`bloom_filter`] matches. [`compaction`] merges tables to keep reads short, and drops
+//! tombstones past their grace period.
 //!
 //! ```text
 //! write ─► commit log, memtable ─full─► being flushed ─► tables ─► compaction ─► fewer tables
 //! read  ◄─ memtable ◄─ being flushed ◄─ every table that may hold it (block cache, or disk)
 //! ```
 //!
-//! This is the value without time: what flushes and compactions cost, and when
-//! they are done, is [`ring_node`](super::ring_node)'s. Bounds: a memtable and the
-//! one before it, the commit log of both, and [`TABLES_MAX`] tables; at them writes wait.
+//! This module has only the data structure. [`ring_node`](super::ring_node) adds the timing and cost of
+//! flushes and compactions. Writes stall at any of these limits: two memtables, their commit log, and
+//! [`TABLES_MAX`] tables.
 
 pub mod block_cache;
 pub mod bloom_filter;
@@ -38,36 +36,36 @@ use std::rc::Rc;
 
 /// Bytes of a block (Cassandra 4.1: `chunk_length_in_kb: 16`).
 pub const BLOCK_BYTES: u64 = 16_384;
-/// Bytes of a row beside its payload: key, time stamp, flags.
+/// Bytes of a row beside its payload: key, timestamp, flags.
 pub const ROW_OVERHEAD_BYTES: u32 = 28;
-/// Tables of one node that are in no level above 0; with so many it flushes no more, and writes wait.
+/// Maximum number of level 0 tables on one node. At the limit, flushes stop and writes stall.
 pub const TABLES_MAX: usize = 512;
 
-/// How a store is set up.
+/// Settings of a log-structured store.
 #[derive(Clone, Debug)]
 pub struct StorageSettings {
-    /// A memtable is flushed when it has so many bytes.
+    /// The size in bytes at which a memtable is flushed.
     pub memtable_bytes: u64,
-    /// Of both memtables together.
+    /// Maximum commit log size in bytes, for the active and the flushing memtable together.
     pub commit_log_bytes: u64,
-    /// Share of the tables without a row that a filter takes for one with it, above 0 to 1.
+    /// The false positive rate of the Bloom filters, in (0, 1].
     pub false_positives: f64,
     pub cache_blocks: u32,
-    /// Read or written in sequence.
+    /// Sequential disk throughput for reads and writes, in bytes per second.
     pub disk_bytes_per_s: f64,
     pub compaction: Option<Strategy>,
-    /// Bytes that compactions read, at most; none: as fast as it goes.
+    /// Maximum bytes per second that compactions read, or `None` for no limit.
     pub compaction_bytes_per_s: Option<f64>,
-    /// Core time of a read for each table that it looks into.
+    /// CPU time for each sorted table that a read searches.
     pub table_service: Distribution,
-    /// Core time for each row that a flush or a compaction merges and writes.
+    /// CPU time for each row that a flush or a compaction merges and writes.
     pub merge_service: Distribution,
-    /// Core time to replay one record of the commit log.
+    /// CPU time to replay one record of the commit log.
     pub replay_service: Distribution,
 }
 
 impl StorageSettings {
-    /// How long the disk takes for bytes in sequence.
+    /// Returns the disk time to read or write `bytes` sequentially.
     pub fn transfer(&self, bytes: u64) -> SimDuration {
         SimDuration::from_ms_f64(bytes as f64 / self.disk_bytes_per_s * 1e3)
     }
@@ -82,21 +80,22 @@ pub struct Block {
     pub number: u32,
 }
 
-/// What a read has to look at on disk.
+/// The tables and uncached blocks that a read has to search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reading {
-    /// Tables that may hold something.
+    /// Number of sorted tables that may hold the requested rows.
     pub tables: u32,
-    /// Blocks of them that are not in memory.
+    /// The blocks that missed the cache and must be read from disk.
     pub blocks: Vec<Block>,
 }
 
-/// What a compaction turns tables into; nothing is changed until it is [installed](Store::install).
+/// The inputs and outputs of a compaction. The store is unchanged until the compaction is
+/// [installed](Store::install).
 #[derive(Clone)]
 pub struct Compaction {
     pub inputs: Rc<[u32]>,
     pub outputs: Vec<Rc<SortedTable>>,
-    /// Bytes and rows that it reads.
+    /// Total size of the compaction's input tables, in bytes.
     pub bytes: u64,
     pub rows: u64,
     pub tombstones: u64,
@@ -109,12 +108,12 @@ pub struct Store {
     rows_per_partition: u32,
     settings: Rc<StorageSettings>,
     memtable: Memtable,
-    /// Full, and on its way to disk.
+    /// The previous memtable, while it is being flushed.
     flushing: Option<Memtable>,
-    /// Of the memtable: later ones have greater numbers.
+    /// The active memtable's generation, which rises with each flush.
     generation: u32,
     tables: Vec<Rc<SortedTable>>,
-    /// Of each table.
+    /// The cache slots of each table's blocks, parallel to `tables`.
     cached: Vec<Cached>,
     cache: BlockCache,
     next_table: u32,
@@ -122,7 +121,7 @@ pub struct Store {
 }
 
 impl Store {
-    /// What is on disk after a crash: tables, and the commit log, which is replayed.
+    /// Creates a store, recovering its tables and replaying its commit log from `disk` if given.
     pub fn new(
         keys: KeySpace,
         rows_per_partition: u32,
@@ -163,7 +162,7 @@ impl Store {
         &self.memtable
     }
 
-    /// The memtable that is on its way to disk.
+    /// Returns the memtable that is being flushed, if any.
     pub fn flushing(&self) -> Option<&Memtable> {
         self.flushing.as_ref()
     }
@@ -176,7 +175,7 @@ impl Store {
         self.cache.fill()
     }
 
-    /// Of the memtable that writes go to: what the commit log says of them.
+    /// Returns the active memtable's generation, with which commit log records are tagged.
     pub fn generation(&self) -> u32 {
         self.generation
     }
@@ -187,14 +186,15 @@ impl Store {
 
     // Writes.
 
-    /// Whether the memtable, its part of the commit log or the whole of it is full.
+    /// Returns whether a flush is due, because the memtable, its commit log segment or the whole commit log
+    /// is full.
     pub fn is_full(&self) -> bool {
         let before = self.flushing.as_ref().map_or(0, Memtable::log_bytes);
         let (own, limit) = (self.memtable.log_bytes(), self.settings.commit_log_bytes);
         self.memtable.bytes() >= self.settings.memtable_bytes || own >= limit / 2 || before + own >= limit
     }
 
-    /// Whether writes have to wait for a flush.
+    /// Returns whether writes have to wait for a memtable flush.
     pub fn must_wait(&self) -> bool {
         self.is_full() && !self.may_flush()
     }
@@ -204,22 +204,22 @@ impl Store {
         self.flushing.is_none() && new < TABLES_MAX
     }
 
-    /// Takes in a write.
+    /// Merges a write into the active memtable.
     pub fn merge(&mut self, key: KeyId, row: &Row) {
         self.memtable.merge(key, row);
     }
 
-    /// Begins a flush: what is to be written, and the generation whose part of the commit log is no
-    /// longer needed then. None if there is nothing to flush, a flush is under way, or there are too many tables.
+    /// Begins a flush. Returns the table to write and the generation whose commit log segment it replaces.
+    /// Returns `None` if the memtable is empty, a flush is in progress, or there are too many tables.
     pub fn begin_flush(&mut self) -> Option<(Rc<SortedTable>, u32)> {
         if self.memtable.is_empty() || !self.may_flush() {
             return None;
         }
         let full = std::mem::take(&mut self.memtable);
         let places = ascending(full.keys().map(|key| u64::from(self.keys.rank(key))));
-        let rows = places.into_iter().map(|place| {
-            let key = self.keys.order()[place as usize];
-            (place as u32, full.get(key).cloned().unwrap_or_default())
+        let rows = places.into_iter().map(|rank| {
+            let key = self.keys.order()[rank as usize];
+            (rank as u32, full.get(key).cloned().unwrap_or_default())
         });
         let table = self.table(0, rows.collect());
         self.flushing = Some(full);
@@ -233,7 +233,7 @@ impl Store {
         Rc::new(SortedTable::new(number, level, rows, self.rows_per_partition, self.settings.false_positives))
     }
 
-    /// The flush is on disk.
+    /// Completes a flush by installing its now durable table.
     pub fn flushed(&mut self, table: Rc<SortedTable>) {
         self.counts.flushes += 1;
         self.counts.flushed_bytes += table.bytes();
@@ -248,23 +248,24 @@ impl Store {
 
     // Compaction.
 
-    /// The next compaction, if there is one to do. `may_drop` says of a tombstone whether its grace is over.
+    /// Prepares the next compaction, if one is due. `may_drop` tells whether a tombstone's grace period is
+    /// over.
     pub fn begin_compaction(&mut self, may_drop: impl Fn(&Row) -> bool) -> Option<Compaction> {
         let Plan { inputs, level, table_bytes } = self.settings.compaction?.plan(&self.tables)?;
         let (chosen, others): (Vec<_>, Vec<_>) =
             self.tables.iter().cloned().partition(|table| inputs.contains(&table.number));
-        // It covers what others may still hold.
-        let goes = |place: u32, row: &Row| {
-            let key = self.keys.order()[place as usize];
+        // A tombstone must stay while a memtable or another table may hold the row that it shadows.
+        let goes = |rank: u32, row: &Row| {
+            let key = self.keys.order()[rank as usize];
             let in_memory = [Some(&self.memtable), self.flushing.as_ref()].into_iter().flatten();
             row.is_tombstone()
                 && may_drop(row)
                 && in_memory.into_iter().all(|memtable| memtable.get(key).is_none())
-                && !others.iter().any(|table| table.may_hold(place))
+                && !others.iter().any(|table| table.may_hold(rank))
         };
         let mut rows = merged(&chosen);
         let all = rows.len();
-        rows.retain(|(place, row)| !goes(*place, row));
+        rows.retain(|(rank, row)| !goes(*rank, row));
         let tombstones = (all - rows.len()) as u64;
         let (bytes, read) = (
             chosen.iter().map(|table| table.bytes()).sum(),
@@ -272,14 +273,14 @@ impl Store {
         );
         let mut outputs = Vec::new();
         let (mut part, mut part_bytes) = (Vec::new(), 0);
-        for (place, row) in rows {
+        for (rank, row) in rows {
             let row_bytes = u64::from(row.bytes() + ROW_OVERHEAD_BYTES);
             if part_bytes > 0 && part_bytes + row_bytes > table_bytes {
                 outputs.push(self.table(level, std::mem::take(&mut part)));
                 part_bytes = 0;
             }
             part_bytes += row_bytes;
-            part.push((place, row));
+            part.push((rank, row));
         }
         if !part.is_empty() {
             outputs.push(self.table(level, part));
@@ -287,7 +288,7 @@ impl Store {
         Some(Compaction { inputs: inputs.into(), outputs, bytes, rows: read as u64, tombstones })
     }
 
-    /// A compaction is on disk.
+    /// Completes a durable compaction by replacing its input tables with its outputs.
     pub fn install(&mut self, compaction: &Compaction) {
         self.counts.compactions += 1;
         self.counts.tombstones_dropped += compaction.tombstones;
@@ -310,22 +311,22 @@ impl Store {
 
     // Reads.
 
-    /// What it has of a key, wherever it is.
+    /// Returns the row for `key`, merged from the memtables and all sorted tables.
     pub fn get(&self, key: KeyId) -> Row {
         let mut row = self.memtable.get(key).cloned().unwrap_or_default();
         if let Some(other) = self.flushing.as_ref().and_then(|memtable| memtable.get(key)) {
             row.merge(other);
         }
-        let place = self.keys.rank(key);
-        for table in self.tables.iter().rev().filter(|table| table.may_hold(place)) {
-            if let Some(other) = table.get(place) {
+        let rank = self.keys.rank(key);
+        for table in self.tables.iter().rev().filter(|table| table.may_hold(rank)) {
+            if let Some(other) = table.get(rank) {
                 row.merge(other);
             }
         }
         row
     }
 
-    /// What a read of a slice of one partition has to look at on disk.
+    /// Returns the tables and uncached blocks that a read of `slice` has to search.
     pub fn plan_read(&mut self, slice: Slice) -> Reading {
         let (first, last) = (slice.first, slice.first + u32::from(slice.rows) - 1);
         let mut reading = Reading::default();
@@ -350,7 +351,7 @@ impl Store {
         reading
     }
 
-    /// A block was read from disk; its table may be gone by now.
+    /// Caches a block that was read from disk, unless its table has been compacted away since.
     pub fn has_read(&mut self, block: Block) {
         let Some(at) = self.at(block.table) else { return };
         if let Some((table, number)) = self.cache.put(block.table, &mut self.cached[at], block.number)

@@ -12,22 +12,22 @@ use super::bloom_filter::BloomFilter;
 use super::{BLOCK_BYTES, ROW_OVERHEAD_BYTES};
 use crate::row::Row;
 
-/// A row in its place.
+/// A row of an SSTable, with its key's index in sorted key order and its block.
 #[derive(Clone, Debug)]
 struct Entry {
-    /// Of its key, in the order of all keys.
-    place: u32,
-    /// In which it begins.
+    /// The index of the row's key in the sorted order of all keys.
+    rank: u32,
+    /// The block in which the row begins.
     block: u32,
     row: Row,
 }
 
-/// Rows in order.
+/// An immutable table of rows sorted by key (an SSTable).
 #[derive(Clone, Debug)]
 pub struct SortedTable {
-    /// Later tables have greater numbers.
+    /// The table's id. Later tables have higher numbers.
     pub number: u32,
-    /// Of levelled compaction; 0 where there are no levels.
+    /// The table's level under levelled compaction, otherwise 0.
     pub level: u8,
     entries: Vec<Entry>,
     filter: BloomFilter,
@@ -36,7 +36,7 @@ pub struct SortedTable {
 }
 
 impl SortedTable {
-    /// A table of rows in ascending order of place.
+    /// Builds a table from rows that are sorted by key rank.
     pub fn new(
         number: u32,
         level: u8,
@@ -46,11 +46,11 @@ impl SortedTable {
     ) -> SortedTable {
         let mut filter = BloomFilter::new(rows.len(), false_positives);
         let mut bytes = 0;
-        let entries = rows.into_iter().map(|(place, row)| {
-            filter.insert(place / rows_per_partition);
+        let entries = rows.into_iter().map(|(rank, row)| {
+            filter.insert(rank / rows_per_partition);
             let block = (bytes / BLOCK_BYTES) as u32;
             bytes += u64::from(row.bytes() + ROW_OVERHEAD_BYTES);
-            Entry { place, block, row }
+            Entry { rank, block, row }
         });
         let entries = entries.collect();
         SortedTable { number, level, entries, filter, rows_per_partition, bytes }
@@ -72,41 +72,44 @@ impl SortedTable {
         self.entries.last().map_or(0, |last| last.block + 1)
     }
 
-    /// First and last place.
+    /// Returns the SSTable's first and last keys, as indices in sorted key order.
     pub fn span(&self) -> (u32, u32) {
-        let place = |entry: Option<&Entry>| entry.map_or(0, |entry| entry.place);
-        (place(self.entries.first()), place(self.entries.last()))
+        let rank = |entry: Option<&Entry>| entry.map_or(0, |entry| entry.rank);
+        (rank(self.entries.first()), rank(self.entries.last()))
     }
 
-    /// Whether a read of a place's partition has to look into it.
-    pub fn may_hold(&self, place: u32) -> bool {
+    /// Returns whether the table may hold the partition of the key with rank `rank`, judging by its key
+    /// range and Bloom filter.
+    pub fn may_hold(&self, rank: u32) -> bool {
         let (first, last) = self.span();
-        let partition = place / self.rows_per_partition;
+        let partition = rank / self.rows_per_partition;
         let in_span = (first / self.rows_per_partition..=last / self.rows_per_partition).contains(&partition);
         in_span && self.filter.may_hold(partition)
     }
 
-    pub fn get(&self, place: u32) -> Option<&Row> {
-        let found = self.entries.binary_search_by_key(&place, |entry| entry.place).ok()?;
+    pub fn get(&self, rank: u32) -> Option<&Row> {
+        let found = self.entries.binary_search_by_key(&rank, |entry| entry.rank).ok()?;
         Some(&self.entries[found].row)
     }
 
-    /// Whether it has a row in a range of places, both ends included.
+    /// Returns whether the SSTable has a row in an inclusive range of keys, given as indices in sorted key
+    /// order.
     pub fn has_any(&self, first: u32, last: u32) -> bool {
-        let begin = self.entries.partition_point(|entry| entry.place < first);
-        self.entries.get(begin).is_some_and(|entry| entry.place <= last)
+        let begin = self.entries.partition_point(|entry| entry.rank < first);
+        self.entries.get(begin).is_some_and(|entry| entry.rank <= last)
     }
 
-    /// The blocks of a range of places, both ends included; where it would stand if it is not there.
+    /// Returns the blocks that cover an inclusive range of key ranks. For absent keys, returns the block in
+    /// which they would be.
     pub fn blocks_of(&self, first: u32, last: u32) -> std::ops::RangeInclusive<u32> {
-        let begin = self.entries.partition_point(|entry| entry.place < first);
-        let end = self.entries.partition_point(|entry| entry.place <= last);
+        let begin = self.entries.partition_point(|entry| entry.rank < first);
+        let end = self.entries.partition_point(|entry| entry.rank <= last);
         let block = |at: usize| self.entries[at.min(self.entries.len() - 1)].block;
         block(begin)..=block(end.saturating_sub(1).max(begin))
     }
 
-    /// Rows in ascending order of place.
+    /// Returns the table's rows with their key ranks, in ascending order.
     pub fn rows(&self) -> impl Iterator<Item = (u32, &Row)> {
-        self.entries.iter().map(|entry| (entry.place, &entry.row))
+        self.entries.iter().map(|entry| (entry.rank, &entry.row))
     }
 }

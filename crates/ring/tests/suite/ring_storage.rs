@@ -1,5 +1,5 @@
-//! The log-structured store against a map: what it holds is what was written, whatever is flushed,
-//! compacted, lost in a crash and replayed.
+//! Checks the log-structured store against a plain map: it must return what was written, through flushes,
+//! compactions, crashes and replays.
 
 use faultline_engine::{DiskImage, Distribution, Purpose, Stream};
 use faultline_ring::commit_log::{Content, RingDisk, RingRecord};
@@ -34,7 +34,7 @@ fn settings(compaction: Option<Strategy>) -> StorageSettings {
     }
 }
 
-/// A store with its disk, and what is under way on it.
+/// A test fixture: a store, its disk, and any flush or compaction in progress.
 struct Bench {
     keys: KeySpace,
     rows_per_partition: u32,
@@ -44,7 +44,7 @@ struct Bench {
     flush: Option<(Rc<SortedTable>, u32)>,
     compaction: Option<Compaction>,
     version: u64,
-    /// What a reader must find.
+    /// The reference model: the value that a read of each key must return.
     model: BTreeMap<KeyId, Cell>,
 }
 
@@ -66,7 +66,7 @@ impl Bench {
         }
     }
 
-    /// A write that is synced at once; false if it would have to wait.
+    /// Writes a row and syncs it at once. Returns false if the write would stall.
     fn write(&mut self, key: KeyId, bytes: u32, deletes: bool) -> bool {
         if self.store.must_wait() {
             return false;
@@ -116,7 +116,7 @@ impl Bench {
         }
     }
 
-    /// Until there is nothing to do.
+    /// Runs compactions until none is due.
     fn compact(&mut self, grace: u64) {
         loop {
             self.begin_compaction(grace);
@@ -134,7 +134,7 @@ impl Bench {
             Store::new(keys, self.rows_per_partition, Rc::clone(&self.settings), self.disk.log.as_ref());
     }
 
-    /// A row that is deleted may be gone altogether.
+    /// Asserts that the store and its disk match the model. A deleted row may be missing altogether.
     fn check(&self, seed: u64) {
         for key in 0..self.keys.len() as KeyId {
             let wanted = self.model.get(&key).copied().unwrap_or_default();

@@ -1,5 +1,4 @@
-//! What replicas hold of a key merges into the same, whatever they hear and in whatever order,
-//! and loses nothing that nobody has replaced.
+//! Checks that replicas of a row converge in any merge order, and lose no version that was not replaced.
 
 use faultline_ring::counter::Counter;
 use faultline_ring::row::Row;
@@ -10,16 +9,16 @@ use proptest::prelude::*;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// What happens at replicas of one row.
+/// One step of a random history among the replicas of one row.
 #[derive(Clone, Copy, Debug)]
 enum Step {
-    /// A client reads at one replica, and puts at another what replaces it.
+    /// A client reads at replica `seen_at`, and writes a replacement at replica `at`.
     Replace { at: usize, seen_at: usize },
     /// A client puts without having read.
     Blind { at: usize },
-    /// One replica hears all that another one has.
+    /// Replica `at` merges the state of replica `from`.
     Hear { at: usize, from: usize },
-    /// A replica goes back to what it had once, as after a crash, and is another actor from then on.
+    /// A replica crashes back to its last synced state, and becomes a new actor.
     Crash { at: usize },
 }
 
@@ -44,10 +43,10 @@ fn values(row: &Siblings) -> BTreeSet<u64> {
     row.versions().iter().map(|version| version.cell.content.value).collect()
 }
 
-/// Plays steps; the replicas at the end, all values that were put, and those that somebody replaced.
+/// Runs the steps. Returns the final replicas, all written values, and the values that were replaced.
 fn play(steps: &[Step]) -> (Vec<Siblings>, BTreeSet<u64>, BTreeSet<u64>) {
     let mut replicas = vec![Siblings::default(); REPLICAS];
-    // What each had when it last synced, and what is safe elsewhere or synced.
+    // Each replica's state at its last sync.
     let mut synced = replicas.clone();
     let mut actors: Vec<u64> = (0..REPLICAS as u64).collect();
     let (mut put, mut replaced) = (BTreeSet::new(), BTreeSet::new());
@@ -75,7 +74,7 @@ fn play(steps: &[Step]) -> (Vec<Siblings>, BTreeSet<u64>, BTreeSet<u64>) {
                 replicas[at].merge(&heard);
             }
             Step::Crash { at } => {
-                // Only what nobody else has is lost, and was put last: nothing that counts as put.
+                // Unsynced values that no other replica has are lost, and do not count as written.
                 let lost: BTreeSet<u64> =
                     values(&replicas[at]).difference(&values(&synced[at])).copied().collect();
                 let kept: BTreeSet<u64> = (0..REPLICAS)
@@ -195,7 +194,7 @@ fn an_actor_that_was_forgotten_gives_no_dot_twice() {
     }
     assert_eq!(at_home.seen().seen(1), 0, "it is forgotten");
     assert!(at_home.put((1, 2), &VersionVector::default(), written(7)));
-    // Who remembers the first dot does not take the second one for it.
+    // A replica that remembers the first dot does not mistake the second one for it.
     let mut whole = elsewhere;
     whole.merge(&at_home);
     assert!(values(&whole).contains(&7));

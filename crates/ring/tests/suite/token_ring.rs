@@ -1,4 +1,5 @@
-//! The token ring held against published vectors, exact results and the order of Dynamo's three strategies.
+//! Checks the token ring against published test vectors, exact results, and the ranking of Dynamo's three
+//! strategies.
 
 use faultline_engine::random::mix;
 use faultline_ring::token_ring::{Partitioning, TokenRing, coefficient_of_variation};
@@ -55,7 +56,7 @@ fn ring(seed: u64, nodes: usize, partitioning: Partitioning, replicas: usize) ->
     TokenRing::new(seed, &nodes, partitioning, replicas)
 }
 
-/// Mean and standard error.
+/// Returns the mean of the values and its standard error.
 fn mean(values: &[f64]) -> (f64, f64) {
     let count = values.len() as f64;
     let mean = values.iter().sum::<f64>() / count;
@@ -194,8 +195,9 @@ fn efficiency(seed: u64, partitioning: Partitioning, keys: &KeySpace) -> f64 {
     load.iter().sum::<f64>() / NODES as f64 / largest
 }
 
-/// Figure 8: with the same amount of information about who is where, equal shares balance best and random tokens
-/// with equal partitions worst. Information is a place for each token and, with equal partitions, for each partition.
+/// Dynamo's figure 8: with equal amounts of membership metadata, equal shares balance best, and random tokens
+/// with equal partitions worst. Metadata is one entry for each token and, with equal partitions, for each
+/// partition.
 #[test]
 fn dynamos_strategies_balance_in_their_published_order() {
     let keys = KeySpace::generated(20_000);
@@ -224,7 +226,8 @@ fn dynamos_strategies_balance_in_their_published_order() {
 
 // Joining.
 
-/// The newcomer takes 1/(n+1) of the keys, and nothing else moves: consistent hashing's point.
+/// A joining node takes 1/(n+1) of the keys, and no other key moves, which is the point of consistent
+/// hashing.
 #[test]
 fn who_joins_takes_its_share_of_the_keys_and_none_moves_between_others() {
     let keys = KeySpace::generated(20_000);

@@ -1,8 +1,8 @@
-//! Where in its text a value stands.
+//! Finds the line number of a value in JSON text.
 
 use super::Step;
 
-/// The line, from 1, on which the value at a path begins, in a text that parses.
+/// Returns the line (from 1) on which the value at `path` begins. `text` must be valid JSON.
 pub fn line_of(text: &str, path: &[Step]) -> usize {
     let mut scanner = Scanner { text: text.as_bytes(), at: 0 };
     scanner.space();
@@ -14,7 +14,7 @@ pub fn line_of(text: &str, path: &[Step]) -> usize {
     1 + scanner.text[..scanner.at.min(text.len())].iter().filter(|byte| **byte == b'\n').count()
 }
 
-/// Finds its way through a text that is known to parse.
+/// A cursor over JSON text that is known to be valid.
 struct Scanner<'a> {
     text: &'a [u8],
     at: usize,
@@ -31,7 +31,8 @@ impl Scanner<'_> {
         }
     }
 
-    /// Goes to where a step leads; false, and stays, if it leads nowhere.
+    /// Moves the cursor to the child value that `step` names. Returns false, without moving, if there is no
+    /// such child.
     fn enter(&mut self, step: &Step) -> bool {
         let begin = self.at;
         self.at += 1;
@@ -60,7 +61,7 @@ impl Scanner<'_> {
         }
     }
 
-    /// Goes behind the value that begins here.
+    /// Moves the cursor past the JSON value that starts at the cursor.
     fn skip(&mut self) {
         let mut depth = 0usize;
         loop {

@@ -1,4 +1,5 @@
-//! A JSON text as a tree, and values read from it with the path and the line of what is wrong.
+//! Parses JSON into a tree and deserializes values from it, with errors that carry the path and line of the
+//! mistake.
 
 mod lines;
 mod reader;
@@ -10,20 +11,20 @@ use serde::de::{self, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Value};
 use std::fmt;
 
-/// One step from a value to one that it holds.
+/// One segment of a path into a JSON tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// An entry of a list.
+    /// An index into a JSON array.
     Entry(usize),
-    /// A field of an object.
+    /// A field name of a JSON object.
     Field(String),
 }
 
-/// Why a value could not be read from a tree, and where.
+/// A deserialization error, with the path of the offending JSON value.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ReadError {
     pub path: Vec<Step>,
-    /// In serde's words.
+    /// The error message as serde words it.
     pub message: String,
 }
 
@@ -39,12 +40,12 @@ impl fmt::Display for ReadError {
     }
 }
 
-/// Parses a text; a field that stands twice in an object is an error.
+/// Parses JSON text into a tree. A duplicate field in an object is an error.
 pub fn parse_tree(text: &str) -> Result<Value, serde_json::Error> {
     serde_json::from_str::<Tree>(text).map(|tree| tree.0)
 }
 
-/// The value at a path.
+/// Returns the value at a path in a JSON tree, or `None` if there is none.
 pub fn at<'a>(tree: &'a Value, path: &[Step]) -> Option<&'a Value> {
     path.iter().try_fold(tree, |value, step| match step {
         Step::Entry(index) => value.get(index),
@@ -52,7 +53,8 @@ pub fn at<'a>(tree: &'a Value, path: &[Step]) -> Option<&'a Value> {
     })
 }
 
-/// Whether a value is what is wanted: all of it, but of an object what is named.
+/// Returns whether `value` matches the pattern `wanted`. Objects are compared only on the fields that the
+/// pattern names.
 pub fn fits(wanted: &Value, value: &Value) -> bool {
     match (wanted, value) {
         // What is off may be left out.
@@ -70,7 +72,7 @@ pub fn fits(wanted: &Value, value: &Value) -> bool {
     }
 }
 
-/// A tree that refuses fields that stand twice.
+/// A JSON tree whose deserializer rejects duplicate fields.
 struct Tree(Value);
 
 impl<'de> de::Deserialize<'de> for Tree {

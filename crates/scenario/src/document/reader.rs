@@ -1,7 +1,8 @@
-//! Reads typed values from a tree.
+//! Deserializes typed values from a JSON tree.
 //!
-//! serde_json's own reader, with serde_path_to_error, would differ in what people write: it refuses `3.0` where a whole number is
-//! wanted, which stored scenarios may hold, and it takes a list for an object, field by field, where this one names the mistake.
+//! serde_json's own deserializer with serde_path_to_error would treat hand-written files differently. It
+//! rejects `3.0` for an integer, which stored scenarios may contain, and it accepts an array for a struct,
+//! where this deserializer reports the mistake.
 
 use super::{ReadError, Step};
 use serde::de::value::{BorrowedStrDeserializer, StrDeserializer};
@@ -13,13 +14,14 @@ use serde_json::{Number, Value};
 use std::cell::RefCell;
 use std::fmt;
 
-/// Reads a value from a tree. Where a whole number is wanted, `3.0` is 3; values of any type stay as they are written.
+/// Deserializes a value from a JSON tree. `3.0` is accepted for the integer 3; untyped values keep their
+/// numbers as written.
 pub fn read<T: DeserializeOwned>(tree: &Value) -> Result<T, ReadError> {
     read_with(tree, false)
 }
 
-/// Reads a value that holds none of any type, but kinds that serde tries one after the other, such as a number or a
-/// list. It offers them the number before it knows which they want: a whole one, if it is one.
+/// Deserializes a type that has untagged enums but no untyped JSON values. serde buffers a number before it
+/// knows the variant, so every integral float is passed on as an integer.
 pub fn read_closed<T: DeserializeOwned>(tree: &Value) -> Result<T, ReadError> {
     read_with(tree, true)
 }
@@ -30,7 +32,7 @@ fn read_with<T: DeserializeOwned>(tree: &Value, is_closed: bool) -> Result<T, Re
         .map_err(|error| ReadError { path: path.steps.take(), message: error.0 })
 }
 
-/// serde's words for what is wrong.
+/// A deserialization error message as serde words it.
 #[derive(Debug)]
 pub struct Problem(String);
 
@@ -48,18 +50,19 @@ impl de::Error for Problem {
     }
 }
 
-/// A deserializer over a tree. It pushes every step that it takes onto the path
-/// and pops it when it has come back well: after an error the path leads to it.
+/// A deserializer over a JSON tree. It pushes each path segment on entry and pops it on success, so after an
+/// error the path points to the offending value.
 #[derive(Clone, Copy)]
 struct Reader<'de, 'p> {
     value: &'de Value,
     path: &'p Path,
 }
 
-/// Where reading has come to, and how it reads.
+/// The deserializer's shared state: the current path, and how numbers are passed on.
 struct Path {
     steps: RefCell<Vec<Step>>,
-    /// See [`read_closed`].
+    /// Whether integral floats are passed on as integers even where no type is requested. See
+    /// [`read_closed`].
     is_closed: bool,
 }
 
@@ -71,33 +74,29 @@ fn leave(path: &Path) {
     path.steps.borrow_mut().pop();
 }
 
-/// A number as serde tells numbers apart.
-enum Kind {
+/// A JSON number in one of serde's three numeric representations.
+enum NumberRepr {
     Unsigned(u64),
     Signed(i64),
     Float(f64),
 }
 
-fn kind(number: &Number) -> Kind {
+fn kind(number: &Number) -> NumberRepr {
     match (number.as_u64(), number.as_i64()) {
-        (Some(value), _) => Kind::Unsigned(value),
-        (None, Some(value)) => Kind::Signed(value),
-        (None, None) => Kind::Float(number.as_f64().unwrap_or(f64::NAN)),
+        (Some(value), _) => NumberRepr::Unsigned(value),
+        (None, Some(value)) => NumberRepr::Signed(value),
+        (None, None) => NumberRepr::Float(number.as_f64().unwrap_or(f64::NAN)),
     }
 }
 
-/// The largest whole number that a float holds without standing for its neighbours too.
+/// The largest integer that an `f64` represents unambiguously: 2^53 - 1.
 pub const EXACT_MAX: f64 = 9_007_199_254_740_991.0;
 
-/// A number that is whole, however it is written: many programs write 3 as `3.0`.
-fn whole_if_it_is(number: &Number) -> Kind {
+/// Converts an integral float to an integer, because many programs write 3 as `3.0`.
+fn prefer_integer(number: &Number) -> NumberRepr {
     match kind(number) {
-        Kind::Float(value) if value.abs() <= EXACT_MAX && value as i64 as f64 == value => {
-            if value < 0.0 {
-                Kind::Signed(value as i64)
-            } else {
-                Kind::Unsigned(value as u64)
-            }
+        NumberRepr::Float(value) if value.abs() <= EXACT_MAX && value as i64 as f64 == value => {
+            if value < 0.0 { NumberRepr::Signed(value as i64) } else { NumberRepr::Unsigned(value as u64) }
         }
         kind => kind,
     }
@@ -112,9 +111,9 @@ fn unexpected(value: &Value) -> Unexpected<'_> {
         Value::Null => Unexpected::Unit,
         Value::Bool(value) => Unexpected::Bool(*value),
         Value::Number(number) => match kind(number) {
-            Kind::Unsigned(value) => Unexpected::Unsigned(value),
-            Kind::Signed(value) => Unexpected::Signed(value),
-            Kind::Float(value) => Unexpected::Float(value),
+            NumberRepr::Unsigned(value) => Unexpected::Unsigned(value),
+            NumberRepr::Signed(value) => Unexpected::Signed(value),
+            NumberRepr::Float(value) => Unexpected::Float(value),
         },
         Value::String(text) => Unexpected::Str(text),
         Value::Array(_) => Unexpected::Seq,
@@ -128,10 +127,10 @@ macro_rules! numbers {
             let Value::Number(number) = self.value else {
                 return Err(mismatch(self.value, &visitor));
             };
-            match whole_if_it_is(number) {
-                Kind::Unsigned(value) => visitor.visit_u64(value),
-                Kind::Signed(value) => visitor.visit_i64(value),
-                Kind::Float(value) => visitor.visit_f64(value),
+            match prefer_integer(number) {
+                NumberRepr::Unsigned(value) => visitor.visit_u64(value),
+                NumberRepr::Signed(value) => visitor.visit_i64(value),
+                NumberRepr::Float(value) => visitor.visit_f64(value),
             }
         })*
     };
@@ -145,10 +144,10 @@ impl<'de> Deserializer<'de> for Reader<'de, '_> {
             Value::Null => visitor.visit_unit(),
             Value::Bool(value) => visitor.visit_bool(*value),
             Value::Number(number) => {
-                match if self.path.is_closed { whole_if_it_is(number) } else { kind(number) } {
-                    Kind::Unsigned(value) => visitor.visit_u64(value),
-                    Kind::Signed(value) => visitor.visit_i64(value),
-                    Kind::Float(value) => visitor.visit_f64(value),
+                match if self.path.is_closed { prefer_integer(number) } else { kind(number) } {
+                    NumberRepr::Unsigned(value) => visitor.visit_u64(value),
+                    NumberRepr::Signed(value) => visitor.visit_i64(value),
+                    NumberRepr::Float(value) => visitor.visit_f64(value),
                 }
             }
             Value::String(text) => visitor.visit_borrowed_str(text),
@@ -334,7 +333,7 @@ impl<'de, 'p> EnumAccess<'de> for Variant<'de, 'p> {
 }
 
 impl<'de, 'p> Variant<'de, 'p> {
-    /// What stands behind the name; an error where a kind of this shape needs something.
+    /// Returns a deserializer for the enum variant's payload, or an error if the payload is missing.
     fn content(&self, needs: &'static str) -> Result<Reader<'de, 'p>, Problem> {
         let value = self.content.ok_or_else(|| de::Error::invalid_type(Unexpected::UnitVariant, &needs))?;
         Ok(Reader { value, path: self.path })

@@ -1,9 +1,10 @@
 //! The macro that declares `Kind`, `PartSection` and `Content` from one list, so that the three cannot drift apart.
 
-/// Takes `PartSection` with an addition behind each variant: `Queue(QueueSection) => Content(Box<QueueSection>), QUEUE;`.
+/// Declares `Kind`, `PartSection` and `Content` from an annotated `PartSection` enum. Each variant is written
+/// as `Queue(QueueSection) => Content(Box<QueueSection>), QUEUE;`.
 ///
-/// `Content(…)` is the payload of the variant of `Content`. With `Content(String) = name`, the payload is that field of the section.
-/// The constant is the kind's `Spec`.
+/// `Content(…)` is the payload of the variant of `Content`. With `Content(String) = name`, the payload is
+/// that field of the section. The constant is the kind's `Spec`.
 macro_rules! kinds {
     (
         $(#[$($attribute:tt)*])*
@@ -12,7 +13,7 @@ macro_rules! kinds {
             $kind:ident($($section:tt)+) => Content($content:ty) $(= $field:ident)?, $spec:ident;
         )+}
     ) => {
-        /// A kind of part.
+        /// A kind of part, such as a service, a cache or a database.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum Kind {
             $($(#[$($doc)*])* $kind,)+
@@ -23,24 +24,25 @@ macro_rules! kinds {
             $($(#[$($doc)*])* $kind($($section)+),)+
         }
 
-        /// What a part is. Collectors and readers have only their names here; their settings are among those of the counting service.
+        /// A part's kind together with its settings. Collectors and readers hold only their names here; their
+        /// settings belong to the counting service.
         #[derive(Clone, Debug, PartialEq)]
         pub enum Content {
             $($(#[$($doc)*])* $kind($content),)+
         }
 
         impl Kind {
-            /// Every kind, in the order of the palette.
+            /// Every kind of part, in the order of the board's palette.
             pub const ALL: [Kind; [$(Kind::$kind),+].len()] = [$(Kind::$kind),+];
 
-            /// Its row of the table.
+            /// Returns the kind's entry in the table of part kinds.
             pub fn spec(self) -> &'static Spec {
                 match self {
                     $(Kind::$kind => &$spec,)+
                 }
             }
 
-            /// The settings of its section.
+            /// Returns the type description of the kind's settings section.
             #[cfg(not(target_arch = "wasm32"))]
             pub(crate) fn described(self) -> faultline_setting::Type {
                 match self {
@@ -50,7 +52,7 @@ macro_rules! kinds {
         }
 
         impl PartSection {
-            /// Its kind in scenario files and reports.
+            /// Returns the kind of part that this section configures.
             pub fn kind(&self) -> Kind {
                 match self {
                     $(PartSection::$kind(_) => Kind::$kind,)+
@@ -71,7 +73,7 @@ macro_rules! kinds {
         }
 
         impl Content {
-            /// Its kind in scenario files and reports.
+            /// Returns the part's kind.
             pub fn kind(&self) -> Kind {
                 match self {
                     $(Content::$kind(_) => Kind::$kind,)+

@@ -15,19 +15,19 @@ pub use spec::{Count, Shape, Spec};
 use std::fmt;
 pub use table::Kind;
 
-/// Their public paths are in `design` and `schema`.
+/// Types that are defined here but exported from `design` and `schema`.
 pub(crate) mod variants {
     pub use super::table::{Content, PartSection};
 }
 
-/// As scenario files and messages about them have it.
+/// Formats the kind by its name in scenario files.
 impl fmt::Display for Kind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())
     }
 }
 
-/// The settings that only workers who add events up have.
+/// The settings that apply only to workers that aggregate events.
 pub const OF_COUNTING_WORKERS: [&str; 11] = [
     "spares",
     "trigger",
@@ -42,46 +42,50 @@ pub const OF_COUNTING_WORKERS: [&str; 11] = [
     "spill_rows",
 ];
 
-/// The settings that only workers who pass events on have. Those that add up the messages of a queue also use `threads`.
+/// The settings that apply only to workers that forward events. Aggregators that read a queue also use
+/// `threads`.
 pub const OF_PLAIN_WORKERS: [&str; 3] = ["attempts", "one_thread", "threads"];
 
 impl Kind {
-    /// The parts of the counting service.
+    /// The kinds of part that make up a counting service.
     pub const COUNTING: [Kind; 5] =
         [Kind::Collectors, Kind::EventLog, Kind::Workers, Kind::Readers, Kind::ObjectStore];
 
-    /// Of its name in scenario files.
+    /// Returns the kind of part with this name in scenario files, if there is one.
     pub fn of(name: &str) -> Option<Kind> {
         Kind::ALL.into_iter().find(|kind| kind.name() == name)
     }
 
-    /// Its name in scenario files.
+    /// Returns the kind's name in scenario files.
     pub fn name(self) -> &'static str {
         self.spec().name
     }
 
-    /// Whose settings it has, as the list of switches and the knobs of right-sizing call them: a database has those of
-    /// a finished SQL cluster.
+    /// Returns the name under which `switches.json` and the search for machine sizes list the settings of
+    /// this kind of part. For example, a database uses `sharded_sql`.
     pub fn settings(self) -> &'static str {
         self.spec().settings.unwrap_or(self.name())
     }
 
-    /// The key of the first such part; nodes are called after it.
+    /// Returns the default key of the first part of this kind, such as `db`. The part's nodes are named after
+    /// its key.
     pub fn key(self) -> &'static str {
         self.spec().key
     }
 
-    /// What people call it.
+    /// Returns the kind's translated display name.
     pub fn title(self) -> &'static str {
         (self.spec().title)()
     }
 
-    /// Whether it is only there as a part of a counting service; the others of those can also be there on their own.
+    /// Returns whether the kind exists only within a counting service. That service's other kinds of part can
+    /// also stand alone.
     pub fn counts_views(self) -> bool {
         matches!(self, Kind::Collectors | Kind::Readers)
     }
 
-    /// The settings of a part that is put on a board: what hardly anybody runs it without.
+    /// Returns the initial settings of a part that is added to the board: those that nearly every deployment
+    /// has.
     pub fn at_first(self) -> Value {
         (self.spec().at_first)()
     }
@@ -90,32 +94,34 @@ impl Kind {
         Kind::COUNTING.contains(&self)
     }
 
-    /// Whether rows are kept there.
+    /// Returns whether parts of this kind store rows, however they are wired.
     pub fn is_store(self) -> bool {
         self.spec().class == Class::Store
     }
 
-    /// Whether workers can take events out of it.
+    /// Returns whether the kind is a log or a queue, from which workers consume events.
     pub fn is_channel(self) -> bool {
         self.spec().class == Class::Channel
     }
 
-    /// Whether it sends each request to one of the parts that it is wired to.
+    /// Returns whether parts of this kind forward each request to one of the parts that they are wired to.
     pub fn is_router(self) -> bool {
         self.spec().class == Class::Router
     }
 
-    /// Whether writes end there, as copies or as effects. A sink is never a row's source of truth.
+    /// Returns whether the kind is a sink, where writes end as copies or side effects. A sink is never a
+    /// row's source of truth.
     pub fn is_sink(self) -> bool {
         matches!(self.spec().class, Class::Index | Class::Effects)
     }
 
-    /// Whether it is a sink that keeps a copy of the rows.
+    /// Returns whether the kind is a sink that keeps a copy of the rows, such as a search index.
     pub fn is_index(self) -> bool {
         self.spec().class == Class::Index
     }
 
-    /// What people call a part: as somebody named it, else by its kind. `db-2` is *Database 2*.
+    /// Returns a part's display name: the `given` name if there is one, or else a name made from the kind.
+    /// `db-2` becomes *Database 2*.
     pub fn name_of(self, key: &str, given: &str) -> String {
         if !given.is_empty() && given != key {
             return given.to_string();
@@ -124,18 +130,20 @@ impl Kind {
         number.map_or(self.title().to_string(), |number| format!("{} {number}", self.title()))
     }
 
-    /// Of users there are as many as the workload says; of object stores there is one.
+    /// Returns the setting that scales a part of this kind, with its limits. `None` for kinds that have no
+    /// such setting, such as users and object stores.
     pub fn count(self) -> Option<Count> {
         self.spec().count
     }
 }
 
-/// Whether parts of one kind may call parts of another.
+/// Returns whether parts of one kind may call parts of another.
 pub fn may_call(from: Kind, to: Kind) -> bool {
     !meanings(from, to).is_empty()
 }
 
-/// Whether a wire is one of those that the simplest designs and the counting service are made of. The board draws only these by itself.
+/// Returns whether the design editor may add a wire between two kinds of part automatically. These are the
+/// wires that simple designs and the counting service use.
 pub fn is_basic(from: Kind, to: Kind) -> bool {
     use Kind::*;
     match from {
@@ -145,13 +153,14 @@ pub fn is_basic(from: Kind, to: Kind) -> bool {
         Collectors => to == EventLog,
         Workers => matches!(to, EventLog | ObjectStore) || to.is_store(),
         Readers => to == ObjectStore || to.is_store(),
-        // It writes behind then.
+        // This makes it a write-behind cache.
         Cache => to.is_store(),
         _ => false,
     }
 }
 
-/// Reads a part of a design, such as `{"database": {…}}`. None if it is no part.
+/// Splits a part's JSON, such as `{"database": {…}}`, into its kind and its settings. `None` if the value is
+/// not a part.
 pub fn kind_and_section(part: &Value) -> Option<(Kind, &Value)> {
     let (kind, section) = part.as_object()?.iter().next()?;
     Some((Kind::of(kind)?, section))

@@ -1,36 +1,37 @@
-//! The facts about a part that depend on its settings: its name, its nodes, and what they run on.
+//! The properties of a part that depend on its settings: its name, its nodes, and their machines.
 
 use crate::design::Design;
-use crate::names::Post;
+use crate::names::NodeRole;
 use crate::schema::*;
 
-/// The HTTP proxies of an event log that users call. With two, one can fail.
+/// The number of HTTP proxies in front of an event log that users call. With two, one can fail.
 const INGEST_PROXIES: u32 = 2;
 
-/// The section of a part in a scenario file.
+/// The settings of one part of a design, as written in a scenario file.
 pub(crate) trait Section {
-    /// The name that the file gives it; empty if there is none.
+    /// Returns the part's display name from the file; empty if there is none.
     fn name(&self) -> &str;
 
-    /// Its nodes, in the order in which they are built. `part` is its index in the design.
-    fn posts(&self, design: &Design, part: usize) -> Vec<Post>;
+    /// Returns the part's nodes in build order. `part` is the part's index in the design.
+    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole>;
 
-    /// What its nodes run on. By default they have no machine, and start at once.
+    /// Returns the host that the part's nodes run on. By default, nodes have no machine and start
+    /// immediately.
     fn host(&self) -> Host<'_> {
         Host::default()
     }
 
-    /// The same for one node, where the nodes differ.
-    fn host_of(&self, _post: Post) -> Host<'_> {
+    /// Returns the host of one node, for parts whose nodes run on different machines.
+    fn host_of(&self, _post: NodeRole) -> Host<'_> {
         self.host()
     }
 
-    /// An upper bound of the rows that all its nodes hold in the simulator's memory.
+    /// Returns an upper bound on the number of rows that the part's nodes hold in the simulator's memory.
     fn rows_held(&self, _load: RowLoad) -> f64 {
         0.0
     }
 
-    /// Lets boxed and unboxed sections be converted alike.
+    /// Converts a boxed or unboxed section to a trait object.
     fn as_section(&self) -> &dyn Section
     where
         Self: Sized,
@@ -39,10 +40,10 @@ pub(crate) trait Section {
     }
 }
 
-/// What a node runs on.
+/// The machine, disk and start-up time of a node.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Host<'a> {
-    /// The machine, which is billed by the hour.
+    /// The node's machine, which is billed by the hour; `None` if the node has none.
     pub machine: Option<&'a MachineSection>,
     pub disk: Option<&'a DiskSection>,
     /// The time that the process needs to start.
@@ -50,7 +51,7 @@ pub(crate) struct Host<'a> {
 }
 
 impl<'a> Host<'a> {
-    /// A machine with the default disk.
+    /// Creates a host with the default disk.
     pub fn new(machine: &'a MachineSection, start_ms: f64) -> Host<'a> {
         Host { machine: Some(machine), disk: None, start_ms }
     }
@@ -60,7 +61,7 @@ impl<'a> Host<'a> {
     }
 }
 
-/// The distinct rows that a run can touch, and the regions that it has.
+/// The numbers of distinct rows that a run can write and read, and the run's number of regions.
 #[derive(Clone, Copy)]
 pub(crate) struct RowLoad {
     pub written: f64,
@@ -73,8 +74,9 @@ impl Section for UsersSection {
         &self.name
     }
 
-    /// Clients come from the workload; [`seats`](crate::names::seats) divides them among the parts.
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
+    /// Returns no nodes: clients come from the workload, and [`seats`](crate::names::seats) divides them
+    /// among the users parts.
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
         Vec::new()
     }
 }
@@ -84,8 +86,8 @@ impl Section for BalancerSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
-        (1..=self.nodes).map(Post::LoadBalancer).collect()
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+        (1..=self.nodes).map(NodeRole::LoadBalancer).collect()
     }
 
     fn host(&self) -> Host<'_> {
@@ -98,13 +100,13 @@ impl Section for AppSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
         let most = self.autoscaling.as_ref().map_or(0, |scaling| scaling.nodes_max);
         // Machines that can replace dead ones while the greatest number runs.
         let spares = most.min(8);
         (1..=self.nodes.max(most) + spares)
-            .map(Post::Service)
-            .chain((most > 0).then_some(Post::Autoscaler))
+            .map(NodeRole::Service)
+            .chain((most > 0).then_some(NodeRole::Autoscaler))
             .collect()
     }
 
@@ -118,9 +120,9 @@ impl Section for CachePartSection {
         &self.name
     }
 
-    fn posts(&self, design: &Design, part: usize) -> Vec<Post> {
+    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole> {
         let copies = 1 + u32::from(self.replica && design.is_store(part));
-        (1..=self.nodes * copies).map(Post::Cache).collect()
+        (1..=self.nodes * copies).map(NodeRole::Cache).collect()
     }
 
     fn host(&self) -> Host<'_> {
@@ -137,15 +139,15 @@ impl Section for SqlSection {
         &self.name
     }
 
-    fn posts(&self, design: &Design, part: usize) -> Vec<Post> {
-        let mut posts: Vec<Post> = (1..=self.query_proxies).map(Post::QueryProxy).collect();
-        posts.extend((1..=self.config_nodes_in_effect()).map(Post::Config));
-        posts.extend(self.backups.iter().map(|_| Post::BackupStore));
+    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole> {
+        let mut posts: Vec<NodeRole> = (1..=self.query_proxies).map(NodeRole::QueryProxy).collect();
+        posts.extend((1..=self.config_nodes_in_effect()).map(NodeRole::Config));
+        posts.extend(self.backups.iter().map(|_| NodeRole::BackupStore));
         for shard in 1..=self.shard_count_in_all() {
-            posts.extend((1..=self.proxies_per_shard()).map(|member| Post::ShardProxy { shard, member }));
-            posts.extend((1..=self.replicas + 1).map(|member| Post::Mysql { shard, member }));
+            posts.extend((1..=self.proxies_per_shard()).map(|member| NodeRole::ShardProxy { shard, member }));
+            posts.extend((1..=self.replicas + 1).map(|member| NodeRole::Mysql { shard, member }));
         }
-        posts.extend(design.has_connector(part).then_some(Post::Connector));
+        posts.extend(design.has_connector(part).then_some(NodeRole::Connector));
         posts
     }
 
@@ -153,9 +155,9 @@ impl Section for SqlSection {
         Host::new(&self.mysql_machine, self.start_ms).with_disk(&self.disk)
     }
 
-    fn host_of(&self, post: Post) -> Host<'_> {
+    fn host_of(&self, post: NodeRole) -> Host<'_> {
         match post {
-            Post::Mysql { .. } => self.host(),
+            NodeRole::Mysql { .. } => self.host(),
             _ => Host::new(&self.proxy_machine, self.proxy_start_ms).with_disk(&self.disk),
         }
     }
@@ -170,8 +172,8 @@ impl Section for RingSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
-        (1..=self.nodes + self.spares).map(Post::RingNode).collect()
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+        (1..=self.nodes + self.spares).map(NodeRole::RingNode).collect()
     }
 
     fn host(&self) -> Host<'_> {
@@ -188,8 +190,8 @@ impl Section for CollectorsSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
-        (1..=self.nodes).map(Post::Collector).collect()
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+        (1..=self.nodes).map(NodeRole::Collector).collect()
     }
 
     fn host(&self) -> Host<'_> {
@@ -202,9 +204,9 @@ impl Section for LogSection {
         &self.name
     }
 
-    fn posts(&self, design: &Design, part: usize) -> Vec<Post> {
+    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole> {
         let proxies = if design.has_ingest_proxies(part) { INGEST_PROXIES } else { 0 };
-        (1..=self.brokers).map(Post::Broker).chain((1..=proxies).map(Post::Service)).collect()
+        (1..=self.brokers).map(NodeRole::Broker).chain((1..=proxies).map(NodeRole::Service)).collect()
     }
 
     fn host(&self) -> Host<'_> {
@@ -217,10 +219,11 @@ impl Section for WorkersSection {
         &self.name
     }
 
-    fn posts(&self, design: &Design, part: usize) -> Vec<Post> {
+    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole> {
         // Checkpoints need a place, also if none is drawn.
-        let store = (design.adds_up(part) && design.archive_of(part).is_none()).then_some(Post::ObjectStore);
-        (1..=self.nodes + self.spares).map(Post::Worker).chain(store).collect()
+        let store =
+            (design.adds_up(part) && design.archive_of(part).is_none()).then_some(NodeRole::ObjectStore);
+        (1..=self.nodes + self.spares).map(NodeRole::Worker).chain(store).collect()
     }
 
     fn host(&self) -> Host<'_> {
@@ -233,8 +236,8 @@ impl Section for ReadersSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
-        (1..=self.nodes).map(Post::Reader).collect()
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+        (1..=self.nodes).map(NodeRole::Reader).collect()
     }
 
     fn host(&self) -> Host<'_> {
@@ -247,8 +250,8 @@ impl Section for ObjectStoreSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
-        vec![Post::ObjectStore]
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+        vec![NodeRole::ObjectStore]
     }
 }
 
@@ -257,8 +260,8 @@ impl Section for CdnSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
-        (1..=self.nodes).map(Post::Edge).collect()
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+        (1..=self.nodes).map(NodeRole::Edge).collect()
     }
 
     fn host(&self) -> Host<'_> {
@@ -275,8 +278,8 @@ impl Section for QueueSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
-        vec![Post::Queue]
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+        vec![NodeRole::Queue]
     }
 
     fn host(&self) -> Host<'_> {
@@ -289,8 +292,8 @@ impl Section for SearchIndexSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
-        (1..=self.nodes).map(Post::IndexNode).collect()
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+        (1..=self.nodes).map(NodeRole::IndexNode).collect()
     }
 
     fn host(&self) -> Host<'_> {
@@ -307,18 +310,18 @@ impl Section for ThirdPartySection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
-        vec![Post::ThirdParty]
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+        vec![NodeRole::ThirdParty]
     }
 }
 
-/// All that a design keeps of collectors and readers outside of a complete counting service.
+/// The section of collectors or readers outside a complete counting service, which is only the part's name.
 impl Section for String {
     fn name(&self) -> &str {
         self
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<Post> {
+    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
         Vec::new()
     }
 }

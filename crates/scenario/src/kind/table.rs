@@ -21,33 +21,33 @@ kinds! {
     #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
     #[serde(rename_all = "snake_case", deny_unknown_fields)]
     pub enum PartSection {
-        /// People, who ask for something.
+        /// Users, who send the requests.
         Users(UsersSection) => Content(UsersSection), USERS;
-        /// Passes requests on to one of those behind it.
+        /// A load balancer, which passes each request on to one of the nodes behind it.
         LoadBalancer(BalancerSection) => Content(Box<BalancerSection>), LOAD_BALANCER;
-        /// Processes without data of their own: they do the steps of a request.
+        /// A stateless service, whose processes run the steps of a request.
         Service(AppSection) => Content(Box<AppSection>), SERVICE;
-        /// Memory that answers before a store has to.
+        /// An in-memory cache, which answers reads so that a store does not have to.
         Cache(CachePartSection) => Content(Box<CachePartSection>), CACHE;
-        /// MySQL: one server, unless more is said.
+        /// A MySQL database; a single server by default.
         Database(Box<SqlSection>) => Content(Box<SqlSection>), DATABASE;
-        /// Equal nodes on a token ring: three with three copies, unless more is said.
+        /// A store of equal nodes on a token ring; by default three nodes with three copies of each row.
         Ring(Box<RingSection>) => Content(Box<RingSection>), RING;
-        /// What viewers report their views to.
+        /// Collectors, which receive the views that viewers report.
         Collectors(CollectorsSection) => Content(String) = name, COLLECTORS;
-        /// Keeps views until they are counted.
+        /// An event log, which keeps events until workers have processed them.
         EventLog(LogSection) => Content(Box<LogSection>), EVENT_LOG;
-        /// Count views.
+        /// Workers, which consume events and pass them on or count them.
         Workers(Box<WorkersSection>) => Content(Box<WorkersSection>), WORKERS;
-        /// Answer what was counted.
+        /// Readers, which answer queries about counted views.
         Readers(ReadersSection) => Content(String) = name, READERS;
-        /// Keeps what is read seldom, and what workers put aside.
+        /// An object store, for rarely read data and for the workers' checkpoints and archives.
         ObjectStore(ObjectStoreSection) => Content(Box<ObjectStoreSection>), OBJECT_STORE;
-        /// Caches near the users.
+        /// A CDN: caches near the users.
         Cdn(CdnSection) => Content(Box<CdnSection>), CDN;
-        /// Keeps messages until a worker has done them.
+        /// A queue, which keeps messages until a worker has processed them.
         Queue(QueueSection) => Content(Box<QueueSection>), QUEUE;
-        /// A copy of the rows that is made for finding them.
+        /// A search index: a copy of the rows that is made for searching.
         SearchIndex(SearchIndexSection) => Content(Box<SearchIndexSection>), SEARCH_INDEX;
         /// A payment or mail provider.
         ThirdParty(ThirdPartySection) => Content(Box<ThirdPartySection>), THIRD_PARTY;
@@ -67,7 +67,7 @@ const USERS: Spec = Spec {
     shape: Shape::People,
     class: Class::Router,
     main_settings: &["workload.keys", "workload.timeout_ms"],
-    wire_hint: "users call a CDN, a load balancer, a service, a store, a queue or an event log",
+    wire_hint: || text!("refusal.hint.users"),
     wire_refusal: |_| text!("board.no-wire-users-inside").to_string(),
     ..Spec::DEFAULT
 };
@@ -97,7 +97,7 @@ const LOAD_BALANCER: Spec = Spec {
         (&[Service], &[Asks, OwnData, Consults, Notifies]),
         (&[Workers], &[Writes, Derives, Consults, Requeues]),
     ],
-    wire_hint: "a load balancer calls services",
+    wire_hint: || text!("refusal.hint.balancer"),
     wire_refusal: |_| text!("board.no-wire-balancer").to_string(),
     products: &["envoy", "traefik", "caddy", "alb", "elb"],
     ..Spec::DEFAULT
@@ -120,7 +120,7 @@ const SERVICE: Spec = Spec {
         (&[Service], &[Asks, OwnData, Consults, Notifies]),
         (&[Workers], &[Writes, Derives, Consults, Requeues]),
     ],
-    wire_hint: "a service calls caches, stores, logs, queues, search indexes, providers and other services",
+    wire_hint: || text!("refusal.hint.service"),
     wire_refusal: |_| text!("board.no-wire-service").to_string(),
     products: &["spring", "springboot", "django", "rails", "express", "nodejs"],
     ..Spec::DEFAULT
@@ -144,7 +144,7 @@ const CACHE: Spec = Spec {
         (&[Database], &[Invalidates]),
         (&[Workers], &[Invalidates, Writes, Derives, Deduplicates, Consults]),
     ],
-    wire_hint: "a cache calls only the store whose rows it keeps; wire the service to the cache",
+    wire_hint: || text!("refusal.hint.cache"),
     wire_refusal: |_| text!("board.no-wire-cache").to_string(),
     products: &["valkey", "elasticache"],
     ..Spec::DEFAULT
@@ -170,7 +170,7 @@ const DATABASE: Spec = Spec {
         (&[Database], &[Replicates]),
         (&[Workers], &[Writes, Derives, Consults]),
     ],
-    wire_hint: "a database sends its writes only to a log, a queue, a search index, a cache, a CDN or another store",
+    wire_hint: || text!("refusal.hint.database"),
     wire_refusal: |_| text!("board.no-wire-database").to_string(),
     products: &[
         "postgres",
@@ -207,7 +207,7 @@ const RING: Spec = Spec {
         (&[Database], &[Replicates]),
         (&[Workers], &[Writes, Derives, Consults]),
     ],
-    wire_hint: "a ring is only called; draw the wire the other way",
+    wire_hint: || text!("refusal.hint.ring"),
     products: &["dynamo", "scylla", "voldemort"],
     ..Spec::DEFAULT
 };
@@ -223,7 +223,7 @@ const COLLECTORS: Spec = Spec {
     count: Some(Count { usual: 2, ..NODES }),
     main_settings: &["acks", "batch_views"],
     wires_from: &[(&[Users], &[Asks])],
-    wire_hint: "collectors write to the event log",
+    wire_hint: || text!("refusal.hint.collectors"),
     wire_refusal: |_| text!("board.no-wire-collectors").to_string(),
     ..Spec::DEFAULT
 };
@@ -246,7 +246,7 @@ const EVENT_LOG: Spec = Spec {
         (&[Collectors], &[Asks]),
         (&[Workers], &[Reads, Notifies, Instead, Requeues]),
     ],
-    wire_hint: "an event log gives its events only to workers; draw the wire the other way",
+    wire_hint: || text!("refusal.hint.log"),
     wire_refusal: |part| text!("board.no-wire-channel", part),
     products: &["kinesis", "pulsar", "nats", "pubsub"],
     ..Spec::DEFAULT
@@ -263,7 +263,7 @@ const WORKERS: Spec = Spec {
     count: Some(Count { usual: 4, ..NODES }),
     main_settings: &["task", "delivery", "checkpoint_ms", "trigger", "window_ms"],
     wires_from: &[(&[EventLog, Queue], &[Reads])],
-    wire_hint: "workers read a log or a queue, and write to what stands behind them",
+    wire_hint: || text!("refusal.hint.workers"),
     wire_refusal: |_| text!("board.no-wire-workers").to_string(),
     ..Spec::DEFAULT
 };
@@ -279,7 +279,7 @@ const READERS: Spec = Spec {
     count: Some(Count { usual: 2, ..NODES }),
     main_settings: &["cache_ttl_ms"],
     wires_from: &[(&[Users, Cdn], &[Asks])],
-    wire_hint: "readers call a store and the object store",
+    wire_hint: || text!("refusal.hint.readers"),
     wire_refusal: |_| text!("board.no-wire-readers").to_string(),
     ..Spec::DEFAULT
 };
@@ -300,7 +300,7 @@ const OBJECT_STORE: Spec = Spec {
         (&[Database], &[Replicates]),
         (&[Workers], &[Writes, Derives, Consults, Archives]),
     ],
-    wire_hint: "an object store is only called; draw the wire the other way",
+    wire_hint: || text!("refusal.hint.objects"),
     products: &["s3", "minio", "gcs"],
     ..Spec::DEFAULT
 };
@@ -317,7 +317,7 @@ const CDN: Spec = Spec {
     count: Some(Count { most: 16, usual: 3, ..NODES }),
     main_settings: &["ttl_ms", "stale_ms", "purge", "join_requests", "entries"],
     wires_from: &[(&[Users], &[Asks]), (&[Database, Workers], &[Invalidates])],
-    wire_hint: "a CDN calls a load balancer, a service, an object store or readers",
+    wire_hint: || text!("refusal.hint.cdn"),
     wire_refusal: |_| text!("board.no-wire-cdn").to_string(),
     products: &["cloudflare", "fastly", "akamai", "varnish"],
     ..Spec::DEFAULT
@@ -339,7 +339,7 @@ const QUEUE: Spec = Spec {
         (&[Database], &[Captures]),
         (&[Workers], &[Reads, Notifies, Instead, Requeues]),
     ],
-    wire_hint: "a queue gives its messages only to workers; draw the wire the other way",
+    wire_hint: || text!("refusal.hint.queue"),
     wire_refusal: |part| text!("board.no-wire-queue", part),
     products: &["activemq", "celery", "sidekiq"],
     ..Spec::DEFAULT
@@ -359,7 +359,7 @@ const SEARCH_INDEX: Spec = Spec {
     count: Some(Count { usual: 2, ..NODES }),
     main_settings: &["refresh_ms", "searches", "machine"],
     wires_from: &[(&[Service], &[Searches, Indexes]), (&[Database], &[Captures]), (&[Workers], &[Notifies])],
-    wire_hint: "a search index is only called; draw the wire the other way",
+    wire_hint: || text!("refusal.hint.index"),
     products: &["opensearch", "solr", "algolia"],
     ..Spec::DEFAULT
 };
@@ -375,7 +375,7 @@ const THIRD_PARTY: Spec = Spec {
     class: Class::Effects,
     main_settings: &["idempotency_keys", "errors", "calls_per_s", "usd_per_call"],
     wires_from: &[(&[Service, Workers], &[Notifies])],
-    wire_hint: "a provider is only called; draw the wire the other way",
+    wire_hint: || text!("refusal.hint.provider"),
     products: &["twilio", "sendgrid", "paypal", "adyen"],
     ..Spec::DEFAULT
 };

@@ -1,4 +1,4 @@
-//! Makes a program of the steps of a request, and refuses those that make no sense in their order.
+//! Compiles the steps of a request into a program, and rejects steps in an invalid order.
 
 use super::statement::{Expression, LOCK_LABEL, RowName, Statement, Term};
 use super::{kind_of, step_path};
@@ -9,10 +9,11 @@ use faultline_workload::steps::Act;
 
 struct Compiler<'a> {
     workload: &'a WorkloadSection,
-    /// The rows that are drawn, in the order of their numbers within each kind.
+    /// The request's rows whose keys are chosen at random. Rows are numbered by their order here, separately
+    /// for each kind of data.
     drawn: Vec<&'a RowName>,
     program: Program,
-    /// The step that is being compiled.
+    /// The file path of the step being compiled, for error messages.
     path: String,
     words: &'a str,
 }
@@ -54,7 +55,7 @@ pub(super) fn compile(
     Err(ScenarioError::wrong(format!("{path}.steps"), problem))
 }
 
-/// Why a step cannot stand after these.
+/// Returns why a step cannot follow the steps in `before`; `None` if it can.
 fn misplaced(statement: &Statement, before: &[Statement]) -> Option<&'static str> {
     let [has_begun, has_committed, is_saga] =
         [Statement::Begin, Statement::Commit, Statement::Saga].map(|step| before.contains(&step));
@@ -155,7 +156,8 @@ impl Compiler<'_> {
         Ok(())
     }
 
-    /// A read with a token is a write that changes nothing but the row's token.
+    /// Compiles a step that carries a fencing token. A fenced read becomes a write that changes only the
+    /// row's token.
     fn add_fenced(&mut self, step: &Statement) -> Result<(), ScenarioError> {
         let row = step.row().cloned().unwrap_or_default();
         let lock = self.lock_of(&row)?;
@@ -165,7 +167,7 @@ impl Compiler<'_> {
         Ok(())
     }
 
-    /// The last instruction that has taken the lock of a row.
+    /// Returns the index of the last instruction that acquired a row's lock.
     fn lock_of(&self, guarded: &RowName) -> Result<usize, ScenarioError> {
         let Row { data, choice } = self.row(guarded)?;
         let is_it = |one: &Instruction| {
@@ -187,7 +189,7 @@ impl Compiler<'_> {
         Ok(Row { data, choice })
     }
 
-    /// The last instruction that has told the service what a row holds.
+    /// Returns the index of the latest compiled instruction that gives the service a row's value.
     fn earlier(&self, name: &RowName) -> Result<usize, ScenarioError> {
         let row = Some(self.row(name)?);
         let found = self

@@ -1,6 +1,7 @@
-//! What requests are made of, as a scenario writes it: `"steps": ["read seats", "write_if_unchanged seats"]`.
+//! The steps of requests, as a scenario writes them: `"steps": ["read seats", "write_if_unchanged seats"]`.
 //!
-//! [`statement`] reads one step. A request whose steps are more than plain reads and writes is compiled to a [`Program`].
+//! [`statement`] parses one step. A request whose steps are more than plain reads and writes is compiled to a
+//! [`Program`].
 
 mod compiler;
 pub mod statement;
@@ -13,7 +14,7 @@ use faultline_workload::program::{Program, RowsByKind};
 use faultline_workload::steps::{Act, RequestKinds, Step};
 use statement::{RowName, Statement};
 
-/// The kinds of requests of a valid workload; none if each request is a read or a write.
+/// Returns the request kinds of a valid workload; `None` if every request is a single read or write.
 pub fn kinds(workload: &WorkloadSection) -> Option<RequestKinds> {
     let kind = |request: &RequestSection| Some((request.share, steps("", request, workload).ok()?));
     let kinds: Vec<_> = workload.requests.values().filter_map(kind).collect();
@@ -25,18 +26,18 @@ pub fn kinds(workload: &WorkloadSection) -> Option<RequestKinds> {
     Some(kinds.with_programs(programs.collect(), rows_by_kind(workload)))
 }
 
-/// The generated keys of each kind of data.
+/// Returns the generated keys of each kind of data.
 pub fn rows_by_kind(workload: &WorkloadSection) -> RowsByKind {
     let shares: Vec<f64> = workload.data.values().map(|data| data.share).collect();
     RowsByKind::new(workload.keys, &Kinds::new(&shares))
 }
 
-/// The programs among the requests of a valid workload.
+/// Returns the compiled programs of those requests of a valid workload that need one.
 pub fn programs(workload: &WorkloadSection) -> impl Iterator<Item = Program> + '_ {
     workload.requests.values().filter_map(|request| program("", request, workload).ok().flatten())
 }
 
-/// The reads and writes of one kind of request, which stands at `path`.
+/// Returns the reads and writes of one kind of request. `path` locates the request in error messages.
 pub fn steps(
     path: &str,
     request: &RequestSection,
@@ -60,7 +61,7 @@ pub fn steps(
     Ok(steps)
 }
 
-/// None if its steps are plain reads and writes.
+/// Compiles a request into a program; `None` if its steps are plain reads and writes.
 pub fn program(
     path: &str,
     request: &RequestSection,
@@ -84,7 +85,8 @@ fn step_path(request: &str, index: usize) -> String {
     format!("{request}.steps[{index}]")
 }
 
-/// The number of the kind of data that a step with these words names.
+/// Returns the index of the kind of data that a step's row belongs to. `words` is the step's text, for error
+/// messages.
 fn kind_of(
     path: &str,
     words: &str,

@@ -6,7 +6,7 @@ use faultline_workload::steps::Act;
 use std::cmp::Ordering;
 use std::fmt;
 
-/// The first word of each step, with an example.
+/// The keyword of each kind of request step, with an example.
 pub const FORMS: [(&str, &str); 17] = [
     ("read", "read seats for update"),
     ("write", "write stock = stock - 1"),
@@ -27,7 +27,8 @@ pub const FORMS: [(&str, &str); 17] = [
     ("wait", "wait 50 ms"),
 ];
 
-/// Each sign holds if the left side compares with the right in this way, or, with false, in any other way.
+/// The comparison operators, each with an ordering and a flag. An operator holds if `left.cmp(right) ==
+/// ordering` equals the flag.
 const COMPARISONS: [(&str, Ordering, bool); 6] = [
     (">=", Ordering::Less, false),
     ("<=", Ordering::Greater, false),
@@ -39,10 +40,11 @@ const COMPARISONS: [(&str, Ordering, bool); 6] = [
 const TERMS_MAX: usize = 8;
 /// The longest lease or wait: an hour.
 const MS_MAX: u32 = 3_600_000;
-/// The label of the row that is a lock. No step can write it, because it has a space.
+/// The reserved label of a lock's row. No step can use it, because it contains a space.
 pub const LOCK_LABEL: &str = "the lock";
 
-/// `accounts[from]`: a kind of data, and a label that tells two of its rows apart. Either can be empty.
+/// A row reference such as `accounts[from]`: a kind of data, and a label that distinguishes rows of that
+/// kind. Either may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RowName {
     pub data: String,
@@ -55,7 +57,7 @@ pub enum Term {
     Row(RowName),
 }
 
-/// Terms with their signs.
+/// A sum of terms, each with its sign (1 or -1).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expression(pub Vec<(i8, Term)>);
 
@@ -64,27 +66,28 @@ pub enum Statement {
     Begin,
     Commit,
     Saga,
-    /// A write without an expression writes some number.
+    /// A read or write of one row. A write without an expression writes an arbitrary number.
     Access(Act, RowName, Option<Expression>),
-    /// Of one row, or of two in the order of their keys.
+    /// A locking read of one row, or of two rows in key order.
     ReadForUpdate(RowName, Option<RowName>),
-    /// With the sign of the amount.
+    /// Adds an amount to a row (sign 1), or subtracts it (sign -1).
     Add(RowName, i8, Expression),
     Insert(RowName, Option<Expression>),
     Delete(RowName),
     Require(Expression, (&'static str, Ordering, bool), Expression),
     Compensate(Box<Statement>),
-    /// Takes the lock of the first row, which is the second row, with a lease of so many ms.
+    /// Acquires a lock. The fields are the protected row, the row that holds the lock, and the lease in
+    /// milliseconds.
     Lock(RowName, RowName, u32),
     Unlock(RowName),
-    /// A read or a write that carries the fencing token of the last lock.
+    /// A read or write that carries the fencing token of the last lock acquired.
     Fenced(Box<Statement>),
-    /// In ms.
+    /// Waits for this many milliseconds.
     Wait(u32),
 }
 
 impl Statement {
-    /// The error says what a right step looks like.
+    /// Parses one step of a request. The error shows an example of a valid step.
     pub fn parse(words: &str) -> Result<Statement, String> {
         let words = words.trim();
         let (verb, rest) = words.split_once(' ').map_or((words, ""), |(verb, rest)| (verb, rest.trim()));
@@ -169,7 +172,8 @@ impl Statement {
         })
     }
 
-    /// Whether it needs no program: one read or write of the request's own row, with any value.
+    /// Returns whether a request step can run without a compiled program: it is one read, or one write of an
+    /// arbitrary value, on the request's own row.
     pub fn is_plain(&self) -> bool {
         matches!(self, Statement::Access(_, row, None) if row.label.is_empty())
     }
@@ -185,7 +189,7 @@ impl Statement {
         }
     }
 
-    /// The row that it reads or writes.
+    /// Returns the row that the step accesses, if any.
     pub fn row(&self) -> Option<&RowName> {
         match self {
             Statement::Access(_, row, _)
@@ -204,7 +208,7 @@ impl Statement {
         }
     }
 
-    /// That row, and its lock or the second one of a read of two.
+    /// Returns all rows that the step accesses, including a lock's row and the second row of a locking read.
     pub fn rows(&self) -> impl Iterator<Item = &RowName> {
         self.row().into_iter().chain(match self {
             Statement::ReadForUpdate(_, second) => second.as_ref(),
@@ -213,7 +217,8 @@ impl Statement {
         })
     }
 
-    /// What a service sends to a database for it. Values that the service has read are parameters, such as `:accounts_from`.
+    /// Returns the SQL that a service sends for this step. Values that the service has read appear as
+    /// parameters, such as `:accounts_from`.
     pub fn sql(&self) -> String {
         let RowName { data, label } = self.row().cloned().unwrap_or_default();
         let table = if data.is_empty() { "kv".to_string() } else { data.replace('-', "_") };
@@ -290,7 +295,8 @@ impl RowName {
 }
 
 impl Expression {
-    /// A minus between two terms needs spaces, because names have hyphens.
+    /// Parses a sum of numbers and rows. A minus between two terms needs spaces around it, because names
+    /// contain hyphens.
     fn parse(words: &str) -> Option<Expression> {
         let spaced = words.replace('+', " + ").replace('−', "-").replace("]-", "] - ");
         let (mut terms, mut sign) = (Vec::new(), Some(1));
@@ -319,7 +325,7 @@ impl fmt::Display for RowName {
     }
 }
 
-/// As SQL.
+/// Formats the expression as SQL.
 impl fmt::Display for Expression {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
         for (place, (sign, term)) in self.0.iter().enumerate() {

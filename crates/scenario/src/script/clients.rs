@@ -1,23 +1,24 @@
-//! Which client nodes play the clients of a script, in a design with one or several parts of users.
+//! Maps the clients of a script to client nodes, in a design with one or more users parts.
 
 use super::{Label, Script};
 use crate::design::Design;
 use crate::kind::Kind;
 use crate::schema::WorkloadSection;
 
-/// A client of a script in one design.
+/// A script's client, with the client node that it is mapped to in one design.
 #[derive(Clone, Copy)]
 #[non_exhaustive]
 pub struct Player<'s> {
     pub label: &'s Label,
-    /// The number of its node among all clients, from 1.
+    /// The number (from 1) of the client's node among all clients.
     pub number: u32,
-    /// The part of users that the node belongs to.
+    /// The index of the users part that the client's node belongs to.
     pub users: usize,
 }
 
 impl Script {
-    /// A client that is named after a part of users gets the first node of that part. The others get the remaining nodes in their order.
+    /// Assigns a client node to each client of the script. A client named after a users part gets that part's
+    /// first node. The other clients get the remaining nodes in order.
     #[doc(hidden)]
     pub fn players(&self, design: &Design, workload: &WorkloadSection) -> Vec<Player<'_>> {
         let parts: Vec<(usize, Vec<u32>)> =

@@ -22,7 +22,7 @@ use serde_json::{Value, json};
 pub const STEPS_MAX: usize = 500;
 pub const KEYS_MAX: usize = 200;
 pub const CLIENTS_MAX: usize = 16;
-/// All waits of a script together: one simulated hour.
+/// The maximum total of all waits in a script: one simulated hour.
 pub const WAIT_MS_MAX: f64 = 3_600_000.0;
 
 /// Single requests, faults and decisions about messages, in a fixed order.
@@ -40,13 +40,15 @@ pub struct Script {
     /// Keys whose rows are shown although no step names them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub watch: Vec<Label>,
-    /// When the script takes over. Until then the workload runs alone.
+    /// The time at which the script starts. Until then, only the workload runs.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub start_ms: f64,
-    /// Whether the workload goes on beside the steps. If this is left out, it does so where the scenario has a `workload`.
+    /// Whether the workload keeps running during the script. By default it does if the scenario has a
+    /// `workload`.
     #[serde(default)]
     pub traffic: bool,
-    /// Whether its steps only move amounts between its rows, so that the promise total-unchanged adds them up.
+    /// Whether the script only moves amounts between its rows, so that the promise total-unchanged adds those
+    /// rows up.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keeps_total: bool,
     /// Whether an event log shows its Raft: the logs of a partition, and its elections and confirmations as moments. A database
@@ -61,7 +63,7 @@ fn is_zero(number: &f64) -> bool {
     *number == 0.0
 }
 
-/// Nothing in it is a setting: `validate/script.rs` checks it.
+/// A script contains no settings; `validate/script.rs` checks it instead.
 impl Settings for Script {
     fn check(&self, _: &mut Check) {}
 
@@ -72,7 +74,7 @@ impl Settings for Script {
 }
 
 impl Script {
-    /// The requests among its steps.
+    /// Returns the requests among the script's steps.
     pub fn requests(&self) -> impl Iterator<Item = &Request> {
         self.steps.iter().filter_map(|step| match &step.action {
             Action::Send(request) => Some(request),
@@ -80,17 +82,17 @@ impl Script {
         })
     }
 
-    /// All its waits together.
+    /// Returns the total duration of the script's waits.
     pub(crate) fn waits_ms(&self) -> f64 {
         self.steps.iter().map(|step| if let Action::Wait { ms } = step.action { ms } else { 0.0 }).sum()
     }
 
-    /// Whether a step begins or ends a transaction, or locks a row.
+    /// Returns whether any step begins or ends a transaction, or locks a row.
     pub fn has_transactions(&self) -> bool {
         self.requests().any(|request| request.key.is_none() || request.verb == Verb::ReadForUpdate)
     }
 
-    /// Whether every change of a row is an `add` of this script.
+    /// Returns whether rows change, and only through this script's `add` requests.
     pub fn only_adds(&self) -> bool {
         let mut changes = self.requests().filter(|request| !request.verb.is_read()).peekable();
         !self.traffic
@@ -98,7 +100,7 @@ impl Script {
             && changes.all(|request| matches!(request.verb, Verb::Add(_)))
     }
 
-    /// Every client once, in the order in which they get their nodes.
+    /// Returns the script's distinct clients, in the order in which they are assigned nodes.
     pub fn all_clients(&self) -> Vec<&Label> {
         let named = self.steps.iter().filter_map(Step::client);
         let mut clients = Vec::new();
@@ -110,7 +112,7 @@ impl Script {
         clients
     }
 
-    /// Every key once: numbers in ascending order, then names.
+    /// Returns the script's distinct keys: numbers in ascending order, then names.
     pub fn all_keys(&self) -> Vec<&Label> {
         let stated = self.rows.iter().map(|(key, _)| key).chain(&self.watch);
         let keys: std::collections::BTreeSet<&Label> =
@@ -118,7 +120,7 @@ impl Script {
         keys.into_iter().collect()
     }
 
-    /// The same with other steps. It keeps the clients and keys that only its own steps name.
+    /// Returns a copy of the script with new steps. Clients and keys that only the old steps name are kept.
     pub fn with_steps(&self, steps: Vec<Step>) -> Script {
         let is_no_row = |key: &&Label| self.rows.iter().all(|(row, _)| row != *key);
         Script {
@@ -129,8 +131,8 @@ impl Script {
         }
     }
 
-    /// The script that has sent these steps in this order, and has then gone on for so many moments. Without a number of
-    /// moments it has gone on until the next step was due.
+    /// Returns a script of only the steps whose indices are in `sent`, in that order. The last step is
+    /// interrupted after `moments` snapshots, or with `None` runs until the next step would be due.
     pub fn up_to(&self, sent: &[usize], moments: Option<u32>) -> Script {
         let mut steps: Vec<Step> = sent.iter().filter_map(|index| self.steps.get(*index)).cloned().collect();
         for step in &mut steps {
@@ -146,7 +148,8 @@ impl Script {
     }
 }
 
-/// A scenario with a script, with what such a file may leave out: its duration and its workload. None if nothing is left out.
+/// Fills in the fields that a scenario with a script may omit, such as its duration and workload. `None` if
+/// nothing was omitted.
 pub(super) fn completed(tree: &Value) -> Option<Value> {
     let script = tree.get("script").filter(|script| script.is_object())?;
     let mut whole = tree.clone();
@@ -169,7 +172,7 @@ pub(super) fn completed(tree: &Value) -> Option<Value> {
     (whole != *tree).then_some(whole)
 }
 
-/// Each part of users needs a client.
+/// Returns the largest number of users parts in any design, and at least 1. Each such part needs a client.
 fn most_users(tree: &Value) -> usize {
     let users = |cluster: &Value| {
         let parts = cluster["design"]["parts"].as_object();

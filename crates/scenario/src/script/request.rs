@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::fmt;
 
-/// What a client or a key is called: a whole number or a name. `"7"` is the same as `7`.
+/// The name of a client or key in a script: an integer or a string. `"7"` equals `7`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "Value", into = "Value")]
 pub enum Label {
@@ -16,7 +16,7 @@ pub enum Label {
 }
 
 impl Label {
-    /// As somebody has typed it.
+    /// Parses a label from typed text. The canonical form of an integer becomes a number.
     pub fn of(text: &str) -> Label {
         let number = text.parse::<i64>().ok().filter(|number| number.to_string() == text);
         number.map_or_else(|| Label::Name(text.to_string()), Label::Number)
@@ -60,26 +60,26 @@ impl From<Label> for Value {
     }
 }
 
-/// What a request does with its key.
+/// The operation of a script's request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verb {
     Read,
-    /// `UPDATE … SET v = ?`
+    /// Sets the row's value: `UPDATE … SET v = ?`.
     Write(Number),
-    /// `UPDATE … SET v = v + ?`
+    /// Adds to the row's value: `UPDATE … SET v = v + ?`.
     Add(Number),
     Insert(Number),
     Delete,
-    /// The rows from the key to this one, both included.
+    /// Reads the rows from the request's key to this key, inclusive.
     Range(Label),
-    /// `SELECT … FOR UPDATE`
+    /// Reads and locks the row: `SELECT … FOR UPDATE`.
     ReadForUpdate,
     Begin,
     Commit,
     Abort,
 }
 
-/// Each verb with its arguments.
+/// The name of each script verb, with placeholders for its arguments.
 const VERBS: [(&str, &str); 10] = [
     ("read", "KEY"),
     ("write", "KEY, VALUE"),
@@ -117,7 +117,7 @@ impl Verb {
         matches!(self, Verb::Read | Verb::ReadForUpdate | Verb::Range(_))
     }
 
-    /// Whether it is about a row, and not about a transaction as a whole.
+    /// Returns whether the verb takes a key. `begin`, `commit` and `abort` do not.
     pub fn has_key(&self) -> bool {
         !matches!(self, Verb::Begin | Verb::Commit | Verb::Abort)
     }
@@ -135,18 +135,18 @@ impl Verb {
     }
 }
 
-/// One request of one client.
+/// A request that one client of a script sends.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Vec<Value>", into = "Vec<Value>")]
 pub struct Request {
     pub client: Label,
     pub verb: Verb,
-    /// None if the verb has none.
+    /// The request's key; `None` for `begin`, `commit` and `abort`.
     pub key: Option<Label>,
 }
 
 impl Request {
-    /// The key is dropped if the verb has none.
+    /// Creates a request. The key is dropped if the verb takes none.
     pub fn new(client: Label, verb: Verb, key: Label) -> Request {
         Request { client, key: verb.has_key().then_some(key), verb }
     }
@@ -156,7 +156,7 @@ impl Request {
         self.key.iter().chain(last)
     }
 
-    /// Without its client: `write price 12`.
+    /// Describes the request without its client, such as `write price 12`.
     pub fn describe(&self) -> String {
         let arguments = self.key.iter().cloned().chain(self.verb.argument());
         arguments.fold(self.verb.name().replace('_', " "), |words, argument| format!("{words} {argument}"))
@@ -197,7 +197,7 @@ impl TryFrom<Vec<Value>> for Request {
     }
 }
 
-/// `[CLIENT, "read", KEY]`
+/// Formats a verb's syntax for messages, such as `[CLIENT, "read", KEY]`.
 fn written((verb, arguments): (&str, &str)) -> String {
     format!("[CLIENT, \"{verb}\"{}{arguments}]", if arguments.is_empty() { "" } else { ", " })
 }
@@ -211,7 +211,7 @@ impl From<Request> for Vec<Value> {
     }
 }
 
-/// `12.0` is 12, as everywhere in a scenario.
+/// Reads an integer from JSON. `12.0` is accepted as 12, as everywhere in a scenario.
 fn whole(value: &Value) -> Option<i64> {
     crate::document::read(value).ok()
 }

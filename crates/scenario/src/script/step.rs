@@ -1,4 +1,4 @@
-//! One step of a script: a request as a list, or an object that does one thing.
+//! One step of a script, written as a list (a request) or as an object with one action.
 
 use super::request::{Label, Request};
 use crate::fault::FaultSpec;
@@ -12,7 +12,7 @@ use std::fmt;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Step {
     pub action: Action,
-    /// A caption, for the moment when the step is over.
+    /// A caption to show when the step has finished.
     pub say: String,
     /// Fields that the answer must have: one object, or a list with one for each design.
     pub expect: Option<Value>,
@@ -21,7 +21,7 @@ pub struct Step {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub enum Action {
     Send(Request),
-    /// Begins a fault, until it is lifted or `for_ms` have passed.
+    /// Injects a fault, which lasts until it is lifted or `for_ms` has passed.
     Do {
         fault: Box<FaultSpec>,
         for_ms: Option<f64>,
@@ -30,32 +30,32 @@ pub enum Action {
     Wait {
         ms: f64,
     },
-    /// Lets the step before it go on for only so many moments.
+    /// Interrupts the previous step after this many moments.
     Next(u32),
     Hold(Messages),
     Deliver(Messages),
     Lose(Messages),
-    /// From now on a client asks this node; without one it chooses by itself again.
+    /// Pins a client's later requests to a node. With `None`, the client chooses its node again.
     Ask {
         client: Label,
         node: Option<String>,
     },
-    /// The step is only a caption.
+    /// The step only shows its caption.
     #[default]
     Nothing,
 }
 
-/// Which faults of a script end.
+/// The faults that a script's `lift` step ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Value", into = "Value")]
 pub enum Lifted {
-    /// Also those of the scenario's own schedule that last.
+    /// All active faults, including those of the scenario's own schedule.
     All,
-    /// The one of the step with this index.
+    /// The fault injected by the step with this index.
     Step(usize),
 }
 
-/// Some messages about the rows of a script: those that fit all fields that are given.
+/// Selects messages about the rows of a script: those that match all given fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
@@ -66,13 +66,13 @@ pub struct Messages {
     /// The receiver: a node or a client.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<Label>,
-    /// The row that they are about.
+    /// The key of the row that the messages are about.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<Label>,
-    /// A value that they carry.
+    /// A value that the messages carry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<Number>,
-    /// Only one of those that are on their way or held, counted from 0.
+    /// Selects only the matching message with this index (from 0), among those in flight or held.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub nth: Option<u32>,
 }
@@ -89,7 +89,8 @@ impl fmt::Display for Messages {
 }
 
 impl Action {
-    /// In the words of files: `ada: write price 12`, `hold messages from ring-1 to ring-3`.
+    /// Describes the action in the terms of the file format, such as `ada: write price 12` or `hold messages
+    /// from ring-1 to ring-3`.
     pub fn describe(&self) -> String {
         match self {
             Action::Send(request) => format!("{}: {}", request.client, request.describe()),
@@ -108,7 +109,8 @@ impl Action {
         }
     }
 
-    /// Whether a puzzle counts it. Letting time pass, choosing whom to ask and captions are free.
+    /// Returns whether the action counts as a move in a puzzle. Letting time pass, choosing a node and
+    /// captions are free.
     pub fn is_move(&self) -> bool {
         !matches!(self, Action::Wait { .. } | Action::Next(_) | Action::Ask { .. } | Action::Nothing)
     }
@@ -119,7 +121,7 @@ impl Step {
         Step { action, ..Step::default() }
     }
 
-    /// The client that it is about.
+    /// Returns the client that the step names, if any.
     pub fn client(&self) -> Option<&Label> {
         match &self.action {
             Action::Send(Request { client, .. }) | Action::Ask { client, .. } => Some(client),
@@ -128,12 +130,12 @@ impl Step {
     }
 }
 
-/// A step as an object. It does one thing, and may have `say` and `expect` beside it.
+/// A script step written as an object. It has one action, and may also have `say` and `expect`.
 #[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema), schemars(rename = "ScriptStepFields"))]
 #[serde(deny_unknown_fields, default)]
 struct Fields {
-    /// A request.
+    /// Sends a request.
     #[serde(skip_serializing_if = "Option::is_none")]
     send: Option<Request>,
     /// Begins a fault.
@@ -149,25 +151,26 @@ struct Fields {
     /// Lets time pass.
     #[serde(skip_serializing_if = "Option::is_none")]
     wait_ms: Option<f64>,
-    /// Lets the step before go on for only so many moments, so that the next step comes in the middle of it.
+    /// Interrupts the previous step after this many moments, so that the next step happens in the middle of
+    /// it.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<u32>,
-    /// Holds messages that are on their way; if there are none, the next one that is sent.
+    /// Holds back matching messages that are in flight; if there are none, the next one that is sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     hold: Option<Messages>,
     /// Lets held messages arrive.
     #[serde(skip_serializing_if = "Option::is_none")]
     deliver: Option<Messages>,
-    /// Loses messages that are held or on their way; if there are none, the next one that is sent.
+    /// Drops matching messages that are held or in flight; if there are none, the next one that is sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     lose: Option<Messages>,
-    /// With `asks`: the client that is told whom to ask.
+    /// With `asks`: the client whose requests go to a given node.
     #[serde(skip_serializing_if = "Option::is_none")]
     client: Option<Label>,
     /// The node that `client` asks from now on, or "any".
     #[serde(skip_serializing_if = "Option::is_none")]
     asks: Option<String>,
-    /// A caption.
+    /// A caption to show when the step has finished.
     #[serde(skip_serializing_if = "String::is_empty")]
     say: String,
     /// Fields that the answer must have, such as {"value": 10}; or a list with one such object for each design.

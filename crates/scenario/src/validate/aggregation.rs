@@ -1,4 +1,4 @@
-//! Workers that add events up: what they can read, and who can take their sums.
+//! Validates aggregators: their input, their settings, and the parts that receive their sums.
 
 use super::{Checked, part_path};
 use crate::design::{Content, Design, Wire};
@@ -7,6 +7,7 @@ use crate::kind::Kind;
 use crate::limits::TABLE_ROWS_MAX;
 use crate::meaning::Meaning;
 use crate::schema::{Delivery, Scenario, VersionsMode, WorkersSection};
+use faultline_texts::text;
 
 pub(super) fn check(index: usize, design: &Design, part: usize, scenario: &Scenario) -> Checked {
     let (Some(workers), Some(source)) = (design.aggregator(part), design.source_of(part)) else {
@@ -20,25 +21,20 @@ pub(super) fn check(index: usize, design: &Design, part: usize, scenario: &Scena
     let key = |part: usize| &design.parts[part].key;
     let is_queue = design.kind_of(source) == Kind::Queue;
     let problem = if design.channels_read_by(part).count() > 1 {
-        "add events up, which they can do for one log or one queue: add other workers for the second"
-            .to_string()
+        text!("refusal.sums-two-sources").to_string()
     } else if design
         .called_by(part)
         .all(|wire| matches!(wire.meaning, Meaning::Reads | Meaning::Invalidates | Meaning::Consults))
     {
-        "would have nowhere to write the sums: draw a wire from there to a store".to_string()
+        text!("refusal.sums-no-store").to_string()
     } else if let Some(other) = design.readers(source).find(|other| is_queue && *other != part) {
-        format!(
-            "would add up only some of the messages, because {} take the others out of {}: use an event log, which gives every event to both",
-            key(other),
-            key(source)
-        )
+        text!("refusal.sums-shared-queue", other = key(other), queue = key(source))
     } else if let Some(first) = design.aggregators().find(|first| design.behind_sums(*first).contains(&part))
     {
         match first == part {
-            true => "would get their own sums back as events: take a wire of that loop away".to_string(),
+            true => text!("refusal.sums-loop").to_string(),
             false => {
-                format!("would count the sums of {} as single events: let them pass events on", key(first))
+                text!("refusal.sums-of-sums", first = key(first))
             }
         }
     } else if is_queue
@@ -46,10 +42,7 @@ pub(super) fn check(index: usize, design: &Design, part: usize, scenario: &Scena
             .wires_to(source)
             .any(|wire| design.kind_of(wire.from) == Kind::Users && wire.meaning != Meaning::Instead)
     {
-        format!(
-            "add up what users send to {}, so it has to take their writes in place of a store: let that wire mean `instead`, with a store for the sums",
-            key(source)
-        )
+        text!("refusal.sums-instead", queue = key(source))
     } else {
         return Ok(());
     };
@@ -63,22 +56,10 @@ fn wrong_setting(
     scenario: &Scenario,
 ) -> Option<(&'static str, String)> {
     let unused = [
-        (
-            "attempts",
-            workers.attempts > 0,
-            "is for workers that pass events on; these try a sum until it is stored: leave it out",
-        ),
-        ("one_thread", workers.one_thread, "is for workers that pass events on: leave it out"),
-        (
-            "hot_windows",
-            workers.hot_windows.is_some(),
-            "needs `readers`, which know of cold storage: leave it out",
-        ),
-        (
-            "enrichment",
-            workers.enrichment.is_some(),
-            "needs the titles of a counting service: leave it out, and let a wire from the workers mean `consult`",
-        ),
+        ("attempts", workers.attempts > 0, text!("refusal.sums-attempts")),
+        ("one_thread", workers.one_thread, text!("refusal.only-passing")),
+        ("hot_windows", workers.hot_windows.is_some(), text!("refusal.needs-readers")),
+        ("enrichment", workers.enrichment.is_some(), text!("refusal.needs-titles")),
     ];
     if let Some((field, _, problem)) = unused.into_iter().find(|(_, is_set, _)| *is_set) {
         return Some((field, problem.to_string()));
@@ -86,55 +67,56 @@ fn wrong_setting(
     let windows = (scenario.windows_span_ms() / workers.window_ms).ceil() + 1.0;
     let rows = f64::from(scenario.workload.keys) * windows * f64::from(design.sub_counts_of(part));
     if rows > TABLE_ROWS_MAX as f64 {
-        let problem = format!(
-            "makes {rows:.0} rows of sums, and at most {TABLE_ROWS_MAX} are allowed: choose a longer window, fewer `workload.keys` or a shorter run"
-        );
+        let problem = text!("refusal.sums-rows", rows = format!("{rows:.0}"), most = TABLE_ROWS_MAX);
         return Some(("window_ms", problem));
     }
     let is_idempotent = workers.delivery == Delivery::EffectivelyOnce;
     design.sum_stores(part).into_iter().find_map(|store| {
-        let (Content::Ring(ring), key) = (&design.parts[store].content, &design.parts[store].key) else { return None };
+        let (Content::Ring(ring), key) = (&design.parts[store].content, &design.parts[store].key) else {
+            return None;
+        };
         let problem = match ring.versions {
             VersionsMode::LastWriteWins if is_idempotent => return None,
             VersionsMode::GCounter | VersionsMode::PnCounter if !is_idempotent => return None,
             VersionsMode::GCounter | VersionsMode::PnCounter => {
-                format!("writes whole sums, and {key} has counters, which can only be added to: choose `at_least_once`, or `last_write_wins` for its `versions`")
+                text!("refusal.sums-to-counters", key)
             }
             VersionsMode::LastWriteWins => {
-                format!("adds to rows, which {key} can do only with counters: choose `effectively_once`, or `g_counter` for its `versions`")
+                text!("refusal.sums-need-counters", key)
             }
-            _ => format!("needs rows that can be replaced or added to: choose `last_write_wins` or `g_counter` for the `versions` of {key}"),
+            _ => text!("refusal.sums-versions", key),
         };
         Some(("delivery", problem))
     })
 }
 
-/// What a wire cannot do because it carries sums, or because it carries none. Continues "leads from one to the other, ".
+/// Returns why a wire is invalid, given whether it carries sums. The text continues "leads from A to B, ".
 pub(super) fn wrong_wire(design: &Design, wire: &Wire) -> Option<&'static str> {
     let is_plain = wire.share.is_none() && wire.fan_out.is_none() && wire.into.is_none();
     Some(match wire.meaning {
         Meaning::Archives if !design.adds_up(wire.from) => {
-            "and only workers that add events up archive them: let the wire mean `write`"
+            text!("refusal.wire-archives")
         }
         _ if !design.sends_sums(wire.from) => return None,
         Meaning::Deduplicates => {
-            "and sums have no duplicates to drop: take the wire away, and set `deduplicate_views` of the workers that add up"
+            text!("refusal.wire-sums-duplicates")
         }
-        Meaning::Requeues => "and sums cannot go round a loop as events: take the wire away",
-        Meaning::Instead => "and carries sums, which take the place of no write: let the wire mean `notify`",
+        Meaning::Requeues => text!("refusal.wire-sums-loop"),
+        Meaning::Instead => text!("refusal.wire-sums-instead"),
         Meaning::Derives => {
-            "and carries sums, which have rows of their own already: let the wire mean `write`"
+            text!("refusal.wire-sums-derive")
         }
         _ if !is_plain
             || !wire.data().is_empty() && !design.has_own_kinds() && wire.meaning == Meaning::Reads =>
         {
-            "and has to carry all events or all sums: leave `share`, `data`, `fan_out` and `into` out"
+            text!("refusal.wire-sums-all")
         }
         _ => return None,
     })
 }
 
-/// Whether the additions of `workload.counts` can get to a store as they are. Those that an aggregator adds up cannot.
+/// Returns whether the increments of `workload.counts` reach a store directly, rather than as an aggregator's
+/// sums.
 pub(super) fn gets_additions(design: &Design, store: &str, scenario: &Scenario) -> bool {
     let is_added_to = |data: &str| {
         design.aggregator_of(data).is_none()

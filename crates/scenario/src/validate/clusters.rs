@@ -1,4 +1,4 @@
-//! The clusters of a scenario.
+//! Validates the clusters of a scenario.
 
 use super::{Checked, design, sharded_sql};
 use crate::design::Design;
@@ -7,6 +7,7 @@ use crate::limits::*;
 use crate::names;
 use crate::prices::PriceSheet;
 use crate::schema::{ClusterSection, MachineSection, Scenario};
+use faultline_texts::text;
 use std::collections::BTreeSet;
 
 pub(super) fn check(scenario: &Scenario, prices: &PriceSheet) -> Checked {
@@ -33,20 +34,20 @@ pub(super) fn check(scenario: &Scenario, prices: &PriceSheet) -> Checked {
         super::wires::check(index, &design, scenario)?;
         super::traffic::check(index, &design, scenario)?;
         super::events::check(index, &design, scenario)?;
-        super::design::one_record(&path, &design, scenario)?;
+        super::design::one_source_of_truth(&path, &design, scenario)?;
         super::service::check(&path, scenario, cluster, &design, prices)?;
         let named = node_names(&path, scenario, &design)?;
         placement(&path, scenario, &design, &named)?;
         nodes += named.len();
     }
     if nodes > NODES_MAX {
-        let problem = format!("have {nodes} nodes in all, clients included; at most {NODES_MAX} are allowed");
+        let problem = text!("refusal.too-many-nodes", nodes, most = NODES_MAX);
         return Err(ScenarioError::wrong("clusters", problem));
     }
     Ok(())
 }
 
-/// Name and role of every node. A name stands once.
+/// Returns the name and role of every node, or an error if two nodes share a name.
 fn node_names(
     path: &str,
     scenario: &Scenario,
@@ -57,13 +58,13 @@ fn node_names(
     match named.iter().find(|(name, _)| !known.insert(name)) {
         None => Ok(named),
         Some((name, _)) => {
-            let problem = format!("is true, and two parts have a node called {name}; it must be false then");
+            let problem = text!("refusal.same-node-name", name);
             Err(ScenarioError::wrong(format!("{path}.plain_names"), problem))
         }
     }
 }
 
-/// Every place names a zone, and nodes or roles that the cluster has.
+/// Checks that every `placement` entry names an existing zone, and nodes or roles that the cluster has.
 fn placement(path: &str, scenario: &Scenario, design: &Design, nodes: &[(String, &'static str)]) -> Checked {
     let placement = &design.placement;
     for (index, place) in placement.iter().enumerate() {
@@ -89,22 +90,22 @@ fn placement(path: &str, scenario: &Scenario, design: &Design, nodes: &[(String,
     Ok(())
 }
 
-/// A whole number from 1 to what another field says.
+/// Checks that a value is between 1 and `most`, the value of the field named `other`.
 pub(super) fn up_to_another(field: &str, value: u32, other: &str, most: u32) -> Checked {
     if (1..=most).contains(&value) {
         return Ok(());
     }
-    let problem = format!("is {value}; it must be a whole number from 1 to `{other}`, which is {most}");
+    let problem = text!("refusal.up-to-another", value, other, most);
     Err(ScenarioError::wrong(field, problem))
 }
 
-/// A machine whose disk does nothing in sequence.
+/// Validates a machine that does no sequential disk I/O, and so must not provision throughput.
 pub(super) fn machine(path: &str, machine: &MachineSection, prices: &PriceSheet) -> Checked {
     storing_machine(path, machine, prices)?;
     super::money::no_throughput(path, machine)
 }
 
-/// A machine that may have a log-structured store.
+/// Validates the type and volume of a machine that may host a log-structured store.
 pub(super) fn storing_machine(path: &str, machine: &MachineSection, prices: &PriceSheet) -> Checked {
     if prices.usd_per_hour(&machine.machine_type).is_none() {
         let possible = prices.machine_types().map(str::to_string).collect();

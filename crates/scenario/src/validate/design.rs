@@ -1,4 +1,5 @@
-//! A drawn design: what its parts are called, who may call whom, and that everybody who asks can get an answer.
+//! Validates a drawn design: the keys of its parts, which wires are allowed, and that every request can be
+//! answered.
 
 use super::aggregation::gets_additions;
 use super::clusters::machine;
@@ -11,10 +12,11 @@ use crate::kind::may_call;
 use crate::limits::{DATA_MAX, PART_CHARS_MAX, PARTS_MAX};
 use crate::prices::PriceSheet;
 use crate::schema::{Caching, DesignSection, PartSection, ReadFrom, Scenario, SqlSection, VersionsMode};
+use faultline_texts::text;
 use faultline_workload::steps::Act;
 use std::collections::BTreeSet;
 
-/// Checks a design by itself; `path` is where it stands.
+/// Validates a design's parts and wires individually. `path` locates the design in the file.
 pub(super) fn check(path: &str, scenario: &Scenario, design: &DesignSection, prices: &PriceSheet) -> Checked {
     if design.parts.len() > PARTS_MAX {
         let problem = format!("has {} parts; at most {PARTS_MAX} are allowed", design.parts.len());
@@ -39,13 +41,14 @@ pub(super) fn check(path: &str, scenario: &Scenario, design: &DesignSection, pri
     wires(path, scenario, design)
 }
 
-/// Checks that every part that asks gets somewhere. `built` is the same design with the meanings of its wires.
+/// Checks that every calling part reaches a part that can answer. `built` is the same design with its wire
+/// meanings resolved.
 pub(super) fn reach(path: &str, scenario: &Scenario, design: &DesignSection, built: &Design) -> Checked {
-    let known = Known { path, design, built };
+    let known = DesignChecker { path, design, built };
     design.parts.iter().try_for_each(|(key, part)| known.reaches(key, part, scenario))
 }
 
-/// Lower-case letters, digits and hyphens, a letter first.
+/// Checks that a key consists of lower-case letters, digits and hyphens, and starts with a letter.
 pub(super) fn name(path: &str, what: &str, such_as: &str, key: &str) -> Checked {
     let is_right = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     let begins = key.bytes().next().is_some_and(|first| first.is_ascii_lowercase());
@@ -60,7 +63,7 @@ pub(super) fn name(path: &str, what: &str, such_as: &str, key: &str) -> Checked 
     Err(ScenarioError::wrong(path, problem))
 }
 
-/// What only proxies of a database can do.
+/// Validates a database part, and rejects the settings that a drawn database cannot have.
 fn database(at: &str, sql: &SqlSection, prices: &PriceSheet) -> Checked {
     sharded_sql::check(at, sql, prices)?;
     let wrong = |field: &str, problem: &str| Err(ScenarioError::wrong(format!("{at}.{field}"), problem));
@@ -71,12 +74,12 @@ fn database(at: &str, sql: &SqlSection, prices: &PriceSheet) -> Checked {
         return wrong("placement", "stands inside of a part; it must stand beside `parts`, in the design");
     }
     if sql.config_nodes == 0 && sql.spare_shards > 0 {
-        return wrong("spare_shards", "needs somebody who moves keys there; give `config_nodes` 1 or 3");
+        return wrong("spare_shards", text!("refusal.spares-need-config"));
     }
     Ok(())
 }
 
-/// The parts of a counting service come together, each once.
+/// Checks that a design with collectors or readers has each part of the counting service exactly once.
 fn counting(path: &str, design: &DesignSection) -> Checked {
     let mut kinds = Vec::new();
     let is_there = |kind: Kind| design.parts.values().any(|part| part.kind() == kind);
@@ -86,8 +89,7 @@ fn counting(path: &str, design: &DesignSection) -> Checked {
     }
     for (key, part) in design.parts.iter().filter(|(_, part)| part.kind().is_counting()) {
         if kinds.contains(&part.kind()) {
-            let problem =
-                format!("is another {}; a counting service has each of its parts once", part.kind());
+            let problem = text!("refusal.counting-twice", kind = part.kind());
             return Err(ScenarioError::wrong(format!("{path}.parts.{key}"), problem));
         }
         kinds.push(part.kind());
@@ -97,14 +99,11 @@ fn counting(path: &str, design: &DesignSection) -> Checked {
     }
     let missing = Kind::COUNTING.into_iter().filter(|kind| !kinds.contains(kind));
     let missing: Vec<&str> = missing.map(Kind::name).collect();
-    let problem = format!(
-        "have a part of a counting service, which also needs {}; add what is missing, or take the others out",
-        missing.join(", ")
-    );
+    let problem = text!("refusal.counting-incomplete", missing = missing.join(", "));
     Err(ScenarioError::wrong(format!("{path}.parts"), problem))
 }
 
-/// Every wire leads from a part to another, and one may call the other.
+/// Checks that every wire joins two different existing parts, and that the first may call the second.
 fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
     for (index, wire) in design.wires.iter().enumerate() {
         let at = format!("{path}.wires[{index}]");
@@ -118,13 +117,13 @@ fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
         let wrong = |problem: String| Err(ScenarioError::wrong(&at, problem));
         let (caller, called) = (&wire.from, &wire.to);
         if caller == called {
-            return wrong(format!("leads from {caller} to itself; it must lead to another part"));
+            return wrong(text!("refusal.wire-to-itself", caller));
         }
         if design.wires[..index].iter().any(|other| (&other.from, &other.to) == (caller, called)) {
-            return wrong(format!("is a second wire from {caller} to {called}; one is enough"));
+            return wrong(text!("refusal.wire-twice", caller, called));
         }
-        if let Some(right) = who_is_called(from, to) {
-            return wrong(format!("leads from {caller} to {called}, which has no meaning: {right}"));
+        if let Some(right) = forbidden_call_hint(from, to) {
+            return wrong(text!("refusal.wire-meaningless", caller, called, right));
         }
         let data = &scenario.workload.data;
         if let Some(kind) = wire.data.iter().find(|kind| !data.contains_key(*kind)) {
@@ -139,42 +138,48 @@ fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
             return Err(ScenarioError::unknown(format!("{at}.data"), "kind of data", kind, possible));
         }
         if wire.cache.is_some() && !matches!(to, PartSection::Cache(_)) {
-            return wrong(format!("says what is done with a cache, and {called} is none; leave `cache` out"));
+            return wrong(text!("refusal.wire-no-cache", called));
         }
     }
     Ok(())
 }
 
-/// What would be right, if one part may not call another.
-fn who_is_called(from: &PartSection, to: &PartSection) -> Option<&'static str> {
+/// Returns advice if one part may not call another; `None` if the call is allowed.
+fn forbidden_call_hint(from: &PartSection, to: &PartSection) -> Option<&'static str> {
     let right = match from.kind() {
         Kind::Database if may_call(to.kind(), Kind::Database) => {
-            "a database calls nobody; draw the wire the other way"
+            text!("refusal.hint.turn-database")
         }
         Kind::Queue if to.kind() == Kind::Queue => {
-            "a queue keeps its dead letters itself, after `deliveries_max`; to pass messages on, put workers between the two"
+            text!("refusal.hint.two-queues")
         }
         kind if kind.is_channel() && to.kind().is_channel() => {
-            "to pass events on, put workers between the two"
+            text!("refusal.hint.two-channels")
         }
-        kind => kind.spec().wire_hint,
+        kind => (kind.spec().wire_hint)(),
     };
     let is_turned = may_call(to.kind(), from.kind());
-    let right = if right.ends_with("the other way") && !is_turned {
-        "neither calls the other; let a service or workers call both"
-    } else {
-        right
-    };
+    let advises_turning = [
+        text!("refusal.hint.ring"),
+        text!("refusal.hint.log"),
+        text!("refusal.hint.objects"),
+        text!("refusal.hint.queue"),
+        text!("refusal.hint.index"),
+        text!("refusal.hint.provider"),
+        text!("refusal.hint.other"),
+    ]
+    .contains(&right);
+    let right = if advises_turning && !is_turned { text!("refusal.hint.neither") } else { right };
     (!may_call(from.kind(), to.kind())).then_some(right)
 }
 
-struct Known<'a> {
+struct DesignChecker<'a> {
     path: &'a str,
     design: &'a DesignSection,
     built: &'a Design,
 }
 
-impl<'a> Known<'a> {
+impl<'a> DesignChecker<'a> {
     fn called_by(&self, key: &str) -> impl Iterator<Item = (&'a String, &'a PartSection)> {
         let (parts, key) = (&self.design.parts, key.to_string());
         let own = self.design.wires.iter().filter(move |wire| wire.from == key);
@@ -185,14 +190,14 @@ impl<'a> Known<'a> {
         Err(ScenarioError::wrong(format!("{}.parts.{key}", self.path), problem))
     }
 
-    /// Whether a part that asks gets somewhere.
+    /// Checks that one part's calls reach a part that can answer them.
     fn reaches(&self, key: &str, part: &PartSection, scenario: &Scenario) -> Checked {
         match part {
             PartSection::Users(_) => self.users(key, scenario),
             PartSection::LoadBalancer(_) | PartSection::Cdn(_)
                 if self.called_by(key).all(|(_, called)| called.kind() == Kind::Cache) =>
             {
-                self.wrong(key, "passes requests on to nobody: draw a wire from it to a service".to_string())
+                self.wrong(key, text!("refusal.no-service").to_string())
             }
             PartSection::Service(_) => self.service(key, scenario),
             PartSection::Cache(_) => self.cache(key, scenario),
@@ -210,46 +215,39 @@ impl<'a> Known<'a> {
         let counts = |part: &PartSection| part.kind().counts_views();
         match called.as_slice() {
             [] => {
-                let right = "draw a wire from them to a service or a store";
-                self.wrong(key, format!("reach nothing: {right}"))
+                let right = text!("refusal.wire-users");
+                self.wrong(key, text!("refusal.reach-nothing", right))
             }
             [(_, one)] if !counts(one) => Ok(()),
             _ if called.iter().all(|(_, part)| !counts(part)) => {
                 called.iter().try_for_each(|(store, part)| self.one_of_several(key, store, part, scenario))
             }
             [(_, one), (_, other)] if counts(one) && counts(other) && one.kind() != other.kind() => Ok(()),
-            [(only, _)] => self.wrong(
-                key,
-                format!(
-                    "reach {only} alone; views go to collectors, and counts come from readers: wire both"
-                ),
-            ),
-            [(one, _), (other, _), ..] => self.wrong(
-                key,
-                format!("reach {one} and {other}; views go to collectors, and counts come from readers: wire them to these two alone"),
-            ),
+            [(only, _)] => self.wrong(key, text!("refusal.reach-one", only)),
+            [(one, _), (other, _), ..] => self.wrong(key, text!("refusal.reach-others", one, other)),
         }
     }
 
-    /// Users with several wires have no driver for a store: any node that they call has to be able to answer.
+    /// Checks that any node of a store can answer any request, if its users are wired to several parts. Such
+    /// users have no store-specific driver.
     fn one_of_several(&self, users: &str, key: &str, part: &PartSection, scenario: &Scenario) -> Checked {
         let problem = match part {
             PartSection::Database(sql)
                 if sql.query_proxies == 0
                     && (sql.shard_count_in_all() > 1 || sql.replicas > 0 || sql.shard_proxies > 0) =>
             {
-                "is one of several parts that {users} call, so they cannot know which of its servers to ask: set `query_proxies` to 1"
+                text!("refusal.several-no-proxy", users)
             }
             PartSection::Ring(ring)
                 if matches!(ring.versions, VersionsMode::Siblings | VersionsMode::CompareAndSet)
                     || ring.versions == VersionsMode::LastWriteWins
                         && gets_additions(self.built, key, scenario) =>
             {
-                "is one of several parts that {users} call, and with its `versions` they would have to read before they write: let them call only this part"
+                text!("refusal.several-versions", users)
             }
             _ => return Ok(()),
         };
-        self.wrong(key, problem.replace("{users}", users))
+        self.wrong(key, problem)
     }
 
     fn service(&self, key: &str, scenario: &Scenario) -> Checked {
@@ -262,47 +260,46 @@ impl<'a> Known<'a> {
             && !callers
                 .any(|kind| matches!(kind, Kind::Service | Kind::Workers) || is_balanced_for_others(kind))
         {
-            let problem = "has nowhere to keep data: draw a wire from it to a store, or to another service";
+            let problem = text!("refusal.no-store");
             return self.wrong(key, problem.to_string());
         }
         called.into_iter().try_for_each(|(store, part)| self.can_call(key, (store, part), scenario))
     }
 
-    /// Whether a service or a cache can use a ring with its kind of versions.
+    /// Checks that a service or cache can use a ring with that ring's conflict resolution (`versions`).
     fn can_call(&self, key: &str, (store, part): (&str, &PartSection), scenario: &Scenario) -> Checked {
         let PartSection::Ring(ring) = part else { return Ok(()) };
         let problem = match ring.versions {
             VersionsMode::Siblings => {
-                "keeps siblings, and a service cannot tell which of them is right (users who call a ring directly merge them)"
+                text!("refusal.ring-siblings")
             }
             VersionsMode::CompareAndSet if scenario.workload.requests.is_empty() => {
-                "sets on a condition, which a service does only as a step of `workload.requests`"
+                text!("refusal.ring-conditional")
             }
             VersionsMode::LastWriteWins if gets_additions(self.built, store, scenario) => {
-                "keeps the last write, and `workload.counts` adds to rows: two services would overwrite each other (to see \
-                     that, leave `counts` out and let `workload.requests` read a row and then write it)"
+                text!("refusal.ring-overwrites")
             }
             _ => return Ok(()),
         };
-        let problem = format!("calls {store}, which {problem}; choose other `versions` for {store}");
+        let problem = text!("refusal.calls-ring", store, problem);
         self.wrong(key, problem)
     }
 
-    /// A cache that writes behind has one store, and every write to that comes through it.
+    /// Checks that a write-behind cache has one store, and that every write to that store passes through the
+    /// cache.
     fn cache(&self, key: &str, scenario: &Scenario) -> Checked {
         let stores: Vec<_> = self.called_by(key).collect();
         let callers: Vec<_> = self.design.wires.iter().filter(|wire| wire.to == key).collect();
         let (store, kind) = match stores.as_slice() {
             [] if callers.iter().any(|wire| wire.cache == Some(Caching::WriteBehind)) => {
-                let problem = "writes behind to nobody: draw a wire from it to a store";
+                let problem = text!("refusal.behind-no-store");
                 return self.wrong(key, problem.to_string());
             }
             [] => return Ok(()),
             _ if callers.is_empty() => return Ok(()),
             [store] => *store,
             [(one, _), (other, _), ..] => {
-                let problem =
-                    format!("has wires to {one} and {other}; it can have one store: leave a wire out");
+                let problem = text!("refusal.cache-two-stores", one, other);
                 return self.wrong(key, problem);
             }
         };
@@ -318,42 +315,29 @@ impl<'a> Known<'a> {
         let is_other =
             |caching: Option<Caching>| caching.is_some_and(|caching| caching != Caching::WriteBehind);
         if let Some(wire) = callers.iter().find(|wire| is_other(wire.cache)) {
-            let problem = format!(
-                "has a wire to {store}, so it writes behind, and {} wants something else of it; set `cache` of that wire to \
-                 write_behind, or leave the wire to {store} out",
-                wire.from
-            );
+            let problem = text!("refusal.behind-other-use", store, caller = wire.from);
             return self.wrong(key, problem);
         }
-        if let Some(other) = self.writes_past(key, store) {
+        if let Some(other) = self.bypassing_writer(key, store) {
             if self.called_by(other).all(|(called, _)| called != store) {
-                return self.wrong(
-                    key,
-                    format!(
-                        "does not fetch rows from {store} itself: draw a wire from {other} to {store} too"
-                    ),
-                );
+                return self.wrong(key, text!("refusal.cache-no-fetch", store, other));
             }
-            let problem = format!(
-                "writes behind to {store}, and {other} writes to {store} without it; whoever writes there must be a service with \
-                 wires to {key} and to {store}, and {store} must be its first store"
-            );
+            let problem = text!("refusal.behind-bypassed", store, other, key);
             return self.wrong(key, problem);
         }
         if !scenario.workload.data.is_empty() {
-            let problem = "has a wire to a store, so it writes there later (write behind); it can do that only where all rows are of one kind: \
-                           take its wire away, or leave `workload.data` out";
+            let problem = text!("refusal.behind-kinds");
             return self.wrong(key, problem.to_string());
         }
         let counts = matches!(kind, PartSection::Ring(ring) if ring.versions != VersionsMode::LastWriteWins);
         if counts || scenario.workload.counts {
-            let problem = "writes behind, and rows are counters here; a cache only knows the last write: leave its wire out";
+            let problem = text!("refusal.behind-counters");
             return self.wrong(key, problem.to_string());
         }
         Ok(())
     }
 
-    /// A read-through cache calls its store as a service does, one row at a time.
+    /// Validates a read-through cache, which calls its store as a service does, one row at a time.
     fn reading_through(
         &self,
         key: &str,
@@ -363,17 +347,15 @@ impl<'a> Known<'a> {
         if let Some(wire) =
             self.design.wires.iter().find(|wire| wire.to == key && wire.cache == Some(Caching::WriteBehind))
         {
-            let problem = format!(
-                "reads through to {store}, and {} wants it to write behind: draw a wire from each service that calls it to {store} too",
-                wire.from
-            );
+            let problem = text!("refusal.through-and-behind", store, caller = wire.from);
             return self.wrong(key, problem);
         }
         self.can_call(key, (store, part), scenario)
     }
 
-    /// Who writes to the store of a cache that writes behind, but not through that cache; or reads elsewhere first.
-    fn writes_past(&self, cache: &str, store: &str) -> Option<&'a str> {
+    /// Returns a part that bypasses a write-behind cache to write to its store, or that uses the cache with a
+    /// different first store.
+    fn bypassing_writer(&self, cache: &str, store: &str) -> Option<&'a str> {
         let calls = |key: &str, called: &str| self.called_by(key).any(|(other, _)| other == called);
         let is_cache = |part: &PartSection| matches!(part, PartSection::Cache(_));
         let is_asked = |part: &PartSection| {
@@ -391,7 +373,7 @@ impl<'a> Known<'a> {
         })
     }
 
-    /// Whether users reach a part through nothing but CDNs and load balancers.
+    /// Returns whether users reach a part through CDNs and load balancers alone.
     fn serves_users(&self, key: &str) -> bool {
         let (mut next, mut seen) = (vec![key], BTreeSet::new());
         while let Some(key) = next.pop() {
@@ -408,9 +390,9 @@ impl<'a> Known<'a> {
     }
 }
 
-/// What a client reads is held against what all clients wrote: so all of them must ask the same store first, for each kind
-/// of data.
-pub(super) fn one_record(path: &str, design: &Design, scenario: &Scenario) -> Checked {
+/// Checks that all users share one source of truth for each kind of data. This is required because every
+/// client's reads are checked against all clients' writes.
+pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenario) -> Checked {
     if design.service().is_some() {
         return Ok(());
     }
@@ -428,10 +410,10 @@ pub(super) fn one_record(path: &str, design: &Design, scenario: &Scenario) -> Ch
     {
         let problem = match behind {
             Some(_) => {
-                "writes behind, which it can only where all rows have one store: take its wire to the store away"
+                text!("refusal.behind-many-stores")
             }
             None => {
-                "reach several stores, and their requests have several steps: name on the wires which data each store has"
+                text!("refusal.steps-many-stores")
             }
         };
         return wrong(part, problem.to_string());
@@ -448,16 +430,13 @@ pub(super) fn one_record(path: &str, design: &Design, scenario: &Scenario) -> Ch
             let lacks = |is_write: bool| design.asked(part, data, is_write).next().is_none();
             let problem = match data {
                 _ if lacks(false) != lacks(true) && design.called_by(part).any(|wire| wire.on.is_some()) => {
-                    let (missing, only) = if lacks(true) { ("writes", "reads") } else { ("reads", "writes") };
-                    format!(
-                        "gets {missing}, and has wires only for {only}: draw one for {missing}, or let one apply to both"
-                    )
+                    text!("refusal.one-direction", writes = lacks(true))
                 }
                 _ if design.has_own_kinds() => {
-                    format!("is asked for the rows of {data}, and has no way there: draw a wire to it")
+                    text!("refusal.no-way-to-rows", data)
                 }
                 _ => {
-                    format!("is asked for {data}, and has no wire for that: draw one, or name {data} on one")
+                    text!("refusal.no-wire-for-data", data)
                 }
             };
             return wrong(part, problem);
@@ -471,10 +450,7 @@ pub(super) fn one_record(path: &str, design: &Design, scenario: &Scenario) -> Ch
                 .find(|end| !design.are_peers(*end, record) && !design.only_searches(*end))
             {
                 let [record, other] = [record, other].map(|store| &design.parts[store].key);
-                let problem = format!(
-                    "ask {other}, and others ask {record}; people must ask the same store first for the same data: give \
-                     the two stores different data (`workload.data`, and `data` on wires), or draw a design for each"
-                );
+                let problem = text!("refusal.two-truths", other, record);
                 return wrong(users, problem);
             }
         }
@@ -486,14 +462,13 @@ pub(super) fn one_record(path: &str, design: &Design, scenario: &Scenario) -> Ch
     match records.iter().copied().find(merges).filter(|_| records.len() > 1) {
         None => Ok(()),
         Some(ring) => {
-            let problem = "shares the rows with other stores, and must keep the last write then: choose \
-                           `last_write_wins` for its `versions`";
+            let problem = text!("refusal.shared-rows");
             wrong(ring, problem.to_string())
         }
     }
 }
 
-/// Kinds of data, and what wires say of them.
+/// Checks the number and the names of the workload's kinds of data.
 pub(super) fn data(scenario: &Scenario) -> Checked {
     let kinds = &scenario.workload.data;
     if kinds.len() > DATA_MAX {
@@ -503,18 +478,17 @@ pub(super) fn data(scenario: &Scenario) -> Checked {
     kinds.keys().try_for_each(|kind| name("workload.data", "a kind of data", "photos", kind))
 }
 
-/// Queries over many rows need somebody who asks every shard, and freshness somebody who asks replicas.
+/// Checks that a database has query proxies for cross-shard queries, and shard proxies for reads that depend
+/// on replica lag.
 pub(super) fn queries(path: &str, sql: &SqlSection, asks_many_rows: bool) -> Checked {
     let wrong = |field: &str, problem: String| Err(ScenarioError::wrong(format!("{path}.{field}"), problem));
     if asks_many_rows && sql.query_proxies == 0 && sql.shard_count_in_all() > 1 {
-        let problem = "is 0, and the workload asks for rows of several shards at once; give at least 1: somebody has \
-                       to put their answers together";
+        let problem = text!("refusal.scatter-needs-proxy");
         return wrong("query_proxies", problem.to_string());
     }
     let needs_proxies = matches!(sql.reads, ReadFrom::WithinLagMs(_) | ReadFrom::ReadYourWritesWaitMs(_));
     if needs_proxies && sql.shard_proxies == 0 {
-        let problem = "needs to know how far replicas are, which shard proxies ask them; give `shard_proxies` at least \
-                       1, or choose primary or replica";
+        let problem = text!("refusal.needs-shard-proxies");
         return wrong("reads", problem.to_string());
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! Event logs and queues of a drawn design, the workers that read them, and who writes what they are for.
+//! Validates the event logs and queues of a drawn design, with their publishers and consuming workers.
 
 use super::{Checked, aggregation, part_path};
 use crate::design::{Content, Design};
@@ -7,13 +7,14 @@ use crate::kind::{Kind, OF_COUNTING_WORKERS};
 use crate::meaning::Meaning;
 use crate::requests::steps;
 use crate::schema::{Scenario, WorkersSection};
+use faultline_texts::text;
 use faultline_workload::steps::Act;
 
 pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Checked {
     if design.service().is_some() {
         return Ok(());
     }
-    let known = Known { index, design, scenario };
+    let known = EventChecker { index, design, scenario };
     for (part, content) in design.parts.iter().map(|part| &part.content).enumerate() {
         match content {
             Content::EventLog(_) | Content::Queue(_) => known.channel(part)?,
@@ -26,13 +27,13 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
     design.kinds(&scenario.workload).try_for_each(|data| known.published(data))
 }
 
-struct Known<'a> {
+struct EventChecker<'a> {
     index: usize,
     design: &'a Design,
     scenario: &'a Scenario,
 }
 
-impl Known<'_> {
+impl EventChecker<'_> {
     fn wrong(&self, part: usize, problem: String) -> Checked {
         Err(ScenarioError::wrong(part_path(self.index, self.design, part), problem))
     }
@@ -41,7 +42,7 @@ impl Known<'_> {
         &self.design.parts[part].key
     }
 
-    /// The stores to which the workers of a log or a queue bring the writes that it takes.
+    /// Returns the stores to which workers apply the writes that a log or queue takes.
     fn stores_of(&self, channel: usize, data: &str) -> Vec<usize> {
         let written = self.design.written_from(channel, data).into_iter();
         written.flat_map(|part| self.design.stores_behind(part, data)).collect()
@@ -50,7 +51,7 @@ impl Known<'_> {
     fn channel(&self, channel: usize) -> Checked {
         let readers = self.design.readers(channel).count();
         if readers == 0 && self.design.callers_of(channel).next().is_some() {
-            let problem = "keeps events that nobody reads: add workers, and draw a wire from it to them";
+            let problem = text!("refusal.nobody-reads");
             return self.wrong(channel, problem.to_string());
         }
         let takes_writes = self.design.wires_to(channel).any(|wire| wire.meaning == Meaning::Instead);
@@ -59,10 +60,7 @@ impl Known<'_> {
                 if takes_writes
                     && self.design.named_kinds().all(|data| self.stores_of(channel, data).is_empty()) =>
             {
-                self.wrong(
-                    workers,
-                    "would have nowhere to write the events: draw a wire from there to a store".to_string(),
-                )
+                self.wrong(workers, text!("refusal.events-no-store").to_string())
             }
             _ => Ok(()),
         }
@@ -70,20 +68,17 @@ impl Known<'_> {
 
     fn workers(&self, part: usize, workers: &WorkersSection) -> Checked {
         if self.design.source_of(part).is_none() {
-            return self.wrong(
-                part,
-                "have nothing to do: draw a wire to them from an event log or a queue".to_string(),
-            );
+            return self.wrong(part, text!("refusal.nothing-to-do").to_string());
         }
         if self.design.called_by(part).all(|wire| wire.meaning == Meaning::Reads) {
-            let problem = "would have nowhere to write the events: draw a wire from there to a store";
+            let problem = text!("refusal.events-no-store");
             return self.wrong(part, problem.to_string());
         }
         if self.design.adds_up(part) {
             return aggregation::check(self.index, self.design, part, self.scenario);
         }
         if let Some(field) = of_counting(workers) {
-            let problem = "is for workers that add events up: set their `task` to `add_up`, or leave it out";
+            let problem = text!("refusal.only-adding");
             let path = format!("{}.{field}", part_path(self.index, self.design, part));
             return Err(ScenarioError::wrong(path, problem));
         }
@@ -96,24 +91,22 @@ impl Known<'_> {
         self.conditional(store)
     }
 
-    /// It knows one key at a time, and cannot do what these settings ask for either.
+    /// Checks that the workload sends no scans, top-N queries or joins to a key-value store. `also` lists
+    /// further workload settings that must be zero.
     fn one_row_at_a_time(&self, store: usize, also: &[(&str, f64)]) -> Checked {
         let workload = &self.scenario.workload;
         let queries = [("scans", workload.scans), ("tops", workload.tops), ("joins", workload.joins)];
         let is_called = self.design.callers_of(store).any(|caller| !self.design.adds_up(caller));
         match also.iter().chain(&queries).find(|(_, value)| *value > 0.0 && is_called) {
             Some((field, _)) => {
-                let problem = format!(
-                    "gets, puts and deletes one object at a time, and `workload.{field}` asks for more; leave that out, or give \
-                     such data to a database"
-                );
+                let problem = text!("refusal.one-object", field);
                 self.wrong(store, problem)
             }
             None => Ok(()),
         }
     }
 
-    /// Nobody can write there only if nothing has changed.
+    /// Checks that no request needs a conditional write on an object store.
     fn conditional(&self, store: usize) -> Checked {
         let mut kinds = self.scenario.workload.kinds_of_data();
         let data = kinds.find(|data| {
@@ -121,23 +114,21 @@ impl Known<'_> {
         });
         match data {
             Some(data) => {
-                let problem = format!(
-                    "keeps the last write, whatever was there, and a request writes {data} only if nothing has changed; give such \
-                     data to a database"
-                );
+                let problem = text!("refusal.object-conditional", data);
                 self.wrong(store, problem)
             }
             None => Ok(()),
         }
     }
 
-    /// What is published, everybody publishes, and its workers bring it to where it is read.
+    /// Checks that data published to a log or queue has no direct writer, and that workers deliver it to the
+    /// store that is read.
     fn published(&self, data: &str) -> Checked {
         let design = self.design;
         let mut publishing =
             (0..design.parts.len()).filter_map(|part| Some((part, design.published_to(part, data)?)));
         let Some((publisher, log)) = design.publishers(data).next().or_else(|| publishing.next()) else {
-            let is_told = design.wires.iter().any(|wire| {
+            let is_notified = design.wires.iter().any(|wire| {
                 design.kind_of(wire.to).is_channel()
                     && wire.meaning != Meaning::Reads
                     && design.carries(wire, data)
@@ -145,30 +136,23 @@ impl Known<'_> {
             return match self
                 .design
                 .record_of(data)
-                .filter(|_| !is_told && asks_for(self.scenario, Act::Publish, data))
+                .filter(|_| !is_notified && asks_for(self.scenario, Act::Publish, data))
             {
                 Some(store) => {
-                    let what = if data.is_empty() { "something" } else { data };
-                    let problem = format!(
-                        "is where {what} is kept, and requests publish it: draw an event log, a wire to it from the service that does \
-                         the request, and workers that read it"
-                    );
+                    let what = if data.is_empty() { text!("refusal.something") } else { data };
+                    let problem = text!("refusal.publish-no-log", what);
                     self.wrong(store, problem)
                 }
                 None => Ok(()),
             };
         };
-        let what = if data.is_empty() || design.has_own_kinds() { "rows" } else { data };
+        let what = if data.is_empty() || design.has_own_kinds() { text!("refusal.rows") } else { data };
         if self.scenario.workload.counts && design.aggregator_of(data).is_none() {
-            let problem = "takes events that workers do again after a crash, and `workload.counts` adds to rows: they would count \
-                           twice; let the workers add events up (`window_ms`), or leave `counts` out";
+            let problem = text!("refusal.count-twice");
             return self.wrong(log, problem.to_string());
         }
         if asks_for(self.scenario, Act::WriteIfUnchanged, data) {
-            let problem = format!(
-                "holds writes of {what} until its workers store them, but a write that happens only if nothing has changed cannot \
-                 wait; take the workers' wire to the store away, or name other data on the wire to it"
-            );
+            let problem = text!("refusal.conditional-waits", what);
             return self.wrong(log, problem);
         }
         let Some(record) = design.record_of(data) else { return Ok(()) };
@@ -180,41 +164,36 @@ impl Known<'_> {
         if let Some(read) =
             read.filter(|read| !design.stores_behind(*read, data).iter().any(|store| written.contains(store)))
         {
-            let problem = format!(
-                "take {what} out of {}, and people read {what} from {}: draw a wire from them to {1}",
-                self.key(log),
-                self.key(read)
-            );
+            let problem = text!("refusal.read-elsewhere", what, log = self.key(log), store = self.key(read));
             return self.wrong(workers, problem);
         }
         let leads_to_record = design.publishers(data).next().is_some();
         match design.competing_writer(log, data).filter(|_| leads_to_record) {
             Some(cache) if matches!(design.parts[cache].content, Content::Cache(_)) => {
-                let problem = format!(
-                    "writes behind to {}, and {} takes the writes: leave the wire from {} to {0} out",
-                    self.key(record),
-                    self.key(log),
-                    self.key(cache)
+                let problem = text!(
+                    "refusal.behind-and-log",
+                    store = self.key(record),
+                    log = self.key(log),
+                    cache = self.key(cache)
                 );
                 self.wrong(cache, problem)
             }
             Some(cdn) if matches!(design.parts[cdn].content, Content::Cdn(_)) => {
-                let problem = format!(
-                    "passes writes on to {}, and {} takes the same writes for it; then nobody knows which write was the last: let \
-                     the wire from {} to {1} mean `notify`",
-                    self.key(record),
-                    self.key(log),
-                    self.key(publisher)
+                let problem = text!(
+                    "refusal.cdn-and-log",
+                    store = self.key(record),
+                    log = self.key(log),
+                    publisher = self.key(publisher)
                 );
                 self.wrong(cdn, problem)
             }
             Some(other) => {
-                let problem = format!(
-                    "writes {what} to {} itself, and {} does so by way of {}; then nobody knows which write was the last: let the \
-                     wire from {1} to {2} mean `notify`",
-                    self.key(record),
-                    self.key(publisher),
-                    self.key(log),
+                let problem = text!(
+                    "refusal.two-writers",
+                    what,
+                    store = self.key(record),
+                    publisher = self.key(publisher),
+                    log = self.key(log)
                 );
                 self.wrong(other, problem)
             }
@@ -223,7 +202,7 @@ impl Known<'_> {
     }
 }
 
-/// Whether a request has such a step.
+/// Returns whether any request has a step that performs `act` on a kind of data.
 pub(super) fn asks_for(scenario: &Scenario, act: Act, data: &str) -> bool {
     let workload = &scenario.workload;
     let kind = workload.kinds_of_data().position(|name| name == data);
@@ -231,7 +210,7 @@ pub(super) fn asks_for(scenario: &Scenario, act: Act, data: &str) -> bool {
     steps.flatten().any(|step| step.act == act && Some(step.data) == kind)
 }
 
-/// A setting that only means something to workers that add events up.
+/// Returns the first non-default workers setting that applies only to aggregators.
 fn of_counting(workers: &WorkersSection) -> Option<&'static str> {
     let plain = WorkersSection::default();
     let is_set = |field: &&str| match *field {

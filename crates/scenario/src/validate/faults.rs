@@ -1,30 +1,32 @@
-//! Faults, scheduled or begun by hand: the nodes that they name, and what those can do.
+//! Validates scheduled and interactive faults: the nodes that they name, and whether those nodes support the
+//! fault.
 //!
-//! A name is right if at least one cluster of the scenario has it; the others
-//! then have nothing there to break, and say so. Where a design is drawn, parts come and go: a name that is gone stays in
-//! the file, and the run says that it has no target.
+//! A name is valid if at least one cluster of the scenario has it; the other clusters report that the fault
+//! has no target. In a drawn design, parts come and go, so the name of a removed part stays valid, and the
+//! run reports it as having no target.
 
 use super::Checked;
 use crate::design::{Content, Design};
 use crate::error::ScenarioError;
 use crate::fault::{FaultSpec, Selector};
 use crate::limits::{DURATION_MS_MAX, KEY_REPLICAS_MAX};
-use crate::names::{self, Post, Seat};
+use crate::names::{self, NodeRole, NodeSlot};
 use crate::schema::{PartitioningMode, RegionSection, Scenario, SqlSection, VersionsMode};
-use faultline_setting::{Check, above_zero, between};
+use faultline_setting::{Check, OutOfRange, above_zero, between};
 use faultline_sql::shard_map::hash_point;
+use faultline_texts::text;
 
 pub(super) fn check_schedule(scenario: &Scenario) -> Checked {
     if scenario.faults.is_empty() {
         return Ok(());
     }
-    let known = Known::of(scenario);
+    let known = FaultTargets::of(scenario);
     for (index, scheduled) in scenario.faults.iter().enumerate() {
         let path = format!("faults[{index}]");
         let within_run = between(0.0, scenario.duration_ms);
         if !within_run.contains(scheduled.at_ms) {
             let problem = within_run.problem(scheduled.at_ms, false);
-            return Err(ScenarioError::wrong(format!("{path}.at_ms"), problem));
+            return Err(OutOfRange { field: format!("{path}.at_ms"), problem }.into());
         }
         fault(&known, &format!("{path}.do.{}", scheduled.fault.name()), &scheduled.fault)?;
     }
@@ -34,20 +36,20 @@ pub(super) fn check_schedule(scenario: &Scenario) -> Checked {
 pub(super) fn check_command(scenario: &Scenario, spec: &FaultSpec, for_ms: Option<f64>) -> Checked {
     let range = above_zero(DURATION_MS_MAX);
     if let Some(for_ms) = for_ms.filter(|for_ms| !range.contains(*for_ms)) {
-        return Err(ScenarioError::wrong("for_ms", range.problem(for_ms, false)));
+        return Err(OutOfRange { field: "for_ms".to_string(), problem: range.problem(for_ms, false) }.into());
     }
     Check::all("", spec)?;
-    fault(&Known::of(scenario), spec.name(), spec)
+    fault(&FaultTargets::of(scenario), spec.name(), spec)
 }
 
-/// A fault that stands at a path of the file.
+/// Validates a fault. `path` locates the fault in the file.
 pub(super) fn check_at(scenario: &Scenario, path: &str, spec: &FaultSpec) -> Checked {
     Check::all("", spec)
         .map_err(|error| ScenarioError::from(error).moved(|field| format!("{path}.{field}")))?;
-    fault(&Known::of(scenario), &format!("{path}.{}", spec.name()), spec)
+    fault(&FaultTargets::of(scenario), &format!("{path}.{}", spec.name()), spec)
 }
 
-fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
+fn fault(known: &FaultTargets, path: &str, fault: &FaultSpec) -> Checked {
     let at = |field: &str| format!("{path}.{field}");
     match fault {
         FaultSpec::Crash { nodes, .. }
@@ -95,22 +97,20 @@ fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
             known.check_ring_node(&at("node"), node)?;
             known.check_ring_node(&at("by"), by)?;
             if node == by {
-                let problem = format!("is {by}, the node itself; it must be another one, such as a spare");
+                let problem = text!("refusal.same-node", by);
                 return Err(ScenarioError::wrong(at("by"), problem));
             }
             Ok(())
         }
         FaultSpec::Promote { node } => known.check_server(&at("node"), node, |sql| {
-            let problem =
-                "has a configuration service: that alone promotes there; with `config_nodes` 0 a person does";
+            let problem = text!("refusal.promote-by-hand");
             (sql.config_nodes_in_effect() > 0).then_some(problem)
         }),
-        FaultSpec::RemoveVoter { node } => known.check_server(&at("node"), node, |sql| {
-            (!sql.has_raft()).then_some("has no voters; give it \"replication\": \"raft\"")
-        }),
+        FaultSpec::RemoveVoter { node } => known
+            .check_server(&at("node"), node, |sql| (!sql.has_raft()).then_some(text!("refusal.no-voters"))),
         FaultSpec::Merge { shard, into } => {
             if shard == into {
-                let problem = format!("is {into}, the shard itself; it must be a neighbour");
+                let problem = text!("refusal.same-shard", into);
                 return Err(ScenarioError::wrong(at("into"), problem));
             }
             Ok(())
@@ -118,20 +118,20 @@ fn fault(known: &Known, path: &str, fault: &FaultSpec) -> Checked {
     }
 }
 
-/// What can be named: the zones, and the nodes of every cluster.
-struct Known<'a> {
+/// The names that a fault may refer to: zones, regions, and the nodes of every cluster.
+struct FaultTargets<'a> {
     zones: &'a [String],
     regions: &'a [RegionSection],
     designs: Vec<Design>,
-    /// Per cluster; a name stands once, with its zone.
-    clusters: Vec<Vec<(String, Seat, u8)>>,
-    /// Roles and node names of any cluster, in order.
+    /// The nodes of each cluster: name, slot and zone index.
+    clusters: Vec<Vec<(String, NodeSlot, u8)>>,
+    /// The distinct roles of all clusters, in order.
     roles: Vec<&'static str>,
     nodes: Vec<String>,
 }
 
-impl Known<'_> {
-    fn of(scenario: &Scenario) -> Known<'_> {
+impl FaultTargets<'_> {
+    fn of(scenario: &Scenario) -> FaultTargets<'_> {
         let mut clusters = Vec::new();
         let mut found_roles: Vec<&'static str> = Vec::new();
         let mut nodes: Vec<String> = Vec::new();
@@ -155,7 +155,7 @@ impl Known<'_> {
             nodes.into_iter().partition(|name| is_client(name));
         nodes.extend(clients);
         let roles = names::roles().into_iter().filter(|role| found_roles.contains(role)).collect();
-        Known { zones: &scenario.zones, regions: &scenario.regions, designs, clusters, roles, nodes }
+        FaultTargets { zones: &scenario.zones, regions: &scenario.regions, designs, clusters, roles, nodes }
     }
 
     fn check(&self, path: &str, selector: &Selector) -> Checked {
@@ -211,53 +211,49 @@ impl Known<'_> {
         self.designs.iter().any(|design| design.kind == "design")
     }
 
-    /// Whether a name can be that of a part, or of a node, which was there before.
+    /// Returns whether a name could belong to a part or node that was removed from a drawn design.
     fn may_be_gone(&self, name: &str) -> bool {
         let is_of_name = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
         self.is_drawn() && !name.is_empty() && name.bytes().all(is_of_name)
     }
 
-    /// There have to be workers that count.
+    /// Checks that some cluster has workers that count events.
     fn check_counting(&self, path: &str) -> Checked {
         if self.designs.iter().any(|design| design.counting_workers().next().is_some()) {
             return Ok(());
         }
-        let problem =
-            "concerns workers that add events up, and no cluster has any; give workers a `window_ms`";
+        let problem = text!("refusal.no-adding-workers");
         Err(ScenarioError::wrong(path, problem))
     }
 
-    /// There has to be a counting service.
+    /// Checks that some cluster has a counting service.
     fn check_service(&self, path: &str) -> Checked {
         if self.designs.iter().any(|design| design.service().is_some()) {
             return Ok(());
         }
-        let problem = "concerns a counting service, and no cluster has one; give one a `service`";
+        let problem = text!("refusal.no-counting-service");
         Err(ScenarioError::wrong(path, problem))
     }
 
-    /// One cluster at least has to have so many workers, with those that stand by.
+    /// Checks that some cluster has at least this many counting workers, spares included.
     fn check_workers(&self, path: &str, workers: u32) -> Checked {
         let counting = self.designs.iter().flat_map(Design::counting_workers);
         let there = counting.map(|workers| workers.nodes + workers.spares).max().unwrap_or(0);
         if (1..=there).contains(&workers) {
             return Ok(());
         }
-        let problem = format!(
-            "is {workers}; it must be from 1 to {there}, as many as a cluster has with those that stand by: raise \
-             `workers.spares` for more"
-        );
+        let problem = text!("refusal.scale-workers", workers, there);
         Err(ScenarioError::wrong(path, problem))
     }
 
-    /// A server of a database, of which nothing is to be objected.
+    /// Checks that `node` is a MySQL server, and that `objection` finds no problem with its database.
     fn check_server(
         &self,
         path: &str,
         node: &str,
         objection: fn(&SqlSection) -> Option<&'static str>,
     ) -> Checked {
-        let is_server = |seat: &Seat| matches!(seat.post, Post::Mysql { .. });
+        let is_server = |seat: &NodeSlot| matches!(seat.post, NodeRole::Mysql { .. });
         let clusters = || self.designs.iter().zip(&self.clusters);
         let mut named = clusters().filter_map(|(design, cluster)| {
             let (_, seat, _) = cluster.iter().find(|(name, seat, _)| name == node && is_server(seat))?;
@@ -272,16 +268,16 @@ impl Known<'_> {
                 Err(ScenarioError::unknown(path, "MySQL server", node, possible))
             }
             Some(Content::Database(sql)) if let Some(problem) = objection(sql) => {
-                Err(ScenarioError::wrong(path, format!("is {node}, whose database {problem}")))
+                Err(ScenarioError::wrong(path, text!("refusal.of-database", node, problem)))
             }
             Some(_) => Ok(()),
         }
     }
 
-    /// A node of a ring whose nodes can join and leave.
+    /// Checks that `node` belongs to a ring that supports membership changes.
     fn check_ring_node(&self, path: &str, node: &str) -> Checked {
-        let is_node = |seat: Seat| matches!(seat.post, Post::RingNode(_));
-        let named = |cluster: &[(String, Seat, u8)]| {
+        let is_node = |seat: NodeSlot| matches!(seat.post, NodeRole::RingNode(_));
+        let named = |cluster: &[(String, NodeSlot, u8)]| {
             cluster.iter().any(|(name, seat, _)| name == node && is_node(*seat))
         };
         let mut rings =
@@ -303,21 +299,21 @@ impl Known<'_> {
             let part = seat.map(|seat| &design.parts[usize::from(seat.part)].content);
             let Some(Content::Ring(ring)) = part else { continue };
             let problem = if ring.partitioning == PartitioningMode::EqualShares {
-                "divided into equal shares, which are fixed here; choose `partitioning` by_token or equal_ranges"
+                text!("refusal.ring-fixed")
             } else if ring.versions == VersionsMode::CompareAndSet {
-                "of rows under compare-and-set, whose ballots do not move here; choose other `versions`"
+                text!("refusal.ring-ballots")
             } else if ring.n == KEY_REPLICAS_MAX {
-                "with 16 replicas, and there is no room for one more while it changes; choose `n` up to 15"
+                text!("refusal.ring-full")
             } else {
                 continue;
             };
-            let problem = format!("is {node}, of a ring that is {problem}");
+            let problem = text!("refusal.of-ring", node, problem);
             return Err(ScenarioError::wrong(path, problem));
         }
         Ok(())
     }
 
-    /// Two groups or more, none of which has a node in common with another.
+    /// Checks the groups of a network partition: each must be valid, and no node may be in two groups.
     fn check_groups(&self, path: &str, groups: &[Selector]) -> Checked {
         for (index, group) in groups.iter().enumerate() {
             self.check(&format!("{path}[{index}]"), group)?;
@@ -335,14 +331,14 @@ impl Known<'_> {
                 |group: &Selector| group.parts.contains(part) || self.selects(group, name, *seat, *zone);
             let mut of = groups.iter().enumerate().filter(|(_, group)| selects(group));
             if let (Some((first, _)), Some((second, _))) = (of.next(), of.next()) {
-                let problem = format!("has {name} like {path}[{first}]; a node can stand in one group only");
+                let problem = text!("refusal.two-groups", name, path, first);
                 return Err(ScenarioError::wrong(format!("{path}[{second}]"), problem));
             }
         }
         Ok(())
     }
 
-    fn selects(&self, selector: &Selector, name: &str, seat: Seat, zone: u8) -> bool {
+    fn selects(&self, selector: &Selector, name: &str, seat: NodeSlot, zone: u8) -> bool {
         selector.all
             || selector.nodes.iter().any(|node| node == name)
             || selector.roles.iter().any(|role| role == seat.role())
@@ -353,7 +349,7 @@ impl Known<'_> {
     }
 }
 
-/// Whether a node is a client, by its name.
+/// Returns whether a node name is that of a client.
 fn is_client(name: &str) -> bool {
     let (kind, _) = name.rsplit_once('-').unwrap_or_default();
     kind == names::CLIENT || kind.ends_with("-client")

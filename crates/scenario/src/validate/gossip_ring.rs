@@ -1,4 +1,4 @@
-//! A gossip-based ring.
+//! Validates the settings of a gossip-based ring.
 
 use super::Checked;
 use super::clusters::{storing_machine, up_to_another};
@@ -9,53 +9,40 @@ use crate::schema::{
     CompactionSection, FailureDetectionSection, GossipPeers, GossipSection, PartitioningMode, RingSection,
     Scenario,
 };
+use faultline_texts::text;
 
 pub(super) fn check(path: &str, scenario: &Scenario, ring: &RingSection, prices: &PriceSheet) -> Checked {
     let at = |field: &str| format!("{path}.{field}");
     let wrong = |field: &str, problem: String| Err(ScenarioError::wrong(at(field), problem));
     let nodes = ring.nodes;
     if nodes + ring.spares > RING_NODES_MAX {
-        let problem = format!(
-            "is {}; with `nodes`, which is {nodes}, it must be at most {RING_NODES_MAX}",
-            ring.spares
-        );
+        let problem = text!("refusal.with-nodes", value = ring.spares, nodes, most = RING_NODES_MAX);
         return wrong("spares", problem);
     }
     if ring.partitioning != PartitioningMode::ByToken && ring.partitions < nodes {
-        let problem = format!(
-            "is {}; it must be at least `nodes`, which is {nodes}, so that every node can own one",
-            ring.partitions
-        );
+        let problem = text!("refusal.few-partitions", value = ring.partitions, nodes);
         return wrong("partitions", problem);
     }
     up_to_another(&at("n"), ring.n, "nodes", nodes)?;
     // One place stays free, for a node that joins.
     let (copies, most) = (ring.copies_max(scenario.regions.len()), KEY_REPLICAS_MAX - 1);
     if copies > most.max(ring.n) {
-        return wrong(
-            "n",
-            format!("makes {copies} replicas in all regions together; at most {most} are allowed"),
-        );
+        return wrong("n", text!("refusal.many-copies", copies, most));
     }
     up_to_another(&at("r"), ring.r, "n", ring.n)?;
     up_to_another(&at("w"), ring.w, "n", ring.n)?;
     gossip(&at("gossip"), &ring.gossip, nodes)?;
     match &ring.failure_detection {
         FailureDetectionSection::Swim(swim) if swim.timeout_ms > swim.period_ms => {
-            let problem = format!(
-                "is {}; it must be at most `period_ms`, which is {}: by then others were asked",
-                swim.timeout_ms, swim.period_ms
-            );
+            let problem = text!("refusal.swim-timeout", value = swim.timeout_ms, most = swim.period_ms);
             return wrong("failure_detection.swim.timeout_ms", problem);
         }
         _ => {}
     }
     match ring.storage.as_ref().and_then(|storage| storage.compaction.as_ref()) {
         Some(CompactionSection::SizeTiered(tiers)) if tiers.max_threshold < tiers.min_threshold => {
-            let problem = format!(
-                "is {}; it must be at least `min_threshold`, which is {}",
-                tiers.max_threshold, tiers.min_threshold
-            );
+            let problem =
+                text!("refusal.threshold", value = tiers.max_threshold, least = tiers.min_threshold);
             return wrong("storage.compaction.size_tiered.max_threshold", problem);
         }
         _ => {}

@@ -1,10 +1,11 @@
-//! Refuses a run whose rows would not fit into memory, before it begins.
+//! Rejects a scenario whose rows would not fit into memory, before the run starts.
 
 use super::Checked;
 use crate::design::Design;
 use crate::kind::section::RowLoad;
 use crate::limits::ROWS_HELD_MAX;
 use crate::{Scenario, ScenarioError};
+use faultline_texts::text;
 
 pub fn check(scenario: &Scenario) -> Checked {
     let workload = &scenario.workload;
@@ -21,9 +22,6 @@ pub fn check(scenario: &Scenario) -> Checked {
     if rows as u64 <= ROWS_HELD_MAX {
         return Ok(());
     }
-    let problem = format!(
-        "would let all nodes together hold up to {} rows, and at most {ROWS_HELD_MAX} fit into memory; take fewer keys, copies or designs, or a shorter run",
-        rows as u64
-    );
+    let problem = text!("refusal.memory", rows = rows as u64, most = ROWS_HELD_MAX);
     Err(ScenarioError::wrong("workload.keys", problem))
 }

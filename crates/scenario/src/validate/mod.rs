@@ -1,9 +1,9 @@
-//! Checks what one value of a scenario has to do with another, and every name against what exists.
+//! Validates the constraints between a scenario's values, and that every name refers to something that
+//! exists.
 //!
-//! What is right for a value by itself stands at its field (`crates/setting/src`), and is checked first.
-//! The first thing that is wrong is reported, with its path as it stands in
-//! the file. A scenario that passes can be built and run: nothing later needs to
-//! doubt a number or a name.
+//! The range of each single value is declared at its field (`crates/setting/src`) and is checked first.
+//! Validation reports the first error, with its path in the file. A scenario that passes can be built and
+//! run, so later code can trust its numbers and names.
 
 mod aggregation;
 mod clusters;
@@ -28,16 +28,14 @@ use super::limits::*;
 use super::promise::Promise;
 use super::schema::{PayloadBytes, RingSection, Scenario, VersionsMode, WorkloadSection};
 use faultline_setting::{Check, characters};
+use faultline_texts::text;
 
 type Checked = Result<(), ScenarioError>;
 
-/// Checks a whole scenario: each value by itself, then what one has to do with another.
+/// Validates a whole scenario: first each value's range, then the constraints between values.
 pub fn validate(scenario: &Scenario) -> Checked {
     if scenario.zones.len() > ZONES_MAX && scenario.regions.len() > 3 {
-        let problem = format!(
-            "are {}, and have more than {ZONES_MAX} zones together; use at most three regions, or give each fewer zones",
-            scenario.regions.len()
-        );
+        let problem = text!("refusal.many-zones", regions = scenario.regions.len(), most = ZONES_MAX);
         return Err(ScenarioError::wrong("regions", problem));
     }
     Check::all("", scenario)?;
@@ -71,7 +69,7 @@ pub fn validate(scenario: &Scenario) -> Checked {
     scenario.script.as_ref().map_or(Ok(()), |script| script::check(scenario, script))
 }
 
-/// Checks a fault that a user begins while the scenario runs. The scenario itself is valid.
+/// Validates a fault that a user injects during a run. The scenario must be valid.
 pub fn validate_command(scenario: &Scenario, fault: &FaultSpec, for_ms: Option<f64>) -> Checked {
     faults::check_command(scenario, fault, for_ms)
 }
@@ -99,7 +97,7 @@ fn zones(zones: &[String]) -> Checked {
     Ok(())
 }
 
-/// Every zone in one region, if there are any.
+/// Checks that every zone belongs to exactly one region, if the scenario has regions.
 fn regions(scenario: &Scenario) -> Checked {
     for (index, region) in scenario.regions.iter().enumerate() {
         let at = |field: &str| format!("regions[{index}].{field}");
@@ -114,8 +112,10 @@ fn regions(scenario: &Scenario) -> Checked {
                 return Err(ScenarioError::unknown(at("zones"), "zone", zone, scenario.zones.clone()));
             }
             if let Some(other) = earlier.iter().find(|other| other.zones.contains(zone)) {
-                let problem =
-                    format!("has \"{zone}\", which {} has already; a zone stands in one region", other.name);
+                let problem = format!(
+                    "has \"{zone}\", which {} has already; a zone belongs to only one region",
+                    other.name
+                );
                 return Err(ScenarioError::wrong(at("zones"), problem));
             }
         }
@@ -124,28 +124,26 @@ fn regions(scenario: &Scenario) -> Checked {
         scenario.zones.iter().find(|zone| !scenario.regions.iter().any(|region| region.zones.contains(zone)));
     match outside {
         Some(zone) if !scenario.regions.is_empty() => {
-            let problem = format!("leave zone \"{zone}\" out; every zone must stand in one of them");
+            let problem = format!("leave zone \"{zone}\" out; every zone must belong to one of them");
             Err(ScenarioError::wrong("regions", problem))
         }
         _ => Ok(()),
     }
 }
 
-/// What a ring makes of writes that do not know of each other has to fit what is written.
+/// Checks that each ring's conflict resolution (`versions`) supports the workload's writes and the ring's
+/// quorums.
 fn versions(scenario: &Scenario) -> Checked {
     let WorkloadSection { deletes, decrements, .. } = scenario.workload;
     for (path, ring) in rings(scenario) {
         let is_counter = matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter);
         let problem = match ring.versions {
             _ if is_counter && deletes > 0.0 => {
-                format!("has counters, which cannot be deleted; `workload.deletes` is {deletes} and must be 0")
+                text!("refusal.counters-deleted", deletes)
             }
-            VersionsMode::GCounter if decrements > 0.0 => format!(
-                "has counters that only grow, and `workload.decrements` is {decrements}; with pn_counter they can go down"
-            ),
+            VersionsMode::GCounter if decrements > 0.0 => text!("refusal.counters-grow", decrements),
             VersionsMode::CompareAndSet if ring.sloppy_quorum => {
-                "sets on a condition, and `sloppy_quorum` is true; it must be false: a stand-in knows of no ballot"
-                    .to_string()
+                text!("refusal.sloppy-conditional").to_string()
             }
             _ => continue,
         };
@@ -154,7 +152,7 @@ fn versions(scenario: &Scenario) -> Checked {
     Ok(())
 }
 
-/// Every ring of a scenario, and where it stands.
+/// Returns every ring of a scenario, with its path in the file.
 fn rings(scenario: &Scenario) -> Vec<(String, RingSection)> {
     let mut found = Vec::new();
     for (index, cluster) in scenario.clusters.iter().enumerate() {
@@ -165,7 +163,7 @@ fn rings(scenario: &Scenario) -> Vec<(String, RingSection)> {
     found
 }
 
-/// Where a part stands in the file.
+/// Returns a part's path in the scenario file.
 fn part_path(cluster: usize, design: &Design, part: usize) -> String {
     let (kind, part) = (design.kind, &design.parts[part]);
     if kind == "design" {
@@ -175,34 +173,25 @@ fn part_path(cluster: usize, design: &Design, part: usize) -> String {
     }
 }
 
-/// Queries over many rows: a ring has scans alone, and these only with wide rows.
+/// Checks that the stores support the workload's multi-row queries and counters. A ring supports only scans,
+/// and only with wide rows.
 fn queries(scenario: &Scenario) -> Checked {
     let WorkloadSection { counts, deletes, decrements, scans, tops, joins, .. } = scenario.workload;
     if counts && deletes > 0.0 {
-        let problem = format!(
-            "is {deletes}; it must be 0 where `workload.counts` is true, which is so: counts are not deleted"
-        );
+        let problem = text!("refusal.counts-deleted", deletes);
         return Err(ScenarioError::wrong("workload.deletes", problem));
     }
     if decrements > 0.0 && !counts {
-        let problem = format!(
-            "is {decrements}; it must be 0 without `workload.counts`, which is false: other writes overwrite"
-        );
+        let problem = text!("refusal.decrements", decrements);
         return Err(ScenarioError::wrong("workload.decrements", problem));
     }
     for (field, share) in [("workload.scans", scans), ("workload.tops", tops), ("workload.joins", joins)] {
         let is_scan = field == "workload.scans";
         if let (Some(ring), true) = (ring_without(scenario, is_scan), share > 0.0) {
             let problem = if is_scan {
-                format!(
-                    "scatters neighbouring keys, and {field} is {share}; it must be 0, \
-                     or `rows_per_partition` must keep neighbours together"
-                )
+                text!("refusal.ring-scatters", field, share)
             } else {
-                format!(
-                    "reads keys and slices of partitions, and {field} is {share}; it must be 0 for a gossip ring, \
-                     or a database must take the ring's place"
-                )
+                text!("refusal.ring-queries", field, share)
             };
             return Err(ScenarioError::wrong(ring, problem));
         }
@@ -219,7 +208,7 @@ fn queries(scenario: &Scenario) -> Checked {
         if let Some(readers) = readers.filter(|_| has_users && asks_sql && design.sql().is_none()) {
             return Err(ScenarioError::wrong(
                 part_path(index, &design, readers),
-                "need a store for the counts; add a database or a ring",
+                text!("refusal.counts-no-store"),
             ));
         }
         if let Some((place, _)) = design.databases().next()
@@ -227,8 +216,7 @@ fn queries(scenario: &Scenario) -> Checked {
             && asks_sql
             && design.databases().all(|(_, sql)| sql.query_proxies == 0)
         {
-            let problem =
-                "is 0; give at least 1: a counting service reaches its database through query proxies";
+            let problem = text!("refusal.counting-proxy");
             return Err(ScenarioError::wrong(
                 format!("{}.query_proxies", part_path(index, &design, place)),
                 problem,
@@ -237,14 +225,13 @@ fn queries(scenario: &Scenario) -> Checked {
     }
     if scans + tops + joins > 1.0 {
         let sum = scans + tops + joins;
-        let problem =
-            format!("are {sum} together; scans, tops and joins are shares of the reads, at most 1 together");
+        let problem = text!("refusal.query-shares", sum);
         return Err(ScenarioError::wrong("workload.scans, tops and joins", problem));
     }
     Ok(())
 }
 
-/// Where a ring stands that has no scans, or no other queries over many rows.
+/// Returns the path of a ring that cannot serve scans (if `scans`) or other multi-row queries.
 fn ring_without(scenario: &Scenario, scans: bool) -> Option<String> {
     let mut clusters = scenario.clusters.iter().enumerate();
     clusters.find_map(|(index, cluster)| {
@@ -256,7 +243,8 @@ fn ring_without(scenario: &Scenario, scans: bool) -> Option<String> {
     })
 }
 
-/// Delays rise, and a payload runs from its smaller size to the larger.
+/// Checks that the delays of probe reads increase, and that the minimum payload size does not exceed the
+/// maximum.
 fn probes(workload: &WorkloadSection) -> Checked {
     let delays = workload.probes.as_ref().map_or(&[][..], |probes| &probes.at_ms);
     if let Some(at) = delays.windows(2).position(|pair| pair[1] <= pair[0]) {
@@ -272,7 +260,7 @@ fn probes(workload: &WorkloadSection) -> Checked {
     }
 }
 
-/// An entry of a list of texts.
+/// Checks that a string has 1 to `most` characters.
 fn text(field: &str, text: &str, most: usize) -> Checked {
     characters(1, most).problem(text).map_or(Ok(()), |problem| Err(ScenarioError::wrong(field, problem)))
 }

@@ -1,11 +1,12 @@
-//! Prices, and what is provisioned of a volume.
+//! Validates prices, stored data and the provisioning of volumes.
 
 use super::Checked;
 use crate::error::ScenarioError;
 use crate::prices::PriceSheet;
 use crate::schema::{MachineSection, RingSection, Scenario};
+use faultline_texts::text;
 
-/// The price sheet of a scenario, once its own prices are known to be right.
+/// Validates the scenario's price overrides, and returns its price sheet with them applied.
 pub(super) fn price_sheet(scenario: &Scenario) -> Result<PriceSheet, ScenarioError> {
     let name = &scenario.prices;
     let mut sheet = PriceSheet::bundled(name).ok_or_else(|| {
@@ -32,7 +33,7 @@ pub(super) fn price_sheet(scenario: &Scenario) -> Result<PriceSheet, ScenarioErr
     Ok(sheet)
 }
 
-/// Stored data is of a kind that the scenario has.
+/// Checks that each entry of `scale.stored` names a known kind of data.
 pub(super) fn stored_data(scenario: &Scenario) -> Checked {
     let kinds =
         Vec::from_iter(scenario.workload.kinds_of_data().chain(["events", "counts"]).map(String::from));
@@ -49,44 +50,40 @@ pub(super) fn stored_data(scenario: &Scenario) -> Checked {
     Ok(())
 }
 
-/// What is provisioned has to be a volume's.
+/// Checks that a machine with provisioned IOPS or throughput has a volume.
 pub(super) fn provisioned(path: &str, machine: &MachineSection) -> Checked {
     for (name, value) in [
         ("provisioned_iops", machine.provisioned_iops),
         ("provisioned_mb_per_s", machine.provisioned_mb_per_s),
     ] {
         if value > 0.0 && machine.storage_gb == 0.0 {
-            let problem = format!("is {value}; it must be 0 without a volume: `storage_gb`, which is 0");
+            let problem = text!("refusal.no-volume", value);
             return Err(ScenarioError::wrong(format!("{path}.{name}"), problem));
         }
     }
     Ok(())
 }
 
-/// The stores of a ring read and write in sequence, and no faster than their volume.
+/// Checks that a ring's sequential disk speed does not exceed its volume's provisioned throughput.
 pub(super) fn throughput_of_ring(path: &str, ring: &RingSection) -> Checked {
     let provisioned = ring.machine.provisioned_mb_per_s;
     match &ring.storage {
         None => no_throughput(&format!("{path}.machine"), &ring.machine),
         Some(storage) if provisioned > 0.0 && storage.disk_mb_per_s > provisioned => {
-            let problem = format!(
-                "is {}; it must be at most `machine.provisioned_mb_per_s`, which is {provisioned}",
-                storage.disk_mb_per_s
-            );
+            let problem = text!("refusal.provisioned", value = storage.disk_mb_per_s, provisioned);
             Err(ScenarioError::wrong(format!("{path}.storage.disk_mb_per_s"), problem))
         }
         Some(_) => Ok(()),
     }
 }
 
-/// Nothing else does: megabytes a second would be paid for and do nothing.
+/// Rejects provisioned throughput on a machine without sequential disk I/O, where it would be billed but have
+/// no effect.
 pub(super) fn no_throughput(path: &str, machine: &MachineSection) -> Checked {
     match machine.provisioned_mb_per_s {
         0.0 => Ok(()),
         value => {
-            let problem = format!(
-                "is {value}; it must be 0 without a ring's `storage`, which is what reads and writes in sequence"
-            );
+            let problem = text!("refusal.no-storage", value);
             Err(ScenarioError::wrong(format!("{path}.provisioned_mb_per_s"), problem))
         }
     }

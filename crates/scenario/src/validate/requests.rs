@@ -1,4 +1,5 @@
-//! Requests of several steps: what they have to do with data, with the rest of the workload, and with who does the steps.
+//! Validates multi-step requests against the kinds of data, the rest of the workload, and the services that
+//! run the steps.
 
 use super::{Checked, design, part_path};
 use crate::ScenarioError;
@@ -7,12 +8,13 @@ use crate::flow::closure;
 use crate::meaning::Meaning;
 use crate::requests::{program, steps};
 use crate::schema::{Scenario, VersionsMode};
+use faultline_texts::text;
 use faultline_workload::data::Kinds;
 use faultline_workload::operation::KeyId;
 use faultline_workload::steps::{Act, Step};
 use std::collections::BTreeSet;
 
-/// Kinds of requests at most.
+/// Maximum number of request kinds in a workload.
 const REQUESTS_MAX: usize = 16;
 
 pub(super) fn check(scenario: &Scenario) -> Checked {
@@ -33,7 +35,7 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
         ("joins", workload.joins),
     ];
     if let Some((field, _)) = others.iter().find(|(_, value)| *value > 0.0) {
-        let problem = format!("says what is done, and so does `workload.{field}`; leave one of them out");
+        let problem = text!("refusal.said-twice", field);
         return wrong("workload.requests", problem);
     }
     let names: Vec<&str> = workload.kinds_of_data().collect();
@@ -64,10 +66,7 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
     let touched: BTreeSet<usize> = every.iter().flatten().map(|step| step.data).collect();
     let is_empty = |data: &usize| !(0..workload.keys as KeyId).any(|key| kinds.of(key) == *data);
     if let Some(data) = touched.into_iter().find(is_empty) {
-        let problem = format!(
-            "has no row of {0} among {1} keys; give {0} a larger `share`, or raise `workload.keys`",
-            names[data], workload.keys
-        );
+        let problem = text!("refusal.no-rows", data = names[data], keys = workload.keys);
         return wrong("workload.data", problem);
     }
     for (index, cluster) in scenario.clusters.iter().enumerate() {
@@ -76,7 +75,8 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
     Ok(())
 }
 
-/// Whether a design has somebody who does the steps, and whom that can ask for all of them.
+/// Checks that a design has a service to run multi-step requests, and that the service reaches a suitable
+/// store for every step.
 fn served(cluster: usize, design: &Design, names: &[&str], every: &[Vec<Step>]) -> Checked {
     let wrong =
         |part: usize, problem: String| Err(ScenarioError::wrong(part_path(cluster, design, part), problem));
@@ -84,27 +84,22 @@ fn served(cluster: usize, design: &Design, names: &[&str], every: &[Vec<Step>]) 
     let is_users = |part: &usize| matches!(design.parts[*part].content, Content::Users(_));
     for users in parts.clone().filter(is_users) {
         if design.service().is_some() {
-            let problem = "call a counting service, which takes views alone; leave `workload.requests` out";
+            let problem = text!("refusal.counting-requests");
             return wrong(users, problem.to_string());
         }
         let several = || every.iter().filter(|steps| steps.len() > 1);
         for first in first_services(design, users, names) {
             if !matches!(design.parts[first].content, Content::Service(_)) && several().next().is_some() {
-                let problem = format!(
-                    "ask {} themselves, and their requests have several steps, which a service does; put one between them",
-                    design.parts[first].key
-                );
+                let problem = text!("refusal.steps-need-service", store = design.parts[first].key);
                 return wrong(users, problem);
             }
             for data in several().flatten().map(|step| names[step.data]) {
-                let is_told = design
+                let is_notified = design
                     .called_by(first)
                     .any(|wire| wire.meaning == Meaning::Notifies && design.carries(wire, data));
-                let is_kept = is_told || design.asked_for(first, data).next().is_some();
+                let is_kept = is_notified || design.asked_for(first, data).next().is_some();
                 if !design.is_store(first) && !is_kept && design.published_to(first, data).is_none() {
-                    let problem = format!(
-                        "does requests that also need {data}, and has no wire for that: draw one, or name {data} on one"
-                    );
+                    let problem = text!("refusal.also-needs", data);
                     return wrong(first, problem);
                 }
             }
@@ -115,8 +110,7 @@ fn served(cluster: usize, design: &Design, names: &[&str], every: &[Vec<Step>]) 
         let store = design.record_of(data);
         let cannot = |store: &usize| matches!(&design.parts[*store].content, Content::Ring(ring) if ring.versions != VersionsMode::CompareAndSet);
         if let Some(ring) = store.filter(cannot) {
-            let problem = "keeps the last write, whatever was there, and a request writes there only if nothing has changed; \
-                           give such data to a database, or choose the `versions` compare_and_set";
+            let problem = text!("refusal.ring-not-conditional");
             return wrong(ring, problem.to_string());
         }
     }
@@ -124,15 +118,15 @@ fn served(cluster: usize, design: &Design, names: &[&str], every: &[Vec<Step>]) 
     let behind = parts.clone().find(|part| design.behind(*part).is_some());
     match behind.filter(|_| conditional.any(|step| design.is_written_later(names[step.data]))) {
         Some(cache) => {
-            let problem = "writes behind, and a request writes there only if nothing has changed, which nobody knows by then: leave \
-                           its wire to the store out";
+            let problem = text!("refusal.behind-conditional");
             wrong(cache, problem.to_string())
         }
         None => Ok(()),
     }
 }
 
-/// Whom people reach first that does more than to pass requests on. Steps take the way of writes.
+/// Returns the first parts that users reach, other than routers. Multi-step requests follow the routes of
+/// writes.
 fn first_services(design: &Design, users: usize, names: &[&str]) -> Vec<usize> {
     let is_router = |part: &usize| design.kind_of(*part).is_router();
     let further = |part: usize| {

@@ -5,7 +5,7 @@ use crate::design::{Content, Design};
 use crate::error::ScenarioError;
 use crate::kind::Kind;
 use crate::limits::{DURATION_MS_MAX, SENTENCE_CHARS_MAX};
-use crate::names::{Post, seats};
+use crate::names::{NodeRole, seats};
 use crate::schema::{Scenario, VersionsMode};
 use crate::script::{
     Action, CLIENTS_MAX, KEYS_MAX, Label, Lifted, Messages, Request, STEPS_MAX, Script, Step, Verb,
@@ -15,13 +15,13 @@ use faultline_engine::fault::ACTIVE_FAULTS_MAX;
 use faultline_setting::{above_zero, between, characters};
 use serde_json::Value;
 
-/// The fields of an answer, and the verdict of the checker beside them.
+/// The fields that a step's `expect` may name: those of an answer, and the checker's verdict `stale`.
 const EXPECTED: [&str; 8] =
     ["value", "siblings", "rows", "matched", "error", "skipped", "blocked_until", "stale"];
 
 pub(super) fn check(scenario: &Scenario, script: &Script) -> Checked {
     limits(scenario, script)?;
-    let known = Known::of(scenario, script);
+    let known = ScriptChecker::of(scenario, script);
     let is_summed =
         |key: &Label| known.designs.iter().all(|design| design.aggregator_of(known.data_of(key)).is_some());
     if let Some(index) = script.rows.iter().position(|(key, _)| is_summed(key)) {
@@ -77,14 +77,14 @@ fn limits(scenario: &Scenario, script: &Script) -> Checked {
         if script.rows[..index].iter().any(|(other, _)| other == key) {
             return Err(ScenarioError::wrong(
                 format!("script.rows[{index}]"),
-                format!("has the key {key} again; each key stands once"),
+                format!("has the key {key} again; list each key only once"),
             ));
         }
     }
     if scenario.counts_views() { videos(scenario, script) } else { Ok(()) }
 }
 
-/// The keys of a counting service are the numbers of its videos.
+/// Checks that a script for a counting service has no initial rows, and uses only video numbers as keys.
 fn videos(scenario: &Scenario, script: &Script) -> Checked {
     if !script.rows.is_empty() {
         return Err(ScenarioError::wrong(
@@ -135,20 +135,20 @@ fn expectation(path: &str, step: &Step, designs: usize) -> Checked {
     Ok(())
 }
 
-/// What the steps of a script may name.
-struct Known<'a> {
+/// The designs and node names against which a script's steps are validated.
+struct ScriptChecker<'a> {
     scenario: &'a Scenario,
     script: &'a Script,
     designs: Vec<Design>,
     nodes: Vec<String>,
-    /// Those of them that users call.
+    /// The names of the nodes that users call directly.
     endpoints: Vec<String>,
-    /// A ring of counters: its path, and whether they only grow.
+    /// The path of a ring of counters, if there is one, and whether its counters only grow.
     counters: Option<(String, bool)>,
 }
 
-impl Known<'_> {
-    fn of<'a>(scenario: &'a Scenario, script: &'a Script) -> Known<'a> {
+impl ScriptChecker<'_> {
+    fn of<'a>(scenario: &'a Scenario, script: &'a Script) -> ScriptChecker<'a> {
         let (mut nodes, mut endpoints) = (Vec::new(), Vec::new());
         let designs: Vec<Design> = scenario.clusters.iter().map(Design::of).collect();
         for design in &designs {
@@ -173,7 +173,7 @@ impl Known<'_> {
             VersionsMode::PnCounter => Some((path, false)),
             _ => None,
         });
-        Known {
+        ScriptChecker {
             scenario,
             script,
             designs,
@@ -264,7 +264,8 @@ impl Known<'_> {
         Err(ScenarioError::wrong(path, problem))
     }
 
-    /// Why the wires of its client's users cannot carry a request, if the users write only to logs and queues or the key has sums.
+    /// Returns why a script's client cannot send a request in a design. This can happen if its users only
+    /// publish to logs and queues, or if the key is aggregated.
     fn out_of_reach(&self, design: &Design, request: &Request, key: &Label) -> Option<String> {
         let client = &request.client;
         let players = self.script.players(design, &self.scenario.workload);
@@ -339,13 +340,13 @@ impl Known<'_> {
     }
 }
 
-/// Whether callers of a part send their requests to the node with this post.
-fn is_entrance(content: &Content, post: Post) -> bool {
+/// Returns whether a part's callers send their requests to the node with this role.
+fn is_entrance(content: &Content, post: NodeRole) -> bool {
     let Content::Database(sql) = content else { return true };
     match post {
-        Post::QueryProxy(_) => true,
-        Post::ShardProxy { .. } => sql.query_proxies == 0,
-        Post::Mysql { .. } => sql.query_proxies == 0 && sql.proxies_per_shard() == 0,
+        NodeRole::QueryProxy(_) => true,
+        NodeRole::ShardProxy { .. } => sql.query_proxies == 0,
+        NodeRole::Mysql { .. } => sql.query_proxies == 0 && sql.proxies_per_shard() == 0,
         _ => false,
     }
 }

@@ -1,4 +1,4 @@
-//! A counting service in front of a cluster.
+//! Validates the counting service in front of a cluster.
 
 use super::Checked;
 use super::clusters::{machine, up_to_another};
@@ -10,6 +10,7 @@ use crate::schema::{
     ClusterSection, Delivery, DesignSection, LogSection, ModelMode, Scenario, ServiceSection, Stored,
     VersionsMode, WorkersSection, WorkloadSection,
 };
+use faultline_texts::text;
 
 pub(super) fn check(
     path: &str,
@@ -25,7 +26,8 @@ pub(super) fn check(
     whole("", scenario, design, service, prices).map_err(|error| in_parts(path, drawn, error))
 }
 
-/// An error of a counting service whose parts were drawn: there each setting stands in the part that it belongs to.
+/// Rewrites the path of a counting service's error for a drawn design, where each setting is inside its own
+/// part.
 fn in_parts(path: &str, drawn: &DesignSection, error: ScenarioError) -> ScenarioError {
     error.moved(|field| {
         let field = field.trim_start_matches('.');
@@ -50,7 +52,7 @@ fn whole(
     spares(&at("workers.spares"), &service.workers)?;
     let is_set = [service.workers.attempts > 0, service.workers.one_thread];
     if let Some((field, _)) = crate::kind::OF_PLAIN_WORKERS.iter().zip(is_set).find(|(_, is_set)| *is_set) {
-        let problem = "is for workers that write events to a store, and these count views; leave it out";
+        let problem = text!("refusal.only-storing");
         return Err(ScenarioError::wrong(at(&format!("workers.{field}")), problem));
     }
     for (field, part) in [
@@ -89,7 +91,7 @@ fn log(path: &str, log: &LogSection) -> Checked {
         ("member_heartbeat_ms", log.member_heartbeat_ms, "session_timeout_ms", log.session_timeout_ms),
     ] {
         if often >= ms {
-            let problem = format!("is {often}; it must be less than `{longest}`, which is {ms}");
+            let problem = text!("refusal.less-than", often, longest, ms);
             return Err(ScenarioError::wrong(at(field), problem));
         }
     }
@@ -100,77 +102,52 @@ pub(super) fn spares(field: &str, workers: &WorkersSection) -> Checked {
     if workers.nodes + workers.spares <= SERVICE_NODES_MAX {
         return Ok(());
     }
-    let problem = format!(
-        "is {}; with `nodes`, which is {}, it must be at most {SERVICE_NODES_MAX}",
-        workers.spares, workers.nodes
-    );
+    let problem =
+        text!("refusal.with-nodes", value = workers.spares, nodes = workers.nodes, most = SERVICE_NODES_MAX);
     Err(ScenarioError::wrong(field, problem))
 }
 
-/// What a database can do of what the service asks for.
+/// Checks that the store supports the counting service's delivery, storage and data model.
 fn modes(path: &str, service: &ServiceSection, design: &Design) -> Checked {
     let wrong = |field: &str, problem: &str| Err(ScenarioError::wrong(format!("{path}.{field}"), problem));
     let exactly = service.workers.delivery == Delivery::EffectivelyOnce;
     if let Some(ring) = design.ring() {
         let is_counter = design.has_counters();
         if ring.versions != VersionsMode::LastWriteWins && !is_counter {
-            return wrong(
-                "workers.delivery",
-                "needs rows that can be added to or raised; `versions` of the ring must be last_write_wins, g_counter or pn_counter",
-            );
+            return wrong("workers.delivery", text!("refusal.counting-versions"));
         }
         if is_counter && exactly {
-            return wrong(
-                "workers.delivery",
-                "is effectively_once, and the ring has counters: what is added twice counts twice; set `versions` to last_write_wins",
-            );
+            return wrong("workers.delivery", text!("refusal.counting-once"));
         }
         if !is_counter && !exactly && service.store != Stored::Events {
-            return wrong(
-                "workers.delivery",
-                "adds to rows, which a ring does with counters only; set `versions` to g_counter, or `delivery` to effectively_once",
-            );
+            return wrong("workers.delivery", text!("refusal.counting-adds"));
         }
         if is_counter && service.store == Stored::Events {
-            return wrong("store", "is events, and the ring has counters; set `versions` to last_write_wins");
+            return wrong("store", text!("refusal.counting-events"));
         }
         if is_counter && service.metadata.is_none() && service.workers.enrichment.is_some() {
-            return wrong(
-                "workers.enrichment",
-                "looks up titles, and every row of the ring is a counter; give `metadata`",
-            );
+            return wrong("workers.enrichment", text!("refusal.counting-titles"));
         }
         if service.model == ModelMode::Normalized {
-            return wrong(
-                "model",
-                "is normalized, and a ring joins nothing; use denormalized, or a SQL cluster",
-            );
+            return wrong("model", text!("refusal.counting-joins"));
         }
     }
     if service.workers.hot_windows.is_some() && (service.store == Stored::Events || design.has_counters()) {
-        return wrong(
-            "workers.hot_windows",
-            "moves counts to cold storage, and the rows are views or counters; leave it out",
-        );
+        return wrong("workers.hot_windows", text!("refusal.counting-cold"));
     }
     if service.store == Stored::Events && service.collectors.sub_counts > 1 {
-        return wrong(
-            "collectors.sub_counts",
-            "spreads counts, and `store` is events: there are none; set it to 1",
-        );
+        return wrong("collectors.sub_counts", text!("refusal.counting-spread"));
     }
     Ok(())
 }
 
-/// A service takes views and answers three questions.
+/// Checks that the workload has no deletes, decrements or scans, which a counting service does not support.
 fn workload(path: &str, workload: &WorkloadSection) -> Checked {
     for (field, share) in
         [("deletes", workload.deletes), ("decrements", workload.decrements), ("scans", workload.scans)]
     {
         if share > 0.0 {
-            let problem = format!(
-                "is a service that counts views, and `workload.{field}` is {share}; it must be 0 then"
-            );
+            let problem = text!("refusal.counting-workload", field, share);
             return Err(ScenarioError::wrong(path, problem));
         }
     }
@@ -184,10 +161,8 @@ fn rows(path: &str, scenario: &Scenario, design: &Design, service: &ServiceSecti
         if rows <= TABLE_ROWS_MAX as f64 {
             return Ok(());
         }
-        let problem = format!(
-            "makes {rows:.0} rows of {what}; at most {TABLE_ROWS_MAX} are allowed: fewer `workload.keys`, longer \
-             `workers.window_ms`, or a shorter run"
-        );
+        let problem =
+            text!("refusal.counting-rows", rows = format!("{rows:.0}"), what, most = TABLE_ROWS_MAX);
         Err(ScenarioError::wrong(path, problem))
     };
     of(rows, "counts")?;

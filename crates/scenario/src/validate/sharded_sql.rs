@@ -1,4 +1,4 @@
-//! A sharded SQL cluster.
+//! Validates the settings of a sharded SQL cluster.
 
 use super::Checked;
 use super::clusters::{machine, up_to_another};
@@ -8,6 +8,7 @@ use crate::prices::PriceSheet;
 use crate::schema::{ReplicationMode, ShardRange, SqlSection};
 use faultline_setting::entries;
 use faultline_sql::shard_map::name_point;
+use faultline_texts::text;
 
 pub(super) fn check(path: &str, sql: &SqlSection, prices: &PriceSheet) -> Checked {
     let at = |field: &str| format!("{path}.{field}");
@@ -17,24 +18,23 @@ pub(super) fn check(path: &str, sql: &SqlSection, prices: &PriceSheet) -> Checke
     replication(&at("replication"), sql)?;
     let (heartbeat, timeout) = (sql.raft.heartbeat_ms, sql.raft.election_timeout_ms);
     if sql.has_raft() && heartbeat >= timeout {
-        let right = format!("it must be less than `election_timeout_ms`, which is {timeout}");
-        let problem =
-            format!("is {heartbeat}, so followers would stand for election between two heartbeats; {right}");
+        let right = text!("refusal.below-election", timeout);
+        let problem = text!("refusal.heartbeat", heartbeat, right);
         return Err(ScenarioError::wrong(at("raft.heartbeat_ms"), problem));
     }
     if sql.has_raft() && sql.spare_shards > 0 {
-        let problem = "needs a configuration service that moves keys there, and Raft shards have none; give `spare_shards` 0";
+        let problem = text!("refusal.raft-spares");
         return Err(ScenarioError::wrong(at("spare_shards"), problem));
     }
     if sql.has_tablets() && sql.query_proxies == 0 {
-        let problem = "needs a query proxy to choose the server; give `query_proxies` at least 1";
+        let problem = text!("refusal.tablets-proxy");
         return Err(ScenarioError::wrong(at("tablets"), problem.to_string()));
     }
     if let Some(retries) = &sql.retries
         && retries.backoff_ms > retries.backoff_ms_max
     {
         let (first, most) = (retries.backoff_ms, retries.backoff_ms_max);
-        let problem = format!("is {first}; it must not be greater than `backoff_ms_max`, which is {most}");
+        let problem = text!("refusal.backoff", first, most);
         return Err(ScenarioError::wrong(at("retries.backoff_ms"), problem));
     }
     machine(&at("proxy_machine"), &sql.proxy_machine, prices)?;
@@ -43,14 +43,14 @@ pub(super) fn check(path: &str, sql: &SqlSection, prices: &PriceSheet) -> Checke
 
 fn replication(field: &str, sql: &SqlSection) -> Checked {
     let without_replicas = |mode: &str| {
-        let right = "give `replicas` 1 or more, or choose asynchronous";
-        Err(ScenarioError::wrong(field, format!("is {mode}, and there are no replicas to wait for; {right}")))
+        let right = text!("refusal.give-replicas");
+        Err(ScenarioError::wrong(field, text!("refusal.no-replicas", mode, right)))
     };
     match sql.replication {
         ReplicationMode::SemiSynchronous { .. } if sql.replicas == 0 => without_replicas("semi_synchronous"),
         ReplicationMode::Synchronous if sql.replicas == 0 => without_replicas("synchronous"),
         ReplicationMode::Raft if sql.replicas == 0 => {
-            let problem = "is raft, and there are no replicas to vote; give `replicas` 2 or more, or choose asynchronous";
+            let problem = text!("refusal.raft-replicas");
             Err(ScenarioError::wrong(field, problem))
         }
         ReplicationMode::SemiSynchronous { replicas, .. } => {
@@ -60,7 +60,7 @@ fn replication(field: &str, sql: &SqlSection) -> Checked {
     }
 }
 
-/// Ranges of names that cover A to Z once, in order.
+/// Checks that the shards' key ranges are in order and cover A to Z exactly once.
 fn shards(path: &str, shards: &[ShardRange]) -> Checked {
     if let Some(problem) = entries(1, SHARDS_MAX as usize, "ranges").problem(shards.len()) {
         return Err(ScenarioError::wrong(path, problem));
@@ -111,13 +111,13 @@ fn shards(path: &str, shards: &[ShardRange]) -> Checked {
     Ok(())
 }
 
-/// A capital letter and up to three more characters.
+/// Checks that a shard boundary is a capital letter followed by up to three capital letters or digits.
 pub(super) fn range_end<'a>(field: &str, text: &'a str) -> Result<&'a str, ScenarioError> {
-    let right = "it must be a capital letter, A to Z, and at most three more capital letters or digits";
+    let right = text!("refusal.range-end");
     let is_end = matches!(text.as_bytes(), [b'A'..=b'Z', rest @ ..]
         if rest.len() < RANGE_END_CHARS_MAX && rest.iter().all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit()));
     if is_end {
         return Ok(text);
     }
-    Err(ScenarioError::wrong(field, format!("is \"{}\"; {right}", shortened(text))))
+    Err(ScenarioError::wrong(field, text!("refusal.is-text", value = shortened(text), right)))
 }

@@ -1,18 +1,16 @@
-//! Groups of users, shard keys, regions, rate limits and autoscaling.
+//! Validates user groups, shard keys, regions, rate limits and autoscaling.
 
 use super::{Checked, design, part_path};
 use crate::design::{Content, Design};
 use crate::error::ScenarioError;
 use crate::kind::Kind;
 use crate::schema::{Scenario, WorkloadSection};
+use faultline_texts::text;
 
 pub(super) fn groups(workload: &WorkloadSection) -> Checked {
     if workload.groups.len() > workload.clients as usize {
-        let problem = format!(
-            "has {} groups, and there are {} clients; each needs one, so raise `workload.clients`",
-            workload.groups.len(),
-            workload.clients
-        );
+        let problem =
+            text!("refusal.few-clients", groups = workload.groups.len(), clients = workload.clients);
         return Err(ScenarioError::wrong("workload.groups", problem));
     }
     for (name, group) in &workload.groups {
@@ -24,7 +22,7 @@ pub(super) fn groups(workload: &WorkloadSection) -> Checked {
             return Err(ScenarioError::unknown(field, "kind of request", unknown, possible));
         }
         if group.reads.is_some() && !workload.requests.is_empty() {
-            let problem = "counts for nothing where `workload.requests` says what is done; name the `requests` of the group";
+            let problem = text!("refusal.group-reads");
             return Err(ScenarioError::wrong(format!("workload.groups.{name}.reads"), problem));
         }
     }
@@ -36,10 +34,7 @@ pub(super) fn shard_key(workload: &WorkloadSection) -> Checked {
     let Some(unknown) = named.find(|data| !workload.data.contains_key(*data)) else { return Ok(()) };
     let field = "workload.shard_key.data".to_string();
     if workload.data.is_empty() {
-        return Err(ScenarioError::wrong(
-            field,
-            "names a kind of data, and `workload.data` has none; leave it out",
-        ));
+        return Err(ScenarioError::wrong(field, text!("refusal.no-kinds")));
     }
     Err(ScenarioError::unknown(field, "kind of data", unknown, workload.data.keys().cloned().collect()))
 }
@@ -67,7 +62,7 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
     for (part, content) in design.parts.iter().map(|part| &part.content).enumerate() {
         let at = |field: &str| format!("{}.{field}", part_path(index, design, part));
         if design.rate_limit(part).is_some_and(|limit| limit.shared) && design.counter_of(part).is_none() {
-            let problem = "needs a cache to count its rate limit in: draw a wire from it to a cache";
+            let problem = text!("refusal.limit-needs-cache");
             return Err(ScenarioError::wrong(part_path(index, design, part), problem));
         }
         match content {
@@ -83,19 +78,14 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
             }
             Content::Service(service) if let Some(scaling) = &service.autoscaling => {
                 if scaling.nodes_max < service.nodes {
-                    let problem = format!(
-                        "is {}; it must be at least `nodes`, which is {}",
-                        scaling.nodes_max, service.nodes
-                    );
+                    let problem =
+                        text!("refusal.at-least-nodes", value = scaling.nodes_max, least = service.nodes);
                     return Err(ScenarioError::wrong(at("autoscaling.nodes_max"), problem));
                 }
                 if let Some(caller) =
                     design.callers_of(part).find(|caller| design.kind_of(*caller) != Kind::LoadBalancer)
                 {
-                    let problem = format!(
-                        "needs a load balancer, which learns of new processes; put one between {} and the service",
-                        design.parts[caller].key
-                    );
+                    let problem = text!("refusal.scaling-balancer", caller = design.parts[caller].key);
                     return Err(ScenarioError::wrong(at("autoscaling"), problem));
                 }
             }

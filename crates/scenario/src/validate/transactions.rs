@@ -1,4 +1,4 @@
-//! Programs and transactions: the rows that they need, and the stores that can do what they ask for.
+//! Validates programs and transactions: that enough rows exist, and that the stores support the operations.
 
 use super::{Checked, part_path};
 use crate::ScenarioError;
@@ -8,10 +8,11 @@ use crate::requests::statement::Statement;
 use crate::requests::{program, rows_by_kind};
 use crate::schema::{Scenario, VersionsMode};
 use crate::script::{Action, Label, Script, Verb as Scripted};
+use faultline_texts::text;
 use faultline_workload::program::{Instruction, Program, Verb};
 use std::collections::BTreeMap;
 
-/// Rows that have a value at the start. Each is loaded into every copy.
+/// Maximum number of rows with an initial value. Each such row is loaded into every replica.
 const INITIAL_ROWS_MAX: usize = 100_000;
 
 pub(super) fn check(scenario: &Scenario) -> Checked {
@@ -31,9 +32,7 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
     let initial = workload.data.values().enumerate().filter(|(_, data)| data.initial.is_some());
     let loaded: usize = initial.map(|(kind, _)| rows.of(kind).len()).sum();
     if loaded > INITIAL_ROWS_MAX {
-        let problem = format!(
-            "gives {loaded} rows a value at the start; at most {INITIAL_ROWS_MAX} can have one, so lower `workload.keys`"
-        );
+        let problem = text!("refusal.initial-rows", loaded, most = INITIAL_ROWS_MAX);
         return Err(ScenarioError::wrong("workload.data", problem));
     }
     for (name, request) in &workload.requests {
@@ -41,21 +40,19 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
         let Some(program) = program(&path, request, workload)? else { continue };
         if let Some(kind) = (0..names.len()).find(|kind| rows.of(*kind).len() < program.rows_needed(*kind)) {
             let (needed, there) = (program.rows_needed(kind), rows.of(kind).len());
-            let problem = format!(
-                "needs {needed} different rows of {}, and there is room for {there}; raise `workload.keys`",
-                names[kind]
-            );
+            let problem = text!("refusal.different-rows", needed, data = names[kind], there);
             return Err(ScenarioError::wrong(path, problem));
         }
         for (cluster, design) in scenario.clusters.iter().map(Design::of).enumerate() {
-            Stores { cluster, design: &design, subject: format!("the request {name}") }
+            StoreChecker { cluster, design: &design, subject: text!("refusal.the-request", name) }
                 .run(&program, &names)?;
         }
     }
     check_tokens(scenario)
 }
 
-/// A write without a token would pass a fence that all others respect.
+/// Checks that if any step on a kind of data carries a fencing token, all writes to that kind do. A write
+/// without a token would bypass the fence.
 fn check_tokens(scenario: &Scenario) -> Checked {
     let steps = || {
         let requests = scenario.workload.requests.iter();
@@ -96,21 +93,22 @@ pub(super) fn check_script(scenario: &Scenario, script: &Script) -> Checked {
         let keys = if keys.is_empty() { script.all_keys().into_iter().take(1).collect() } else { keys };
         let data: Vec<&str> = keys.iter().map(|key| names[scenario.workload.kind_of(key)]).collect();
         for (cluster, design) in scenario.clusters.iter().map(Design::of).enumerate() {
-            let stores = Stores { cluster, design: &design, subject: format!("step {begin} of the script") };
+            let stores =
+                StoreChecker { cluster, design: &design, subject: format!("step {begin} of the script") };
             stores.transaction(&data, keys.windows(2).any(|pair| pair[0] != pair[1]))?;
         }
     }
     Ok(())
 }
 
-/// The stores of one design, and who asks something of them.
-struct Stores<'a> {
+/// Checks one design's stores against a request or script step, which `subject` names in error messages.
+struct StoreChecker<'a> {
     cluster: usize,
     design: &'a Design,
     subject: String,
 }
 
-impl Stores<'_> {
+impl StoreChecker<'_> {
     fn wrong(&self, part: usize, problem: String) -> Checked {
         Err(ScenarioError::wrong(part_path(self.cluster, self.design, part), problem))
     }
@@ -122,18 +120,13 @@ impl Stores<'_> {
             let is_conditional = one.token_of.is_some() || matches!(verb, Verb::Lock { .. });
             let is_database = matches!(design.parts[store].content, Content::Database(_));
             if is_conditional && (!is_database || design.is_written_later(data)) {
-                let problem = format!(
-                    "cannot check a lock or a token as it writes, which {subject} needs; keep {data} in a database that the service writes to"
-                );
+                let problem = text!("refusal.no-token-check", subject, data);
                 return self.wrong(store, problem);
             }
             let versions = design.rings().find(|(part, _)| *part == store).map(|(_, ring)| ring.versions);
             let is_counter = matches!(versions, Some(VersionsMode::GCounter | VersionsMode::PnCounter));
             if is_counter && verb.is_write() && verb != Verb::Add {
-                return self.wrong(
-                    store,
-                    format!("has counters, which change only by add and subtract, and {subject} sets a row"),
-                );
+                return self.wrong(store, text!("refusal.sets-counter", subject));
             }
         }
         let inside = program.instructions.iter().skip_while(|one| one.verb != Verb::Begin);
@@ -145,7 +138,7 @@ impl Stores<'_> {
         self.transaction(&data, rows.windows(2).any(|pair| pair[0] != pair[1]))
     }
 
-    /// A transaction over rows of these kinds of data.
+    /// Checks that a single store can run a transaction over these kinds of data.
     fn transaction(&self, data: &[&str], has_several_rows: bool) -> Checked {
         let (design, subject) = (self.design, &self.subject);
         let Some(store) = data.first().and_then(|data| design.record_of(data)) else { return Ok(()) };
@@ -157,44 +150,30 @@ impl Stores<'_> {
         };
         let problem = match &design.parts[store].content {
             _ if let Some(other) = data.iter().find(|other| design.record_of(other) != Some(store)) => {
-                format!(
-                    "has {} and not {other}, and {subject} needs both in one transaction; no transaction spans two stores, so keep both here, or use a saga",
-                    data[0]
-                )
+                text!("refusal.two-stores", data = data[0], other, subject)
             }
             _ if data.iter().any(|data| design.is_written_later(data)) => {
-                format!(
-                    "gets its writes later, from a log or a cache, and {subject} needs a transaction; let the service write here itself"
-                )
+                text!("refusal.writes-later", subject)
             }
             _ if let Some(cache) = design.callers_of(store).find(|cache| {
                 design.reads_through(*cache)
                     && design.wires_to(*cache).any(|wire| wire.meaning.asks() && wire.applies_to(true))
             }) =>
             {
-                format!(
-                    "gets its writes through {}, and {subject} needs a transaction; draw a wire from the service to this store too",
-                    design.parts[cache].key
-                )
+                text!("refusal.writes-through", part = design.parts[cache].key, subject)
             }
             _ if data.iter().any(|data| is_written_twice(data)) => {
-                format!(
-                    "has data that is also written to a second store, and {subject} needs a transaction; no transaction spans two stores"
-                )
+                text!("refusal.second-store", subject)
             }
             Content::Database(sql)
                 if has_several_rows && sql.shard_count_in_all() > 1 && sql.query_proxies == 0 =>
             {
-                format!(
-                    "has several shards and no query proxy, and {subject} can need two shards in one transaction; set `query_proxies` to 1 or more"
-                )
+                text!("refusal.two-shards", subject)
             }
             Content::Database(_) => return Ok(()),
             Content::Ring(ring) if ring.versions == VersionsMode::LastWriteWins => return Ok(()),
-            Content::Ring(_) => format!(
-                "takes a transaction only as a logged batch, which needs the `versions` last_write_wins, and {subject} begins one"
-            ),
-            _ => format!("has no transactions, and {subject} begins one; give that data to a database"),
+            Content::Ring(_) => text!("refusal.logged-batch", subject),
+            _ => text!("refusal.no-transactions", subject),
         };
         self.wrong(store, problem)
     }

@@ -1,4 +1,4 @@
-//! What the wires of a design mean together.
+//! Validates that the meanings of a design's wires are consistent with each other.
 
 use super::{Checked, part_path};
 use crate::design::{Content, Design, Wire};
@@ -8,6 +8,7 @@ use crate::kind::{Kind, is_basic};
 use crate::meaning::{Meaning, meanings};
 use crate::requests::rows_by_kind;
 use crate::schema::{Scenario, VersionsMode};
+use faultline_texts::text;
 
 pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Checked {
     for (place, wire) in design.wires.iter().enumerate() {
@@ -15,24 +16,22 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
             let [from, to] = <[usize; 2]>::from(wire.drawn()).map(|end| &design.parts[end].key);
             return Err(ScenarioError::wrong(
                 format!("clusters[{index}].design.wires[{place}]"),
-                format!("leads from {from} to {to}, {problem}"),
+                text!("refusal.wire", from, to, problem),
             ));
         }
     }
     for part in 0..design.parts.len() {
         let wrong = |problem: &str| Err(ScenarioError::wrong(part_path(index, design, part), problem));
         let kind = design.kind_of(part);
-        let is = if matches!(kind, Kind::Workers | Kind::Users) { "are" } else { "is" };
+        let many = matches!(kind, Kind::Workers | Kind::Users);
         if design.service().is_some() && (kind == Kind::Queue || kind.is_sink()) {
-            return wrong("has no work beside a counting service: give it a design of its own");
+            return wrong(text!("refusal.beside-counting"));
         }
         let further = |part: usize| design.downstream(part);
         if matches!(kind, Kind::Service | Kind::Workers | Kind::LoadBalancer)
             && closure(further(part), further).contains(&part)
         {
-            return wrong(&format!(
-                "{is} in a circle of calls, so a request would wait for itself: take one of the wires away, or put a queue and workers into the circle"
-            ));
+            return wrong(&text!("refusal.circle", many));
         }
         if let Some(problem) = wrong_shares(design, part, scenario) {
             return wrong(&problem);
@@ -41,19 +40,17 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
     Ok(())
 }
 
-/// The routes of a part cannot have more than all of its requests.
+/// Returns an error message if the shares of a part's routes add up to more than 100 %.
 fn wrong_shares(design: &Design, part: usize, scenario: &Scenario) -> Option<String> {
     let sum = |(data, is_write): (&str, bool)| {
         design.asked(part, data, is_write).filter_map(|wire| wire.share).sum::<f64>()
     };
     let requests = design.kinds(&scenario.workload).flat_map(|data| [(data, false), (data, true)]);
     let most = requests.filter(|_| design.chooses(part)).map(sum).fold(0.0, f64::max);
-    (most > 1.0 + 1e-9).then(|| {
-        format!("would send {:.0} % of the requests along wires with a `share`: lower these until they add up to at most 100 %", most * 100.0)
-    })
+    (most > 1.0 + 1e-9).then(|| text!("refusal.shares", percent = format!("{:.0}", most * 100.0)))
 }
 
-/// Continues "leads from one to the other, ".
+/// Returns why a wire is invalid, if it is. The text continues "leads from A to B, ".
 fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<String> {
     let (from, to) = (design.kind_of(wire.from), design.kind_of(wire.to));
     let (tail, head) = wire.drawn();
@@ -78,43 +75,43 @@ fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<Strin
         _ if design.service().is_some()
             && (!is_basic(from, to) || wire.is_stated || has_own_rows || is_restricted) =>
         {
-            "which has no meaning beside a counting service: take it away"
+            text!("refusal.wire-counting")
         }
         _ if design.service().is_some() => return None,
         _ if has_own_rows && (wire.meaning != Meaning::Derives || !possible.contains(&Meaning::Derives)) => {
-            "and only workers that write rows of their own have `fan_out` or `into`: leave that out"
+            text!("refusal.wire-own-rows")
         }
         meaning if !possible.contains(&meaning) => {
             let names: Vec<&str> = possible.iter().map(|meaning| meaning.name()).collect();
-            return Some(format!(
-                "which cannot mean {}; `as` must be one of: {}",
-                meaning.name(),
-                names.join(", ")
+            return Some(text!(
+                "refusal.wire-meaning",
+                meaning = meaning.name(),
+                possible = names.join(", ")
             ));
         }
         _ if let Some(problem) = super::aggregation::wrong_wire(design, wire) => problem,
         meaning if wire.on.is_some() && !meaning.takes_operations(from) => {
-            "which is not for reads or writes of its own choosing; only wires that ask, and those by which a service consults or notifies, are: leave `on` out"
+            text!("refusal.wire-on")
         }
         meaning if wire.share.is_some() && !meaning.takes_share(from) => {
-            "which has to carry everything that it is for: leave `share` out"
+            text!("refusal.wire-everything")
         }
         Meaning::Writes if wire.share.is_some() && design.is_writer(wire.from) => {
-            "and the writes that do not take it would never be stored: leave `share` out"
+            text!("refusal.wire-lost-writes")
         }
         _ if wire.share.is_some()
             && design.chooses(wire.from)
             && design.is_route(wire)
             && design.called_by(wire.from).filter(|other| design.is_route(other)).count() == 1 =>
         {
-            "and no other wire takes the rest of the requests: draw a second one, or leave `share` out"
+            text!("refusal.wire-rest")
         }
         Meaning::Reads
             if earlier().any(|other| {
                 other.meaning == Meaning::Reads && [to, design.kind_of(other.to)].contains(&Kind::EventLog)
             }) =>
         {
-            "and workers read either one event log or several queues: add other workers for it"
+            text!("refusal.wire-sources")
         }
         Meaning::Reads
             if !is_only_requeued(wire.to)
@@ -124,44 +121,44 @@ fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<Strin
                         && takes_writes(other.to) != takes_writes(wire.to)
                 }) =>
         {
-            "and one of their queues takes writes in place of a store while the other only hears of them: add other workers for it"
+            text!("refusal.wire-mixed-queues")
         }
         Meaning::Instead if from == Kind::Workers && !design.is_writer(wire.from) => {
-            "and these workers only hear of writes that are stored already: let the wire mean `notify`"
+            text!("refusal.wire-only-hear")
         }
         Meaning::Asks if to == Kind::Cache && !design.reads_through(wire.to) => {
-            "which has no store to fetch rows from: draw a wire from it to a store, and let that mean `read_through`"
+            text!("refusal.wire-cache-no-store")
         }
         Meaning::Consults if to == Kind::Cache && !design.is_store(wire.to) => {
-            "which is nobody's store and has no rows to ask for: let the wire mean `deduplicate`"
+            text!("refusal.wire-cache-no-rows")
         }
         Meaning::Stores if design.reads_through(wire.to) => {
-            "which only has copies of the rows of its store: let the wire mean `ask`"
+            text!("refusal.wire-cache-copies")
         }
         Meaning::Caches | Meaning::Invalidates | Meaning::Deduplicates if design.is_store(wire.to) => {
-            "which is the store of others and so cannot be a cache too: add a second cache"
+            text!("refusal.wire-cache-is-store")
         }
         Meaning::Invalidates if design.behind(wire.to).is_some() => {
-            "which has the newest writes itself, so nothing is to be removed there: take the wire away"
+            text!("refusal.wire-cache-newest")
         }
         Meaning::Counts if !design.rate_limit(wire.from).is_some_and(|limit| limit.shared) => {
-            "where it has nothing to count: turn on its `rate_limit` and `rate_limit.shared`"
+            text!("refusal.wire-nothing-to-count")
         }
         Meaning::Writes if design.would_overwrite(wire) => {
-            "where the rows are written already, and old events would overwrite newer writes: let the workers write rows of their own"
+            text!("refusal.wire-old-events")
         }
         Meaning::Notifies | Meaning::Captures if takes_writes(wire.to) => {
-            "which takes the writes of others in place of their stores: add a second log or queue"
+            text!("refusal.wire-takes-writes")
         }
         Meaning::Notifies | Meaning::Consults
             if from == Kind::Service && design.passes_writes(wire) && overwrites(design, wire) =>
         {
-            "which would write the same rows to the same store again: take one of the two ways away"
+            text!("refusal.wire-writes-again")
         }
         Meaning::Replicates | Meaning::Derives | Meaning::Writes
             if merges(design, wire.to) && !design.sends_sums(wire.from) =>
         {
-            "a ring that must keep the last write then: choose `last_write_wins` for its `versions`"
+            text!("refusal.wire-ring")
         }
         Meaning::Derives if let Some(data) = &wire.into => return wrong_kind(data, scenario),
         _ => return None,
@@ -169,7 +166,8 @@ fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<Strin
     Some(problem.to_string())
 }
 
-/// Whether a service that is called beside the stores writes to a store that has the last word on something.
+/// Returns whether a notified or consulted service would write to the source of truth of data that the wire
+/// carries.
 fn overwrites(design: &Design, wire: &Wire) -> bool {
     let carried = design.named_kinds().filter(|data| design.carries(wire, data));
     let mut records = carried.filter_map(|data| Some((data, design.record_of(data)?)));
@@ -183,12 +181,9 @@ fn merges(design: &Design, part: usize) -> bool {
 fn wrong_kind(data: &str, scenario: &Scenario) -> Option<String> {
     let workload = &scenario.workload;
     match workload.data.keys().position(|kind| kind == data) {
-        None => Some(format!(
-            "and writes {}, which is no kind of `workload.data`: add it there",
-            crate::error::shortened(data)
-        )),
+        None => Some(text!("refusal.wire-unknown-data", data = crate::error::shortened(data))),
         Some(kind) if rows_by_kind(workload).of(kind).is_empty() => {
-            Some(format!("and writes {data}, which has no rows: raise `workload.keys`"))
+            Some(text!("refusal.wire-empty-data", data))
         }
         Some(_) => None,
     }

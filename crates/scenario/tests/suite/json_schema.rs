@@ -1,4 +1,4 @@
-//! The JSON Schema of the scenario format says what the program itself accepts, neither more nor less.
+//! Checks that the scenario format's JSON Schema accepts exactly what the parser accepts.
 
 use faultline_content::presets::PRESETS;
 use faultline_scenario::error::ScenarioError;
@@ -7,8 +7,8 @@ use faultline_scenario::parse;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 
-/// Whether an instance fits a schema, and if not, where. It knows the keywords
-/// that our schema uses, and panics on any other: what it passes was checked.
+/// Validates an instance against a schema, and returns the path of the first mismatch. Panics on any keyword
+/// that it does not implement, so nothing passes unchecked.
 fn fits(root: &Value, schema: &Value, instance: &Value, at: &str) -> Result<(), String> {
     let Value::Object(keywords) = schema else { return Ok(()) };
     let number = |value: &Value| value.as_f64().expect("a number");
@@ -133,7 +133,7 @@ fn resolve<'a>(root: &'a Value, schema: &'a Value) -> &'a Value {
     }
 }
 
-/// A scenario in which every field, every kind of fault and every kind of distribution stands.
+/// Returns a scenario that uses every field, every kind of fault and every kind of distribution.
 fn everything() -> Value {
     let all = json!({"all": true});
     let one = json!({"constant_ms": 1.0});
@@ -184,7 +184,7 @@ fn everything() -> Value {
     serde_json::to_value(scenario).expect("serialises")
 }
 
-/// Calls `visit` with every object of an instance: its schema and its JSON pointer.
+/// Calls `visit` for every object in a JSON instance, with the object's schema and JSON pointer.
 fn each_object<'a>(
     root: &'a Value,
     schema: &'a Value,

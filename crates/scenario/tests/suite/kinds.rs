@@ -1,14 +1,14 @@
-//! The table of the kinds of part.
+//! Checks the table of part kinds.
 
 use faultline_scenario::kind::{Kind, is_basic, may_call};
-use faultline_scenario::names::{Post, roles};
+use faultline_scenario::names::{NodeRole, roles};
 use faultline_scenario::schema::PartSection;
 use serde_json::json;
 use std::collections::BTreeSet;
 
 #[test]
 fn every_row_of_the_table_is_complete_and_distinct() {
-    let role = |kind| Post::Node(kind, 1).role();
+    let role = |kind| NodeRole::Node(kind, 1).role();
     for column in [Kind::name, Kind::settings, Kind::key, Kind::title, role] {
         let values = Kind::ALL.map(column);
         assert!(!values.contains(&""), "a kind has no value in {values:?}");

@@ -1,4 +1,5 @@
-//! Price sheets: what comes with the program is whole, dated and sourced; what is wrong is said.
+//! Checks that the bundled price sheets are complete, dated and sourced, and that invalid sheets are rejected
+//! clearly.
 
 use faultline_scenario::parse;
 use faultline_scenario::prices::{PriceSheet, PriceSheetError, PriceUnit, is_managed};
@@ -179,7 +180,7 @@ fn what_is_wrong_with_a_sheet_is_said() {
     let mut double = sheet();
     let first = double["items"][0].clone();
     double["items"].as_array_mut().expect("a list").push(first);
-    assert!(error(&double).contains("stands twice"));
+    assert!(error(&double).contains("appears twice"));
     let mut other = sheet();
     other["currency"] = json!("EUR");
     assert!(error(&other).contains("only \"USD\""));

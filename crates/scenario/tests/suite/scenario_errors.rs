@@ -1,4 +1,4 @@
-//! What a scenario's author is told: each slip gives the field, what is wrong and what would be right.
+//! Checks scenario error messages: each names the field, the problem and what would be right.
 
 use faultline_content::presets;
 use faultline_scenario::error::ScenarioError;
@@ -9,7 +9,7 @@ use faultline_scenario::schema::Scenario;
 use faultline_scenario::validate::validate_command;
 use serde_json::{Value, json};
 
-/// The smallest scenario with both clusters.
+/// Returns the smallest scenario that has both a SQL cluster and a ring.
 fn base() -> Value {
     json!({
         "version": 1, "name": "test", "title": "Test", "duration_ms": 10_000,
@@ -18,7 +18,7 @@ fn base() -> Value {
     })
 }
 
-/// The scenario with one value replaced or added, by JSON pointer.
+/// Returns the base scenario with one value replaced or added at a JSON pointer.
 fn with(pointer: &str, value: Value) -> Value {
     let mut scenario = base();
     let (parent, field) = pointer.rsplit_once('/').expect("a pointer");
@@ -43,7 +43,7 @@ fn message(scenario: &Value) -> String {
     }
 }
 
-/// Every part must stand in the message.
+/// Asserts that the scenario's error message contains every string in `parts`.
 #[track_caller]
 fn says(scenario: &Value, parts: &[&str]) {
     let message = message(scenario);
@@ -261,7 +261,7 @@ fn a_number_that_no_float_can_hold_is_refused() {
 fn a_field_that_stands_twice_is_refused() {
     let text = base().to_string().replace("\"rate_per_s\":100", "\"rate_per_s\":100,\"rate_per_s\":200");
     let message = parse(&text).unwrap_err().to_string();
-    assert!(message.contains("`rate_per_s` stands twice"), "{message}");
+    assert!(message.contains("`rate_per_s` appears twice"), "{message}");
 }
 
 #[test]
@@ -608,9 +608,9 @@ fn a_partition_needs_two_groups_that_share_no_node() {
     says(&partition(json!([{"zones": ["a"]}, {}])), &["partition.groups[1]", "names nothing"]);
     says(
         &partition(json!([{"zones": ["a"]}, {"nodes": ["ring-1"]}])),
-        &["partition.groups[1]: has ring-1 like", "groups[0]", "one group only"],
+        &["partition.groups[1]: has ring-1 like", "groups[0]", "only one group"],
     );
-    says(&partition(json!([{"all": true}, {"zones": ["b"]}])), &["one group only"]);
+    says(&partition(json!([{"all": true}, {"zones": ["b"]}])), &["only one group"]);
     assert!(parse(&partition(json!([{"zones": ["a"]}, {"nodes": ["ring-3"]}])).to_string()).is_ok());
 }
 

@@ -1,7 +1,7 @@
-//! `static/switches.json`, the settings that the page offers, held against the scenario format.
+//! Checks `static/switches.json`, the settings that the page offers, against the scenario format.
 //!
-//! What an entry means stands in `crates/page/src/design/switch.rs`; that module is the page's, so how it reads and
-//! writes a scenario is repeated here in few lines.
+//! `crates/page/src/design/switch.rs` defines the meaning of an entry. That module belongs to the page, so
+//! these tests briefly reimplement how it reads and writes a scenario.
 
 use faultline_content::presets;
 use faultline_scenario::json_schema::json_schema;
@@ -11,7 +11,7 @@ use faultline_scenario::{Scenario, parse};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// Fields that no switch changes, and why. A field stands for all that is in it.
+/// The fields that have no control, each with the reason. A field covers all its nested fields.
 const EXCEPTIONS: [(&str, &str, &str); 43] = [
     ("UsersSection", "group", "groups are named in the file"),
     ("WorkloadSection", "groups", "groups are named in the file"),
@@ -70,7 +70,7 @@ const EXCEPTIONS: [(&str, &str, &str); 43] = [
     ("RingSection", "legs", "delays of single message legs, for comparison with published results only"),
 ];
 
-/// The sections whose fields must have switches: in the schema, the kind of cluster, the path to it.
+/// The sections whose fields must have controls: the name in the schema, the kind of cluster, and the path.
 const SECTIONS: [(&str, &str, &str); 14] = [
     ("CdnSection", "cdn", ""),
     ("QueueSection", "queue", ""),
@@ -101,7 +101,7 @@ fn named(switch: &Value) -> String {
     format!("{} {} ({})", text(switch, "cluster"), text(switch, "path"), text(switch, "label"))
 }
 
-/// A scenario with nothing but what must stand in one, every default filled in.
+/// Returns a minimal scenario with every default filled in.
 fn plain() -> Value {
     full(&json!({
         "version": 1, "name": "plain", "title": "Plain", "duration_ms": 1_000.0, "workload": {"rate_per_s": 100.0},
@@ -110,7 +110,7 @@ fn plain() -> Value {
     .expect("valid")
 }
 
-/// A design with one of each part that has switches of its own.
+/// Returns a design with one part of each kind that has its own controls.
 fn drawn() -> Value {
     json!({"design": {
         "parts": {
@@ -135,13 +135,13 @@ fn with_plain_workers(workers: Value) -> Value {
     }}]})
 }
 
-/// What the format makes of a scenario.
+/// Parses a scenario and serializes it again, which fills in its defaults.
 fn full(scenario: &Value) -> Result<Value, String> {
     let scenario: Scenario = parse(&scenario.to_string()).map_err(|error| error.to_string())?;
     Ok(serde_json::to_value(scenario).expect("serialises"))
 }
 
-/// JSON pointer to a path of a switch, in a scenario with an SQL cluster and a ring.
+/// Converts a control's path to a JSON pointer into the test scenario.
 fn pointer(switch: &Value, path: &str) -> String {
     let section = match text(switch, "cluster") {
         "sharded_sql" => "/clusters/0/sharded_sql/",
@@ -165,7 +165,7 @@ fn value<'a>(switch: &Value, path: &str, scenario: &'a Value) -> &'a Value {
     scenario.pointer(&pointer(switch, path)).unwrap_or(&Value::Null)
 }
 
-/// An object of several fields sets just these.
+/// Writes a control's new value into a scenario. An object with several fields sets only those fields.
 fn write(switch: &Value, new: &Value, scenario: &mut Value) {
     let pointer = pointer(switch, text(switch, "path"));
     let (around, name) = pointer.rsplit_once('/').expect("a path");
@@ -177,7 +177,7 @@ fn write(switch: &Value, new: &Value, scenario: &mut Value) {
     }
 }
 
-/// Of an object only what is named has to be the same.
+/// Returns whether `found` matches `wanted`. Objects are compared only on the fields that `wanted` names.
 fn fits(wanted: &Value, found: &Value) -> bool {
     match (wanted, found) {
         (Value::Number(wanted), Value::Number(found)) => wanted.as_f64() == found.as_f64(),
@@ -201,7 +201,7 @@ fn is_shown(switch: &Value, scenario: &Value) -> bool {
     !(value.is_null() || *value == json!(false) || value.as_f64() == Some(0.0))
 }
 
-/// Everything that a click on the switch can write.
+/// Returns every value that clicking a control can write.
 fn writes(switch: &Value) -> Vec<&Value> {
     match text(switch, "control") {
         "toggle" => vec![&switch["on"], &switch["off"]],
@@ -212,7 +212,7 @@ fn writes(switch: &Value) -> Vec<&Value> {
     }
 }
 
-/// The scenario, with one or two other switches set such that this one is shown.
+/// Returns the scenario with up to two other controls changed so that this control is shown.
 fn with_shown(switch: &Value, all: &[Value], scenario: &Value) -> Value {
     if is_shown(switch, scenario) {
         return scenario.clone();
@@ -228,7 +228,7 @@ fn with_shown(switch: &Value, all: &[Value], scenario: &Value) -> Value {
     full(&found).unwrap_or_else(|error| panic!("{}: {error}", named(switch)))
 }
 
-/// The scenario with each of the shown switches of a cluster set otherwise.
+/// Returns variants of the scenario, each with one visible control of the same cluster changed.
 fn changed(switch: &Value, all: &[Value], scenario: &Value) -> Vec<Value> {
     let shown = all.iter().filter(|other| other["cluster"] == switch["cluster"] && is_shown(other, scenario));
     let one = |other: &Value, new: &Value| {
@@ -239,7 +239,7 @@ fn changed(switch: &Value, all: &[Value], scenario: &Value) -> Vec<Value> {
     shown.flat_map(|other| writes(other).into_iter().map(|new| one(other, new)).collect::<Vec<_>>()).collect()
 }
 
-/// The schemas that may stand at a schema: references followed, alternatives taken apart.
+/// Returns the alternatives of a schema, with references resolved and `anyOf` and `oneOf` flattened.
 fn alternatives<'a>(root: &'a Value, schema: &'a Value) -> Vec<&'a Value> {
     if let Some(reference) = schema["$ref"].as_str() {
         return alternatives(root, root.pointer(&reference[1..]).expect("it exists"));
@@ -256,7 +256,7 @@ fn field<'a>(root: &'a Value, schemas: &[&'a Value], name: &str) -> Vec<&'a Valu
     fields.flat_map(|field| alternatives(root, field)).chain(choices).collect()
 }
 
-/// Paths of all values in a section: objects are taken apart, kinds of a value are not.
+/// Returns the paths of all leaf values in a section. Objects are expanded, but enum variants are not.
 fn leaves(root: &Value, schema: &Value, path: &str) -> Vec<String> {
     // A cluster in a cluster has the same fields again.
     if path == "metadata" {

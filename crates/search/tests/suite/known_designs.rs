@@ -1,13 +1,15 @@
-//! Designs that are known to be breakable, or known to be good: `tests/search/`. The benchmark of the search reads them too.
+//! Loads the designs in `tests/search/` that are known to be breakable or safe. The search benchmark uses
+//! them too.
 
 use faultline_scenario::parse::from_tree;
-use faultline_search::{Attack, Quest};
+use faultline_search::{Attack, SearchRequest};
 use serde_json::{Value, json};
 
 pub const BREAKABLE: &str = include_str!("../../../../tests/search/breakable.json");
 
-/// A search for each design of a file, which begins with its guesses. The scenario's title says what the design is.
-pub fn quests(file: &str, seed: u64) -> Vec<Quest> {
+/// Returns a search request without the single-fault pass for each design in a file. The scenario's title
+/// describes the design.
+pub fn quests(file: &str, seed: u64) -> Vec<SearchRequest> {
     let designs: Vec<Value> = serde_json::from_str(file).expect("it is JSON");
     let quest = |design: &Value| {
         let tree = json!({
@@ -23,7 +25,7 @@ pub fn quests(file: &str, seed: u64) -> Vec<Quest> {
 
 pub const GOOD: &str = include_str!("../../../../tests/search/good.json");
 
-pub fn known(title: &str) -> Quest {
+pub fn known(title: &str) -> SearchRequest {
     let mut all = quests(BREAKABLE, 1).into_iter().chain(quests(GOOD, 1));
     all.find(|quest| quest.scenario.title.starts_with(title)).expect(title)
 }

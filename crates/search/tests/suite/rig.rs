@@ -1,10 +1,10 @@
-//! What a rig does to save time changes no result.
+//! Checks that a rig's shortcuts do not change any result.
 
 use crate::known_designs::known;
 use faultline_engine::SimDuration;
 use faultline_scenario::Scenario;
 use faultline_search::rig::{Done, Job, Rig, Tried};
-use faultline_search::{Quest, Schedule, find, judge};
+use faultline_search::{Schedule, SearchRequest, find, judge};
 use serde_json::{from_value, json};
 
 fn tried(rig: &mut Rig, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {
@@ -14,7 +14,7 @@ fn tried(rig: &mut Rig, faults: &Schedule, look_ms: Option<f64>, is_whole: bool)
     }
 }
 
-/// Crashes of servers of the first shard: number, start and length.
+/// Builds a schedule of crashes in the first shard, from (server number, start, duration) tuples.
 fn crashes(each: &[(u8, u64, u64)]) -> Schedule {
     let crash = |(server, at_ms, for_ms): &(u8, u64, u64)| {
         let nodes = json!({"nodes": [format!("db-mysql-1-{server}")]});
@@ -51,7 +51,7 @@ fn a_trial_goes_on_from_an_earlier_one_as_far_as_they_are_alike() {
 
 #[test]
 fn a_trial_for_a_verdict_ends_when_writes_are_lost_and_the_whole_run_agrees() {
-    let quest = Quest { schedules: 10, ..known("Asynchronous replication and a crash") };
+    let quest = SearchRequest { schedules: 10, ..known("Asynchronous replication and a crash") };
     let found = find(quest.clone()).expect("it can be searched");
     let scenario: Scenario = found.broken.expect("it breaks").scenario;
     let mut rig = Rig::new(&quest).expect("it runs");

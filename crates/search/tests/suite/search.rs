@@ -1,4 +1,4 @@
-//! The search for faults: it breaks what is breakable, spares what is good, and what it says can be checked by a run.
+//! Checks that the fault search breaks breakable designs, spares safe ones, and gives reproducible answers.
 
 use crate::known_designs::{BREAKABLE, GOOD, known, quests};
 use faultline_scenario::Scenario;
@@ -7,15 +7,16 @@ use faultline_scenario::parse::parse;
 use faultline_scenario::promise::Promise;
 use faultline_search::remedies::{Remedy, remedies};
 use faultline_search::rig::{Done, Job, Rig};
-use faultline_search::stage::{Stage, end_ms};
-use faultline_search::{Pass, Quest, Search, find, judge, threads};
+use faultline_search::setup::{SearchSetup, end_ms};
+use faultline_search::{Pass, Search, SearchRequest, find, judge, threads};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{RngSeed, TestRunner};
 use serde_json::{Value, json};
 
-/// Whether the search breaks it. If so, the file of the answer breaks it too, and no fault of it can be left out.
-fn breaks_truly(quest: Quest) -> bool {
+/// Returns whether the search breaks a design. If so, asserts that the resulting scenario reproduces the
+/// break and needs every fault.
+fn breaks_truly(quest: SearchRequest) -> bool {
     let (promise, about) = (quest.promise, format!("{}, seed {}", quest.scenario.title, quest.seed));
     let Some(broken) = find(quest).expect("it can be searched").broken else { return false };
     let scenario = parse(&json!(broken.scenario).to_string()).expect("the answer is a scenario");
@@ -44,7 +45,7 @@ fn every_breakable_design_is_broken_by_one_of_the_first_guesses() {
     assert!(all.len() >= 12);
     for quest in all {
         let title = quest.scenario.title.clone();
-        assert!(breaks_truly(Quest { schedules: 10, ..quest }), "{title} held");
+        assert!(breaks_truly(SearchRequest { schedules: 10, ..quest }), "{title} held");
     }
 }
 
@@ -52,7 +53,7 @@ fn good_designs_hold(pass: Pass, guesses: u32) {
     for quest in quests(GOOD, 1) {
         let title = quest.scenario.title.clone();
         let mut search =
-            Search::new(Quest { schedules: guesses, pass, ..quest }).expect("it can be searched");
+            Search::new(SearchRequest { schedules: guesses, pass, ..quest }).expect("it can be searched");
         threads::finish(&mut search, std::thread::available_parallelism().map_or(1, usize::from), &mut ());
         let finding = search.finding();
         let schedules = guesses + finding.single_faults.as_ref().map_or(0, |pass| pass.planned);
@@ -97,7 +98,7 @@ fn what_is_reported_reproduces_and_needs_every_fault() {
     let cases = (0..12_usize, 1..1_000_u64, any_model(), any::<bool>());
     let is_broken = |_: &u32| {
         let (design, seed, faults, is_guided) = cases.new_tree(&mut runner).expect("a case").current();
-        breaks_truly(Quest {
+        breaks_truly(SearchRequest {
             faults,
             is_guided,
             schedules: 12,
@@ -115,7 +116,7 @@ proptest! {
     #[ignore = "cargo xtask test --long seeds"]
     fn every_schedule_keeps_to_the_model(seed in 1..1_000_u64, model in any_model()) {
         let model = FaultModel { spare: vec!["db-mysql-1-2".to_string()], ..model };
-        let quest = Quest { faults: model.clone(), seed, schedules: 80, ..known("Synchronous replication with") };
+        let quest = SearchRequest { faults: model.clone(), seed, schedules: 80, ..known("Synchronous replication with") };
         let mut search = Search::new(quest.clone()).expect("it can be searched");
         let (ticket, calm) = search.take().expect("a run without faults");
         // Every schedule gets the result of that run, so that the search goes on and on.
@@ -141,9 +142,10 @@ proptest! {
 #[test]
 fn the_answer_is_the_same_in_any_order_of_results_and_after_stops() {
     for title in ["Semi-sync", "One server"] {
-        let quest = Quest { schedules: 40, ..known(title) };
+        let quest = SearchRequest { schedules: 40, ..known(title) };
         let mut rig = Rig::new(&quest).expect("it runs");
-        let mut search = Search::new(Quest { schedules: 7, ..quest.clone() }).expect("it can be searched");
+        let mut search =
+            Search::new(SearchRequest { schedules: 7, ..quest.clone() }).expect("it can be searched");
         for more in [0, 33] {
             search.allow_more(more);
             while !search.is_over() {
@@ -160,13 +162,13 @@ fn the_answer_is_the_same_in_any_order_of_results_and_after_stops() {
 
 #[test]
 fn an_answer_that_was_not_made_smaller_says_so() {
-    let finding = find(Quest { shrinks: false, ..known("Semi-sync") }).expect("it can be searched");
-    assert!(finding.caveat().contains("not shown to be smallest"), "{}", finding.caveat());
+    let finding = find(SearchRequest { shrinks: false, ..known("Semi-sync") }).expect("it can be searched");
+    assert!(finding.caveat().contains("may also break it"), "{}", finding.caveat());
 }
 
 #[test]
 fn a_promise_that_breaks_by_itself_needs_no_fault() {
-    let finding = find(Quest { promise: Promise::P99Below { ms: 1.0 }, ..known("One server") })
+    let finding = find(SearchRequest { promise: Promise::P99Below { ms: 1.0 }, ..known("One server") })
         .expect("it can be searched");
     assert!(
         finding.sentence().starts_with("Without any fault") && finding.schedules == 0,
@@ -179,7 +181,7 @@ fn a_promise_that_breaks_by_itself_needs_no_fault() {
 fn a_remedy_that_only_dodges_the_schedule_is_told_from_one_that_holds() {
     let quest = known("Semi-sync");
     let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
-    let all = remedies(&Stage::new(&quest).expect("it is valid"), &faults);
+    let all = remedies(&SearchSetup::new(&quest).expect("it is valid"), &faults);
     let weighed = |label: &str| {
         let number = all.iter().position(|remedy| remedy.label.contains(label)).expect(label);
         match Rig::new(&quest).expect("it runs").work(&Job::Remedy { faults: faults.clone(), number }) {
@@ -203,7 +205,7 @@ fn no_remedy_switches_on_a_cache_and_each_names_its_part() {
     let mut tree = serde_json::to_value(&quest.scenario).expect("it is JSON");
     tree["clusters"][0]["design"]["parts"]["db"]["database"]["query_proxies"] = json!(1);
     quest.scenario = serde_json::from_value(tree).expect("it is a scenario");
-    let all = remedies(&Stage::new(&quest).expect("it is valid"), &Vec::new());
+    let all = remedies(&SearchSetup::new(&quest).expect("it is valid"), &Vec::new());
     assert!(all.iter().any(|remedy| remedy.change.contains("query_proxies")), "none adds proxies");
     for remedy in &all[1..] {
         let design = serde_json::to_value(&remedy.scenario.clusters[0]).expect("it is JSON");
@@ -226,7 +228,7 @@ fn every_remedy_changes_some_design_and_names_promises_that_exist() {
     }});
     let mut tree = json!(all[0].scenario);
     tree["clusters"] = json!([careless]);
-    all.push(Quest { scenario: faultline_test_runs::scenario(&tree), ..all[0].clone() });
+    all.push(SearchRequest { scenario: faultline_test_runs::scenario(&tree), ..all[0].clone() });
     tree["clusters"] = json!([{"design": {
         "parts": {
             "people": {"users": {}}, "cdn": {"cdn": {}}, "app": {"service": {}}, "db": {"database": {}},
@@ -234,10 +236,10 @@ fn every_remedy_changes_some_design_and_names_promises_that_exist() {
         },
         "wires": [["people", "cdn"], ["cdn", "app"], ["app", "db"], ["app", "queue"], ["work", "queue"], ["work", "mail"]],
     }}]);
-    all.push(Quest { scenario: faultline_test_runs::scenario(&tree), ..all[0].clone() });
-    let stages = all
-        .iter()
-        .flat_map(|quest| Promise::ALL.map(|promise| Stage::new(&Quest { promise, ..quest.clone() })));
+    all.push(SearchRequest { scenario: faultline_test_runs::scenario(&tree), ..all[0].clone() });
+    let stages = all.iter().flat_map(|quest| {
+        Promise::ALL.map(|promise| SearchSetup::new(&SearchRequest { promise, ..quest.clone() }))
+    });
     let offered: Vec<String> =
         stages.flatten().flat_map(|stage| remedies(&stage, &Vec::new())).map(|remedy| remedy.label).collect();
     let file: Vec<Value> =
@@ -299,9 +301,10 @@ fn a_write_that_a_ring_loses_is_told_and_shown() {
 
 #[test]
 fn a_crashed_service_is_offered_a_load_balancer_and_no_replica() {
-    let quest = Quest { promise: Promise::Answered { percent: 95.0 }, ..known("A write to two stores") };
+    let quest =
+        SearchRequest { promise: Promise::Answered { percent: 95.0 }, ..known("A write to two stores") };
     let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
-    let labels: String = remedies(&Stage::new(&quest).expect("it is valid"), &faults)
+    let labels: String = remedies(&SearchSetup::new(&quest).expect("it is valid"), &faults)
         .into_iter()
         .map(|remedy| remedy.label)
         .collect();
@@ -315,7 +318,7 @@ fn transactions_are_mended_by_two_phases_by_locks_and_by_the_isolation_level() {
         let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
         assert!(!faults.is_empty(), "{title} breaks by itself");
         let holds = |remedy: &Remedy| !judge(&remedy.scenario, 0, &quest.promise).expect("it runs").is_broken;
-        let all = remedies(&Stage::new(&quest).expect("it is valid"), &faults);
+        let all = remedies(&SearchSetup::new(&quest).expect("it is valid"), &faults);
         all.into_iter().filter(holds).map(|remedy| remedy.label).collect::<Vec<_>>().join("; ")
     };
     let (torn, lost) = (holding("A transfer that commits on one"), holding("A read and a write"));

@@ -1,11 +1,12 @@
-//! Smaller runs that go wrong in the same way.
+//! Tests that shrinking finds smaller runs with the same violation.
 
 use faultline_content::presets;
 use faultline_scenario::validate::validate;
 use faultline_search::shrink::{Shrink, Size};
 use faultline_session::Session;
 
-/// The smallest run that was found for the violation of a kind, as JSON, and what it took.
+/// Shrinks a bundled scenario for a kind of violation. Returns the result as JSON, the sizes before and
+/// after, and the number of runs.
 fn shrink(name: &str, wanted: &str) -> (String, Size, Size, u32) {
     let scenario = presets::find(name).expect(name).scenario().expect("bundled scenarios are valid");
     let mut session = Session::open(scenario.clone(), None, Vec::new(), None).expect("it can be run");

@@ -5,11 +5,11 @@
 use crate::known_designs::known;
 use faultline_scenario::fault_model::{FaultModel, Kind};
 use faultline_search::rig::{Job, Rig};
-use faultline_search::{Alone, Attack, Finding, Pass, Quest, Search, find, threads};
+use faultline_search::{Attack, Finding, Pass, Search, SearchRequest, SerialSearch, find, threads};
 use serde_json::{Value, from_value, json};
 
 const PLANTED: &str = include_str!("../../../../tests/search/planted.json");
-/// What stands between the service and the store.
+/// The kinds of part that can sit between the service and the store.
 const FRONTS: [&str; 4] = ["none", "cache", "queue", "log"];
 
 fn merge(into: &mut Value, more: &Value) {
@@ -22,8 +22,8 @@ fn merge(into: &mut Value, more: &Value) {
     }
 }
 
-/// A search that consists of the pass alone.
-fn quest(case: &Value, front: &str, has_mistake: bool, seed: u64) -> Quest {
+/// Builds a search request that runs only the single-fault pass.
+fn quest(case: &Value, front: &str, has_mistake: bool, seed: u64) -> SearchRequest {
     let through_channel =
         json!([["app", "db"], ["app", "channel"], ["workers", "channel"], ["workers", "db"]]);
     let (mut parts, mut wires) = match front {
@@ -48,10 +48,10 @@ fn quest(case: &Value, front: &str, has_mistake: bool, seed: u64) -> Quest {
     let mut attack = json!({"promise": case["promise"], "faults": case["faults"]});
     attack["faults"]["in_all"] = json!(1);
     let attack: Attack = from_value(attack).expect("an attack");
-    Quest { schedules: 0, shrinks: false, ..attack.on(scenario, 0) }
+    SearchRequest { schedules: 0, shrinks: false, ..attack.on(scenario, 0) }
 }
 
-/// Each case with each front that it can have.
+/// Returns every planted-mistake case, paired with each front part that it supports.
 fn cases() -> Vec<(Value, &'static str)> {
     let all: Vec<Value> = serde_json::from_str(PLANTED).expect("it is JSON");
     let fits =
@@ -60,10 +60,10 @@ fn cases() -> Vec<(Value, &'static str)> {
     pairs.filter(|(case, front)| fits(case, front)).collect()
 }
 
-/// The titles of the mistakes that the pass does not find, or that need no fault.
-fn missed(quests: impl Iterator<Item = Quest>) -> Vec<String> {
-    let is_found = |quest: &Quest| {
-        let mut alone = Alone::new(quest.clone()).expect("it can be searched");
+/// Returns the titles of the planted mistakes that the pass misses, or that show without any fault.
+fn missed(quests: impl Iterator<Item = SearchRequest>) -> Vec<String> {
+    let is_found = |quest: &SearchRequest| {
+        let mut alone = SerialSearch::new(quest.clone()).expect("it can be searched");
         while !alone.search.has_found() && alone.step() {}
         alone.search.has_found() && alone.search.schedules() > 0
     };
@@ -97,8 +97,8 @@ fn without_its_mistake_every_planted_design_holds() {
     assert_eq!(others, [""; 0]);
 }
 
-/// The schedules of the pass, without running them.
-fn planned(quest: &Quest) -> Vec<Job> {
+/// Returns the jobs of the single-fault pass, without running them.
+fn planned(quest: &SearchRequest) -> Vec<Job> {
     let mut search = Search::new(quest.clone()).expect("it can be searched");
     let (ticket, calm) = search.take().expect("a run without faults");
     search.hear(ticket, Rig::new(quest).expect("it runs").work(&calm));
@@ -132,9 +132,9 @@ fn every_role_gets_every_kind_short_and_long_and_equal_nodes_count_once() {
     }
 }
 
-fn one_server(pass: Pass, schedules: u32) -> Quest {
+fn one_server(pass: Pass, schedules: u32) -> SearchRequest {
     let faults = FaultModel::named("one-crash").expect("a model");
-    Quest { faults, pass, schedules, ..known("One server") }
+    SearchRequest { faults, pass, schedules, ..known("One server") }
 }
 
 #[test]

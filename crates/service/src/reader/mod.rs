@@ -40,67 +40,70 @@ use faultline_workload::tally::Tally;
 use renaming::Renaming;
 use std::rc::Rc;
 
-/// Readers are clients of their database by these numbers.
+/// The client id under which the first reader sends database requests. Further readers count up from it.
 const FIRST_READER_CLIENT: u32 = 1 << 21;
-/// Requests that one reader answers at a time.
+/// Maximum number of queries that one reader serves at a time.
 const QUERIES_MAX: usize = 16_384;
-/// Core time for an answer of the database, and for each row in it.
+/// CPU time to handle a database reply. `ROW_SERVICE` is added for each row.
 const ANSWER_SERVICE: SimDuration = SimDuration(3_000);
 const ROW_SERVICE: SimDuration = SimDuration(200);
-/// Bytes of an answer, and of each video of a top.
+/// Size of a reader's response, in bytes. A most-watched list takes `RANK_BYTES` for each video.
 const ANSWER_BYTES: u32 = 64;
 const RANK_BYTES: u32 = 48;
 
-/// What an operator can have done to readers.
+/// An operator's command to the nodes that serve view count queries.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum ReaderControl {
-    /// A channel gets another name.
+    /// Renames a video channel.
     Rename { channel: u32 },
-    /// A version goes out that leaves the views of a device out where it counts them, or none.
+    /// Deploys a buggy reader version that omits the video views from one kind of device, or a correct
+    /// version if `None`. The bug shows only where the database stores individual views.
     Deploy { leaves_out_device: Option<u8> },
-    /// Rows get a field more; readers learn of it one after the other, from then on.
+    /// Rows gain a field. After the delay `after`, readers are upgraded one by one to understand it.
     AddField { after: SimDuration },
 }
 
-/// A viewer's question, while the database is asked.
+/// A viewer's query that is waiting for the database.
 #[derive(Clone)]
 struct Query {
     viewer: NodeId,
     request: Request,
-    /// Parts that are not answered.
+    /// Number of the query's subrequests that are still unanswered.
     left: u32,
-    /// Queries to the database, and those of them for what stands in another table than the views.
+    /// Number of database queries sent. `joined` counts those that read video titles or channel names.
     queries: u16,
     joined: u16,
     rows: Vec<SelectedRow>,
     /// Counts from cold storage.
     cold: Vec<(KeyId, Tally)>,
-    /// The name of the channel, of a page.
+    /// The channel name to show, if the query is for a video's page.
     name: u64,
     failure: Option<Outcome>,
 }
 
-/// What was asked of the database.
+/// A reader's in-flight request to the database or the object store.
 #[derive(Clone, Copy)]
 struct Open {
-    part: Part,
+    part: Subrequest,
     until: SimTime,
     endpoint: NodeId,
 }
 
 #[derive(Clone, Copy)]
-enum Part {
-    /// Of the query with this number: rows, or the name of the channel, or a title that nobody looks at.
+enum Subrequest {
+    /// A read of view counts for the query with this number.
     Rows(u64),
+    /// A read of the channel name for the query with this number.
     Name(u64),
+    /// A read of the video title for the query with this number. It adds the load of a join; its value is unused.
     Title(u64),
     /// A row that is written because a channel is renamed.
     Rename(KeyId),
-    /// Counts of old windows, from the object store.
+    /// A read of old time windows' view counts from the object store.
     Cold(u64),
 }
 
-/// An answer that is remembered.
+/// A cached query result, with its expiry time.
 #[derive(Clone)]
 struct Remembered {
     until: SimTime,
@@ -108,14 +111,14 @@ struct Remembered {
     name: u64,
 }
 
-/// One reader.
+/// A stateless read service node that answers viewers' queries from the database, with a cache.
 #[derive(Clone)]
 pub struct Reader {
     settings: Rc<ServiceSettings>,
     index: usize,
     next_number: u64,
     open: Table<Open>,
-    /// Requests to the object store, by the numbers of what is open.
+    /// In-flight object store requests, each mapped to its key in `open`.
     cold: PendingTable<u64>,
     timer_set: bool,
     queries: Table<Query>,
@@ -125,7 +128,7 @@ pub struct Reader {
     hits: u64,
     misses: u64,
     renaming: Renaming,
-    /// Whether its version knows of the field that rows have got.
+    /// Whether this reader's version understands the field that was added to rows.
     knows_field: bool,
     leaves_out_device: Option<u8>,
 }
@@ -151,12 +154,12 @@ impl Reader {
         }
     }
 
-    /// Questions answered from memory, and all others.
+    /// Returns the reader's numbers of cache hits and cache misses.
     pub fn hits_and_misses(&self) -> (u64, u64) {
         (self.hits, self.misses)
     }
 
-    /// Rows that are still to be written for a new name.
+    /// Returns the number of rows that a channel rename has yet to write.
     pub fn rows_to_rename(&self) -> usize {
         self.renaming.left()
     }
@@ -166,12 +169,12 @@ impl Reader {
         self.cold.restarted(ctx.incarnation());
     }
 
-    /// Core time for a question.
+    /// Returns the CPU time that a reader needs for one query.
     pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
         self.settings.reading.service.sample(stream)
     }
 
-    /// Core time for an answer of the database.
+    /// Returns the CPU time to handle a database reply with `rows` rows.
     pub fn answer_time(rows: usize) -> SimDuration {
         SimDuration(ANSWER_SERVICE.0 + ROW_SERVICE.0 * rows as u64)
     }
@@ -180,7 +183,7 @@ impl Reader {
         if let Some(remembered) = self.remembered(&request, ctx.monotonic()) {
             self.hits += 1;
             let Remembered { rows, name, .. } = remembered;
-            self.tell_page(&request, name, (0, 0), ctx);
+            self.report_page(&request, name, (0, 0), ctx);
             self.answer(viewer, &request, &rows, ServedBy::Cache, ctx);
             return;
         }
@@ -212,9 +215,10 @@ impl Reader {
         }
     }
 
-    // What is asked.
+    // Requests.
 
-    /// The latest windows, and the one that a follower asks about.
+    /// Returns the first and last time window that a view count query covers: the latest windows, extended to
+    /// include that of a view sampled for freshness.
     fn windows(&self, request: &Request, now: SimTime) -> (u32, u32) {
         let sizes = &self.settings.tables.sizes;
         let last = sizes.window_of(now);
@@ -231,11 +235,11 @@ impl Reader {
         if settings.processing.stored == Stored::Events {
             for window in first..=last {
                 let rows = sizes.raw_slots as u16;
-                self.select(Part::Rows(number), tables.raw(request.key, window, 0), rows, ctx);
+                self.select(Subrequest::Rows(number), tables.raw(request.key, window, 0), rows, ctx);
             }
         } else {
             let rows = ((last - first + 1) * sizes.sub_counts) as u16;
-            self.select(Part::Rows(number), tables.count(request.key, first, 0), rows, ctx);
+            self.select(Subrequest::Rows(number), tables.count(request.key, first, 0), rows, ctx);
             if let Some(hot) = settings.processing.hot_windows
                 && first + hot < last
             {
@@ -246,11 +250,11 @@ impl Reader {
         }
     }
 
-    /// Old windows may be in the object store.
+    /// Asks the object store for the counts of old windows in cold storage.
     fn ask_for_cold<P: ServiceHost>(&mut self, number: u64, name: ObjectName, ctx: &mut Context<P>) {
         let until = ctx.monotonic() + self.settings.reading.timeout;
-        let part = Part::Cold(number);
-        // Its number comes back as a part of the ticket would; requests of a reader have one table.
+        let part = Subrequest::Cold(number);
+        // The ticket maps back to the request's number, because all of a reader's requests share one table.
         let Ok(ticket) = self.cold.insert(ctx.monotonic(), self.next_number) else { return };
         self.open.entry(self.next_number, || Open {
             part,
@@ -265,13 +269,13 @@ impl Reader {
         self.arm(ctx);
     }
 
-    /// The object store has answered.
+    /// Handles the object store's reply to a cold storage read.
     pub fn on_message<P: ServiceHost>(&mut self, message: &ServiceMessage, ctx: &mut Context<P>) {
         let ServiceMessage::Got { ticket, objects } = message else { return };
         let Some(open) = self.cold.remove(*ticket).and_then(|number| self.open.remove(number)) else {
             return;
         };
-        if let (Part::Cold(number), Some(Object::Cold(rows))) = (open.part, objects.first())
+        if let (Subrequest::Cold(number), Some(Object::Cold(rows))) = (open.part, objects.first())
             && let Some(query) = self.queries.get_mut(number)
         {
             query.cold.extend_from_slice(rows);
@@ -287,7 +291,7 @@ impl Reader {
         if sizes.ranks > 0 {
             for partition in 0..sizes.partitions {
                 let first = tables.top(partition, window, 0);
-                self.select(Part::Rows(number), first, sizes.ranks as u16, ctx);
+                self.select(Subrequest::Rows(number), first, sizes.ranks as u16, ctx);
             }
         } else {
             // Where each view is stored, the database counts them.
@@ -300,7 +304,7 @@ impl Reader {
             let range = (first(0), first(sizes.videos - 1));
             let wanted = settings.reading.top_videos;
             let request = Request::top(id, range, wanted, sizes.windows * rows, rows);
-            self.ask(Part::Rows(number), request, ctx);
+            self.ask(Subrequest::Rows(number), request, ctx);
         }
     }
 
@@ -309,18 +313,18 @@ impl Reader {
         let tables = &settings.metadata_tables;
         let read = |key| Request::point(OperationId::default(), OperationKind::Read, key, 0);
         if settings.reading.joins {
-            self.ask(Part::Title(number), read(tables.video(video)), ctx);
-            self.ask(Part::Name(number), read(tables.channel(tables.sizes.channel_of(video))), ctx);
+            self.ask(Subrequest::Title(number), read(tables.video(video)), ctx);
+            self.ask(Subrequest::Name(number), read(tables.channel(tables.sizes.channel_of(video))), ctx);
         } else {
-            self.ask(Part::Name(number), read(tables.video(video)), ctx);
+            self.ask(Subrequest::Name(number), read(tables.video(video)), ctx);
         }
     }
 
-    fn select<P: ServiceHost>(&mut self, part: Part, first: KeyId, rows: u16, ctx: &mut Context<P>) {
+    fn select<P: ServiceHost>(&mut self, part: Subrequest, first: KeyId, rows: u16, ctx: &mut Context<P>) {
         self.ask(part, Request::select(OperationId::default(), first, rows), ctx);
     }
 
-    fn ask<P: ServiceHost>(&mut self, part: Part, request: Request, ctx: &mut Context<P>) {
+    fn ask<P: ServiceHost>(&mut self, part: Subrequest, request: Request, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
         let is_metadata = part.is_metadata();
         let endpoint = self.endpoints.pick(settings.nodes.store(is_metadata), ctx);
@@ -328,7 +332,7 @@ impl Reader {
         let until = ctx.monotonic() + settings.reading.timeout;
         self.open.entry(self.next_number, || Open { part, until, endpoint });
         self.next_number += 1;
-        if let Part::Rows(number) | Part::Name(number) | Part::Title(number) = part
+        if let Subrequest::Rows(number) | Subrequest::Name(number) | Subrequest::Title(number) = part
             && let Some(query) = self.queries.get_mut(number)
         {
             query.left += 1;
@@ -348,7 +352,7 @@ impl Reader {
         }
     }
 
-    // What is answered.
+    // Replies.
 
     pub fn on_selected<P: ServiceHost>(&mut self, selected: &Selected, ctx: &mut Context<P>) {
         if let Some(open) = self.open.remove(selected.response.id.number()) {
@@ -356,7 +360,7 @@ impl Reader {
         }
     }
 
-    /// A node has answered a heartbeat.
+    /// Marks a database endpoint as up after it has answered a heartbeat.
     pub fn on_heartbeat(&mut self, from: NodeId) {
         self.endpoints.mark_up(from);
     }
@@ -394,8 +398,11 @@ impl Reader {
         ctx: &mut Context<P>,
     ) {
         let number = match open.part {
-            Part::Rename(key) => return self.renamed(key, response.outcome.is_ok(), ctx),
-            Part::Rows(number) | Part::Name(number) | Part::Title(number) | Part::Cold(number) => number,
+            Subrequest::Rename(key) => return self.renamed(key, response.outcome.is_ok(), ctx),
+            Subrequest::Rows(number)
+            | Subrequest::Name(number)
+            | Subrequest::Title(number)
+            | Subrequest::Cold(number) => number,
         };
         let Some(query) = self.queries.get_mut(number) else { return };
         query.left -= 1;
@@ -403,7 +410,7 @@ impl Reader {
             query.failure.get_or_insert(response.outcome);
         }
         query.rows.extend_from_slice(rows);
-        if let Part::Name(_) = open.part {
+        if let Subrequest::Name(_) = open.part {
             query.name = response.result.value;
         }
         if query.left > 0 {
@@ -415,7 +422,7 @@ impl Reader {
             ctx.send(viewer, Response { outcome, ..Response::failed(request.id, Cause::TimedOut) });
             return;
         }
-        // A row whose count has gone there says so.
+        // An archived row is only a marker, and its count is in cold storage.
         for row in rows.iter_mut().filter(|row| Tally(row.value).is_archived()) {
             if let Some((_, tally)) = cold.iter().find(|(key, _)| *key == row.key) {
                 row.value = tally.plus(Tally::new(0, Tally(row.value).count(), 0)).0;
@@ -427,12 +434,13 @@ impl Reader {
         }
         let rows: Rc<[SelectedRow]> = rows.into();
         self.remember(&request, &rows, name, ctx.monotonic());
-        self.tell_page(&request, name, (queries, joined), ctx);
+        self.report_page(&request, name, (queries, joined), ctx);
         self.answer(viewer, &request, &rows, ServedBy::Nodes, ctx);
     }
 
-    /// What a page shows, and what it took.
-    fn tell_page<P: ServiceHost>(
+    /// Reports the channel name that a video's page showed, and the number of database queries that the page
+    /// took.
+    fn report_page<P: ServiceHost>(
         &self,
         request: &Request,
         name: u64,
@@ -471,7 +479,7 @@ impl Reader {
         ctx.send(viewer, Response { served_by, ..Response::ok(request.id, result, bytes) });
     }
 
-    /// Whether a row has a field that this version does not know, and does not pass over.
+    /// Returns whether this reader must fail, because it rejects unknown fields and some row has one.
     fn cannot_read(&self, rows: &[SelectedRow]) -> bool {
         let tables = &self.settings.tables;
         let is_new = |row: &SelectedRow| tables.is_count(row.key) && Tally(row.value).has_field();
@@ -488,7 +496,7 @@ impl Reader {
         rows.iter().map(of).sum()
     }
 
-    /// Up to which offset the views of a window are in what was read, as far as its rows say.
+    /// Returns the log offset up to which the given rows have counted a video's views in one time window.
     fn last_of(&self, rows: &[SelectedRow], video: KeyId, window: u32, sub_count: u32) -> u64 {
         let tables = &self.settings.tables;
         let is_asked = |row: &&SelectedRow| match self.settings.processing.stored {
@@ -498,7 +506,7 @@ impl Reader {
         rows.iter().filter(is_asked).map(|row| Tally(row.value).last()).max().unwrap_or(0)
     }
 
-    /// The most watched videos, the first of them first: count and video.
+    /// Returns the most watched videos as (count, video), highest count first.
     fn top_of(&self, rows: &[SelectedRow]) -> Vec<(u64, KeyId)> {
         let wanted = usize::from(self.settings.reading.top_videos);
         let tables = &self.settings.tables;
@@ -518,9 +526,9 @@ impl Reader {
         top
     }
 
-    // What is remembered.
+    // The cache.
 
-    /// The place of a question among those whose answers are remembered.
+    /// Returns the cache key of a query.
     fn place(&self, request: &Request) -> u32 {
         match request.kind {
             OperationKind::Top => 2 * self.settings.tables.sizes.videos,

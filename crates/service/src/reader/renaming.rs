@@ -1,29 +1,29 @@
-//! A channel gets another name: as many rows as have it are written.
+//! Renames a channel by rewriting every row that contains its name.
 
-use super::{Part, Reader, ReaderControl};
+use super::{Reader, ReaderControl, Subrequest};
 use crate::message::{ServiceEvent, ServiceHost, ServiceTimer};
 use faultline_engine::{Context, SimDuration};
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Request};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Rows are written one after the other, with a pause: a job in the background, which is not to be in anybody's way.
+/// The pause between two row writes of a channel rename, which is a throttled background job.
 const PAUSE: SimDuration = SimDuration::from_ms(20);
-/// What failed is tried again after this.
+/// The delay before a failed rename write is retried.
 const AGAIN: SimDuration = SimDuration::from_ms(100);
-/// Readers get a new version one after the other.
+/// The interval between two readers' upgrades in a rolling deployment.
 const DEPLOYS_APART: SimDuration = SimDuration::from_ms(1_000);
-/// Bytes of a video's row, or a channel's.
+/// Size of a video's or channel's row, in bytes.
 const ROW_BYTES: u32 = 300;
 
-/// Rows that are still to be written.
+/// The progress of a channel rename: the rows that are still to be written.
 #[derive(Clone, Default)]
 pub(super) struct Renaming {
     waiting: VecDeque<(KeyId, u64)>,
     open: Option<(KeyId, u64)>,
     rows: u32,
     channel: u32,
-    /// Names given so far.
+    /// Number of channel renames so far. The number also serves as the newest channel name.
     names: u64,
 }
 
@@ -47,7 +47,7 @@ impl Reader {
                 return;
             }
         };
-        // One of them does it for all.
+        // Only the first reader performs a rename.
         if self.index > 0 {
             return;
         }
@@ -72,7 +72,7 @@ impl Reader {
             let Some((key, name)) = self.renaming.waiting.pop_front() else { return };
             self.renaming.open = Some((key, name));
             let write = Request::point(OperationId::default(), OperationKind::Write, key, ROW_BYTES);
-            self.ask(Part::Rename(key), Request { value: name, ..write }, ctx);
+            self.ask(Subrequest::Rename(key), Request { value: name, ..write }, ctx);
         }
     }
 

@@ -1,35 +1,36 @@
-//! What a worker puts aside of a partition, so that another one can go on from there.
+//! The checkpoint of a partition, from which another worker can resume.
 
 use faultline_engine::SimTime;
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
-/// Offset and state, taken together.
+/// A consistent snapshot of a partition's offset and aggregation state.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Checkpoint {
-    /// What is before this offset is in the state, or stored.
+    /// The log offset to resume from. Earlier events are included in the checkpoint, or already stored.
     pub offset: u64,
-    /// Version of the code that counted.
+    /// The version of the worker code that produced the counts.
     pub code: u64,
-    /// The latest view's time.
+    /// The watermark: the latest event time seen in the partition.
     pub watermark: SimTime,
-    /// By row: what is counted and may not be stored, and what is stored and may still grow.
+    /// The rows that may not be stored yet, or that may still grow.
     pub rows: Vec<CountedRow>,
-    /// Where each view is stored: by video and window, how many there were.
+    /// The number of individual views so far for each video and time window, if every view is stored as a
+    /// row.
     pub slots: Vec<(KeyId, u32)>,
-    /// The identities of the latest views, oldest first, by which duplicates are recognised.
+    /// The ids of the latest events, oldest first, by which duplicates are recognised.
     pub seen: Rc<Vec<u64>>,
 }
 
-/// A row as a checkpoint has it.
+/// A row's counts in a checkpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CountedRow {
     pub key: KeyId,
-    /// All that was counted.
+    /// The row's total count.
     pub total: u64,
-    /// Of that: what is not known to be stored.
+    /// The part of the row's count that is not known to be in the database yet.
     pub pending: u64,
-    /// Offset after the last view in it.
+    /// The log offset after the last event counted in the row.
     pub last: u64,
 }
 

@@ -1,7 +1,7 @@
 //! Counting the views of one partition.
 //!
-//! What is counted depends on the views before an offset of the partition and on nothing else: whoever counts
-//! the same part of the log, in however many pieces, gets the same rows. That is what makes a replay harmless.
+//! The counts depend only on the partition's views before an offset. Any worker that counts the same prefix
+//! of the log gets the same rows, however the prefix is split into chunks. This makes a replay harmless.
 
 use super::checkpoint::{Checkpoint, CountedRow};
 use super::seen::Seen;
@@ -13,51 +13,53 @@ use faultline_workload::operation::KeyId;
 use faultline_workload::tally::Tally;
 use std::rc::Rc;
 
-/// Views of one row that are followed at a time; others are not followed.
+/// Maximum number of sampled video views per row whose delay until storage is being measured.
 const FOLLOWED_MAX: usize = 8;
-/// The number of videos whose latest row is found without a search.
+/// Number of slots in the lookup cache that maps a video to its most recently used row.
 const HINTS: usize = 1_024;
-/// Bits of a video's number in a row of the most watched.
+/// Number of bits for the video id in a row of the most watched videos.
 const VIDEO_BITS: u32 = 20;
 
-/// What became of a view.
+/// The result of counting one video view.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Counted {
-    /// It is in this row.
+    /// The video view was counted in the row with this key.
     In(KeyId),
     Duplicate,
-    /// Its window is closed.
+    /// The video view arrived after its time window had closed.
     Late,
-    /// A bug left it out.
+    /// A simulated bug in the deployed code skipped the video view.
     LeftOut,
 }
 
-/// What a row is.
+/// The table that a worker's in-memory row belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RowKind {
-    /// A tally.
+    /// The view count of one video, time window and counter shard.
     Count,
-    /// One view: a tally of one, whose code is its device.
+    /// A single video view, stored in the format of a count whose `code` field holds the kind of device.
     Raw,
-    /// A rank of the most watched videos: count and video.
+    /// An entry in a list of the most watched videos: a count and a video id.
     Top,
 }
 
-/// A row that is counted in memory.
+/// A row that a worker aggregates in memory before writing it to the database.
 #[derive(Clone, Debug)]
 pub struct Row {
     pub kind: RowKind,
     pub total: u64,
-    /// Of the total, what is not known to be stored; of other kinds, whether the row is.
+    /// The part of the count that is not known to be in the database yet. For rows of single views or
+    /// rankings, nonzero means that the row needs writing.
     pub pending: u64,
-    /// Offset after the last view in it.
+    /// The log offset after the last event counted in the row.
     pub last: u64,
-    /// A write of it is under way; it waits to be written.
+    /// Whether a write of the row is in flight. `is_queued` means that the row waits to be written.
     pub is_writing: bool,
     pub is_queued: bool,
-    /// Views that are followed and not stored yet: when they happened, and their offsets.
+    /// The event times and log offsets of the video views that are sampled to measure freshness and not
+    /// stored yet.
     pub followed: Vec<(SimTime, u64)>,
-    /// Its count is in cold storage, and the row is to say so.
+    /// Whether the count has moved to cold storage, so that the database row is to become an archive marker.
     pub is_cold: bool,
 }
 
@@ -76,21 +78,21 @@ impl Row {
     }
 }
 
-/// What a worker counts of one partition.
+/// A worker's aggregation state for one partition.
 #[derive(Clone)]
 pub struct Counts {
     settings: Rc<ServiceSettings>,
     partition: u16,
-    /// Version of the code, and whether it counts wrongly.
+    /// The version of the worker code. `leaves_out_device` is that version's simulated bug, if any.
     pub code: u64,
     pub leaves_out_device: Option<u8>,
-    /// What is counted again is not followed again.
+    /// Whether old events are being recounted, in which case none is sampled to measure freshness again.
     pub is_recount: bool,
     watermark: SimTime,
     pub rows: Table<Row>,
-    /// By video, where `rows` had its latest row.
+    /// For each video, the index in `rows` of its most recently used row.
     hints: Vec<u32>,
-    /// By count row: the next slot for a view.
+    /// For each video and time window, the next free row for storing an individual view.
     slots: Table<u32>,
     seen: Seen,
 }
@@ -113,7 +115,7 @@ impl Counts {
         }
     }
 
-    /// Goes on from a checkpoint.
+    /// Restores a partition's aggregation state from a checkpoint.
     pub fn restored(settings: Rc<ServiceSettings>, partition: u16, from: &Checkpoint) -> Counts {
         let mut counts = Counts::new(settings, partition);
         counts.code = from.code;
@@ -137,7 +139,7 @@ impl Counts {
         }
     }
 
-    /// The state, as of an offset.
+    /// Takes a checkpoint of the aggregation state, which must reflect the events before `offset`.
     pub fn checkpoint(&self, offset: u64) -> Checkpoint {
         let rows = self.rows.iter().filter(|(_, row)| row.kind != RowKind::Top).map(|(key, row)| {
             CountedRow { key: *key as KeyId, total: row.total, pending: row.pending, last: row.last }
@@ -159,7 +161,7 @@ impl Counts {
             && sizes.window_ends(window) + self.settings.processing.lateness <= self.watermark
     }
 
-    /// Counts a view that stands at an offset.
+    /// Counts the video view at log offset `offset`.
     pub fn count(&mut self, view: &View, offset: u64) -> Counted {
         if !self.seen.is_new(view.id) {
             return Counted::Duplicate;
@@ -171,7 +173,7 @@ impl Counts {
         if processing.delivery == Delivery::EffectivelyOnce && self.is_closed(window) {
             return Counted::Late;
         }
-        // Where each view is stored, whoever reads counts.
+        // If raw views are stored, readers do the counting.
         let counts_now = processing.stored != Stored::Events;
         if counts_now && self.leaves_out_device == Some(view.device) {
             return Counted::LeftOut;
@@ -203,13 +205,13 @@ impl Counts {
         Counted::In(key)
     }
 
-    /// Rows that are to be written and neither wait for it nor are being written.
+    /// Returns the keys of rows with unstored changes that are neither queued nor being written.
     pub fn unwritten(&self) -> Vec<KeyId> {
         let due = self.rows.iter().filter(|(_, row)| row.pending > 0 && !row.is_queued && !row.is_writing);
         due.map(|(key, _)| *key as KeyId).collect()
     }
 
-    /// Forgets rows that are stored and will not grow.
+    /// Evicts rows that are stored and can no longer grow.
     pub fn forget_closed(&mut self) {
         let gone: Vec<u64> = self
             .rows
@@ -231,14 +233,15 @@ impl Counts {
         }
     }
 
-    /// Whether it is one of the last slots of its window, which take all further views.
+    /// Returns whether a row is an overflow row, which counts the video views that did not get a row of their
+    /// own.
     fn is_shared_slot(&self, key: KeyId) -> bool {
         let tables = &self.settings.tables;
         let sizes = &tables.sizes;
         (key - tables.raw(0, 0, 0)) % sizes.raw_slots >= sizes.own_raw_slots()
     }
 
-    /// Brings the rows of the most watched videos of each window up to date.
+    /// Updates the list of most watched videos for each window that has changed.
     pub fn rank(&mut self) {
         let settings = Rc::clone(&self.settings);
         let tables = &settings.tables;
@@ -272,7 +275,7 @@ impl Counts {
         }
     }
 
-    /// Rows of windows that are closed and old, whose counts are stored: they can go to cold storage.
+    /// Returns up to `most` stored rows of old, closed windows, which can move to cold storage.
     pub fn to_archive(&self, now: SimTime, most: usize) -> Vec<(KeyId, Tally)> {
         let settings = &self.settings;
         let Some(hot) = settings.processing.hot_windows else { return Vec::new() };
@@ -287,7 +290,7 @@ impl Counts {
         old.take(most).map(|(key, row)| (*key as KeyId, Tally::new(self.code, row.total, row.last))).collect()
     }
 
-    /// Counts are in cold storage: their rows are to say so.
+    /// Marks rows as moved to cold storage, so that their database rows are overwritten with archive markers.
     pub fn archived(&mut self, rows: &[(KeyId, Tally)]) {
         for (key, _) in rows {
             if let Some(row) = self.rows.get_mut(u64::from(*key)) {
@@ -296,7 +299,8 @@ impl Counts {
         }
     }
 
-    /// What a write of a row says, and how much of what is pending it covers.
+    /// Returns the value to write for a row and how much unstored count it includes, or `None` if everything
+    /// is stored.
     pub fn to_write(&self, key: KeyId) -> Option<(u64, u64)> {
         let row = self.rows.get(u64::from(key)).filter(|row| row.pending > 0)?;
         let is_exact = self.settings.processing.delivery == Delivery::EffectivelyOnce;
@@ -308,7 +312,8 @@ impl Counts {
         })
     }
 
-    /// A write of a row was answered: what it covered is stored. When views happened that were followed.
+    /// Records that a row's write is stored. Returns the event times of the video views in it that were
+    /// sampled to measure freshness.
     pub fn stored(&mut self, key: KeyId, value: u64, covered: u64) -> Vec<SimTime> {
         let Some(row) = self.rows.get_mut(u64::from(key)) else { return Vec::new() };
         row.is_writing = false;
@@ -322,13 +327,14 @@ impl Counts {
     }
 }
 
-/// The views of a row of views: all, or those of one device.
+/// Returns the number of video views in a row of the raw views table, optionally only those from one kind of
+/// device.
 pub fn raw_views(value: u64, device: Option<u8>) -> u64 {
     let tally = Tally(value);
     if device.is_none_or(|device| tally.code() == u64::from(device)) { tally.count() } else { 0 }
 }
 
-/// Count and video of a row of the most watched.
+/// Decodes a row of the most watched videos into (count, video).
 pub fn ranked(value: u64) -> (u64, KeyId) {
     (value >> VIDEO_BITS, (value & ((1 << VIDEO_BITS) - 1)) as KeyId)
 }

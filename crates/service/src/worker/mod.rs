@@ -38,19 +38,20 @@
 //! Left out: joins of streams, timers set by users, state that does not fit into memory.
 
 pub mod checkpoint;
+mod checkpointing;
 pub mod counting;
 mod inbox;
 mod membership;
 mod partition;
 #[doc(hidden)]
 pub mod progress;
-mod putting_aside;
 pub mod scaling;
 mod seen;
 mod writing;
 
 use super::message::{ServiceEvent, ServiceHost, ServiceMessage, ServiceTimer, ServiceToken};
 use super::settings::{ServiceSettings, Trigger};
+use checkpointing::ObjectRequest;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Heaviest, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use faultline_event_log::fetcher::{Fetcher, RETRY_AFTER};
@@ -58,66 +59,67 @@ use faultline_event_log::message::LogMessage;
 use faultline_workload::operation::Response;
 use faultline_workload::tally::Tally;
 use inbox::Inbox;
-use partition::{DeadLetters, Part};
-use putting_aside::Asked;
-use scaling::Standing;
+use partition::{DeadLetters, PartitionState};
+use scaling::ScalingState;
 use std::rc::Rc;
-use writing::Store;
+use writing::DatabaseClient;
 
-/// Dead letters that no broker has taken are sent again after this.
+/// Time after which unacknowledged dead letters are resent.
 const DEAD_LETTER_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
-/// A request to the object store without an answer is given up after this.
+/// Time-out of a worker's request to the object store.
 const OBJECT_TIMEOUT: SimDuration = SimDuration::from_ms(5_000);
-/// Requests of one kind under way at most: several for each partition.
+/// Maximum number of in-flight requests of one kind, which allows several for each partition.
 const REQUESTS_MAX: usize = 4_096;
-/// Core time for any answer.
+/// CPU time that a worker needs to handle any reply.
 const ANSWER_SERVICE: SimDuration = SimDuration(3_000);
-/// Operations of workers and readers are numbered as clients' are; these are no client's numbers.
+/// The client id under which the first worker sends database requests, chosen not to collide with real
+/// clients.
 pub const FIRST_WORKER_CLIENT: u32 = 1 << 20;
 
-/// What an operator can have done to workers.
+/// An operator's command to the workers.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum WorkerControl {
-    /// A version of the code goes out that leaves the views of a device out, or none.
+    /// Deploys a buggy worker version that skips the video views from one kind of device, or a correct
+    /// version if `None`.
     Deploy { leaves_out_device: Option<u8> },
-    /// All is counted again, from the views in the object store.
+    /// Recounts everything from the raw video views in the object store.
     Recount,
-    /// A version of the code goes out whose rows have a field more.
+    /// Deploys a worker version whose rows have an additional field.
     AddField,
-    /// So many workers are to run; none: as many as in the beginning.
+    /// Sets the number of running workers. `None` restores the initial number.
     Scale { workers: Option<usize> },
 }
 
-/// One worker.
+/// A stream processor that aggregates events into windowed counts and writes them to a database.
 #[derive(Clone)]
 pub struct Worker {
-    /// Core time by partition, each of which has one core at most, and views by video: for the forecast.
+    /// CPU time by partition, for the load forecast. A partition can use at most one core.
     pub partitions_worked: Heaviest,
     pub videos_counted: Heaviest,
     settings: Rc<ServiceSettings>,
     index: usize,
     fetcher: Fetcher,
-    parts: Table<Part>,
-    objects: PendingTable<Asked>,
+    parts: Table<PartitionState>,
+    objects: PendingTable<ObjectRequest>,
     dead_letters: PendingTable<DeadLetters>,
-    store: Store,
+    store: DatabaseClient,
     inbox: Inbox,
-    /// Version of the code that is out, and what it leaves out.
+    /// The deployed code version. `leaves_out_device` is that version's simulated bug, if any.
     code: u64,
     leaves_out_device: Option<u8>,
-    standing: Standing,
-    /// Whether it works now: always, unless it works in jobs or stands by.
+    standing: ScalingState,
+    /// Whether the worker is active, which it is unless it stands by or waits for its next batch job.
     is_working: bool,
     counted: u64,
-    /// When what was put off is tried again.
+    /// When the retry timer fires, if it is set.
     retries_at: Option<SimTime>,
-    /// When it next puts its partitions aside.
+    /// When the next periodic checkpoint is due.
     checkpoint_at: SimTime,
 }
 
 impl Worker {
     pub fn new(settings: Rc<ServiceSettings>, index: usize) -> Worker {
-        let store = Store::new(&settings, FIRST_WORKER_CLIENT + index as u32);
+        let store = DatabaseClient::new(&settings, FIRST_WORKER_CLIENT + index as u32);
         let runs = index < settings.processing.workers;
         Worker {
             fetcher: Fetcher::new(index),
@@ -130,7 +132,7 @@ impl Worker {
             inbox: Inbox::default(),
             code: 0,
             leaves_out_device: None,
-            standing: if runs { Standing::Runs } else { Standing::StandsBy },
+            standing: if runs { ScalingState::Runs } else { ScalingState::StandsBy },
             is_working: false,
             counted: 0,
             retries_at: None,
@@ -140,24 +142,24 @@ impl Worker {
         }
     }
 
-    // What is shown of it.
+    // Queries.
 
-    /// The partitions that it has, with the offsets that it goes on from and that it knows to be written.
+    /// Returns each owned partition with the next offset to count and the last known high watermark.
     pub fn partitions(&self) -> impl Iterator<Item = (u16, u64, u64)> + '_ {
         self.parts.iter().map(|(partition, part)| (*partition as u16, part.next, part.end))
     }
 
-    /// Views that it has counted since it started.
+    /// Returns the number of video views that the worker has processed since it started.
     pub fn counted(&self) -> u64 {
         self.counted
     }
 
-    /// Rows that wait in memory, and on disk.
+    /// Returns the numbers of rows that wait to be written, in memory and on disk.
     pub fn waiting_rows(&self) -> (usize, usize) {
         self.store.waiting()
     }
 
-    /// Rows that can wait in memory and on disk before it fetches nothing more.
+    /// Returns how many rows can wait in memory and on disk before backpressure stops fetching.
     pub fn room_for_rows(&self) -> usize {
         self.settings.processing.buffer_rows + self.settings.processing.spill_rows
     }
@@ -170,7 +172,7 @@ impl Worker {
         self.store.is_in_trouble()
     }
 
-    /// Windows and rows in memory.
+    /// Returns the number of rows that the worker holds in memory, over all partitions.
     pub fn open_rows(&self) -> usize {
         self.parts.iter().map(|(_, part)| part.counts.rows.len()).sum()
     }
@@ -179,19 +181,20 @@ impl Worker {
         self.is_working
     }
 
-    /// The oldest checkpoint of its partitions is so many views behind what is counted.
+    /// Returns the number of video views counted since the last checkpoints, summed over all partitions.
     pub fn since_checkpoint(&self) -> u64 {
-        self.parts.iter().map(|(_, part)| part.next.saturating_sub(part.put_aside)).sum()
+        self.parts.iter().map(|(_, part)| part.next.saturating_sub(part.checkpointed_offset)).sum()
     }
 
-    /// How much of the time between two checkpoints has passed, 0 to 1; none where there is nothing to put aside.
+    /// Returns the elapsed fraction of the checkpoint interval, from 0 to 1, or `None` if the worker is idle
+    /// or has no partition.
     pub fn checkpoint_share(&self, now: SimTime) -> Option<f64> {
         let every = self.settings.processing.checkpoint_every.0 as f64;
         let left = self.checkpoint_at.0.saturating_sub(now.0) as f64;
         (self.is_working() && !self.parts.is_empty()).then(|| (1.0 - left / every).clamp(0.0, 1.0))
     }
 
-    // What happens to it.
+    // Handlers.
 
     pub fn on_start<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         let incarnation = ctx.incarnation();
@@ -207,7 +210,7 @@ impl Worker {
         self.checkpoint_at = ctx.monotonic() + until_checkpoint;
         ctx.set_timer(until_checkpoint, ServiceTimer::Checkpoint);
         match processing.trigger {
-            Trigger::Stream => self.is_working = self.standing == Standing::Runs,
+            Trigger::Stream => self.is_working = self.standing == ScalingState::Runs,
             Trigger::Every(every) => {
                 ctx.set_timer_at(next_multiple(ctx.monotonic(), every), ServiceTimer::Job)
             }
@@ -240,12 +243,12 @@ impl Worker {
         }
     }
 
-    /// A node has answered a heartbeat.
+    /// Marks a database endpoint as up after it has answered a heartbeat.
     pub fn on_heartbeat(&mut self, from: NodeId) {
         self.store.endpoints.mark_up(from);
     }
 
-    /// An endpoint of the database has reset its connections, or a broker has refused or reset one.
+    /// Handles a lost connection to a database endpoint or a broker, by failing the requests in flight to it.
     pub fn on_disconnected<P: ServiceHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         self.reset_requests(from, ctx);
         for (asked, refusal) in self.fetcher.on_disconnected(&self.settings.log, from) {
@@ -260,7 +263,7 @@ impl Worker {
     pub fn on_timer<P: ServiceHost>(&mut self, timer: ServiceTimer, ctx: &mut Context<P>) {
         match timer {
             ServiceTimer::MemberHeartbeat => {
-                self.say_alive(ctx);
+                self.send_heartbeat(ctx);
                 ctx.set_timer(self.settings.log.member_heartbeat, ServiceTimer::MemberHeartbeat);
             }
             ServiceTimer::Flush => {
@@ -271,7 +274,7 @@ impl Worker {
             }
             ServiceTimer::Checkpoint => {
                 if self.is_working() {
-                    self.put_all_aside(ctx);
+                    self.checkpoint_all(ctx);
                 }
                 let every = self.settings.processing.checkpoint_every;
                 self.checkpoint_at = ctx.monotonic() + every;
@@ -316,7 +319,7 @@ impl Worker {
         }
     }
 
-    /// What was put off is tried again after a while, or sooner if that is due.
+    /// Schedules a retry after `wait`, unless an earlier retry is already scheduled.
     fn retry_after<P: ServiceHost>(&mut self, wait: SimDuration, ctx: &mut Context<P>) {
         let at = ctx.monotonic() + wait;
         if self.retries_at.is_none_or(|due| at < due) {
@@ -325,7 +328,7 @@ impl Worker {
         }
     }
 
-    /// Another version of the code counts from now on.
+    /// Switches the worker and all its partitions to a new code version.
     fn deploy(&mut self, leaves_out_device: Option<u8>) {
         self.code += 1;
         self.leaves_out_device = leaves_out_device;
@@ -335,7 +338,7 @@ impl Worker {
         }
     }
 
-    /// Core time for any message.
+    /// Returns the CPU time that a worker needs to handle any message.
     pub fn answer_time() -> SimDuration {
         ANSWER_SERVICE
     }
@@ -368,7 +371,7 @@ impl Worker {
     fn begin_job<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         if let Trigger::Every(every) = self.settings.processing.trigger {
             ctx.set_timer_at(next_multiple(ctx.monotonic(), every), ServiceTimer::Job);
-            if !self.is_working() && self.standing == Standing::Runs {
+            if !self.is_working() && self.standing == ScalingState::Runs {
                 self.is_working = true;
                 ctx.output(ServiceEvent::Job { node: ctx.id(), begins: true });
                 for part in self.parts.values_mut() {
@@ -379,8 +382,8 @@ impl Worker {
         }
     }
 
-    /// A job ends when all that it took is counted, stored and put aside.
-    fn look_at_job<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
+    /// Ends the current batch job once all its events are counted, stored and checkpointed.
+    fn end_job_if_done<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         if self.settings.processing.trigger == Trigger::Stream || !self.is_working() {
             return;
         }
@@ -392,24 +395,25 @@ impl Worker {
         if !is_written {
             return;
         }
-        self.put_all_aside(ctx);
-        if self.parts.iter().all(|(_, part)| part.put_aside == part.next && part.is_put_aside()) {
+        self.checkpoint_all(ctx);
+        if self.parts.iter().all(|(_, part)| part.checkpointed_offset == part.next && part.is_checkpointed())
+        {
             self.is_working = false;
             ctx.output(ServiceEvent::Job { node: ctx.id(), begins: false });
         }
     }
 
-    fn part(&mut self, partition: u16, generation: u64) -> Option<&mut Part> {
+    fn part(&mut self, partition: u16, generation: u64) -> Option<&mut PartitionState> {
         self.parts.get_mut(u64::from(partition)).filter(|part| part.generation == generation)
     }
 }
 
-/// The next multiple of an interval after a moment.
+/// Returns the first multiple of `every` after `now`.
 fn next_multiple(now: SimTime, every: SimDuration) -> SimTime {
     SimTime((now.0 / every.0 + 1) * every.0)
 }
 
-/// A ticket for what waits; none if too much does. `timer` says that its time is over.
+/// Registers an in-flight request and arms `timer` for its time-out. Returns `None` if the table is full.
 fn ticket_of<T, P: ServiceHost>(
     table: &mut PendingTable<T>,
     entry: T,

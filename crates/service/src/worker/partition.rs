@@ -1,4 +1,4 @@
-//! A partition at a worker: fetched, looked up, counted, chunk by chunk.
+//! A worker's processing of one partition: fetch, look up and count, one chunk of views at a time.
 
 use super::counting::{Counted, Counts};
 use super::{RETRY_AFTER, Worker, ticket_of};
@@ -8,92 +8,95 @@ use crate::view::View;
 use faultline_engine::custody::{Report, Summing};
 use faultline_engine::{Context, SimDuration, SimTime, Ticket};
 use faultline_event_log::batch::Batch;
-use faultline_event_log::fetcher::{Asked, events_from};
+use faultline_event_log::fetcher::{FetcherRequest, events_from};
 use faultline_event_log::group::Assignment;
 use faultline_event_log::message::{Fetched, LogMessage, LogRefusal};
 use faultline_event_log::settings::Acks;
 use std::rc::Rc;
 
-/// A chunk has a core for so long at a time: answers of the database and other partitions come in between.
+/// The length of one CPU time slice for a batch of events. Database replies and other partitions run between
+/// slices.
 const TURN: SimDuration = SimDuration::from_ms(10);
 
-/// What a partition waits for.
+/// The processing phase of a partition at its worker.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Stage {
-    /// Its checkpoint.
+pub(super) enum Phase {
+    /// Loading the partition's checkpoint.
     Resuming,
-    /// Nothing: it can be fetched.
+    /// Ready for the next fetch.
     Idle,
     Fetching,
-    /// Its offset is being put aside before the work.
+    /// Committing the offset before processing a batch of events (at-most-once delivery).
     Committing,
-    /// So many videos are being looked up.
+    /// Waiting for this many video lookups.
     LookingUp(u32),
     Processing,
-    /// It stands at a malformed view.
+    /// The partition is blocked by a malformed event.
     Stuck,
 }
 
-/// Views on their way to the queue of dead letters, malformed or late.
+/// Malformed or late events that are being sent to the dead-letter queue.
 #[derive(Clone)]
 pub(super) struct DeadLetters {
     partition: u16,
     generation: u64,
     letters: Rc<[(View, bool)]>,
-    /// Which broker is asked.
+    /// Index of the broker to which the next attempt goes.
     broker: usize,
 }
 
-/// One partition at its worker.
+/// A worker's state for one partition that it owns.
 #[derive(Clone)]
-pub(super) struct Part {
+pub(super) struct PartitionState {
     pub partition: u16,
     pub generation: u64,
-    pub stage: Stage,
-    /// What is before this offset is counted.
+    pub phase: Phase,
+    /// The log offset of the next event to count.
     pub next: u64,
-    /// What was last known to be written in the log.
+    /// The partition's last known high watermark.
     pub end: u64,
-    /// Views that are being worked on, from `next` on, and core time that they still need.
+    /// The batch of video views being processed, starting at offset `next`. `work_left` is the CPU time that
+    /// it still needs.
     pub chunk: Rc<[View]>,
     work_left: SimDuration,
     pub began_at: SimTime,
     pub counts: Counts,
-    /// Offset of the last checkpoint that was taken.
-    pub put_aside: u64,
-    pub is_putting_aside: bool,
-    /// Counts of old windows are on their way to cold storage.
+    /// The offset of the last completed checkpoint.
+    pub checkpointed_offset: u64,
+    pub is_checkpointing: bool,
+    /// Whether counts of old windows are being written to cold storage.
     pub is_archiving: bool,
-    /// Something has changed since the last checkpoint was begun.
+    /// Whether the state has changed since the last checkpoint began.
     pub is_changed: bool,
-    /// Views counted and not yet in the object store, from this offset on.
+    /// The log offset of the first event in `raw`, which holds the counted video views that are not yet in
+    /// the object store.
     pub raw_base: u64,
     pub raw: Vec<View>,
     pub is_leaving: bool,
     pub dead_letters_open: u32,
-    /// Where the log ended when the job began, and whether the job has all that was there.
+    /// The offset at which the current batch job ends: the log's end when the job began.
     pub job_end: Option<u64>,
     pub has_caught_up: bool,
-    /// It counts again what the object store has.
+    /// Whether the partition is being recounted from the raw video views in the object store.
     pub recounts: bool,
     pub recount_wanted: bool,
 }
 
-impl Part {
-    pub fn new(settings: Rc<ServiceSettings>, assigned: Assignment) -> Part {
+impl PartitionState {
+    pub fn new(settings: Rc<ServiceSettings>, assigned: Assignment) -> PartitionState {
         let Assignment { partition, generation } = assigned;
-        Part {
+        PartitionState {
             partition,
             generation,
-            stage: Stage::Resuming,
+            phase: Phase::Resuming,
             next: 0,
             end: 0,
             chunk: Rc::new([]),
             work_left: SimDuration::ZERO,
             began_at: SimTime::ZERO,
             counts: Counts::new(settings, partition),
-            put_aside: 0,
-            is_putting_aside: false,
+            checkpointed_offset: 0,
+            is_checkpointing: false,
             is_archiving: false,
             is_changed: false,
             raw_base: 0,
@@ -107,43 +110,43 @@ impl Part {
         }
     }
 
-    /// Whether nothing of it is under way, so that its state is all there is.
+    /// Returns whether the partition has no processing, write, checkpoint or dead letter in flight.
     pub fn is_quiet(&self) -> bool {
-        let is_at_rest = matches!(self.stage, Stage::Idle | Stage::Fetching | Stage::Stuck);
-        is_at_rest && !self.is_putting_aside && self.dead_letters_open == 0 && !self.is_writing()
+        let is_at_rest = matches!(self.phase, Phase::Idle | Phase::Fetching | Phase::Stuck);
+        is_at_rest && !self.is_checkpointing && self.dead_letters_open == 0 && !self.is_writing()
     }
 
     fn is_writing(&self) -> bool {
         self.counts.rows.iter().any(|(_, row)| row.is_writing)
     }
 
-    /// Whether all that was counted is stored.
+    /// Returns whether all of the partition's counts are stored in the database.
     pub fn is_written(&self) -> bool {
         self.counts.rows.iter().all(|(_, row)| row.pending == 0)
     }
 
-    pub fn is_put_aside(&self) -> bool {
-        !self.is_putting_aside && !self.is_changed && self.raw.is_empty()
+    pub fn is_checkpointed(&self) -> bool {
+        !self.is_checkpointing && !self.is_changed && self.raw.is_empty()
     }
 }
 
 impl Worker {
     pub(super) fn fetch_all<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
-        let idle = self.parts.iter().filter(|(_, part)| part.stage == Stage::Idle);
+        let idle = self.parts.iter().filter(|(_, part)| part.phase == Phase::Idle);
         let idle: Vec<u16> = idle.map(|(partition, _)| *partition as u16).collect();
         for partition in idle {
             self.fetch(partition, ctx);
         }
     }
 
-    /// Asks for what comes next, if it may.
+    /// Fetches a partition's next batch of events, unless the partition is busy or fetching is paused.
     pub(super) fn fetch<P: ServiceHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         if self.store.holds_back || self.fetcher.member.is_evicted() || !self.is_working() {
             return;
         }
         let settings = Rc::clone(&self.settings);
         let Some(part) = self.parts.get_mut(u64::from(partition)) else { return };
-        if part.stage != Stage::Idle
+        if part.phase != Phase::Idle
             || part.is_leaving
             || part.recount_wanted
             || part.has_caught_up && !part.recounts
@@ -151,7 +154,7 @@ impl Worker {
             return;
         }
         if part.recounts {
-            part.stage = Stage::Fetching;
+            part.phase = Phase::Fetching;
             self.ask_for_segment(partition, ctx);
             return;
         }
@@ -161,7 +164,7 @@ impl Worker {
         }
         let wanted = (partition, part.next, settings.processing.fetch_views);
         if self.fetcher.fetch(&settings.log, wanted, ServiceTimer::TimeOut, ctx) {
-            part.stage = Stage::Fetching;
+            part.phase = Phase::Fetching;
         }
     }
 
@@ -171,7 +174,9 @@ impl Worker {
         outcome: Result<Fetched, LogRefusal>,
         ctx: &mut Context<P>,
     ) {
-        let Some(asked @ Asked { partition, generation, .. }) = self.fetcher.answered(ticket) else { return };
+        let Some(asked @ FetcherRequest { partition, generation, .. }) = self.fetcher.answered(ticket) else {
+            return;
+        };
         let fetched = match outcome {
             Ok(fetched) => fetched,
             Err(refusal) => return self.fetch_failed(asked, refusal, ctx),
@@ -180,7 +185,7 @@ impl Worker {
         let is_job = settings.processing.trigger != Trigger::Stream;
         let Some(part) = self.part(partition, generation) else { return };
         part.end = fetched.committed;
-        part.stage = Stage::Idle;
+        part.phase = Phase::Idle;
         let job_end = *part.job_end.get_or_insert(fetched.committed);
         let mut views =
             Vec::with_capacity(fetched.batches.iter().map(|stored| stored.batch.events.len()).sum());
@@ -189,29 +194,30 @@ impl Worker {
             part.has_caught_up = is_job && part.next >= job_end;
             self.recount_if_wanted(partition, ctx);
             self.fetch(partition, ctx);
-            self.look_at_job(ctx);
-            self.let_go(ctx);
+            self.end_job_if_done(ctx);
+            self.checkpoint_revoked(ctx);
         } else if part.is_leaving {
-            self.let_go(ctx);
+            self.checkpoint_revoked(ctx);
         } else {
             self.take(partition, views.into(), ctx);
         }
     }
 
-    /// A chunk is there, and begins at the next offset.
+    /// Starts work on a fetched batch of events, which begins at the partition's next offset.
     pub(super) fn take<P: ServiceHost>(&mut self, partition: u16, views: Rc<[View]>, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
         let Some(part) = self.parts.get_mut(u64::from(partition)) else { return };
         part.chunk = views;
         if settings.processing.delivery == Delivery::AtMostOnce {
-            part.stage = Stage::Committing;
+            part.phase = Phase::Committing;
             self.commit_before(partition, ctx);
         } else {
             self.look_up(partition, ctx);
         }
     }
 
-    /// Looks up the videos of a chunk that are not remembered, and goes on when all are there.
+    /// Looks up the uncached videos that a batch of events refers to, and starts processing once all lookups
+    /// have ended.
     pub(super) fn look_up<P: ServiceHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let Some(part) = self.parts.get_mut(u64::from(partition)) else { return };
         let generation = part.generation;
@@ -224,13 +230,13 @@ impl Worker {
         }
         let Some(part) = self.parts.get_mut(u64::from(partition)) else { return };
         if asked > 0 {
-            part.stage = Stage::LookingUp(asked);
+            part.phase = Phase::LookingUp(asked);
         } else {
             self.process(partition, ctx);
         }
     }
 
-    /// A video was looked up, with or without success.
+    /// Records that a video lookup has ended, successfully or not.
     pub(super) fn looked_up<P: ServiceHost>(
         &mut self,
         partition: u16,
@@ -238,7 +244,7 @@ impl Worker {
         ctx: &mut Context<P>,
     ) {
         let Some(part) = self.part(partition, generation) else { return };
-        if let Stage::LookingUp(left) = &mut part.stage {
+        if let Phase::LookingUp(left) = &mut part.phase {
             *left -= 1;
             if *left == 0 {
                 self.process(partition, ctx);
@@ -248,7 +254,7 @@ impl Worker {
 
     fn process<P: ServiceHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let Some(part) = self.parts.get_mut(u64::from(partition)) else { return };
-        part.stage = Stage::Processing;
+        part.phase = Phase::Processing;
         part.began_at = ctx.monotonic();
         let each = self.settings.processing.service.sample(ctx.random());
         part.work_left = SimDuration(each.0 * part.chunk.len() as u64);
@@ -257,7 +263,8 @@ impl Worker {
         work_on(part, ctx);
     }
 
-    /// The core time of a chunk is over: it is counted.
+    /// Handles the end of a CPU time slice for a batch of video views. After the last slice, counts the
+    /// views.
     pub(super) fn on_processed<P: ServiceHost>(
         &mut self,
         partition: u16,
@@ -274,7 +281,7 @@ impl Worker {
         }
         let chunk = std::mem::replace(&mut part.chunk, Rc::new([]));
         part.counts.is_recount = part.recounts;
-        part.stage = Stage::Idle;
+        part.phase = Phase::Idle;
         part.is_changed = true;
         let first = part.next;
         let mut letters = Vec::new();
@@ -283,7 +290,7 @@ impl Worker {
         for (view, offset) in chunk.iter().zip(first..) {
             if view.is_malformed {
                 if !processing.dead_letters {
-                    part.stage = Stage::Stuck;
+                    part.phase = Phase::Stuck;
                     break;
                 }
                 letters.push((*view, false));
@@ -308,8 +315,8 @@ impl Worker {
         }
         part.end = part.end.max(part.next);
         part.has_caught_up = is_job && part.job_end.is_some_and(|end| part.next >= end);
-        let is_stuck = part.stage == Stage::Stuck;
-        // They are there already when all is counted again.
+        let is_stuck = part.phase == Phase::Stuck;
+        // During a recount, these views are already in the dead-letter queue.
         let is_dead = !letters.is_empty() && !part.recounts;
         part.dead_letters_open += u32::from(is_dead);
         self.counted += counted;
@@ -325,21 +332,21 @@ impl Worker {
             self.enqueue(partition, each, ctx);
         }
         self.write(ctx);
-        self.let_go(ctx);
+        self.checkpoint_revoked(ctx);
         self.recount_if_wanted(partition, ctx);
         self.fetch(partition, ctx);
-        self.look_at_job(ctx);
+        self.end_job_if_done(ctx);
     }
 
     pub(super) fn fetch_failed<P: ServiceHost>(
         &mut self,
-        Asked { partition, generation, .. }: Asked,
+        FetcherRequest { partition, generation, .. }: FetcherRequest,
         refusal: LogRefusal,
         ctx: &mut Context<P>,
     ) {
         let part = self.parts.get_mut(partition.into()).filter(|part| part.generation == generation);
         let Some(part) = part else { return };
-        part.stage = Stage::Idle;
+        part.phase = Phase::Idle;
         if let Some(next) =
             self.fetcher.on_refusal(&self.settings.log, (partition, Some(part.next)), refusal, ctx)
         {
@@ -350,14 +357,14 @@ impl Worker {
         }
         self.retry_after(RETRY_AFTER, ctx);
         self.recount_if_wanted(partition, ctx);
-        self.let_go(ctx);
+        self.checkpoint_revoked(ctx);
     }
 
     // Dead letters.
 
     pub(super) fn send_dead_letters<P: ServiceHost>(&mut self, dead: DeadLetters, ctx: &mut Context<P>) {
         if self.reads_queue() {
-            return self.set_aside(&dead, ctx);
+            return self.finish_dead_letters(&dead, ctx);
         }
         let brokers = &self.settings.log.brokers;
         let events = dead.letters.iter().map(|(view, _)| view.event());
@@ -370,7 +377,8 @@ impl Worker {
         }
     }
 
-    /// What is refused is sent again, to another broker, when its time is over.
+    /// Handles a broker's reply to dead letters. Refused letters are resent to another broker after their
+    /// time-out.
     pub(super) fn on_dead_letters_taken<P: ServiceHost>(
         &mut self,
         ticket: Ticket,
@@ -378,24 +386,24 @@ impl Worker {
         ctx: &mut Context<P>,
     ) {
         if let Some(dead) = is_taken.then(|| self.dead_letters.remove(ticket)).flatten() {
-            self.set_aside(&dead, ctx);
+            self.finish_dead_letters(&dead, ctx);
         }
     }
 
-    fn set_aside<P: ServiceHost>(&mut self, dead: &DeadLetters, ctx: &mut Context<P>) {
+    fn finish_dead_letters<P: ServiceHost>(&mut self, dead: &DeadLetters, ctx: &mut Context<P>) {
         for (view, is_late) in dead.letters.iter() {
             let node = ctx.id();
             ctx.output(ServiceEvent::DeadLetter { node, video: view.video, at: view.at, is_late: *is_late });
         }
         if let Some(part) = self.part(dead.partition, dead.generation) {
             part.dead_letters_open = part.dead_letters_open.saturating_sub(1);
-            self.let_go(ctx);
+            self.checkpoint_revoked(ctx);
         }
     }
 }
 
-/// Spends a turn of core time on a chunk.
-fn work_on<P: ServiceHost>(part: &mut Part, ctx: &mut Context<P>) {
+/// Submits the next CPU time slice for a partition's current batch of events.
+fn work_on<P: ServiceHost>(part: &mut PartitionState, ctx: &mut Context<P>) {
     let turn = part.work_left.min(TURN);
     part.work_left = part.work_left - turn;
     let (partition, generation) = (part.partition, part.generation);

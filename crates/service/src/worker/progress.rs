@@ -2,44 +2,46 @@
 
 use super::Worker;
 use super::counting::RowKind;
-use super::partition::Stage;
+use super::partition::Phase;
 use crate::settings::Delivery;
 use faultline_workload::operation::KeyId;
 use faultline_workload::tally::Tally;
 
-/// The views of a partition that its owner has yet to store.
+/// A worker's outstanding work on a partition: the events not yet counted, and the counts not yet stored.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Progress {
-    /// The offset of the first view that it has not counted.
+    /// The log offset of the first event that the worker has not counted.
     pub next: u64,
-    /// The rows that it has counted in memory or spilled, and not stored.
+    /// The rows that the worker has counted, in memory or spilled to disk, but not stored.
     pub rows: Vec<UnstoredRow>,
 }
 
-/// A write that a worker owes to the database.
+/// A row update that a worker has yet to write to the database.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct UnstoredRow {
     pub key: KeyId,
-    /// Whether the database may have applied a part of it already, so that [`applied_to`](Self::applied_to) can be too high.
+    /// Whether the database may already have applied part of this write, so that
+    /// [`applied_to`](Self::applied_to) can be too high.
     pub is_in_doubt: bool,
     value: Tally,
     is_addition: bool,
 }
 
 impl UnstoredRow {
-    /// The row's value after the write.
+    /// Returns the value that the stored row will have after this write.
     pub fn applied_to(&self, stored: Tally) -> Tally {
         if self.is_addition { stored.plus(self.value) } else { stored.max(self.value) }
     }
 }
 
 impl Worker {
-    /// `None` if it does not own the partition, still loads its checkpoint, or recounts it from the object store.
+    /// Returns the worker's progress on a partition. Returns `None` if the worker does not own it, is loading
+    /// its checkpoint, or is recounting it.
     pub fn progress(&self, partition: u16) -> Option<Progress> {
         let part = self.parts.get(u64::from(partition))?;
-        if part.stage == Stage::Resuming || part.recounts || part.recount_wanted {
+        if part.phase == Phase::Resuming || part.recounts || part.recount_wanted {
             return None;
         }
         let adds = self.settings.processing.delivery != Delivery::EffectivelyOnce;
@@ -54,8 +56,8 @@ impl Worker {
         Some(Progress { next: part.next, rows: rows.collect() })
     }
 
-    /// Whether a malformed view blocks one of its partitions.
+    /// Returns whether a malformed event blocks one of the worker's partitions.
     pub fn is_stuck(&self) -> bool {
-        self.parts.iter().any(|(_, part)| part.stage == Stage::Stuck)
+        self.parts.iter().any(|(_, part)| part.phase == Phase::Stuck)
     }
 }

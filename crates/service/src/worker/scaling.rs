@@ -1,11 +1,11 @@
-//! Workers that are added and taken away while the service runs.
+//! Adding and removing workers while the service runs.
 //!
-//! Those that stand by are switched off. One that is added says that it is there, and the coordinator deals the
-//! partitions out anew. One that is to go says so: it gets no more partitions and gives its own up as always, with a
-//! last checkpoint of each. When it has none it leaves its group, and is switched off. So nobody waits for a session
-//! to run out, and nothing is counted again.
+//! Standby workers are switched off. An added worker sends a heartbeat, and the coordinator rebalances. A
+//! departing worker announces that it is leaving, gets no new partitions, and revokes its own with a final
+//! checkpoint each. It then leaves the group and is switched off. No session has to expire, and no view is
+//! counted again.
 //!
-//! Left out: who decides. An operator does, or the scenario; nothing scales by itself.
+//! Left out: autoscaling. An operator or the scenario decides the number of workers.
 
 use super::Worker;
 use crate::message::{ServiceEvent, ServiceHost};
@@ -13,43 +13,47 @@ use crate::settings::Trigger;
 use faultline_engine::Context;
 use faultline_event_log::message::LogMessage;
 
-/// Whether a worker is wanted.
+/// A worker's scaling state: running, leaving or on standby.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Standing {
+pub enum ScalingState {
     Runs,
-    /// It gives up what it has.
+    /// The worker is revoking its partitions before it is switched off.
     Leaves,
-    /// It is switched off.
+    /// The worker is switched off.
     StandsBy,
 }
 
+#[doc(hidden)]
+pub use self::ScalingState as Standing;
+
 impl Worker {
-    pub fn standing(&self) -> Standing {
+    pub fn standing(&self) -> ScalingState {
         self.standing
     }
 
-    /// So many are to run, the first ones; or as many as in the beginning.
+    /// Starts or stops this worker so that the first `workers` workers run. `None` restores the initial
+    /// number.
     pub(super) fn scale<P: ServiceHost>(&mut self, workers: Option<usize>, ctx: &mut Context<P>) {
         let is_wanted = self.index < workers.unwrap_or(self.settings.processing.workers);
         match self.standing {
-            Standing::StandsBy if is_wanted => {
-                self.standing = Standing::Runs;
+            ScalingState::StandsBy if is_wanted => {
+                self.standing = ScalingState::Runs;
                 self.is_working = self.settings.processing.trigger == Trigger::Stream;
                 ctx.output(ServiceEvent::Added { node: ctx.id(), is_on: self.is_working });
-                self.say_alive(ctx);
+                self.send_heartbeat(ctx);
             }
-            Standing::Leaves if is_wanted => self.standing = Standing::Runs,
-            Standing::Runs if !is_wanted => {
-                self.standing = Standing::Leaves;
-                self.say_alive(ctx);
+            ScalingState::Leaves if is_wanted => self.standing = ScalingState::Runs,
+            ScalingState::Runs if !is_wanted => {
+                self.standing = ScalingState::Leaves;
+                self.send_heartbeat(ctx);
             }
             _ => {}
         }
     }
 
-    /// It has nothing any more, and leaves.
+    /// Leaves the consumer group and switches the worker off, once it owns no partition.
     pub(super) fn leave<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
-        self.standing = Standing::StandsBy;
+        self.standing = ScalingState::StandsBy;
         self.is_working = false;
         ctx.send(self.fetcher.member.coordinator(&self.settings.log), LogMessage::MemberLeaves);
         ctx.output(ServiceEvent::TakenAway { node: ctx.id() });

@@ -1,4 +1,5 @@
-//! The latest views of a partition, by which a worker recognises duplicates. When it is full, the oldest one is forgotten.
+//! Deduplication: a bounded set of a partition's most recent view ids. When the set is full, the oldest id is
+//! forgotten.
 
 use faultline_workload::operation::OperationId;
 use std::collections::{BTreeSet, VecDeque};
@@ -7,7 +8,7 @@ use std::rc::Rc;
 #[derive(Clone, Default)]
 pub struct Seen {
     capacity: usize,
-    /// Shared with copies of the run until it changes.
+    /// The remembered event ids, shared copy-on-write with clones of the simulation.
     ids: Rc<Ids>,
 }
 
@@ -18,7 +19,8 @@ struct Ids {
 }
 
 impl Seen {
-    /// Starts with the views that a checkpoint has. With a capacity of zero, every view is new.
+    /// Creates the deduplication set from a checkpoint's event ids. With a capacity of zero, every event
+    /// counts as new.
     pub fn new(capacity: usize, oldest_first: &[u64]) -> Seen {
         let ids = oldest_first.iter().copied();
         Seen { capacity, ids: Rc::new(Ids { oldest_first: ids.clone().collect(), sorted: ids.collect() }) }
@@ -28,7 +30,7 @@ impl Seen {
         self.ids.oldest_first.iter().copied().collect()
     }
 
-    /// Remembers a view. Returns false if it was known.
+    /// Records an event's id. Returns false if the event is a duplicate.
     pub fn is_new(&mut self, id: OperationId) -> bool {
         if self.capacity == 0 {
             return true;

@@ -1,4 +1,5 @@
-//! Writing rows to a database that may be slow, or not there.
+//! Writing rows to a database that may be slow or unavailable: buffering, spilling to disk, backpressure and
+//! backoff.
 
 use super::Worker;
 use super::counting::RowKind;
@@ -15,39 +16,40 @@ use faultline_workload::tally::Tally;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Bytes of a row of counts, and of a rank.
+/// Size of a count row or most-watched row, in bytes.
 const ROW_BYTES: u32 = 32;
-/// Rows that go to disk, or come back, at a time.
+/// Number of rows that are spilled to disk, or read back, in one transfer.
 const SPILLED_TOGETHER: usize = 256;
-/// Reading or writing so many in sequence: 8 KB at 200 MB/s, and a seek.
+/// Disk time for one transfer of spilled rows: 8 KB at 200 MB/s, plus a seek.
 const SPILL_TIME: SimDuration = SimDuration(200_000);
-/// Rounds of failures in a row after which the database is said to be in trouble.
+/// Number of consecutive backoff rounds after which a worker reports the database as failing.
 const TROUBLE_AFTER: u32 = 3;
 
 /// A row that waits to be written: partition, generation, key.
 type Waiting = (u16, u64, KeyId);
 
-/// What is asked of the database.
+/// A worker's request to the database.
 #[derive(Clone, Copy)]
-enum Asked {
-    /// A row is written, with this value, which covers so much of what is pending.
+enum DatabaseRequest {
+    /// Writes `value` to a row. `covered` is how much of the row's unstored count the write includes.
     Write { row: Waiting, kind: OperationKind, value: u64, covered: u64 },
-    /// A video is looked up, for a chunk.
+    /// Looks up a video that a partition's current batch of events refers to.
     LookUp { partition: u16, generation: u64, video: KeyId },
 }
 
-/// Asked, when it is given up, and of which endpoint.
+/// An in-flight database request, with its deadline and endpoint.
 #[derive(Clone, Copy)]
 struct Open {
-    asked: Asked,
+    asked: DatabaseRequest,
     until: SimTime,
     endpoint: NodeId,
     is_metadata: bool,
 }
 
-/// What a worker has to do with its database.
+/// A worker's database client: in-flight requests, the write queue with its disk spill, backoff and the
+/// lookup cache.
 #[derive(Clone)]
-pub(super) struct Store {
+pub(super) struct DatabaseClient {
     client: u32,
     next_number: u64,
     open: Table<Open>,
@@ -55,24 +57,25 @@ pub(super) struct Store {
     timer_set: bool,
     memory: VecDeque<Waiting>,
     disk: VecDeque<Waiting>,
-    /// Rows that are on their way to disk together; and whether some come back.
+    /// Number of rows spilled since the last disk transfer. `is_unspilling` is set while spilled rows are being
+    /// read back.
     to_disk: usize,
-    comes_back: bool,
+    is_unspilling: bool,
     has_spilled: bool,
     pub holds_back: bool,
-    /// Rounds of failures in a row, and until when nothing is tried.
+    /// Number of consecutive backoff rounds. No write is sent before `blocked_until`.
     failures: u32,
     blocked_until: SimTime,
     pub endpoints: Endpoints,
-    /// Videos that were looked up.
+    /// The LRU cache of looked-up videos and its capacity, or `None` if lookups are off.
     remembered: Option<(LruList, usize)>,
-    /// Writes that its host has yet to take.
+    /// Writes that the worker's host process has yet to collect.
     outbox: Vec<Request>,
 }
 
-impl Store {
-    pub fn new(settings: &Rc<ServiceSettings>, client: u32) -> Store {
-        Store {
+impl DatabaseClient {
+    pub fn new(settings: &Rc<ServiceSettings>, client: u32) -> DatabaseClient {
+        DatabaseClient {
             client,
             next_number: 1,
             open: Table::default(),
@@ -81,7 +84,7 @@ impl Store {
             memory: VecDeque::new(),
             disk: VecDeque::new(),
             to_disk: 0,
-            comes_back: false,
+            is_unspilling: false,
             has_spilled: false,
             holds_back: false,
             failures: 0,
@@ -92,7 +95,8 @@ impl Store {
         }
     }
 
-    /// Numbers of an earlier run are not given again: late answers to it mean nothing to this one.
+    /// Moves request numbers to a new range after a restart, so that late replies to the previous run are
+    /// ignored.
     pub fn restarted(&mut self, incarnation: u32) {
         self.next_number = (u64::from(incarnation) << 28) + 1;
     }
@@ -105,7 +109,7 @@ impl Store {
         self.failures >= TROUBLE_AFTER
     }
 
-    /// How long the database is left alone yet.
+    /// Returns the remaining backoff before the next database write, if any.
     pub fn blocked_for(&self, now: SimTime) -> Option<SimDuration> {
         (now < self.blocked_until).then(|| self.blocked_until.since(now))
     }
@@ -114,7 +118,7 @@ impl Store {
         self.remembered.is_some()
     }
 
-    /// When the oldest request is given up, if no timer is set for it.
+    /// Returns the oldest in-flight request's deadline, unless a timer is already set.
     fn arm(&mut self) -> Option<SimTime> {
         let first = self.open.first_key().filter(|_| !self.timer_set)?;
         self.timer_set = true;
@@ -124,11 +128,11 @@ impl Store {
     fn send<P: ServiceHost>(
         &mut self,
         settings: &ServiceSettings,
-        (asked, kind, key): (Asked, OperationKind, KeyId),
+        (asked, kind, key): (DatabaseRequest, OperationKind, KeyId),
         (value, bytes): (u64, u32),
         ctx: &mut Context<P>,
     ) {
-        let is_metadata = matches!(asked, Asked::LookUp { .. });
+        let is_metadata = matches!(asked, DatabaseRequest::LookUp { .. });
         let all = settings.nodes.store(is_metadata);
         let endpoint = if all.is_empty() { ctx.id() } else { self.endpoints.pick(all, ctx) };
         let id = OperationId::new(self.client, self.next_number);
@@ -147,13 +151,13 @@ impl Store {
 }
 
 impl Worker {
-    /// The writes that it has begun since the last call, if it knows no database itself. Its host brings each to the stores, and
-    /// answers by [`Worker::on_response`].
+    /// Returns the writes begun since the last call, for a worker without database endpoints. The host
+    /// delivers each write to the stores, and replies through [`Worker::on_response`].
     pub fn take_writes(&mut self) -> Vec<Request> {
         std::mem::take(&mut self.store.outbox)
     }
 
-    /// Everything that was counted and is not stored is to be written.
+    /// Queues every row with unstored counts, and starts writing.
     pub(super) fn flush<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         let writes_tops = self.settings.processing.writes_tops;
         let mut due = Vec::new();
@@ -169,7 +173,7 @@ impl Worker {
         self.write(ctx);
     }
 
-    /// Rows wait to be written: in memory, or on disk when that is full.
+    /// Queues rows for writing, spilling to disk when the memory buffer is full.
     pub(super) fn enqueue<P: ServiceHost>(&mut self, partition: u16, keys: Vec<KeyId>, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
         let processing = &settings.processing;
@@ -205,7 +209,7 @@ impl Worker {
         }
     }
 
-    /// Writes as many rows as may be under way.
+    /// Sends queued rows to the database, up to the limit of in-flight writes.
     pub(super) fn write<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
         let processing = &settings.processing;
@@ -219,7 +223,7 @@ impl Worker {
             let to_write = part.counts.to_write(key);
             let Some(row) = part.counts.rows.get_mut(u64::from(key)) else { continue };
             row.is_queued = false;
-            // Whoever takes the partition over writes it.
+            // The next owner of a revoked partition writes its rows.
             let Some((value, covered)) = to_write.filter(|_| !leaves && !row.is_writing) else { continue };
             row.is_writing = true;
             let is_added = processing.delivery != Delivery::EffectivelyOnce;
@@ -234,19 +238,19 @@ impl Worker {
             if kind != OperationKind::Write {
                 ctx.report(Report::Summing(Summing::Sending { key }));
             }
-            let asked = Asked::Write { row: waiting, kind, value, covered };
+            let asked = DatabaseRequest::Write { row: waiting, kind, value, covered };
             self.store.send(&settings, (asked, kind, key), (value, bytes), ctx);
         }
-        self.bring_back(ctx);
+        self.begin_unspill(ctx);
     }
 
-    /// Rows on disk come back when there is room.
-    fn bring_back<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
+    /// Reads spilled rows back from disk once the memory buffer is half empty.
+    fn begin_unspill<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         let processing = &self.settings.processing;
         let store = &mut self.store;
         let has_room = store.memory.len() <= processing.buffer_rows / 2;
-        if has_room && !store.disk.is_empty() && !store.comes_back {
-            store.comes_back = true;
+        if has_room && !store.disk.is_empty() && !store.is_unspilling {
+            store.is_unspilling = true;
             if processing.spill_rows > 0 {
                 ctx.disk_transfer(SPILL_TIME, ServiceToken::Unspilled);
             } else {
@@ -258,7 +262,7 @@ impl Worker {
     pub(super) fn on_unspilled<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         let spill_rows = self.settings.processing.spill_rows;
         let store = &mut self.store;
-        store.comes_back = false;
+        store.is_unspilling = false;
         for _ in 0..SPILLED_TOGETHER {
             if let Some(waiting) = store.disk.pop_front() {
                 store.memory.push_back(waiting);
@@ -277,7 +281,7 @@ impl Worker {
         self.write(ctx);
     }
 
-    /// Asks for a video's channel; false if it is remembered.
+    /// Looks up a video's channel in the database. Returns false if no request was needed.
     pub(super) fn look_up_video<P: ServiceHost>(
         &mut self,
         video: KeyId,
@@ -290,13 +294,13 @@ impl Worker {
             remembered.use_now(video);
             return false;
         }
-        let asked = Asked::LookUp { partition, generation, video };
+        let asked = DatabaseRequest::LookUp { partition, generation, video };
         let key = settings.metadata_tables.video(video);
         self.store.send(&settings, (asked, OperationKind::Read, key), (0, 0), ctx);
         true
     }
 
-    /// The database has answered.
+    /// Handles the database's reply to a write or lookup.
     pub(super) fn on_answer<P: ServiceHost>(&mut self, response: &Response, ctx: &mut Context<P>) {
         if let Some(open) = self.store.open.remove(response.id.number()) {
             self.ended(open, response.outcome, ctx);
@@ -317,7 +321,8 @@ impl Worker {
         }
     }
 
-    /// No process listens where a request went: it goes to another endpoint, if there is one.
+    /// Handles a refused connection by resending the request to another endpoint, or failing it if there is
+    /// none.
     pub fn on_refused<P: ServiceHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let Some(open) = self.store.open.get_mut(request.id.number()) else { return };
         match self.store.endpoints.instead_of(from, self.settings.nodes.store(open.is_metadata), ctx) {
@@ -329,7 +334,7 @@ impl Worker {
         }
     }
 
-    /// The process at an endpoint is gone, and with it all requests that it had.
+    /// Handles a reset connection by failing all in-flight requests to that endpoint.
     pub(super) fn reset_requests<P: ServiceHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         let there = self.store.open.iter().filter(|(_, open)| open.endpoint == from);
         for number in there.map(|(number, _)| *number).collect::<Vec<_>>() {
@@ -351,8 +356,9 @@ impl Worker {
             _ => self.database_failed(ctx),
         }
         match open.asked {
-            Asked::LookUp { partition, generation, video } => {
-                // What cannot be looked up now is counted without: it will be asked for again.
+            DatabaseRequest::LookUp { partition, generation, video } => {
+                // After a failed lookup the view is counted anyway, and the video is looked up again next
+                // time.
                 if let (Outcome::Ok, Some((remembered, entries))) = (outcome, &mut self.store.remembered)
                     && *entries > 0
                 {
@@ -365,7 +371,7 @@ impl Worker {
                 }
                 self.looked_up(partition, generation, ctx);
             }
-            Asked::Write { row: row @ (.., key), kind, value, covered } => {
+            DatabaseRequest::Write { row: row @ (.., key), kind, value, covered } => {
                 if outcome.is_ok() && kind != OperationKind::Write {
                     let (count, is_addition) = (Tally(value).count() as u32, kind == OperationKind::Add);
                     ctx.report(Report::Summing(Summing::Written { key, count, is_addition }));
@@ -373,8 +379,8 @@ impl Worker {
                 self.store.writes_open -= 1;
                 self.write_ended(row, (value, covered), outcome, ctx);
                 self.write(ctx);
-                self.let_go(ctx);
-                self.look_at_job(ctx);
+                self.checkpoint_revoked(ctx);
+                self.end_job_if_done(ctx);
             }
         }
     }
@@ -415,7 +421,7 @@ impl Worker {
         self.store.failures = 0;
     }
 
-    /// It is left alone for a while, longer each time.
+    /// Backs off after a failed database request, doubling the wait each round.
     fn database_failed<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         let processing = &self.settings.processing;
         let now = ctx.monotonic();
@@ -426,7 +432,7 @@ impl Worker {
         let doublings = (self.store.failures - 1).min(20);
         let full = SimDuration(processing.backoff_first.0.saturating_mul(1 << doublings))
             .min(processing.backoff_max);
-        // Between half of it and all of it, so that workers do not come back together.
+        // Jitter between half and the full backoff, so that workers do not retry together.
         let wait = full.scaled(0.5 + 0.5 * ctx.random().unit());
         self.store.blocked_until = now + wait;
         self.retry_after(wait, ctx);

@@ -9,7 +9,7 @@ use faultline_engine::NodeId;
 use faultline_front::settings::Caching;
 use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
-use faultline_scenario::names::Post;
+use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{
     AppSection, AutoscalingSection, CircuitBreakerSection, ReadFrom, ReplicationMode, RetriesSection,
     ScalingMetric, SqlSection,
@@ -23,12 +23,12 @@ struct Case<'a> {
     design: &'a Design,
     cause: &'a RootCause,
     part: usize,
-    post: Post,
-    /// The name of the node.
+    post: NodeRole,
+    /// The name of the root cause's node.
     node: String,
 }
 
-/// Changes that fit the cause and the design.
+/// Returns advice against a root cause of failed requests: the changes that apply to this design.
 pub fn against_failures(run: &ClusterRun, cause: &RootCause) -> String {
     let blueprint = run.blueprint();
     let (part, post) = (run.part_of(cause.node), blueprint.directory.seats[cause.node.index()].post);
@@ -64,7 +64,7 @@ impl Case<'_> {
         })
     }
 
-    /// Whether users give up before the CDN in front of the node would answer them with an expired row.
+    /// Whether users time out before the CDN in front of the failing node would serve them a stale row.
     fn edge_waits_too_long(&self) -> bool {
         let patience_ms = self.run.request_timeout().as_ms_f64();
         let waits = |edge: &NodeId| matches!(&self.design.parts[self.run.part_of(*edge)].content, Content::Cdn(cdn) if cdn.stale_if_error_ms > 0.0 && cdn.timeout_ms >= patience_ms);
@@ -75,7 +75,7 @@ impl Case<'_> {
         self.calling_services().any(|service| service.retries.is_none())
     }
 
-    /// The retries of services and of query proxies, each with the circuit breaker beside them.
+    /// Returns the retry settings of all services and query proxies, each with its circuit breaker settings.
     fn retriers(&self) -> impl Iterator<Item = (&RetriesSection, &Option<CircuitBreakerSection>)> {
         self.design.parts.iter().filter_map(|part| match &part.content {
             Content::Service(service) => Some((service.retries.as_ref()?, &service.circuit_breaker)),
@@ -84,7 +84,8 @@ impl Case<'_> {
         })
     }
 
-    /// Whether commits wait for the node. Only a primary that does so can lead from one server to another.
+    /// Whether a primary's commits wait for the node that causes the failures. That is the only way in which
+    /// one server waits for another.
     fn holds_up_commits(&self) -> bool {
         self.cause.through.last().is_some_and(|last| self.run.node(*last).server().is_some())
     }
@@ -95,7 +96,8 @@ impl Case<'_> {
         matches!(self.cause.trouble, Trouble::CutOff { from: peer } | Trouble::BadLink { to: peer } if is_raft(peer) && is_raft(self.cause.node))
     }
 
-    /// Advice for trouble that is the same at any kind of part. `None` if the node is away or slow.
+    /// Returns advice for trouble that does not depend on the kind of part. `None` if the node is unavailable
+    /// or slow.
     fn by_trouble(&self) -> Option<String> {
         let (node, sql) = (&self.node, self.database(self.part));
         Some(match self.cause.trouble {
@@ -155,7 +157,7 @@ impl Case<'_> {
                     (true, text!("advice.do.remove-errors")),
                 ],
             ),
-            _ if matches!(self.post, Post::ThirdParty | Post::Queue) => return None,
+            _ if matches!(self.post, NodeRole::ThirdParty | NodeRole::Queue) => return None,
             Trouble::Cold => self.against_cold(),
             Trouble::LeavesOut { .. } => text!("ending.next.leaves-out", node),
             Trouble::HotRow => text!("ending.next.hot-row", node),
@@ -169,7 +171,7 @@ impl Case<'_> {
                     ),
                 ],
             ),
-            Trouble::Full if matches!(self.post, Post::Mysql { .. }) => propose(
+            Trouble::Full if matches!(self.post, NodeRole::Mysql { .. }) => propose(
                 text!("advice.full", node),
                 &[
                     (self.lacks_cache(), text!("advice.do.cache")),
@@ -225,7 +227,7 @@ impl Case<'_> {
     }
 
     fn is_called_provider(&self) -> bool {
-        self.post == Post::ThirdParty && self.calling_services().next().is_some()
+        self.post == NodeRole::ThirdParty && self.calling_services().next().is_some()
     }
 
     fn lacks_cache(&self) -> bool {
@@ -255,23 +257,23 @@ impl Case<'_> {
         )
     }
 
-    /// Advice for a node that is away or slow.
+    /// Returns advice for an unavailable or slow node, depending on its kind of part.
     fn by_part(&self) -> String {
         let node = &self.node;
         match (self.post, self.content()) {
-            (Post::ThirdParty, _) => propose(
+            (NodeRole::ThirdParty, _) => propose(
                 text!("advice.provider", node),
                 &[
                     (self.is_called_provider(), text!("advice.do.call-later")),
                     (true, text!("advice.do.shorter-timeout")),
                 ],
             ),
-            (Post::Queue, _) => {
+            (NodeRole::Queue, _) => {
                 propose(text!("advice.queue", node), &[(true, text!("advice.do.log-for-queue"))])
             }
-            (Post::Mysql { member, .. }, Content::Database(sql)) => self.against_server(sql, member),
+            (NodeRole::Mysql { member, .. }, Content::Database(sql)) => self.against_server(sql, member),
             _ if self.cause.trouble == Trouble::Slow => text!("ending.next.slow", node),
-            (Post::RingNode(_), Content::Ring(ring)) => propose(
+            (NodeRole::RingNode(_), Content::Ring(ring)) => propose(
                 text!("advice.ring-node", node),
                 &[
                     (
@@ -282,22 +284,23 @@ impl Case<'_> {
                     (true, text!("advice.do.detect-sooner")),
                 ],
             ),
-            (Post::Broker(_), _) if !self.is_alone() => text!("ending.next.broker", node),
-            (Post::Cache(_), Content::Cache(cache)) if self.design.is_store(self.part) => match cache.replica
-            {
-                false => propose(
-                    text!("advice.only-copy", node),
-                    &[
-                        (true, text!("advice.do.cache-replica")),
-                        (cache.persistence.is_none(), text!("advice.do.append-only-file")),
-                    ],
-                ),
-                true => propose(
-                    text!("advice.memory-failover", node),
-                    &[(true, text!("advice.do.fail-over-sooner"))],
-                ),
-            },
-            (Post::Cache(_), _) => propose(
+            (NodeRole::Broker(_), _) if !self.is_alone() => text!("ending.next.broker", node),
+            (NodeRole::Cache(_), Content::Cache(cache)) if self.design.is_store(self.part) => {
+                match cache.replica {
+                    false => propose(
+                        text!("advice.only-copy", node),
+                        &[
+                            (true, text!("advice.do.cache-replica")),
+                            (cache.persistence.is_none(), text!("advice.do.append-only-file")),
+                        ],
+                    ),
+                    true => propose(
+                        text!("advice.memory-failover", node),
+                        &[(true, text!("advice.do.fail-over-sooner"))],
+                    ),
+                }
+            }
+            (NodeRole::Cache(_), _) => propose(
                 text!("advice.cache", node),
                 &[
                     (
@@ -334,7 +337,8 @@ impl Case<'_> {
         }
     }
 
-    /// Whether the design has no other node that does the same. Machines that an autoscaler can start do not count.
+    /// Whether the design has no other node that could replace the root cause's node. Machines that an
+    /// autoscaler could start do not count.
     fn is_alone(&self) -> bool {
         let seats = &self.run.blueprint().directory.seats;
         let seat = seats[self.cause.node.index()];
@@ -343,10 +347,11 @@ impl Case<'_> {
                 == (seat.part, seat.role(), seat.post.numbers().0)
         });
         kin.count() == 1
-            || matches!(self.content(), Content::Service(service) if service.nodes == 1 && self.post == Post::Service(1))
+            || matches!(self.content(), Content::Service(service) if service.nodes == 1 && self.post == NodeRole::Service(1))
     }
 
-    /// Other nodes could have answered.
+    /// Returns advice for callers that keep sending requests to a failed node, although other nodes could
+    /// answer.
     fn against_asking_on(&self) -> String {
         let checks = Vec::from_iter(self.callers().filter_map(|caller| match caller {
             Content::LoadBalancer(balancer) => Some(balancer.health_check.as_ref()),
@@ -392,7 +397,7 @@ impl Case<'_> {
     fn has_lost_config_majority(&self, sql: &SqlSection) -> bool {
         let seats = &self.run.blueprint().directory.seats;
         let is_config = |node: &NodeId| {
-            self.run.part_of(*node) == self.part && matches!(seats[node.index()].post, Post::Config(_))
+            self.run.part_of(*node) == self.part && matches!(seats[node.index()].post, NodeRole::Config(_))
         };
         2 * self.run.world().node_ids().filter(is_config).filter(|node| self.was_down(*node)).count()
             >= sql.config_nodes as usize

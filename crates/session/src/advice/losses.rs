@@ -11,7 +11,7 @@ use faultline_scenario::schema::{
 };
 use faultline_texts::text;
 
-/// Changes against the cause that has lost most writes.
+/// Returns advice against the cause that has lost the most writes. `None` if no write was lost.
 pub(crate) fn against_losses(run: &ClusterRun) -> Option<String> {
     let of_cause = |loss: &&Loss| {
         run.losses().iter().filter(|other| other.cause == loss.cause).map(|other| other.writes).sum::<u64>()

@@ -11,10 +11,10 @@ pub use failures::against_failures;
 pub(crate) use losses::against_losses;
 pub(crate) use stale_reads::against_stale_reads;
 
-/// More changes than this are not read.
+/// Maximum number of changes that one piece of advice proposes. Users do not read more.
 const CHANGES_MAX: usize = 2;
 
-/// The situation, and the first changes whose condition holds.
+/// Builds a piece of advice: the `situation`, followed by the first changes whose condition is true.
 pub(crate) fn propose(situation: impl Into<String>, changes: &[(bool, &str)]) -> String {
     let fitting = changes.iter().filter(|(fits, _)| *fits).take(CHANGES_MAX);
     fitting.fold(situation.into(), |said, (_, change)| format!("{said} {change}"))

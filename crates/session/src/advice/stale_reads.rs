@@ -1,4 +1,4 @@
-//! Advice against reads of old data.
+//! Advice against stale reads.
 
 use super::propose;
 use faultline_cluster::run::ClusterRun;
@@ -8,7 +8,7 @@ use faultline_scenario::kind::Kind;
 use faultline_scenario::schema::{FencingMode, ReadFrom};
 use faultline_texts::text;
 
-/// Changes to the parts that can answer with old data; none if no read was stale.
+/// Returns advice for the parts that can serve stale data. `None` if no read was stale.
 pub(crate) fn against_stale_reads(run: &ClusterRun) -> Option<String> {
     let design = &run.blueprint().design;
     let regions = design.regions.len().max(1);

@@ -1,9 +1,10 @@
-//! One history for edits and commands.
+//! A single undo history for design edits and run commands.
 //!
-//! A run is a pure function of scenario, seed and commands, so a state of the history is the share link of its run. The driver keeps
-//! the history because it hears edits, commands and *Undo* in the order in which they were made. The page only stores it.
+//! A run is a pure function of scenario, seed and commands, so each state in the history is the share link of
+//! its run. The driver owns the history because it receives edits, commands and *Undo* in the order in which
+//! they were made. The page only stores it.
 
-use super::{Driver, Errand, leads_to};
+use super::{Driver, FastForward, leads_to};
 use crate::Session;
 use crate::link::ShareLink;
 use crate::protocol::{FromWorker, Resumption, Steps};
@@ -11,7 +12,7 @@ use crate::redraw::runs_alike;
 use faultline_board::History;
 use faultline_scenario::Scenario;
 
-/// The link of a run from its start; none if no link can hold it.
+/// Returns a share link to the start of a run. `None` if the run is too large for a link.
 fn link_of(session: &Session, scenario: Scenario) -> Option<String> {
     let commands = session.commands().to_vec();
     ShareLink { scenario, seed: session.seed(), commands, trace_hash: None, at: None }.encode().ok()
@@ -23,7 +24,7 @@ impl Driver {
         link_of(session, session.scenario().clone())
     }
 
-    /// Makes a step of whatever has changed since the last one.
+    /// Adds an undo step if the run has changed since the last step.
     pub(super) fn record_step(&mut self) -> Option<FromWorker> {
         let now = self.steps.as_ref().and_then(|_| self.link())?;
         let steps = self.steps.as_mut().filter(|steps| steps.now != now)?;
@@ -31,7 +32,7 @@ impl Driver {
         Some(FromWorker::Steps(steps.clone()))
     }
 
-    /// Goes back or forth by one step.
+    /// Performs one undo or redo step.
     pub(super) fn travel(
         &mut self,
         step: fn(&mut History, String) -> Option<String>,
@@ -48,7 +49,7 @@ impl Driver {
         how: Resumption,
     ) -> Result<Vec<FromWorker>, String> {
         let Some((session, now)) = self.session.as_ref().zip(self.link()) else { return Ok(Vec::new()) };
-        // What another version has stored may not open.
+        // A history stored by another version may not decode.
         let earlier = earlier.and_then(|steps| Some((ShareLink::decode(&steps.now).ok()?, steps)));
         let (mut history, mut answers) = (History::default(), Vec::new());
         match (earlier, how) {
@@ -60,7 +61,8 @@ impl Driver {
                 history = steps.history;
                 history.keep(steps.now);
             }
-            // Whoever was sent a draft can go back to what runs. On one's own board, that one step would drop many.
+            // The recipient of a draft can undo to the design that runs. On the author's own board, that
+            // single step would drop many edits.
             (_, Resumption::IfSame) if session.scenario().draft.is_some() => {
                 let has_nodes = session.clusters().iter().any(|run| run.world().node_count() > 0);
                 link_of(session, session.scenario().without_draft())
@@ -79,10 +81,10 @@ impl Driver {
         answers
     }
 
-    /// Puts another state in the place of the run, at the same moment.
+    /// Replaces the run with a state from the undo history, and seeks to the same simulated time.
     fn restore(&mut self, run: ShareLink) -> Result<Vec<FromWorker>, String> {
         let Some(old) = &self.session else { return Ok(Vec::new()) };
-        let (play, moment) = (self.playing, leads_to(self.errand, old));
+        let (play, moment) = (self.playing, leads_to(self.fast_forward, old));
         let mut answers = if run.seed == old.seed()
             && run.commands == old.commands()
             && runs_alike(&run.scenario, old.scenario())
@@ -93,7 +95,7 @@ impl Driver {
             let session = session.map_err(|error| error.to_string())?;
             let moment = moment.min(session.end());
             let answers = self.open(session, play);
-            self.errand = Some(Errand::Seek(moment));
+            self.fast_forward = Some(FastForward::Seek(moment));
             answers
         };
         for answer in &mut answers {

@@ -2,38 +2,38 @@
 
 use serde::{Deserialize, Serialize};
 
-/// What a cluster costs, would need and asks for.
+/// A cluster's bill for the page: its cost, a forecast for more load, and the operational effort.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Bill {
     pub cluster: u8,
-    /// What matters of it, in a sentence or two.
+    /// A summary of the bill, in a sentence or two.
     pub sentence: String,
-    /// What each design of the run costs, to be compared.
+    /// The cost of every design of the run, for comparison.
     pub bars: Vec<CostBar>,
     pub tables: Vec<BillTable>,
-    /// That it is billed by.
+    /// The prices on which the bill is based.
     pub prices: Vec<PriceLine>,
 }
 
-/// What a design costs, part by part.
+/// One bar of the cost chart: a design's cost, broken down by role.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CostBar {
     pub name: String,
-    /// A month.
+    /// The formatted monthly cost in USD.
     pub usd: String,
-    /// Each part, and how much of the dearest design it costs: 0 to 1.
+    /// Each role's name and cost, as a share of the most expensive design's total, from 0 to 1.
     pub parts: Vec<(String, f32)>,
 }
 
-/// One table of a bill. The first cell of a row says what it is.
+/// One table of a bill. The first cell of each row is the row's label.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct BillTable {
     pub title: String,
-    /// None where every row says it itself.
+    /// The column headings. Empty if the rows explain themselves.
     pub head: Vec<String>,
     pub rows: Vec<Vec<String>>,
     pub note: String,
-    /// What it takes for granted: the same for every cluster.
+    /// The assumptions behind the table, which are the same for every cluster.
     pub assumes: String,
 }
 
@@ -41,9 +41,9 @@ pub struct BillTable {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PriceLine {
     pub item: String,
-    /// No more digits than matter.
+    /// The formatted price in USD, without trailing zeros.
     pub usd: String,
     pub unit: String,
-    /// Whether it was read, recalled, computed or set.
+    /// The price's provenance: read from a source, recalled, computed, or set by the user.
     pub origin: String,
 }

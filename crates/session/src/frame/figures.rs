@@ -3,40 +3,43 @@
 use super::TransactionFigures;
 use serde::{Deserialize, Serialize};
 
-/// The answers to four questions about a design: does it answer, is it right, is it fast, what does it cost.
+/// A design's four headline metrics: availability, correctness, latency and cost.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Answers {
-    /// The share of the requests that ended which got an answer; none if none ended.
+    /// The share of completed requests that got an answer. `None` if no request has completed.
     pub answered: Option<f64>,
-    /// Confirmed writes that are gone, or confirmed views that nothing holds any more.
+    /// Number of acknowledged writes and video views that were lost.
     pub lost: u64,
     pub stale_reads: u64,
-    /// Of reads or writes, whichever are slower; none if nothing was answered.
+    /// The p99 latency of reads or of writes, whichever is higher, in milliseconds. `None` if no request was
+    /// answered.
     pub p99_ms: Option<f64>,
     pub usd_per_month: f64,
 }
 
-/// The figures above a cluster. Rates are over the last simulated second.
+/// The metrics that the page shows above a cluster. Rates cover the last simulated second.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Figures {
     pub answers: Answers,
-    /// The same just before the faults that act now began, or before the last one.
+    /// The headline metrics just before the active faults began, or else before the most recent fault.
     pub before_fault: Option<Answers>,
     pub invoked: u64,
     pub ok: u64,
     pub failed: u64,
     pub unknown: u64,
-    /// Of the failed operations, those that were rejected on purpose.
+    /// Number of failed operations that were deliberately rejected.
     pub rejected: u64,
-    /// Failed and unknown by cause, most frequent first.
+    /// Numbers of failed and unknown operations for each cause, most frequent first.
     pub causes: Vec<(String, u64)>,
-    /// When the run is over: the root cause of most failures, and what to try against it.
+    /// The root cause of most failures, and advice against it. `None` until the run is over, or without
+    /// failures.
     pub root_cause: Option<(String, String)>,
     pub throughput_per_second: f64,
-    /// What the users send, as their wires show it.
+    /// Requests per second that the users send, as shown on their wires.
     #[serde(default)]
     pub sent_per_second: f32,
-    /// [`unanswered`](Self::unanswered) as the story counts it: until the end of the last bucket.
+    /// The number of [`unanswered`](Self::unanswered) operations up to the end of the last complete time
+    /// bucket. The narration uses this count.
     #[serde(default)]
     pub unanswered_as_told: u64,
     pub goodput_per_second: f64,
@@ -46,73 +49,79 @@ pub struct Figures {
     pub write_latency_ms_p99: f64,
     pub stale_reads: u64,
     pub lost_acknowledged_writes: u64,
-    /// Which rows the two figures before this one speak of.
+    /// Whether the counts of stale reads and lost writes cover all rows, some or none.
     pub checked: Checked,
-    /// None of a run without transactions.
+    /// Statistics on transactions. `None` for a run without transactions.
     pub transactions: Option<TransactionFigures>,
-    /// Of the lost writes, those that somebody replaced without having seen them.
+    /// Number of lost writes that were overwritten by a writer that had not seen them.
     pub overwritten_unseen: u64,
-    /// Of the unknown operations, those that were still under way when the run ended.
+    /// Number of operations whose outcome is unknown because they were still in flight when the run ended.
     pub cut_short: u64,
-    /// Acknowledged writes that wait in event logs; none without a log.
+    /// Number of acknowledged writes that are in transit to their store. `None` if there are none and the
+    /// design has no log.
     pub writes_waiting: Option<u64>,
-    /// What to try against the cause that has lost most writes.
+    /// Advice against the cause that has lost the most writes.
     pub loss_advice: Option<String>,
-    /// What to try against reads of old data.
+    /// Advice against stale reads.
     pub stale_advice: Option<String>,
-    /// None without derived copies.
+    /// Statistics on derived copies of the data, such as search indexes. `None` if the design has none.
     pub copies: Option<crate::copy_figures::CopyFigures>,
-    /// Whether more of them wait than are merely on their way.
+    /// Whether a log or a queue holds more events than are normally in transit.
     pub has_backlog: bool,
-    /// Largest lag of a replica in ms; none where there are no replicas of that kind.
+    /// The largest replication lag in milliseconds. `None` if there are no replicas whose lag is measured.
     pub replication_lag_ms: Option<f64>,
-    /// Where reads follow writes: the delay in ms from which on 99.9 % of them see the write, and the share that
-    /// does after the first of the listed delays, which is given with it.
+    /// For a workload with probe reads: the delay in milliseconds after which 99.9 % of reads see a write
+    /// (t-visibility). `visible_at` has the first listed probe delay, and the share of reads that see the
+    /// write after it.
     pub visible_after_ms: Option<f64>,
     pub visible_at: Option<(f64, f64)>,
-    /// Of a counting service; none without one.
+    /// Statistics of the service that counts video views. `None` if the design has none.
     pub service: Option<ServiceFigures>,
-    /// Its lost, waiting and twice counted views.
+    /// The numbers of video views that the counting service has lost, delayed or counted twice.
     pub views: Option<crate::view_figures::ViewFigures>,
     pub usd_per_hour: f64,
     pub usd_per_month: f64,
-    /// What faults and spikes have added to the cost of this run, if that is worth a word. The other costs are those of the stated load.
+    /// The cost in USD that faults and spikes have added to this run, or `None` if it is negligible. The
+    /// other costs assume the stated load.
     #[serde(default)]
     pub usd_added_by_faults: Option<f64>,
-    /// Whether the costs are those of the whole run with its faults, because it has batch jobs or an early fault.
+    /// Whether the costs cover the whole run including its faults, because the run has batch jobs or an early
+    /// fault.
     #[serde(default)]
     pub is_cost_with_faults: bool,
-    /// Of it, what is paid whether or not anything is used.
+    /// The fixed part of the monthly cost in USD, which is paid regardless of usage.
     pub standing_usd_per_month: f64,
     pub usd_per_million_operations: Option<f64>,
 }
 
-/// The figures of a counting service, since the start.
+/// Statistics of the service that counts video views, since the start of the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ServiceFigures {
-    /// Views whose viewers were told that they are taken.
+    /// Number of video views that were acknowledged to their viewers.
     pub views_taken: u64,
     pub views_counted: u64,
-    /// Taken and not counted: on their way, or lost.
+    /// Number of acknowledged video views that are not counted yet, whether in transit or lost.
     pub views_missing: u64,
-    /// The missing views that are too late to be still on their way.
+    /// Number of uncounted video views that should have been counted by now.
     pub views_overdue: u64,
     pub views_counted_twice: u64,
     pub dead_letters: u64,
-    /// Views in the log that no worker has counted yet.
+    /// Number of video views in the log that no worker has counted yet.
     pub log_lag: u64,
-    /// Median and p99 from when a view happened to when a reader shows it; none where no view was followed so far.
+    /// The p50 and p99 delay from a video view until queries include it, in milliseconds. `None` until a
+    /// sampled view has appeared.
     pub shown_after_ms: Option<(f64, f64)>,
 }
 
 impl Figures {
-    /// Operations that failed or got no answer in time. A rejection is an answer.
+    /// Returns the number of operations that failed or got no answer in time. A rejection is an answer.
     pub fn unanswered(&self) -> u64 {
         self.failed + self.unknown - self.cut_short - self.rejected
     }
 }
 
-/// Checkers judge only rows with one source of truth.
+/// Whether the consistency checkers cover all, some or none of a design's rows. They cover only rows with a
+/// single source of truth.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Checked {
     #[default]

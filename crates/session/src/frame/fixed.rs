@@ -1,9 +1,9 @@
-//! The parts, nodes and wires of a run, which the page is told once.
+//! The parts, nodes and wires of a run, which are sent to the page once.
 
 use faultline_scenario::meaning::Meaning;
 use serde::{Deserialize, Serialize};
 
-/// What does not change while a run runs.
+/// The static description of a run, which the page receives once.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Layout {
     pub scenario_name: String,
@@ -13,15 +13,15 @@ pub struct Layout {
     pub seed: u64,
     pub end_ns: u64,
     pub zones: Vec<String>,
-    /// Width of one point of the series.
+    /// The length of one bucket of the time series, in nanoseconds.
     pub bucket_ns: u64,
     pub clusters: Vec<ClusterLayout>,
     pub price_sheet: String,
-    /// The copies of the design that the whole system has, of which the run simulates one.
+    /// Number of copies of the design in the whole system. The run simulates one copy.
     pub copies: f64,
-    /// Whether its scenario has a script, which another page shows.
+    /// Whether the scenario has a script, which is shown on the "by hand" page.
     pub has_script: bool,
-    /// Whether its scenario has regions, or a fault that names a zone.
+    /// Whether the scenario has regions, or a fault that selects a zone.
     #[serde(default)]
     pub is_about_zones: bool,
     /// The regions with the indexes of their zones. Empty if a fault names only some zones of a region.
@@ -33,26 +33,29 @@ pub struct Layout {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ClusterLayout {
     pub name: String,
-    /// `sharded_sql`, `gossip_ring`, or `design` for a drawn one.
+    /// The kind of system: `sharded_sql`, `gossip_ring`, or `design` for a drawn design.
     pub kind: String,
-    /// In a few words: `2 shards, 1 replica each, reads from primary`.
+    /// A short description of the cluster, such as `2 shards, 1 replica each, reads from primary`.
     pub summary: String,
     pub nodes: Vec<NodeLayout>,
     pub links: Vec<LinkLayout>,
-    /// The boxes that it is drawn as when it is closed.
+    /// The cluster's parts, each of which is drawn as one box when collapsed.
     pub parts: Vec<PartLayout>,
-    /// The arrows as they are drawn, by places among the parts.
+    /// The wires in their drawn direction, as pairs of indexes into `parts`.
     pub wires: Vec<(u8, u8)>,
-    /// For each wire, the kinds of data that it is for; empty if it names none.
+    /// For each wire, the kinds of data that it is restricted to. Empty for an unrestricted wire.
     pub wire_data: Vec<String>,
-    /// For each wire, what it does; none while it does not run, and in a counting service.
+    /// What each wire does, such as caching or notifying. `None` for a wire that is left out of the run, and
+    /// in a counting service.
     pub wire_meanings: Vec<Option<Meaning>>,
-    /// For each wire, the operations and the share that it is for; empty if those are all.
+    /// For each wire, the operations and the share of requests that it is restricted to. Empty for an
+    /// unrestricted wire.
     #[serde(default)]
     pub wire_scopes: Vec<String>,
-    /// The regions that parts stand in, each with the places of its parts.
+    /// The name of each region, with the indexes of its parts.
     pub regions: Vec<(String, Vec<u8>)>,
-    /// The most popular keys of its ring, each with its token in turns from the top.
+    /// The most popular keys of the cluster's ring, each with its token's position as a fraction of a turn
+    /// from the top.
     #[serde(default)]
     pub ring_keys: Vec<(String, f32)>,
 }
@@ -60,66 +63,70 @@ pub struct ClusterLayout {
 /// One part of a design.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PartLayout {
-    /// Unique in its cluster; faults name it by this.
+    /// The part's identifier, which is unique in its cluster. Faults select the part by this key.
     pub key: String,
-    /// `users`, `database` …
+    /// The kind of part, such as `users` or `database`.
     pub kind: String,
-    /// What people read.
+    /// The part's display name.
     pub name: String,
     pub nodes: Vec<u16>,
-    /// Its middle on the board, where somebody put it.
+    /// The position of the part's centre on the board, if the user has placed it.
     pub place: Option<(f32, f32)>,
-    /// Whether it shows its nodes.
+    /// Whether the part is expanded to show its nodes.
     pub is_open: bool,
-    /// How many of its nodes only assist the others, and are not among those that people set: HTTP proxies, or a store for checkpoints.
+    /// Number of the part's auxiliary nodes, such as HTTP proxies or a checkpoint store. The node count that
+    /// users configure excludes them.
     #[serde(default)]
     pub assistants: usize,
-    /// Why no request or event gets to it although it is wired, in a sentence. Empty if it gets work.
+    /// A sentence on why the part gets no requests or events although it is wired. Empty if the part gets
+    /// work.
     #[serde(default)]
     pub why_idle: String,
 }
 
-/// One node's fixed facts. Its place on the page is the page's business.
+/// The static properties of one node. The page decides its position.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NodeLayout {
-    /// Unique in its cluster; faults name it by this.
+    /// The node's identifier, which is unique in its cluster. Faults select the node by this name.
     pub name: String,
-    /// What people call it: `Posts, copy 2`. See [`titles`](crate::titles).
+    /// The node's display name, such as `Posts, copy 2`. See [`titles`](crate::titles).
     pub title: String,
-    /// The same within its part: `copy 2`.
+    /// The node's display name within its part, such as `copy 2`.
     pub caption: String,
-    /// Whether it stands where primaries stand. The page keeps this up to date.
+    /// Whether the node is drawn in the position of a primary. The page keeps this up to date.
     pub leads: bool,
-    /// `client`, `query-proxy`, `shard-proxy`, `mysql`, `config`, `ring-node`.
+    /// The node's role, such as `client`, `query-proxy`, `shard-proxy`, `mysql`, `config` or `ring-node`.
     pub role: String,
-    /// Whether it is a database server whose shard replicates by Raft.
+    /// Whether the node is a database server whose shard replicates with Raft.
     pub has_raft: bool,
-    /// The faults of single nodes that have an effect on it, by their names in files.
+    /// The single-node faults that have an effect on the node, by their names in scenario files.
     #[serde(default)]
     pub faults: Vec<String>,
-    /// Whether it is a worker that adds events up.
+    /// Whether the node is a worker that sums events.
     #[serde(default)]
     pub adds_up: bool,
-    /// The keys of its shard at first, such as `A–M`. Empty if it belongs to none. See [`ClusterFrame::labels`](super::ClusterFrame::labels).
+    /// The initial key range of the node's shard, such as `A–M`. Empty if the node is in no shard.
+    /// [`ClusterFrame::labels`](super::ClusterFrame::labels) has updates.
     pub label: String,
     pub zone: u8,
-    /// The shard it belongs to, and which of its role there (0 is the first primary).
+    /// The index of the node's shard, and its index among the nodes of the same role there (0 is the initial
+    /// primary).
     pub shard: Option<u8>,
     pub ordinal: u16,
-    /// Machine type and its price.
+    /// The node's machine type, and its price in USD per hour.
     pub machine_type: String,
     pub usd_per_hour: f64,
-    /// Ring nodes: share of the keys whose first replica it is, 0 to 1.
+    /// For a ring node, the share of the keys for which it is the first replica, from 0 to 1.
     pub ownership: f32,
-    /// Ring nodes: start angles of its tokens as fractions of the ring, with their lengths, at first; see
-    /// [`ClusterFrame::arcs`](super::ClusterFrame::arcs).
+    /// For a ring node, its initial token ranges, each as a start and a length in fractions of the ring.
+    /// [`ClusterFrame::arcs`](super::ClusterFrame::arcs) has updates.
     pub arcs: Vec<(f32, f32)>,
-    /// The same of the ranges that it takes over while it joins, or gives away while it leaves.
+    /// The token ranges that a ring node takes over while it joins, or gives away while it leaves.
     #[serde(default)]
     pub moving_arcs: Vec<(f32, f32)>,
 }
 
-/// What a fixed link is for.
+/// The purpose of a fixed link between two nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LinkUse {
     Query,

@@ -1,4 +1,4 @@
-//! One frame of the frames of all lanes.
+//! Merges the frames of all lanes into one frame for the page.
 
 use super::order::{Progress, lane_of};
 use crate::Session;
@@ -6,21 +6,23 @@ use crate::bill::bars;
 use crate::frame::{Frame, Line};
 use std::mem::take;
 
-/// What the page was told since its last reset.
+/// Merges the snapshots from the parallel workers, and tracks what was sent to the page since its last reset.
 #[derive(Default)]
 pub struct Merger {
     pub buckets: u32,
-    /// For each line of the page's story, by its number there: its lane and its number in that lane.
+    /// For each narration line, indexed by its number on the page: the parallel worker that produced it, and
+    /// its number there.
     lines: Vec<(usize, u32)>,
 }
 
 impl Merger {
-    /// The number that a line of the page has in its lane.
+    /// Maps a narration line's number on the page to its number in the parallel worker that produced it.
     pub fn line_in_lane(&self, line: u32) -> Option<u32> {
         self.lines.get(line as usize).map(|(_, number)| *number)
     }
 
-    /// Fills the leader's `frame`, which has the clock and the futures, with what lanes have simulated.
+    /// Fills the coordinator's snapshot, which has only the clock and the timeline branches, with the
+    /// parallel workers' results.
     pub fn fill(&mut self, frame: &mut Frame, session: &Session, mut lanes: Vec<Progress>) {
         let mut parts: Vec<Frame> = lanes.iter_mut().filter_map(|lane| lane.frame.take()).collect();
         let count = parts.len();
@@ -52,8 +54,8 @@ impl Merger {
         }
     }
 
-    /// Every lane tells what was done to all clusters. Those lines are taken from the first lane, and say in the others what
-    /// came before them and what after.
+    /// Merges the narration lines of the parallel workers. Every worker reports the faults that apply to all
+    /// clusters: those lines are taken from the first worker, and only determine the order in the others.
     fn story(&mut self, parts: &mut [Frame]) -> Vec<Line> {
         let (count, mut lines) = (parts.len(), Vec::new());
         for (lane, part) in parts.iter_mut().enumerate() {

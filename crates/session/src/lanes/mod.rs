@@ -1,13 +1,16 @@
-//! One run on several workers. Designs share nothing but traffic, so each can have a core of its own: a lane.
+//! Spreads one run over several workers. Designs share nothing but traffic, so each can have its own worker,
+//! called a lane.
 //!
-//! The page's [`Driver`] keeps the clock, the commands and the futures, and simulates nothing. After each of its slices the
-//! [`Leader`] tells every lane where the run stands now, and waits until all have come there: a round. Their frames are merged.
+//! The page's [`Driver`] keeps the clock, the commands and the futures, and simulates nothing. After each of
+//! its slices, the [`Leader`] sends every lane the run's current position, and waits until all have reached
+//! it. That is one round. The lanes' frames are then merged.
 //!
-//! If a lane fails, the driver replays the run from its commands and goes on alone.
-//! A run that [rests](ToWorker::Rest) has no lanes.
+//! If a lane fails, the driver replays the run from its commands and continues alone. A
+//! [retired](ToWorker::Rest) run has no lanes.
 //!
-//! All designs share one lane where one needs to know of another: in a run whose files are saved, and in a run with an
-//! operation such as a shard's split, which is over when it is over in all. Recorded traffic is held by one lane only, too.
+//! All designs share one lane if they depend on each other: in a run whose files are saved, and in a run with
+//! an operator's procedure such as a shard split, which ends only when it has ended in all designs. Recorded
+//! traffic is also held by a single lane.
 
 mod merge;
 pub(super) mod order;
@@ -17,92 +20,103 @@ use super::driver::{Clock, Driver};
 use super::frame::Frame;
 use super::protocol::{FromWorker, ToWorker};
 use super::question::{Question, Sight};
-use super::run::following::{Place, Stepped};
+use super::run::lane_support::{SessionPosition, Stepped};
 use faultline_engine::{SimDuration, SimTime};
 use merge::Merger;
 use order::{Order, Progress, lane_of};
 
-/// Wall time that a round should take while the run plays, and while it goes as fast as it can, in ms.
+/// Target wall time between two synchronizations of the parallel workers, during playback and during a
+/// fast-forward, in milliseconds.
 const ROUND_MS: f64 = 16.0;
 const HURRIED_ROUND_MS: f64 = 60.0;
-/// Simulated time of a round, at least and at most.
+/// Minimum and maximum simulated time that the parallel workers advance between two synchronizations.
 const STRIDE_MIN: SimDuration = SimDuration::from_ms(5);
 const STRIDE_MAX: SimDuration = SimDuration::from_ms(4_000);
-/// The events of the longest replay that is done in one round, during which the page hears nothing and cannot call it off.
+/// Maximum number of events that the parallel workers replay in one go, during which the page gets no updates
+/// and cannot cancel.
 const SILENT_EVENTS_MAX: f64 = 500_000.0;
 
-/// A message that has to be sent.
-pub enum Post {
+/// A message from the coordinating worker to the page or to a parallel worker.
+pub enum Outgoing {
     Page(FromWorker),
-    /// To the lane of this number, which is started if it is not there.
+    /// A message to the parallel worker with this index, which is started if necessary.
     Lane(usize, ToWorker),
 }
 
-/// Leads the lanes of a driver. It stands between that driver and the page.
+#[doc(hidden)]
+pub use self::Outgoing as Post;
+
+/// Coordinates the parallel workers (lanes) that simulate a run's designs. It sits between the playback
+/// driver and the page.
 pub struct Leader {
     cores: usize,
     round: Option<Round>,
-    run: Dealt,
-    posts: Vec<Post>,
+    run: LaneState,
+    posts: Vec<Outgoing>,
 }
 
-/// What lanes know of the open run, and what is known of them.
+/// The coordinator's record of the open run: what it has sent to the parallel workers, and what they have
+/// reported.
 #[derive(Default)]
-struct Dealt {
-    /// The number of lanes that have opened it.
+struct LaneState {
+    /// Number of parallel workers that have opened the run.
     lanes: usize,
     is_saved: bool,
     is_redrawn: bool,
-    /// The number of futures and commands that they have heard of.
+    /// Total number of timeline branches and user commands that the parallel workers have received.
     logged: usize,
-    place: Option<Place>,
-    /// The next event of all, and its cluster.
+    place: Option<SessionPosition>,
+    /// The time and the cluster of the earliest pending event in any parallel worker.
     due: Option<(SimTime, usize)>,
-    /// One event was asked for, and an act came before it.
+    /// Whether the user's request to process one event is still outstanding, because a fault began or ended
+    /// first.
     owes_step: bool,
     stride: SimDuration,
-    /// By lane and future.
+    /// The times of the checkpoints, indexed by parallel worker and timeline branch.
     checkpoints: Vec<Vec<Vec<SimTime>>>,
-    /// Of all designs together, on average.
+    /// Average number of events per simulated nanosecond, over all designs.
     events_per_ns: f64,
     merger: Merger,
 }
 
-/// Orders that are being carried out.
+/// A round of parallel simulation in progress: the coordinator has instructed all workers, and collects their
+/// replies.
 struct Round {
     began_ms: f64,
     went: SimDuration,
     answers: Vec<Option<Progress>>,
-    /// The driver's frame, to be filled.
+    /// The snapshot for the page, which the parallel workers' results will fill.
     frame: Option<Box<Frame>>,
 }
 
 impl Leader {
-    /// For a driver that has no run open yet.
+    /// Creates a coordinator that uses up to `cores` parallel workers. Its driver must have no open run yet.
     pub fn new(cores: usize) -> Leader {
-        Leader { cores: cores.max(1), round: None, run: Dealt::default(), posts: Vec::new() }
+        Leader { cores: cores.max(1), round: None, run: LaneState::default(), posts: Vec::new() }
     }
 
-    /// The number of lanes that simulate the run; none without a run, or while it rests.
+    /// Returns the number of parallel workers that simulate the run. `None` if no run is open, or the page
+    /// has retired it.
     pub fn lanes(&self) -> Option<usize> {
         (self.run.lanes > 0).then_some(self.run.lanes)
     }
 
-    /// Whether the driver has to wait: it gets no slice and no message until the round is over.
+    /// Whether the coordinator is waiting for replies from the parallel workers. Until they arrive, the
+    /// driver must not simulate or handle messages.
     pub fn is_waiting(&self) -> bool {
         self.round.is_some()
     }
 
-    /// The messages that have to be sent now, in order.
-    pub fn take_posts(&mut self) -> Vec<Post> {
+    /// Takes the outgoing messages, in the order in which they must be sent.
+    pub fn take_posts(&mut self) -> Vec<Outgoing> {
         std::mem::take(&mut self.posts)
     }
 
-    /// Hears the page. Gives the message back if it is the driver's to answer.
+    /// Handles a message from the page. Returns the message if the driver should handle it.
     pub fn hear_page(&mut self, driver: &mut Driver, message: ToWorker, clock: Clock) -> Option<ToWorker> {
         match &message {
             _ if driver.rests => return Some(message),
-            // Lanes have the checkpoints: the driver is there at once.
+            // The lanes have the checkpoints, and the driver simulates nothing, so its seek is instant.
             ToWorker::Seek { time_ns } if SimTime(*time_ns) < driver.session()?.now() => {
                 driver.session_mut()?.seek(SimTime(*time_ns));
                 return Some(message);
@@ -115,7 +129,7 @@ impl Leader {
                 self.run.is_saved = true;
                 driver.session_mut();
                 self.begin_round(driver, None, None, clock);
-                self.posts.push(Post::Lane(0, message));
+                self.posts.push(Outgoing::Lane(0, message));
             }
             ToWorker::Ask(question) => {
                 let Ok(Question::Look(mut sight)) = postcard::from_bytes(question) else {
@@ -125,14 +139,15 @@ impl Leader {
                     *line = self.run.merger.line_in_lane(*line).unwrap_or(u32::MAX);
                 }
                 let question = ToWorker::Ask(Question::Look(sight).to_bytes());
-                self.posts.push(Post::Lane(lane_of(sight.cluster(), self.run.lanes), question));
+                self.posts.push(Outgoing::Lane(lane_of(sight.cluster(), self.run.lanes), question));
             }
             _ => return Some(message),
         }
         None
     }
 
-    /// Hears the driver after each of its messages and slices, whether it says something or not.
+    /// Handles the playback driver's output. Call this whenever the driver has handled a message or simulated
+    /// a time slice, even if `answers` is empty.
     pub fn hear_driver(&mut self, driver: &mut Driver, answers: Vec<FromWorker>, clock: Clock) {
         let mut frame = None;
         for answer in answers {
@@ -142,7 +157,7 @@ impl Leader {
                     continue;
                 }
                 FromWorker::Opened(_) => {
-                    self.run = Dealt::default();
+                    self.run = LaneState::default();
                     if let Some(session) = driver.session_mut() {
                         session.simulate_only(&[]);
                     }
@@ -150,7 +165,7 @@ impl Leader {
                 FromWorker::Redrawn(_) => self.run.is_redrawn = true,
                 _ => {}
             }
-            self.posts.push(Post::Page(answer));
+            self.posts.push(Outgoing::Page(answer));
         }
         if self.round.is_none() {
             if let Some(from) = self.start_of_long_replay(driver) {
@@ -161,11 +176,12 @@ impl Leader {
         }
     }
 
-    /// Hears a lane. False if it has failed: then it is time to [give up](Self::give_up).
+    /// Handles a message from a parallel worker. Returns `false` if that worker has failed; the caller must
+    /// then [give up](Self::give_up).
     #[must_use]
     pub fn hear_lane(&mut self, driver: &mut Driver, lane: usize, said: FromWorker, clock: Clock) -> bool {
         let FromWorker::Followed(progress) = said else {
-            self.posts.push(Post::Page(said));
+            self.posts.push(Outgoing::Page(said));
             return true;
         };
         let (Ok(progress), Some(round)) = (postcard::from_bytes(&progress), &mut self.round) else {
@@ -178,7 +194,7 @@ impl Leader {
         true
     }
 
-    /// Lets the driver go on alone.
+    /// Abandons the parallel workers, and makes the driver simulate all clusters itself.
     pub fn give_up(self, driver: &mut Driver) {
         if let Some(session) = driver.session_mut() {
             session.simulate_only(&vec![true; session.clusters().len()]);
@@ -194,7 +210,8 @@ impl Leader {
         self.begin_round(driver, None, cluster, clock);
     }
 
-    /// The checkpoint of the lanes, if the run has leapt to a moment that lies far behind it.
+    /// Returns the time of the parallel workers' nearest checkpoint, if the run has jumped to a time that
+    /// needs a long replay from it.
     fn start_of_long_replay(&self, driver: &Driver) -> Option<SimTime> {
         let place = driver.session()?.place();
         self.run.place.filter(|before| before.leaps != place.leaps)?;
@@ -211,7 +228,7 @@ impl Leader {
         if is_together { 1 } else { self.cores.min(session.clusters().len()) }
     }
 
-    /// Sends orders, unless lanes are where they should be and no frame is wanted.
+    /// Sends instructions to all parallel workers, unless they are up to date and the page needs no update.
     fn begin_round(
         &mut self,
         driver: &Driver,
@@ -243,7 +260,7 @@ impl Leader {
             };
             order.place.by_event_of = by_event_of;
             let order = postcard::to_allocvec(&order).expect("every order can be encoded");
-            self.posts.push(Post::Lane(lane, ToWorker::Follow(order)));
+            self.posts.push(Outgoing::Lane(lane, ToWorker::Follow(order)));
         }
         self.round = Some(Round {
             began_ms: clock(),
@@ -266,13 +283,13 @@ impl Leader {
         }
         self.run.due = clusters.filter_map(|(at, lane)| Some((lane.next_events[at]?, at))).min();
         let took_ms = clock() - round.began_ms;
-        driver.hear(&hashes);
+        driver.set_trace_hashes(&hashes);
         if let Some(mut frame) = round.frame {
             self.run.merger.fill(&mut frame, driver.session()?, answers);
-            self.posts.push(Post::Page(FromWorker::Frame(frame)));
+            self.posts.push(Outgoing::Page(FromWorker::Frame(frame)));
         }
         // A short round says little about what a long one takes.
-        let aim_ms = if driver.is_hurried() { HURRIED_ROUND_MS } else { ROUND_MS };
+        let aim_ms = if driver.is_fast_forwarding() { HURRIED_ROUND_MS } else { ROUND_MS };
         if round.went >= self.run.stride || took_ms > aim_ms {
             let stride = self.run.stride.0 as f64 * (aim_ms / took_ms.max(0.1)).clamp(0.5, 4.0);
             self.run.stride = SimDuration(stride as u64).clamp(STRIDE_MIN, STRIDE_MAX);

@@ -1,35 +1,37 @@
-//! What a leader and its lanes say to each other. An order says where to be, not what somebody pressed: so a lane that
-//! joins late needs nothing else.
+//! The messages between the leader and its lanes. An order describes the target state rather than the user's
+//! action, so a lane that joins late needs nothing else.
 
 use crate::frame::Frame;
-use crate::run::following::{FutureLog, Place};
+use crate::run::lane_support::{FutureLog, SessionPosition};
 use faultline_engine::SimTime;
 use faultline_workload::recorded::KeyParts;
 use serde::{Deserialize, Serialize};
 
 #[derive(Serialize, Deserialize)]
 pub struct Order {
-    /// The scenario as JSON, if it is new or drawn otherwise.
+    /// The scenario as JSON, if it is new or has been redrawn.
     pub scenario: Option<String>,
     pub opening: Option<Opening>,
-    /// All futures; none if they are as they were.
+    /// All branches of the run's timeline. Empty if they have not changed.
     pub futures: Vec<FutureLog>,
-    pub place: Place,
-    /// The frame that is wanted, if one is.
+    pub place: SessionPosition,
+    /// What to include in the snapshot for the page. `None` if no snapshot is wanted.
     pub watched: Option<Watched>,
 }
 
-/// The beginning of a run.
+/// The parameters with which a parallel worker opens a run.
 #[derive(Serialize, Deserialize)]
 pub struct Opening {
     pub seed: u64,
-    /// Recorded traffic: its file's name and text, its time scale, and what keys are made of.
+    /// The recorded traffic, if any: the file's name and text, the time scale, and the fields that form a
+    /// key.
     pub recorded: Option<(String, String, f64, KeyParts)>,
-    /// For each cluster, whether this lane simulates it.
+    /// For each cluster, whether this parallel worker simulates it.
     pub own: Vec<bool>,
 }
 
-/// What the page looks at.
+/// The optional contents of a snapshot for the page: where the time series starts, which node is inspected,
+/// and which cluster's bill is shown.
 #[derive(Serialize, Deserialize)]
 pub struct Watched {
     pub series_from: u32,
@@ -37,20 +39,21 @@ pub struct Watched {
     pub billed: Option<u8>,
 }
 
-/// A lane's answer. Lists are by cluster; only the entries of its own clusters mean anything.
+/// A parallel worker's reply to the coordinator. The vectors are indexed by cluster, and only the entries of
+/// the worker's own clusters are meaningful.
 #[derive(Serialize, Deserialize)]
 pub struct Progress {
     pub trace_hashes: Vec<u64>,
     pub events: Vec<u64>,
     pub next_events: Vec<Option<SimTime>>,
-    /// Dollars a month by role, while a bill is looked at.
+    /// Each cluster's monthly cost in USD by role. Empty unless the page shows a bill.
     pub costs: Vec<Vec<(String, f64)>>,
     pub frame: Option<Frame>,
-    /// By future: the times that it can go back to without a replay.
+    /// The times of this parallel worker's checkpoints, indexed by timeline branch.
     pub checkpoints: Vec<Vec<SimTime>>,
 }
 
-/// The lane that simulates a cluster.
+/// Returns the index of the parallel worker that simulates a cluster.
 pub fn lane_of(cluster: impl Into<usize>, lanes: usize) -> usize {
     cluster.into() % lanes
 }

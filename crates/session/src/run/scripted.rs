@@ -1,7 +1,8 @@
-//! Runs of scenarios with a script. Such a run lasts until its last step has settled, which only running it tells.
+//! Runs scenarios that have a script. Such a run lasts until its last step has settled, which only running it
+//! can determine.
 
 use super::{Session, bucket_for};
-use crate::script::Script as Schedule;
+use crate::schedule::FaultSchedule;
 use crate::state::State;
 use faultline_cluster::script::Runner;
 use faultline_engine::{SimDuration, SimTime};
@@ -11,9 +12,10 @@ use faultline_scenario::script::Action;
 use faultline_scenario::validate::validate;
 use std::rc::Rc;
 
-/// A scripted run ends at a multiple of this.
+/// Interval at which a scripted run checks whether its script has settled. The run ends at a multiple of this
+/// interval.
 const STRIDE: SimDuration = SimDuration::from_ms(100);
-/// Beyond its start and its waits: how long a script is expected to take, and after how long it is ended.
+/// The expected and the maximum duration of a script, in addition to its start time and its waits.
 const EXPECTED: SimDuration = SimDuration::from_ms(20_000);
 const LONGEST: SimDuration = SimDuration::from_ms(600_000);
 
@@ -30,18 +32,18 @@ fn end_with(scenario: &Scenario, more: SimDuration) -> SimTime {
     time(scenario.duration_ms).max(scripted.unwrap_or_default())
 }
 
-/// The end of a scenario's run at the latest.
+/// Returns the latest time at which a scenario's run can end.
 pub fn latest_end(scenario: &Scenario) -> SimTime {
     end_with(scenario, LONGEST)
 }
 
-/// The end that the width of buckets is chosen for.
+/// Returns the expected end of a scripted run, from which the length of its time buckets is chosen.
 pub(super) fn expected_end(scenario: &Scenario) -> SimTime {
     end_with(scenario, EXPECTED)
 }
 
-/// Runs on until the script has settled in every cluster, and the scenario's own duration is over.
-pub(super) fn run_until_settled(state: &mut State, scenario: &Scenario, schedule: &Schedule) {
+/// Runs until the script has settled in every cluster, and the scenario's own duration is over.
+pub(super) fn run_until_settled(state: &mut State, scenario: &Scenario, schedule: &FaultSchedule) {
     let limit = latest_end(scenario);
     let is_settled =
         |state: &State| state.clusters.iter().all(|run| run.runner().and_then(Runner::settled_at).is_some());
@@ -51,17 +53,19 @@ pub(super) fn run_until_settled(state: &mut State, scenario: &Scenario, schedule
     }
 }
 
-/// Plays one script after the other. What comes before their first step is run once, as long as only the steps change.
+/// Plays successive versions of a script. The run up to the first step is reused as long as only the steps
+/// change.
 #[derive(Default)]
 pub struct ScriptPlayer {
-    /// The last run, and its state where its script began.
+    /// The previous run, and its state at the start of its script.
     last: Option<(Session, State)>,
 }
 
 impl ScriptPlayer {
-    /// The whole run of a scenario: the same as that of [`Session::open`], at its end.
+    /// Runs a scripted scenario to its end. The result equals a run opened with [`Session::open`].
     ///
     /// # Errors
+    ///
     /// If the scenario is not valid.
     pub fn play(&mut self, scenario: Scenario) -> Result<&Session, ScenarioError> {
         validate(&scenario)?;
@@ -86,7 +90,7 @@ impl ScriptPlayer {
     }
 }
 
-/// Whether a scenario runs as a session's does, until the first step is sent.
+/// Whether a scenario runs exactly like the session's scenario until the first script step is sent.
 fn begins_alike(session: &Session, scenario: &Scenario) -> bool {
     let has_sums = session.clusters().iter().any(|run| !run.blueprint().aggregations.is_empty());
     let without_steps = |scenario: &Scenario| {

@@ -1,7 +1,8 @@
-//! A design as people draw it: what can be done to it, why something can't, and where its boxes stand.
+//! Tests the editing of a design on the board: the allowed edits, the reasons for refusals, and the layout of
+//! boxes.
 
 use faultline_board::data::{data_as_typed, data_of, forget_lost_kinds, name_data};
-use faultline_board::layout::{GAP, Placed, WIDE_FROM, Wanted, arrange, place_seen, seen, tidy};
+use faultline_board::layout::{BoxRequest, GAP, Placed, WIDE_FROM, arrange, place_seen, seen, tidy};
 use faultline_board::requests::{requests_of, write_requests};
 use faultline_board::wire::{may_call, why_not};
 use faultline_board::{
@@ -13,7 +14,7 @@ use faultline_session::Session;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
-/// A drawing with these parts, each added beside the one before.
+/// Returns a drawing with parts of these kinds, each added beside the previous part.
 fn drawn(kinds: &[Kind]) -> Drawing {
     let mut drawing = Drawing::default();
     let mut last: Option<String> = None;
@@ -23,7 +24,7 @@ fn drawn(kinds: &[Kind]) -> Drawing {
     drawing
 }
 
-/// Wires as `from>to`, in order.
+/// Returns a drawing's wires as `from>to`, in order.
 fn wires(drawing: &Drawing) -> Vec<String> {
     drawing.wires().into_iter().map(|(from, to)| format!("{from}>{to}")).collect()
 }
@@ -300,7 +301,7 @@ fn changes_are_taken_back_and_made_again_and_the_oldest_is_forgotten_at_the_boun
     assert!(now.starts_with('5'), "the latest are kept");
 }
 
-/// A scenario with one design, called so.
+/// Returns a scenario with one design named `name`.
 fn scenario_with(name: &str) -> Value {
     let mut design = drawn(&[Kind::Users, Kind::Service, Kind::Database]).design().clone();
     design["name"] = name.into();
@@ -375,7 +376,7 @@ fn a_narrow_and_high_picture_shows_the_board_turned_and_parts_can_be_put_anywher
     }
 }
 
-/// Whether boxes lie within a frame, none on another.
+/// Asserts that all boxes lie within the frame, and that no two overlap.
 fn assert_apart(placed: &[Placed], frame: (f32, f32)) {
     for (number, one) in placed.iter().enumerate() {
         let (across, down) = (one.size.0 / 2.0, one.size.1 / 2.0);
@@ -405,7 +406,7 @@ fn callers_stand_to_the_left_of_those_they_call() {
 
 #[test]
 fn a_box_stays_where_it_was_put_if_nothing_is_there() {
-    let put = |at| Wanted { size: (110.0, 70.0), at: Some(at) };
+    let put = |at| BoxRequest { size: (110.0, 70.0), at: Some(at) };
     let placed = arrange(&[put((200.0, 100.0)), put((500.0, 300.0)), put((510.0, 300.0))], &[], BOARD);
     assert_eq!((placed[0].at, placed[1].at), ((200.0, 100.0), (500.0, 300.0)));
     assert_apart(&placed, BOARD);
@@ -414,7 +415,7 @@ fn a_box_stays_where_it_was_put_if_nothing_is_there() {
 
 #[test]
 fn a_few_boxes_have_their_full_size_and_a_gap_between_them() {
-    let wanted = [Wanted { size: (112.0, 72.0), at: None }; 5];
+    let wanted = [BoxRequest { size: (112.0, 72.0), at: None }; 5];
     let placed = arrange(&wanted, &[(0, 1), (1, 2), (2, 3), (2, 4)], (600.0, 260.0));
     for pair in [(0, 1), (1, 2), (2, 3)] {
         let (left, right) = (placed[pair.0], placed[pair.1]);
@@ -426,7 +427,7 @@ fn a_few_boxes_have_their_full_size_and_a_gap_between_them() {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 96, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// Whatever is drawn, and on whatever screen.
+    /// Boxes stay apart and inside the frame for any drawing and any screen size.
     #[test]
     fn no_box_lies_on_another_nor_leaves_its_frame(
         boxes in prop::collection::vec(
@@ -435,14 +436,15 @@ proptest! {
         wires in prop::collection::vec((0u8..30, 0u8..30), 0..40),
         frame in (200.0f32..1400.0, 200.0f32..900.0),
     ) {
-        let boxes: Vec<Wanted> = boxes.into_iter().map(|(size, at)| Wanted { size, at }).collect();
+        let boxes: Vec<BoxRequest> = boxes.into_iter().map(|(size, at)| BoxRequest { size, at }).collect();
         let placed = arrange(&boxes, &wires, frame);
         assert_eq!(placed.len(), boxes.len());
         assert_apart(&placed, frame);
         assert_eq!(placed, arrange(&boxes, &wires, frame), "the same boxes stand elsewhere");
     }
 
-    /// Whatever somebody does, wires join parts that are there and may call each other, and no request goes in a circle.
+    /// After any sequence of edits, wires connect existing parts that may call each other, and no request
+    /// travels in a cycle.
     #[test]
     fn every_drawing_holds_together(steps in prop::collection::vec((0usize..6, 0usize..11, 0usize..32, 0usize..32), 1..40)) {
         let mut drawing = Drawing::default();
@@ -486,7 +488,7 @@ fn assert_holds_together(drawing: &Drawing) {
     assert!(left.is_empty(), "{left:?} call each other in a circle: {wires:?}");
 }
 
-/// What the scenario format says of a drawing that somebody could run.
+/// Returns the scenario parser's error for a drawing, or `None` if the drawing can run.
 fn refusal(drawing: &Drawing) -> Option<String> {
     let scenario = json!({
         "version": 1, "name": "drawn", "title": "Drawn", "duration_ms": 1_000,
@@ -528,8 +530,8 @@ fn counts_end_where_the_scenario_format_ends_them() {
 fn a_picture_without_any_room_is_arranged_too() {
     for frame in [(0.0, 0.0), (600.0, 0.0), (3.0, 400.0)] {
         let wanted = [
-            Wanted { size: (200.0, 100.0), at: None },
-            Wanted { size: (90.0, 90.0), at: Some((10.0, 10.0)) },
+            BoxRequest { size: (200.0, 100.0), at: None },
+            BoxRequest { size: (90.0, 90.0), at: Some((10.0, 10.0)) },
         ];
         assert_eq!(arrange(&wanted, &[(0, 1)], frame).len(), 2);
     }

@@ -1,4 +1,4 @@
-//! A replica that is far behind gets there in the end, and its figures say how far it was.
+//! Tests that a replica with a large lag eventually catches up, and that the figures report its lag.
 
 use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
@@ -8,7 +8,7 @@ use faultline_sql::binlog::BINLOG_ENTRIES_MAX;
 use faultline_test_runs as runs;
 use serde_json::{Value, json};
 
-/// Ten large rows a second, over wires of so many Mbit/s.
+/// Returns a scenario that writes ten large rows a second over a network of `mbit_per_s` Mbit/s.
 fn thin(mbit_per_s: u32, database: Value, faults: Value) -> Value {
     json!({
         "version": 1, "name": "thin", "title": "Thin", "duration_ms": 60_000, "faults": faults,

@@ -1,16 +1,16 @@
-//! Checkers have to find what is wrong with clusters that are known to be wrong, within a few seeds, and
-//! nothing wrong with those that are known to be right, whatever is broken.
+//! Tests that the checkers find violations in clusters that are known to be unsafe within a few seeds, and
+//! none in safe clusters under any fault.
 
 use faultline_check::calls::Call;
 use faultline_check::linearizability::search::Limits;
-use faultline_check::linearizability::{Object, Verdict, check, verdict};
+use faultline_check::linearizability::{HistoryVerdict, Object, check, verdict};
 use faultline_engine::{Purpose, Stream};
 use faultline_session::Session;
 use faultline_test_runs::{self as runs, merge};
 use faultline_test_worlds::seeds::{Dice, seeds_asked_for};
 use serde_json::{Value, json};
 
-/// Seeds within which something has to be found.
+/// Number of seeds within which a checker must find a violation.
 const SEEDS: u64 = 5;
 
 fn run(seed: u64, cluster: &Value, workload: &Value, faults: &Value) -> Session {
@@ -23,7 +23,7 @@ fn run(seed: u64, cluster: &Value, workload: &Value, faults: &Value) -> Session 
     runs::run(runs::scenario(&scenario))
 }
 
-fn judged(session: &Session) -> Verdict {
+fn judged(session: &Session) -> HistoryVerdict {
     let history = session.clusters()[0].history().enumerate();
     let calls: Vec<Call> = history.filter_map(|(place, operation)| operation.call(place)).collect();
     assert!(calls.len() > 300, "{} operations", calls.len());
@@ -32,11 +32,12 @@ fn judged(session: &Session) -> Verdict {
 
 #[track_caller]
 fn is_caught(cluster: Value, workload: Value, faults: Value) {
-    let is_violated = |seed| judged(&run(seed, &cluster, &workload, &faults)) == Verdict::Violated;
+    let is_violated = |seed| judged(&run(seed, &cluster, &workload, &faults)) == HistoryVerdict::Violated;
     assert!((1..=SEEDS).any(is_violated), "nothing was found in {SEEDS} seeds");
 }
 
-/// Three replicas, logs on disk before an answer.
+/// Returns a ring with three replicas that syncs its commit log before it acknowledges. `more` overrides
+/// settings.
 fn ring(more: Value) -> Value {
     let mut ring = json!({
         "nodes": 5, "n": 3, "r": 2, "w": 2, "read_repair": "blocking", "commit_log_sync": "every_write", "hinted_handoff": {}
@@ -45,7 +46,7 @@ fn ring(more: Value) -> Value {
     json!({"gossip_ring": ring})
 }
 
-/// One zone is on its own for a while.
+/// Returns a fault schedule that isolates one zone for four seconds.
 fn cut() -> Value {
     let groups = json!([{"zones": ["a"]}, {"zones": ["b", "c"]}]);
     json!([{"at_ms": 2000, "for_ms": 4000, "do": {"partition": {"groups": groups}}}])
@@ -93,7 +94,7 @@ fn a_primary_that_nobody_fences_is_caught() {
     is_caught(sql(json!({"query_proxies": 3, "shard_proxies": 3})), json!({}), cut());
 }
 
-/// What is broken in a run: some crashes, pauses, cuts and losses that end two seconds before it does.
+/// Generates random crashes, pauses, cuts and packet losses that end two seconds before the run does.
 fn drawn_faults(seed: u64, nodes: &[&str]) -> Value {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 31));
     let fault = |_| {
@@ -117,13 +118,17 @@ fn stays_right(seed: u64) {
     let paxos = ring(json!({"versions": "compare_and_set", "clock_offset": {"uniform_ms": [0.0, 300.0]}}));
     let faults = drawn_faults(seed, &["ring-1", "ring-2", "ring-3", "ring-4", "ring-5"]);
     let session = run(seed, &paxos, &json!({"rate_per_s": 120, "clients": 6}), &faults);
-    assert_eq!(judged(&session), Verdict::Ok, "strict quorums with compare-and-set, seed {seed}");
+    assert_eq!(judged(&session), HistoryVerdict::Ok, "strict quorums with compare-and-set, seed {seed}");
     let synchronous = sql(json!({
         "replication": "synchronous", "config_nodes": 3, "failover": {"fencing": {"lease_ms": 500.0}, "block_ms": 1000.0, "leader_lease_ms": 500.0}
     }));
     let faults = drawn_faults(seed, &["mysql-1-1", "mysql-1-2", "mysql-1-3", "config-1"]);
     let session = run(seed, &synchronous, &json!({}), &faults);
-    assert_eq!(judged(&session), Verdict::Ok, "synchronous replication behind one primary, seed {seed}");
+    assert_eq!(
+        judged(&session),
+        HistoryVerdict::Ok,
+        "synchronous replication behind one primary, seed {seed}"
+    );
 }
 
 #[test]
@@ -131,7 +136,7 @@ fn what_is_right_passes_whatever_is_broken() {
     (1..=4).for_each(stays_right);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored right_many`.
+/// Checks many seeds: `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored right_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn right_many() {

@@ -217,7 +217,7 @@ fn what_is_told_of_several_nodes_of_a_part_is_read_once() {
     assert_eq!(read, [(0, 2), (6, 0), (8, 0), (9, 0), (9_000, 0), (9_100, 1), (9_910, 0), (9_920, 0)]);
 }
 
-/// Any line of a story.
+/// Returns an arbitrary story line, as a template for tests.
 fn shop_line() -> Line {
     let mut session =
         shop(&json!({}), &json!([{"at_ms": 100, "do": {"crash": {"nodes": {"parts": ["db"]}}}}]));

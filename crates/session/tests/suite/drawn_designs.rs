@@ -1,7 +1,8 @@
-//! Designs drawn by chance: parts, wires, settings and faults. All run, all heal once their faults are lifted, and those
-//! that can keep a promise keep it.
+//! Tests randomly generated designs: parts, wires, settings and faults. Every design must run and recover
+//! once its faults are lifted, and a design that can keep a promise must keep it.
 //!
-//! `FAULTLINE_DESIGNS=1000 cargo test --profile checked -- --ignored drawn_designs_many` tries as many as asked for.
+//! `FAULTLINE_DESIGNS=1000 cargo test --profile checked -- --ignored drawn_designs_many` tries that many
+//! designs.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{Purpose, Stream};
@@ -9,13 +10,13 @@ use faultline_test_runs::{run, scenario};
 use faultline_test_worlds::seeds::Dice;
 use serde_json::{Map, Value, json};
 
-/// Faults end here at the latest.
+/// The time by which all faults have ended, in milliseconds.
 const BROKEN_MS: u32 = 4_000;
-/// From here on everybody has to be well again.
+/// The time from which every design must have recovered, in milliseconds.
 const WELL_MS: f64 = 16_000.0;
 const END_MS: u32 = 19_000;
 
-/// Settings of one store, and whether it can neither lose an acknowledged write nor show an old row.
+/// Generates random settings for one store, and returns whether they rule out lost writes and stale reads.
 fn draw_store(dice: &mut Dice) -> (Value, bool) {
     if dice.below(3) == 0 {
         let nodes = 3 + dice.below(3);
@@ -37,16 +38,16 @@ fn draw_store(dice: &mut Dice) -> (Value, bool) {
     (json!({"database": database}), is_safe)
 }
 
-/// What a design can promise.
+/// The guarantees that a generated design must keep.
 #[derive(Clone, Copy)]
 struct Promises {
     /// No acknowledged write is lost.
     keeps: bool,
-    /// No read is old.
+    /// No read is stale.
     is_fresh: bool,
 }
 
-/// A design with its faults, and what it can promise.
+/// Generates a random design with faults, and the guarantees that it must keep.
 fn draw(seed: u64) -> (Value, Promises) {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 7));
     let mut parts = Map::new();
@@ -137,7 +138,7 @@ fn is_well(run: &ClusterRun) -> Result<(), String> {
     if all > 50 && ok == all { Ok(()) } else { Err(format!("{ok} of {all} operations succeed long after")) }
 }
 
-/// What is wrong with a seed's design, with the scenario to run it again.
+/// Runs the design of a seed, and on a violation panics with the scenario that reproduces it.
 fn check(seed: u64) {
     let (drawn, promises) = draw(seed);
     let session = run(scenario(&drawn));

@@ -1,4 +1,5 @@
-//! Raft in the swarm test: drawn shards, and the paper's safety properties for every group of a run.
+//! Raft in the swarm test: random Raft shards, and checks of the paper's safety properties for every group of
+//! a run.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{Purpose, Stream};
@@ -10,7 +11,8 @@ use faultline_test_worlds::raft_safety::Safety;
 use faultline_test_worlds::seeds::Dice;
 use std::collections::BTreeMap;
 
-/// Turns the SQL cluster of a drawn scenario into Raft shards, and adds Raft's own faults, which end at `end_ms`.
+/// Turns the SQL cluster of a random scenario into Raft shards, and adds Raft-specific faults that end by
+/// `end_ms`.
 pub fn draw(seed: u64, end_ms: f64, scenario: &mut Scenario) {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 52));
     let ClusterSection::ShardedSql(sql) = &mut scenario.clusters[0] else { return };
@@ -80,7 +82,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Leaders of shards after the first ones.
+    /// Returns the number of shard leaders that were elected after each shard's first leader.
     pub fn later_leaders(&self) -> usize {
         self.shards.values().map(|safety| safety.elections() - 1).sum()
     }

@@ -1,11 +1,12 @@
-//! The choices of real SQL systems, drawn for the swarm test.
+//! Random settings that mimic real SQL systems, for the swarm test.
 
 use faultline_engine::{Purpose, Stream};
 use faultline_scenario::fault::{FaultSpec, ScheduledFault};
 use faultline_scenario::schema::{ClusterSection, FencingMode, Scenario};
 use faultline_test_worlds::seeds::Dice;
 
-/// For the swarm test, whose faults end at `end_ms`; from dice of its own.
+/// Randomizes further settings of a swarm scenario's SQL cluster, from a separate random stream. Faults end
+/// by `end_ms`.
 pub fn draw(seed: u64, end_ms: f64, scenario: &mut Scenario) {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 51));
     let ClusterSection::ShardedSql(sql) = &mut scenario.clusters[0] else { return };

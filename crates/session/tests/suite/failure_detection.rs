@@ -1,4 +1,4 @@
-//! Failure detectors: the published vectors exactly, and what real rings do against theory.
+//! Tests failure detectors against published test vectors, and simulated rings against theory.
 
 use crate::small_ring::SmallRing;
 use faultline_engine::{FaultId, Purpose, SimDuration, SimTime, Stream};
@@ -8,7 +8,7 @@ use faultline_ring::failure_detector::local_health::{LocalHealth, MULTIPLIER_MAX
 use faultline_ring::failure_detector::phi_accrual::ArrivalWindow;
 use faultline_ring::failure_detector::suspicion::{Suspicion, confirmations_wanted, remaining_ms, shortest};
 use faultline_ring::failure_detector::time_out;
-use faultline_ring::rumour::Standing;
+use faultline_ring::rumour::Liveness;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use serde_json::{Value, json};
 
@@ -28,7 +28,8 @@ const REMAINING: [(u32, u32, u64, u64, u64, f64); 6] = [
     (4, 3, 5, 2, 30, -3_000.0),
     (5, 3, 10, 2, 30, -8_000.0),
 ];
-/// Threshold, and at how many mean intervals it is exceeded: threshold × ln 10 (Cassandra's `FailureDetector`).
+/// Pairs of a phi threshold and the number of mean intervals after which it is exceeded: threshold × ln 10
+/// (Cassandra's `FailureDetector`).
 #[expect(clippy::approx_constant, reason = "as it is recorded")]
 const PHI: [(f64, f64); 6] =
     [(1.0, 2.3026), (3.0, 6.9078), (5.0, 11.5129), (8.0, 18.4207), (10.0, 23.0259), (12.0, 27.631)];
@@ -98,7 +99,8 @@ fn phi_convicts_at_its_threshold_times_ln_10_mean_intervals() {
     assert!(!time_out::is_over(&window, seconds(4), now + seconds(4)));
 }
 
-/// In a ring of Cassandra's kind: news as it comes, and conviction in the first round after 18.42 means.
+/// In a Cassandra-style ring, a dead node is convicted in the first gossip round after 18.42 mean heartbeat
+/// intervals.
 #[test]
 fn a_dead_node_is_convicted_after_its_mean_interval_times_18_42() {
     let mut ring =
@@ -139,14 +141,15 @@ fn crash(ring: &mut SmallRing, number: u32) -> FaultId {
     ring.run.begin_fault(&FaultSpec::Crash { nodes: named(number..=number), disk_lost: false })
 }
 
-/// SWIM whose suspicions are over within a period or two, with rumours by gossip.
+/// Returns the settings of a SWIM ring whose suspicions time out within a period or two, and whose rumours
+/// spread by gossip.
 fn swim(nodes: u32, order: &str, more: Value) -> Value {
     let mut swim = json!({"order": order, "suspicion_multiplier": 1, "lifeguard": false});
     swim.as_object_mut().expect("an object").extend(more.as_object().expect("an object").clone());
     json!({"nodes": nodes, "gossip": {"interval_ms": 500, "unreachable": false}, "failure_detection": {"swim": swim}})
 }
 
-/// Crashes nodes one after the other; in which period each was first pinged: 1 is the first.
+/// Crashes nodes one after another, and returns the protocol period, from 1, in which each was first pinged.
 fn periods_to_detection(nodes: u32, crashes: u32, order: &str, seed: u64) -> Vec<f64> {
     let mut ring = SmallRing::new(swim(nodes, order, json!({})), seed);
     ring.run_ms(8_000 + 40 * u64::from(nodes));
@@ -240,18 +243,19 @@ fn a_node_that_was_away_for_a_moment_refutes_the_suspicion() {
     ring.run_ms(4_500);
     assert!(ring.count(|event| matches!(event, RingEvent::Suspected { .. })) >= 9, "all have heard of it");
     let belief = ring.member(1).belief(3, ring.run.world().now()).expect("it has started");
-    assert!(belief.is_alive && belief.rumour.standing == Standing::Suspected && belief.suspicion > 0.0);
+    assert!(belief.is_alive && belief.rumour.standing == Liveness::Suspected && belief.suspicion > 0.0);
     ring.run.lift_fault(pause);
     ring.run_ms(10_000);
     let belief = ring.member(1).belief(3, ring.run.world().now()).expect("it has started");
-    assert_eq!((belief.rumour.standing, belief.suspicion), (Standing::Alive, 0.0));
+    assert_eq!((belief.rumour.standing, belief.suspicion), (Liveness::Alive, 0.0));
     assert!(belief.rumour.version > 0, "by a higher incarnation");
     assert!(ring.count(|event| matches!(event, RingEvent::Refuted { .. })) > 0);
     assert_eq!(ring.count(|event| matches!(event, RingEvent::Convicted { .. })), 0);
 }
 
-/// How often healthy nodes are believed dead while a fifth of the ring handles messages far too slowly now and
-/// then, its timers on time (as in the experiments of Lifeguard, section V, in small).
+/// Counts how often healthy nodes are declared dead while a fifth of the ring intermittently handles messages
+/// far too slowly, with its timers on time. This is a small version of the experiments in the Lifeguard
+/// paper, section V.
 fn healthy_nodes_convicted(lifeguard: bool, seed: u64) -> usize {
     let detection = json!({"swim": {"lifeguard": lifeguard, "period_ms": 1_000, "suspicion_multiplier": 4}});
     let mut ring = SmallRing::new(json!({"nodes": 30, "failure_detection": detection}), seed);
@@ -280,7 +284,7 @@ fn lifeguard_spares_healthy_nodes_while_others_are_slow() {
     assert!(with * 10 <= without, "{with} with Lifeguard, {without} without");
 }
 
-/// False positives in a healthy ring, by how much of the gossip is lost.
+/// Counts the false convictions in a healthy ring that loses the share `loss` of its messages.
 fn false_positives(detection: &Value, loss: f64) -> usize {
     let mut ring = SmallRing::new(json!({"nodes": 8, "failure_detection": detection}), 9);
     ring.run_ms(20_000);

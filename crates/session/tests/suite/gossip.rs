@@ -4,28 +4,31 @@
 
 use crate::small_ring::{LockStep, SmallRing, lan, push_to_everybody, scenario};
 use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
-use faultline_ring::broadcasts::{Broadcasts, RUMOURS_A_MESSAGE_MAX, Told, retransmit_limit};
+use faultline_ring::broadcasts::{Broadcast, Broadcasts, RUMOURS_A_MESSAGE_MAX, retransmit_limit};
 use faultline_ring::failure_detector::FailureDetection;
 use faultline_ring::gossip::{DIGEST_BYTES, Gossip, Heard, RUMOUR_BYTES};
 use faultline_ring::gossip_message::GossipMessage;
 use faultline_ring::membership::{GossipMode, MembershipSettings};
 use faultline_ring::overlay::{joined, parts};
-use faultline_ring::rumour::{Rumour, Standing};
+use faultline_ring::rumour::{Liveness, Rumour};
 use faultline_session::Session;
+use faultline_test_runs::story::{tells, tells_with};
 use serde_json::{Value, json};
 use std::rc::Rc;
 
-/// Mean rounds until all of `n` have heard, each informed node telling `fan_out` distinct random others
-/// a round, without loss: Monte Carlo, recorded for this project (n, fan-out, mean rounds).
+/// Mean number of rounds until a rumour reaches all `n` nodes, if each informed node tells `fan_out` distinct
+/// random peers a round, without loss. Each entry is (n, fan-out, mean rounds), from a Monte Carlo simulation
+/// for this project.
 const PUSH_MEAN_ROUNDS: [(usize, usize, f64); 6] =
     [(30, 1, 9.24), (30, 3, 4.2), (100, 1, 12.31), (100, 3, 5.65), (1_000, 1, 18.2), (1_000, 3, 8.067)];
-/// The same with each rumour told 4⌈log10(n + 1)⌉ times at most (memberlist's `RetransmitMult` for a LAN).
+/// Mean number of rounds until a rumour reaches all `n` nodes, if each node sends it at most 4⌈log10(n + 1)⌉
+/// times (memberlist's `RetransmitMult` for a LAN).
 const LIMITED_MEAN_ROUNDS: [(usize, f64); 3] = [(30, 4.2), (100, 5.71), (1_000, 8.133)];
 /// Rounds to 99.99 % of 30 nodes at fan-out 3 and 30 % loss by the formula of Serf's convergence
 /// simulator (website of hashicorp/serf), which takes about twice as many as there are.
 const SERF_ROUNDS_30_NODES_30_PERCENT_LOSS: f64 = 13.0;
 
-/// Rounds until all have heard that node 0 is suspected of something new.
+/// Returns the number of gossip rounds until a new rumour about node 0 has reached every node.
 fn rounds_to_all(nodes: usize, fan_out: usize, loss: f64, seed: u64) -> f64 {
     let settings = MembershipSettings {
         detection: FailureDetection::TimeOut(SimDuration::from_ms(1_000_000)),
@@ -48,7 +51,7 @@ fn rounds_to_all(nodes: usize, fan_out: usize, loss: f64, seed: u64) -> f64 {
     panic!("{nodes} nodes had not all heard after 200 rounds");
 }
 
-/// Mean, and its standard error.
+/// Returns the mean of the samples, and its standard error.
 fn mean_of(samples: &[f64]) -> (f64, f64) {
     let count = samples.len() as f64;
     let mean = samples.iter().sum::<f64>() / count;
@@ -99,7 +102,8 @@ fn loss_acts_as_a_smaller_fan_out() {
     }
 }
 
-/// The process itself, without any of the program's gossip.
+/// Returns the rounds that a rumour needs in a reference model of push gossip, which shares no code with the
+/// simulator.
 fn reference_rounds(nodes: usize, fan_out: usize, loss: f64, seed: u64) -> f64 {
     let mut random = Stream::new(seed, Purpose::Swarm, 21);
     let mut has_heard = vec![false; nodes];
@@ -136,9 +140,10 @@ fn rumours_that_are_told_so_often_only_reach_all_nearly_as_fast() {
     }
 }
 
-/// Rounds until all have heard, if they have, where everybody who still has the rumour to tell tells three others.
+/// Returns the rounds until a rumour reaches all nodes, at a fan-out of three and with a retransmission
+/// limit. `None` if the rumour dies out first.
 fn limited_rounds(nodes: usize, limit: u32, seed: u64) -> Option<f64> {
-    let told = Told { rumour: Rumour { generation: 1, ..Rumour::none(0) }, by: 0 };
+    let told = Broadcast { rumour: Rumour { generation: 1, ..Rumour::none(0) }, by: 0 };
     let mut random = Stream::new(seed, Purpose::Swarm, 22);
     let mut queues: Vec<Option<Broadcasts>> = vec![None; nodes];
     queues[0] = Some(Broadcasts::default());
@@ -174,7 +179,7 @@ fn limited_rounds(nodes: usize, limit: u32, seed: u64) -> Option<f64> {
 
 #[test]
 fn broadcasts_send_the_least_told_first_and_each_as_often_as_it_may() {
-    let told = |node: u16, version: u32| Told {
+    let told = |node: u16, version: u32| Broadcast {
         rumour: Rumour { generation: 1, version, ..Rumour::none(node) },
         by: node,
     };
@@ -228,7 +233,8 @@ fn three_neighbours_are_enough_for_a_thousand_nodes() {
     }
 }
 
-/// Nodes that join one after the other: at most so many neighbours, mutual, connected.
+/// Nodes that join one after another form a connected overlay, with mutual links and a bounded number of
+/// neighbours.
 #[test]
 fn the_overlay_that_joining_makes_is_connected_and_nobody_knows_too_many() {
     for seed in 0..40 {
@@ -259,8 +265,8 @@ fn the_overlay_that_joining_makes_is_connected_and_nobody_knows_too_many() {
     }
 }
 
-/// Drawn overlays of any shape: with push, pull or both, with or without deltas, under loss, views become
-/// the same if the overlay is connected, and do not if it is not.
+/// In random overlays of any shape, with push, pull or both, with or without deltas, and under loss, views
+/// converge exactly if the overlay is connected.
 #[test]
 fn views_converge_whenever_the_overlay_is_connected() {
     for seed in 0..60 {
@@ -309,17 +315,17 @@ fn views_converge_whenever_the_overlay_is_connected() {
 fn a_node_that_hears_of_itself_what_it_has_not_said_overtakes_it() {
     let mut gossip = Gossip::new(3, 5, 1_000);
     let said = |generation, version, standing| Rumour { generation, version, standing, ..Rumour::none(3) };
-    assert_eq!(gossip.hear(said(900, 77, Standing::Dead)), Heard::Nothing, "of an earlier start");
+    assert_eq!(gossip.hear(said(900, 77, Liveness::Dead)), Heard::Nothing, "of an earlier start");
     // Its clock was ahead at the last start.
-    assert_eq!(gossip.hear(said(5_000, 12, Standing::Alive)), Heard::Overtaken);
-    assert!(gossip.rumour(3).is_newer_than(&said(5_000, 12, Standing::Dead)));
+    assert_eq!(gossip.hear(said(5_000, 12, Liveness::Alive)), Heard::Overtaken);
+    assert!(gossip.rumour(3).is_newer_than(&said(5_000, 12, Liveness::Dead)));
     let own = gossip.rumour(3);
-    assert_eq!(gossip.hear(Rumour { standing: Standing::Suspected, ..own }), Heard::Overtaken);
+    assert_eq!(gossip.hear(Rumour { standing: Liveness::Suspected, ..own }), Heard::Overtaken);
     assert_eq!((gossip.rumour(3).generation, gossip.rumour(3).version), (own.generation, own.version + 1));
-    assert_eq!(gossip.rumour(3).standing, Standing::Alive);
+    assert_eq!(gossip.rumour(3).standing, Liveness::Alive);
 }
 
-/// Found by a drawn run: a node that restarts after its clock was set back stayed dead to the others.
+/// Regression test: a node that restarted after its clock was set back stayed dead to its peers.
 #[test]
 fn a_node_that_restarts_after_its_clock_was_set_back_is_believed_alive_again() {
     for detector in
@@ -346,15 +352,17 @@ fn a_node_that_restarts_after_its_clock_was_set_back_is_believed_alive_again() {
                     ring.index() + 1
                 );
             }
-            let convicted = session
-                .narration()
-                .any(|line| line.text.contains("find out that") || line.text.contains("believe"));
+            let convicted = session.narration().any(|line| {
+                ["said.found_dead", "said.unheard", "said.trusted_by_all"]
+                    .iter()
+                    .any(|key| tells(&line.text, key))
+            });
             assert!(convicted, "it was dead for ten seconds");
         }
     }
 }
 
-/// Sizes of messages are those of what is in them.
+/// The size of a gossip message follows from its contents.
 #[test]
 fn digests_cost_less_than_everything_and_only_what_differs_is_sent() {
     let state_bytes = 428;
@@ -381,7 +389,7 @@ fn digests_cost_less_than_everything_and_only_what_differs_is_sent() {
     assert_eq!(empty.bytes(state_bytes), 0);
 }
 
-/// Messages and bytes that each node sends a second, once all have heard of all.
+/// Returns the messages and bytes that each node sends per second in a ring that has converged.
 fn load(nodes: u32, gossip: Value, detection: Value) -> (f64, f64) {
     let mut ring =
         SmallRing::new(json!({"nodes": nodes, "gossip": gossip, "failure_detection": detection}), 11);
@@ -393,8 +401,8 @@ fn load(nodes: u32, gossip: Value, detection: Value) -> (f64, f64) {
     (per_node(after.messages - before.messages), per_node(after.bytes_same_zone - before.bytes_same_zone))
 }
 
-/// SWIM, table 1: the load of each member does not depend on the size of the group. Nor do the messages of
-/// gossip; its digests do, as they name everybody.
+/// SWIM, table 1: each member's load does not depend on the size of the group. Nor does the number of gossip
+/// messages, but digests grow because they list every node.
 #[test]
 fn the_load_of_a_node_is_constant_in_the_size_of_the_ring() {
     let seldom = json!({"interval_ms": 600_000});
@@ -416,7 +424,8 @@ fn the_load_of_a_node_is_constant_in_the_size_of_the_ring() {
     assert!(gossip[1].1 > 2.5 * gossip[0].1, "digests name everybody: {gossip:?}");
 }
 
-/// Halves that a cut kept apart for long know nobody of the other half any more.
+/// Splits a ring for so long that each half forgets the other, heals it, and returns the overlay's number of
+/// components and the story.
 fn after_a_long_cut(gossip: Value) -> (u16, String) {
     let mut scenario = scenario(json!({"nodes": 8, "gossip": gossip}), 5, 90);
     let half = |numbers: std::ops::RangeInclusive<u32>| json!({"nodes": numbers.map(|number| format!("ring-{number}")).collect::<Vec<_>>()});
@@ -434,14 +443,18 @@ fn after_a_long_cut(gossip: Value) -> (u16, String) {
 fn an_overlay_that_broke_in_two_is_told_and_seeds_or_the_dead_mend_it() {
     let (parts, said) = after_a_long_cut(json!({"seeds": 0, "unreachable": false}));
     assert_eq!(parts, 2, "{said}");
-    assert!(said.contains("in **2** parts"), "{said}");
-    assert!(!said.contains("whole again"), "{said}");
+    assert!(said.lines().any(|line| tells_with(line, "said.overlay_in_parts", &[("parts", "2")])), "{said}");
+    assert!(!said.lines().any(|line| tells(line, "said.overlay_whole")), "{said}");
     for mended in
         [json!({"seeds": 1, "unreachable": false}), json!({"seeds": 0, "unreachable": true}), json!({})]
     {
         let (parts, said) = after_a_long_cut(mended.clone());
         assert_eq!(parts, 1, "{mended}: {said}");
-        assert!(said.contains("in **2** parts") && said.contains("whole again"), "{mended}: {said}");
+        assert!(
+            said.lines().any(|line| tells_with(line, "said.overlay_in_parts", &[("parts", "2")]))
+                && said.lines().any(|line| tells(line, "said.overlay_whole")),
+            "{mended}: {said}"
+        );
     }
     // With one neighbour each there are pairs that never hear of each other.
     let mut ring = SmallRing::new(json!({"gossip": {"neighbours": 1, "seeds": 0}}), 1);
@@ -450,8 +463,8 @@ fn an_overlay_that_broke_in_two_is_told_and_seeds_or_the_dead_mend_it() {
     assert_eq!(ring.member(1).heard_of(), 2);
 }
 
-/// A thousand nodes with three neighbours each: within a few seconds all have heard of all, and nobody is
-/// believed dead that is not.
+/// In a ring of a thousand nodes with three neighbours each, all nodes know each other within a few seconds,
+/// and no live node is believed dead.
 #[test]
 fn a_ring_of_a_thousand_nodes_holds_together() {
     let mut ring = SmallRing::new(json!({"nodes": 1_000}), 3);
@@ -466,7 +479,7 @@ fn a_ring_of_a_thousand_nodes_holds_together() {
     println!("a thousand nodes: {} KB of beliefs each", ring.member(1).memory_bytes() / 1_000);
 }
 
-/// What one node believes is bounded by the number of nodes, and the inspector says how much it is.
+/// The memory for one node's beliefs is proportional to the number of nodes, and the inspector reports it.
 #[test]
 fn beliefs_take_a_few_bytes_for_each_node() {
     let mut ring = SmallRing::new(json!({"nodes": 300}), 2);

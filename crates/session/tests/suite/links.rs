@@ -23,7 +23,7 @@ fn a_link_gives_back_the_very_same_run() {
     assert_eq!(ShareLink::decode(&format!("#{text}")), Ok(link()), "with its #");
 }
 
-/// The bytes of a link without its checksum, and a link of such bytes.
+/// Returns the bytes of a share link without its checksum.
 fn content(link: &str) -> Vec<u8> {
     let mut bytes = URL_SAFE_NO_PAD.decode(&link[2..]).expect("base64");
     bytes.truncate(bytes.len() - 4);

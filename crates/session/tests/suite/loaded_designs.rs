@@ -1,6 +1,6 @@
-//! Designs drawn by chance, with the defaults of real systems, at a chosen share of the load that they can carry.
+//! Generates random designs with the defaults of real systems, at a chosen share of their capacity.
 //!
-//! Their parts are slow, so that little traffic loads them, and a long run is cheap.
+//! Their parts are slow, so that little traffic loads them and a long run is cheap.
 
 use faultline_engine::{Purpose, Stream};
 use faultline_scenario::systems::bundled;
@@ -82,7 +82,7 @@ fn draw_design(dice: &mut Dice) -> Value {
 }
 
 impl Loaded {
-    /// A design whose busiest part is busy to between `least` and `most` per cent.
+    /// Generates a design whose busiest part has a utilization between `least` and `most` per cent.
     pub fn draw(seed: u64, least: u32, most: u32) -> Loaded {
         let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 8));
         let mut file = json!({
@@ -99,7 +99,7 @@ impl Loaded {
         Loaded { nodes: names.filter(|name| !name.starts_with("people")).cloned().collect(), file, dice }
     }
 
-    /// A fault that hits one node.
+    /// Generates a random fault that affects one node.
     pub fn fault_at(&mut self, node: &str) -> Value {
         let nodes = json!({"nodes": [node]});
         match self.dice.below(5) {
@@ -111,7 +111,7 @@ impl Loaded {
         }
     }
 
-    /// A session at its start.
+    /// Opens a session of this design at time zero.
     pub fn open(&self) -> Session {
         let mut session = Session::open(scenario(&self.file), None, Vec::new(), None).expect("it is valid");
         session.without_checkpoints();
@@ -119,7 +119,8 @@ impl Loaded {
     }
 }
 
-/// Checks the designs of some seeds, and names all that fail. `check` says whether a design could be judged: most have to be.
+/// Checks the designs of all `seeds`, and reports every failure. `check` returns whether its design could be
+/// judged, which must be true for most.
 pub fn check_all(seeds: std::ops::RangeInclusive<u64>, check: impl Fn(u64) -> Result<bool, String>) {
     let results: Vec<_> =
         seeds.map(|seed| check(seed).map_err(|problem| format!("seed {seed}: {problem}"))).collect();
@@ -130,7 +131,7 @@ pub fn check_all(seeds: std::ops::RangeInclusive<u64>, check: impl Fn(u64) -> Re
     assert!(judged * 3 >= results.len(), "only {judged} of {} designs could be judged", results.len());
 }
 
-/// The seeds of a long test.
+/// Returns the seeds for a long test: 200, or as many as `FAULTLINE_DESIGNS` asks for.
 pub fn many() -> std::ops::RangeInclusive<u64> {
     1..=std::env::var("FAULTLINE_DESIGNS").ok().and_then(|text| text.parse().ok()).unwrap_or(200)
 }

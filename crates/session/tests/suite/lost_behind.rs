@@ -1,4 +1,4 @@
-//! Writes that a log or a memory store has taken count as lost when nobody has them, and only then.
+//! Tests that writes acknowledged by a log or a memory store count as lost exactly when no node holds them.
 
 use faultline_session::Session;
 use faultline_test_runs::{run, scenario};
@@ -23,10 +23,10 @@ fn behind_a_log(log: Value, faults: Value, seed: u64) -> Session {
     })))
 }
 
-/// The count at the end, and whether the story tells of a loss at any time.
+/// Returns the final number of lost writes, and whether the story ever reports a loss.
 fn losses(session: &Session) -> (u64, bool) {
-    let tells = |text: &str| text.contains("write is lost") || text.contains("writes are lost");
-    (session.clusters()[0].lost_acknowledged_writes(), session.narration().any(|line| tells(&line.text)))
+    let is_told = session.narration().any(|line| line.lost_writes.is_some());
+    (session.clusters()[0].lost_acknowledged_writes(), is_told)
 }
 
 #[test]

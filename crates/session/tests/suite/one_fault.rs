@@ -1,5 +1,5 @@
-//! Drawn designs with drawn settings, and one known fault. Every failure has a cause, the advice fits the design, and the design
-//! recovers.
+//! Tests random designs under one known fault: every failure has a cause, the advice fits the design, and the
+//! design recovers.
 
 use super::loaded_designs::{check_all, many, one_of};
 use faultline_cluster::root_cause::Trouble;
@@ -18,7 +18,8 @@ const FAULT_MS: u64 = 10_000;
 const LATE_MS: u64 = 85_000;
 const END_MS: u64 = 95_000;
 
-/// Designs whose settings the sketches cannot reach: a cache as the store, a shared rate limit, an autoscaler, two regions.
+/// Returns a design that the random generator cannot produce: a cache as the store, a shared rate limit, an
+/// autoscaler, or two regions.
 fn special(seed: u64) -> Value {
     let set = |mut file: Value, path: &str, value: Value| {
         *file.pointer_mut(&format!("/clusters/0/design/parts/{path}")).unwrap() = value;
@@ -54,14 +55,15 @@ fn open(file: &Value) -> Session {
     session
 }
 
-/// The failures so far, and the writes that wait.
+/// Runs until `at_ms`, and returns the numbers of failed requests and of waiting writes.
 fn look(session: &mut Session, at_ms: u64) -> (u64, u64) {
     session.run_until(SimTime::from_ms(at_ms));
     let run = &session.clusters()[0];
     (run.recorder().counts.failures(), run.writes_waiting().unwrap_or(0))
 }
 
-/// What the advice proposes although the part or its callers have it. The design is read from its file, with all defaults.
+/// Finds a change that the advice proposes although the part or its callers already have it. `design` is the
+/// design's JSON with all defaults.
 fn redundant(advice: &str, design: &Value, part: &str) -> Option<&'static str> {
     let section = |key: &str| design["parts"][key].as_object().unwrap().values().next().unwrap().clone();
     let is_on = |value: &Value| ![Value::Null, json!(false), json!(0)].contains(value);
@@ -196,7 +198,7 @@ fn one_fault_many() {
 #[test]
 fn the_crash_of_every_kind_of_part_that_users_need_has_its_cause_and_advice() {
     for (wires, part, words) in [
-        ("people>cdn cdn>app app>db", "cdn", "Users went on asking"),
+        ("people>cdn cdn>app app>db", "cdn", "Users kept asking"),
         ("people>balancer balancer>app app>db", "balancer", "Put a second one"),
         ("people>app app>db", "app", "Put a second one"),
         ("people>app app>db", "db", "Give the database a replica"),

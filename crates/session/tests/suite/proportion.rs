@@ -77,7 +77,8 @@ fn writes_to_hot_rows_that_workers_skip_are_counted_however_many_rows_there_are(
     assert!(few > 100 && many.abs_diff(few) <= 5, "{few} and {many}");
 }
 
-/// A ring without copies, one of whose nodes dies early and keeps its disk, and another late with its disk.
+/// Runs an unreplicated ring in which one node crashes early and keeps its disk, and another crashes late and
+/// loses its disk.
 fn ring_of(keys: u32) -> Session {
     let crash = |at_ms: u64, node: &str, disk_lost: bool| json!({"at_ms": at_ms, "for_ms": 500, "do": {"crash": {"nodes": {"nodes": [node]}, "disk_lost": disk_lost}}});
     let scenario = scenario(

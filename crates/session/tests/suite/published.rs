@@ -1,12 +1,15 @@
-//! Event logs of designs: writes are answered when the log has them, and workers bring them to the stores.
+//! Tests designs with event logs: a write is acknowledged once the log has it, and workers then apply it to
+//! the stores.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::parse;
 use faultline_session::Session;
+use faultline_test_runs::story::tells_with;
 use faultline_test_runs::{merge, run, scenario};
 use serde_json::{Value, json};
 
-/// A service that writes to a log, whose workers write to the store that the service reads; with settings of parts.
+/// Returns a design whose service writes to a log, and reads the store that the log's workers fill.
+/// `settings` overrides settings of its parts.
 fn design(settings: Value) -> Value {
     let mut parts = json!({
         "people": {"users": {}}, "app": {"service": {}}, "log": {"event_log": {}}, "workers": {"workers": {}},
@@ -18,7 +21,7 @@ fn design(settings: Value) -> Value {
     json!({"design": {"name": "Later", "parts": parts, "wires": wires}})
 }
 
-/// Ten seconds of 300 writes a second, each to a row of its own as far as there are enough.
+/// Returns a scenario with ten seconds of 300 writes a second, spread over so many rows that few collide.
 fn file(workload: Value, design: Value, faults: Value) -> Value {
     let mut all = json!({"rate_per_s": 300, "reads": 0.0, "keys": 100_000, "zipf_theta": 0.0});
     merge(&mut all, &workload);
@@ -36,7 +39,7 @@ fn crash(part: &str, at_ms: u32, for_ms: u32) -> Value {
     json!({"at_ms": at_ms, "for_ms": for_ms, "do": {"crash": {"nodes": {"parts": [part]}}}})
 }
 
-/// Events in the log, and those that no worker has done.
+/// Returns the number of events in the log, and the number that no worker has processed.
 fn written_and_waiting(run: &ClusterRun) -> (u64, u64) {
     let (_, log) = run.logs_now()[0];
     (log.written, log.written - log.done)
@@ -62,7 +65,10 @@ fn writes_are_answered_while_the_store_is_down_and_get_there_when_it_is_back() {
         (0, ledger.acknowledged - ledger.overwritten - ledger.waiting)
     );
     let told: Vec<&str> = healed.narration().map(|line| line.text.as_str()).collect();
-    assert!(told.iter().any(|line| line.contains("writes of **workers-worker-1** fail")), "{told:?}");
+    assert!(
+        told.iter().any(|line| tells_with(line, "said.worker.no_answer", &[("node", "workers-worker-1")])),
+        "{told:?}"
+    );
 }
 
 #[test]

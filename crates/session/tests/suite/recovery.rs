@@ -1,5 +1,5 @@
-//! A design that keeps up before a fault keeps up again after it: queues drain, and failures stop. It may stay down only for a
-//! reason that its run names.
+//! Tests that a design which keeps up before a fault keeps up again afterwards: queues drain, and failures
+//! stop. It may stay down only for a reason that its run reports.
 
 use super::loaded_designs::{Loaded, check_all, many, one_of};
 use faultline_cluster::root_cause::Trouble;
@@ -9,13 +9,13 @@ use faultline_session::Session;
 use serde_json::json;
 
 const FAULT_MS: u64 = 15_000;
-/// The last stretch of the run, in which it has to be well.
+/// The start and the end of the run's final period, in which the design must be healthy, in milliseconds.
 const LATE_MS: u64 = 105_000;
 const END_MS: u64 = 120_000;
 /// The share of requests that may fail in a design which keeps up: at 80 % load, a queue is long now and then.
 const FAILING_MAX: f64 = 0.002;
 
-/// The counts so far, and the writes that wait in logs.
+/// Runs until `at_ms`, and returns the request counts and the number of writes that wait in logs.
 fn look(session: &mut Session, at_ms: u64) -> (Counts, u64) {
     session.run_until(SimTime::from_ms(at_ms));
     let run = &session.clusters()[0];

@@ -1,4 +1,4 @@
-//! Requests of several steps: a seat that is looked at, booked and paid for, and what becomes of two who book it at once.
+//! Tests multi-step requests: a seat is viewed, booked and paid for, also by two users at once.
 
 use faultline_check::history::Operation;
 use faultline_scenario::parse;
@@ -8,10 +8,11 @@ use faultline_workload::data::Kinds;
 use faultline_workload::operation::{Cause, OperationKind, Outcome};
 use serde_json::{Value, json};
 
-/// Payments stand first, as kinds do by their names.
+/// The index of the kind of data `payments`. Kinds are sorted by name, so it comes first.
 const PAYMENTS: usize = 0;
 
-/// Seats and payments in stores of their own behind a service, and how a seat is booked.
+/// Returns a scenario with separate stores for seats and payments behind a service. `steps` defines the
+/// booking request.
 fn booking(steps: Value, faults: Value) -> Value {
     json!({
         "version": 1, "name": "seats", "title": "Seats", "duration_ms": 10_000, "faults": faults,
@@ -36,7 +37,7 @@ fn lost(session: &Session) -> u64 {
     session.clusters()[0].lost_acknowledged_writes()
 }
 
-/// Acknowledged writes of seats, and of payments.
+/// Returns the numbers of acknowledged writes to seats and to payments.
 fn written(session: &Session) -> (usize, usize) {
     let kinds = Kinds::new(&[1.0, 1.0]);
     let is_written =

@@ -3,8 +3,8 @@
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::distribution::Lognormal;
 use faultline_engine::{Distribution, Purpose, SimDuration, Stream};
-use faultline_ring::place::Step;
 use faultline_ring::ring_node::RingNode;
+use faultline_ring::ring_status::Step;
 use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use faultline_scenario::schema::{
     AntiEntropySection, ClusterSection, HintedHandoffSection, LevelName, PartitioningMode, ReadRepair,
@@ -35,7 +35,7 @@ fn is_up(run: &ClusterRun, node: &RingNode) -> bool {
     !run.world().body(node.settings().nodes[usize::from(node.index())]).is_down()
 }
 
-/// Numbers of the nodes that are a part of the ring, as all that are up see it.
+/// Returns the numbers of the ring's members, or an error if the running nodes disagree about them.
 fn members(run: &ClusterRun) -> Result<Vec<u16>, String> {
     let nodes = nodes(run);
     let of = |node: &RingNode| -> Vec<u16> {
@@ -62,7 +62,7 @@ fn members(run: &ClusterRun) -> Result<Vec<u16>, String> {
     Ok(of(first))
 }
 
-/// Of every key so many replicas of the ring as it is at the end have what was acknowledged last.
+/// Checks that at least `least` current replicas of every key hold its latest acknowledged write.
 fn replicas_have_what_was_acknowledged(run: &ClusterRun, least: usize) -> Result<(), String> {
     let nodes = nodes(run);
     let ring = run.ring().expect("a ring");
@@ -102,7 +102,7 @@ fn failed(run: &ClusterRun) -> usize {
     run.history().filter(|op| op.completed.is_some() && op.outcome != Outcome::Ok).count()
 }
 
-/// Whether every undertaking is over.
+/// Whether every fault, including each join, leave and replacement, has ended.
 fn all_are_over(session: &Session) -> bool {
     session.state().begun.iter().all(|begun| begun.ended.is_some())
 }
@@ -234,7 +234,7 @@ fn name(number: u32) -> String {
     format!("ring-{number}")
 }
 
-/// Joins and leaves at any time, one of them perhaps in the place of a dead node.
+/// Adds joins and leaves at random times, and possibly the replacement of a dead node.
 fn add_changes(scenario: &mut Scenario, dice: &mut Stream, latest_ms: u32) {
     let ring = ring(scenario);
     let all = ring.nodes + ring.spares;
@@ -256,7 +256,8 @@ fn add_changes(scenario: &mut Scenario, dice: &mut Stream, latest_ms: u32) {
     }
 }
 
-/// Changes alone (the barriers left out, seed 58 reads old data; the second step left out, seed 42): nothing acknowledged is lost and no read is old, at any time.
+/// Asserts that membership changes without faults never cause a lost write or a stale read. Without the
+/// barriers, seed 58 reads stale data; without the second step, seed 42 does.
 fn check_changes(seed: u64) {
     let (mut scenario, mut dice) = draw(seed);
     add_changes(&mut scenario, &mut dice, 10_000);
@@ -279,8 +280,8 @@ fn check_changes(seed: u64) {
     }
 }
 
-/// Crashes, pauses and cuts in the middle of changes: all heals when they are lifted, and nothing
-/// is lost that more than half of the replicas had to acknowledge.
+/// Asserts that a ring recovers from crashes, pauses and cuts during membership changes, and loses no write
+/// that a majority of the replicas had to acknowledge.
 fn check_broken(seed: u64) {
     let (mut scenario, mut dice) = draw(seed);
     scenario.duration_ms = 120_000.0;
@@ -371,7 +372,7 @@ fn changes_in_which_things_break_heal() {
     (1..=25).for_each(check_broken);
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored ring_changes_many`.
+/// Checks many seeds: `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored ring_changes_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn ring_changes_many() {

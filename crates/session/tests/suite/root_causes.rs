@@ -3,11 +3,12 @@
 use super::loaded_designs::{Loaded, check_all, many, one_of};
 use faultline_session::Session;
 use faultline_session::frames::ending_of;
+use faultline_test_runs::story::{tells, tells_with, template};
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 
 fn first_cause(session: &Session) -> Option<&str> {
-    session.narration().map(|line| line.text.as_str()).find(|text| text.starts_with("The cause: "))
+    session.narration().map(|line| line.text.as_str()).find(|text| tells(text, "said.root"))
 }
 
 fn check(seed: u64) -> Result<bool, String> {
@@ -18,7 +19,7 @@ fn check(seed: u64) -> Result<bool, String> {
         json!([{"at_ms": 5_000, "for_ms": 1_000 + design.dice.below(9_000), "do": fault}]);
     let mut session = design.open();
     session.run_until(session.end());
-    let Some(failing) = session.narration().find(|line| line.text.starts_with("From here on")) else {
+    let Some(failing) = session.narration().find(|line| tells(&line.text, "said.failing")) else {
         return Ok(false);
     };
     if failing.at_ns <= 5_000_000_000 {
@@ -27,7 +28,7 @@ fn check(seed: u64) -> Result<bool, String> {
     let words = match fault.as_object().and_then(|fault| fault.keys().next()).unwrap().as_str() {
         "crash" => "is dead",
         "kill" => "is gone",
-        "pause" => "stands still",
+        "pause" => "is paused",
         "slow_machine" => "is slow",
         _ => "is cut off",
     };
@@ -53,7 +54,8 @@ fn root_causes_many() {
     check_all(many(), check);
 }
 
-/// Users, a load balancer, services and a database, with some changes.
+/// Runs a design of users, a load balancer, services and a database, with the given settings and an optional
+/// fault.
 fn shop(workload: &Value, service: &Value, database: &Value, fault: Option<Value>) -> Session {
     let parts = json!({"people": {"users": {}}, "lb": {"load_balancer": {}}, "app": {"service": service}, "db": {"database": database}});
     run(scenario(&json!({
@@ -63,7 +65,8 @@ fn shop(workload: &Value, service: &Value, database: &Value, fault: Option<Value
     })))
 }
 
-/// The kinds of trouble that have cost requests, the first one first.
+/// Runs a design, and returns the kinds of trouble that caused failed requests, in the order of their
+/// appearance.
 fn troubles(workload: &Value, parts: &Value, wires: &Value, faults: &Value) -> Vec<&'static str> {
     let session = run(scenario(&json!({
         "version": 1, "name": "causes", "title": "Causes", "duration_ms": 30_000, "workload": workload,
@@ -114,9 +117,13 @@ fn a_lone_server_that_returns_without_its_last_writes_is_not_told_as_a_failover(
     let lazy = json!({"redo_log_sync": {"every_ms": 3_000}, "binlog_sync": {"every_ms": 3_000}});
     let crash = json!({"crash": {"nodes": {"parts": ["db"]}}});
     let session = shop(&json!({"rate_per_s": 100}), &json!({}), &lazy, Some(crash));
-    let story: String = session.narration().map(|line| line.text.as_str()).collect();
+    let story: String = session.narration().map(|line| line.text.clone() + "\n").collect();
     assert!(
-        story.contains("**db-mysql-1-1** stopped and lost its memory") && !story.contains("new primary"),
+        story.lines().any(|line| tells_with(
+            line,
+            "said.lost",
+            &[("why", template("loss.crash")), ("node", "db-mysql-1-1")]
+        )) && !story.contains("new primary"),
         "{story}"
     );
 }
@@ -125,10 +132,15 @@ fn a_lone_server_that_returns_without_its_last_writes_is_not_told_as_a_failover(
 fn a_lone_server_that_loses_its_disk_is_not_told_as_a_failover() {
     let wipe = json!({"crash": {"nodes": {"parts": ["db"]}, "disk_lost": true}});
     let session = shop(&json!({"rate_per_s": 100}), &json!({}), &json!({}), Some(wipe));
-    let story: String = session.narration().map(|line| line.text.as_str()).collect();
+    let story: String = session.narration().map(|line| line.text.clone() + "\n").collect();
     assert!(
         story
-            .matches("**db-mysql-1-1** lost its disk, and no replica, log or queue can bring them back")
+            .lines()
+            .filter(|line| tells_with(
+                line,
+                "said.lost",
+                &[("why", template("loss.disk_lost")), ("node", "db-mysql-1-1"), ("writes", "many")]
+            ))
             .count()
             == 1
             && !story.contains("new primary"),
@@ -220,7 +232,7 @@ fn advice_names_no_setting_that_the_caller_lacks_or_has_already() {
     let waits =
         json!({"replicas": 1, "config_nodes": 1, "replication": {"semi_synchronous": {"replicas": 1}}});
     for (said, words) in [
-        (next(json!({"nodes": 2}), json!({}), "lb-load-balancer-1"), "Users went on asking"),
+        (next(json!({"nodes": 2}), json!({}), "lb-load-balancer-1"), "Users kept asking"),
         (next(json!({"health_check": {}}), json!({}), "app-service-1"), "Let it check more often"),
         (next(json!({}), waits, "db-mysql-1-1"), "no replica to confirm"),
     ] {
@@ -228,7 +240,7 @@ fn advice_names_no_setting_that_the_caller_lacks_or_has_already() {
     }
 }
 
-/// The advice against the worst cause, after ten seconds of a fault in a database.
+/// Returns the advice against the main root cause, after ten seconds of a fault in a database.
 fn advice_for(database: Value, fault: Value) -> Option<String> {
     let session = run(scenario(&json!({
         "version": 1, "name": "advice", "title": "Advice", "duration_ms": 20_000, "workload": {"rate_per_s": 100},
@@ -265,7 +277,7 @@ fn a_cut_in_a_raft_shard_names_the_server_without_a_majority_and_the_setting_tha
 fn nobody_is_asked_to_take_over_from_a_replica() {
     let advice =
         advice_for(json!({"replicas": 1, "reads": "replica"}), json!({"crash": {"nodes": servers(&[2])}}));
-    assert!(advice.as_ref().is_some_and(|advice| advice.starts_with("Reads went on asking")), "{advice:?}");
+    assert!(advice.as_ref().is_some_and(|advice| advice.starts_with("Reads kept going to")), "{advice:?}");
 }
 
 #[test]

@@ -27,7 +27,7 @@ pub fn link() -> ShareLink {
     }
 }
 
-/// A link whose content is this text, with a right checksum.
+/// Returns a share link that contains `json`, with a valid checksum.
 pub fn packed(json: &str) -> String {
     sealed(miniz_oxide::deflate::compress_to_vec(json.as_bytes(), 9))
 }

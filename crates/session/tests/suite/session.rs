@@ -95,7 +95,7 @@ fn both_clusters_are_asked_for_the_same_operations() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(12))]
 
-    /// In one go, in pieces, event by event, back and forth: the same run.
+    /// A run is the same whether it is played in one go, in pieces, event by event, or with rewinds.
     #[test]
     fn how_a_run_is_looked_at_does_not_change_it(
         stops in prop::collection::vec(0u64..1_500, 1..8),
@@ -114,7 +114,7 @@ proptest! {
         prop_assert_eq!(hash_at_end(session), expected);
     }
 
-    /// Commands given live are the commands of the log: replayed, they give the same run.
+    /// Replaying the log of live commands reproduces the same run.
     #[test]
     fn live_commands_replay_to_the_same_hash(times in prop::collection::vec((0u64..900, 0usize..4, 0usize..200), 1..6)) {
         let scenario = short("video-views", 1_000.0);
@@ -230,16 +230,16 @@ fn the_series_adds_up_to_the_summary() {
     }
 }
 
-/// A page and a clock that goes on by two milliseconds at every look.
+/// A mock page that talks to a driver, with a clock that advances by two milliseconds at every reading.
 struct Page {
     driver: Driver,
     time_ms: f64,
     frames: Vec<Frame>,
     refused: Vec<String>,
     links: Vec<String>,
-    /// As it runs, and as it was opened.
+    /// Each scenario that the driver sent: as it runs, and as it was opened.
     scenarios: Vec<[String; 2]>,
-    /// Field and problem of designs that were refused.
+    /// The invalid field and the problem of each refused design.
     blamed: Vec<[String; 2]>,
 }
 
@@ -287,7 +287,7 @@ impl Page {
         }
     }
 
-    /// Slices until there is nothing more to do, drawing every frame.
+    /// Runs the driver's slices until it is idle, and acknowledges every frame.
     fn run(&mut self) {
         for _ in 0..1_000_000 {
             if !self.driver.wants_slice() {
@@ -409,7 +409,7 @@ fn a_shared_run_opens_to_the_same_hash() {
     );
 }
 
-/// What the page sends when `replicas` of the first cluster were changed.
+/// Returns the message that the page sends when the user changes `replicas` of the first cluster.
 fn with_replicas(running: &str, replicas: u32) -> ToWorker {
     let mut scenario: serde_json::Value = serde_json::from_str(running).expect("JSON");
     scenario["clusters"][0]["sharded_sql"]["replicas"] = replicas.into();
@@ -481,7 +481,7 @@ fn a_design_that_cannot_be_run_is_refused_by_field_and_the_old_run_goes_on() {
     assert_eq!(page.driver.session().expect("it is open").trace_hash(), before);
 }
 
-/// One server that was drawn, after 300 ms of its run.
+/// Returns a mock page that has run a drawn design with one server for 300 ms, and the design's scenario.
 fn drawn_page() -> (Page, serde_json::Value) {
     let scenario = serde_json::json!({
         "version": 1, "name": "drawn", "title": "Drawn", "duration_ms": 1_000,
@@ -598,14 +598,14 @@ fn what_changes_generated_traffic_is_refused_under_recorded_traffic() {
     assert!(refusal(crash("ring-1")).is_none_or(|why| !why.contains("replays a file")));
 }
 
-/// What the page knows of a node now.
+/// Returns the current frame of the named node.
 fn node(session: &Session, cluster: usize, name: &str) -> NodeFrame {
     let run = &session.clusters()[cluster];
     let node = run.world().find(name).unwrap_or_else(|| panic!("no node {name}"));
     cluster_frame(session, run, 0, None).nodes[node.index()].clone()
 }
 
-/// One of the inspector's facts.
+/// Returns the value of the inspector's fact labelled `term` for the named node.
 fn fact(session: &Session, cluster: usize, name: &str, term: &str) -> Option<String> {
     let node = session.clusters()[cluster].world().find(name)?;
     let facts = inspect(session, cluster as u8, node.0)?.facts;
@@ -684,7 +684,7 @@ fn a_primary_that_waits_for_replicas_no_more_says_so() {
     assert_eq!(node(&session, 0, "mysql-1-1").state, "primary, epoch 1");
     assert_eq!(fact(&session, 0, "mysql-1-1", "Semi-synchronous"), None);
     session.run_until(ms(9_000));
-    assert_eq!(node(&session, 0, "mysql-1-1").state, "primary, waits no more");
+    assert_eq!(node(&session, 0, "mysql-1-1").state, "primary, no longer waits");
     assert!(fact(&session, 0, "mysql-1-1", "Semi-synchronous").is_some());
     assert_eq!(node(&session, 1, "mysql-1-1").state, "primary, epoch 1", "it waits however long it takes");
 }
@@ -749,7 +749,7 @@ fn a_query_proxy_says_what_it_keeps_back_and_whom_it_does_not_ask() {
     assert!(kept && broken, "kept {kept}, broken {broken}");
 }
 
-/// One shard that takes all keys and one that stands by; split at 1 s, merged again at 6 s.
+/// Returns a scenario with one active shard and one spare, which is split at 1 s and merged again at 6 s.
 fn split_and_merged() -> Scenario {
     let mut scenario = short("hot-shard-split", 12_000.0);
     scenario.workload.rate_per_s = 300.0;
@@ -777,13 +777,13 @@ fn shards_are_called_by_the_map_in_force() {
     let whole = ["A–Z", "A–Z", "A–Z", "spare", "spare", "spare"];
     session.run_until(ms(900));
     assert_eq!(labels(&session), whole);
-    assert_eq!(spare(&session), ["stands by", "none: it stands by"]);
+    assert_eq!(spare(&session), ["on standby", "none: on standby"]);
     session.run_until(ms(5_900));
     assert_eq!(labels(&session), ["A–M", "A–M", "A–M", "N–Z", "N–Z", "N–Z"]);
     assert_eq!(spare(&session), ["primary, epoch 2", "N–Z"]);
     session.run_until(ms(12_000));
     assert_eq!(labels(&session), whole);
-    assert_eq!(spare(&session), ["stands by", "none: it stands by"]);
+    assert_eq!(spare(&session), ["on standby", "none: on standby"]);
 }
 
 #[test]

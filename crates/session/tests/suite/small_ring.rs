@@ -1,4 +1,4 @@
-//! What tests of a ring's membership are built from: members in lock-step, and whole rings.
+//! Fixtures for tests of a ring's membership: members in lockstep, and whole rings.
 
 use faultline_cluster::build::traffic;
 use faultline_cluster::run::ClusterRun;
@@ -29,7 +29,8 @@ pub fn lan() -> SwimSettings {
     }
 }
 
-/// Push to everybody with a fan-out, and no heartbeats: nothing changes unless a test changes it.
+/// Returns settings for push gossip to any peer, without heartbeats, so that nothing changes unless a test
+/// changes it.
 pub fn push_to_everybody(nodes: usize, fan_out: usize) -> MembershipSettings {
     MembershipSettings {
         neighbours: vec![Vec::new(); nodes],
@@ -45,7 +46,7 @@ pub fn push_to_everybody(nodes: usize, fan_out: usize) -> MembershipSettings {
     }
 }
 
-/// Members whose rounds happen all at once, and whose messages arrive at once or are lost.
+/// Ring members whose gossip rounds run simultaneously, and whose messages arrive instantly or are lost.
 pub struct LockStep {
     pub members: Vec<Membership>,
     pub random: Stream,
@@ -66,7 +67,7 @@ impl LockStep {
         LockStep { members, random, loss: 0.0, sent: 0 }
     }
 
-    /// Everybody hears of everybody.
+    /// Makes every member learn of every other member.
     pub fn introduce(&mut self) {
         let own = |member: &Membership| faultline_ring::gossip::Delta {
             rumour: member.own_rumour(),
@@ -79,7 +80,7 @@ impl LockStep {
         }
     }
 
-    /// One round of everybody: what is sent is what was known before it.
+    /// Runs one gossip round of all members. Each sends only what it knew before the round.
     pub fn round(&mut self) {
         let mut under_way = Vec::new();
         for from in 0..self.members.len() {
@@ -107,7 +108,7 @@ impl LockStep {
         }
     }
 
-    /// Whether all have heard the same, of everybody.
+    /// Whether all members hold the same rumour about every member.
     pub fn all_agree(&self) -> bool {
         let nodes = self.members.len();
         let heard = |member: &Membership, of: usize| {
@@ -120,7 +121,7 @@ impl LockStep {
     }
 }
 
-/// A ring with hardly any traffic, for so long.
+/// Returns a scenario of a ring with hardly any traffic, which lasts `seconds`.
 pub fn scenario(ring: Value, seed: u64, seconds: u32) -> Scenario {
     let mut text = json!({
         "version": 1, "name": "small", "title": "Small", "duration_ms": seconds * 1_000, "seed": seed, "zones": ["a"],
@@ -132,7 +133,7 @@ pub fn scenario(ring: Value, seed: u64, seconds: u32) -> Scenario {
     parse(&text.to_string()).unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// What its nodes said of each other, with the names of the nodes.
+/// A running ring, with the membership events that its nodes have reported.
 pub struct SmallRing {
     pub run: ClusterRun,
     pub seen: Vec<(SimTime, RingEvent)>,

@@ -16,7 +16,8 @@ use faultline_workload::operation::{OperationKind, Outcome, ServedBy};
 
 const FAULTS_END_MS: f64 = 12_000.0;
 
-/// Two shards of three nodes, three nodes of the configuration service, and what is broken.
+/// Generates a scenario with random faults, two shards of three servers, and a configuration service of three
+/// nodes.
 fn draw(seed: u64, fencing: FencingMode) -> Scenario {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 7));
     let json = r#"{ "version": 1, "name": "safety", "title": "Safety", "duration_ms": 40000,
@@ -73,8 +74,8 @@ fn run_checked(scenario: Scenario, check: impl Fn(&ClusterRun)) -> Session {
     session
 }
 
-/// What must be so at every moment: one leader of the configuration service at most, one map of each
-/// version, and one node of each shard at most that takes writes.
+/// Checks the invariants of every moment: at most one leader of the configuration service, one shard map for
+/// each version, and at most one writable node in each shard.
 fn check_moment(run: &ClusterRun) -> Result<(), String> {
     let world = run.world();
     let now = world.now();
@@ -106,8 +107,9 @@ fn check_moment(run: &ClusterRun) -> Result<(), String> {
     Ok(())
 }
 
-/// The proxies here repeat writes of unknown outcome. A delayed attempt can then overwrite later writes, which no replication
-/// prevents. Such a loss is left out only if a binlog has the repeated write twice.
+/// Returns the losses for which replication is responsible. The proxies retry writes of unknown outcome, and
+/// a delayed attempt can overwrite later writes, which no replication prevents. Such a loss is excluded only
+/// if a binlog has the retried write twice.
 pub fn lost_by_replication(run: &ClusterRun) -> Vec<Loss> {
     let is_logged_twice = |id: u64| {
         run.world().node_ids().filter_map(|node| run.world().process(node).as_mysql()).any(|server| {
@@ -163,7 +165,8 @@ fn no_acknowledged_write_is_lost_with_synchronous_replication_and_fencing() {
     }
 }
 
-/// One replica of two confirms, so no disk may be lost. An old primary may go on, but it confirms nothing.
+/// Checks safety with semi-synchronous replication. Only one of two replicas acknowledges, so the faults lose
+/// no disk. A deposed primary may keep running, but acknowledges nothing.
 fn check_semi_sync(seed: u64) {
     let mut scenario = draw(seed, FencingMode::SemiSync);
     scenario.duration_ms = 25_000.0;
@@ -191,7 +194,7 @@ fn no_acknowledged_write_is_lost_with_fencing_by_semi_sync_and_switchovers() {
     (1..=40).for_each(check_semi_sync);
 }
 
-/// The same faults do lose writes when replication is asynchronous and nothing is fenced.
+/// The faults of the safety tests do lose writes when replication is asynchronous and nothing is fenced.
 #[test]
 fn the_same_faults_lose_writes_without_them() {
     let lost: u64 = (1..=40)
@@ -207,7 +210,7 @@ fn the_same_faults_lose_writes_without_them() {
     assert!(lost > 100, "{lost} writes lost in forty runs");
 }
 
-/// `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored safety_many`.
+/// Checks many seeds: `FAULTLINE_SWARM_RUNS=N cargo test --profile checked -- --ignored safety_many`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn safety_many() {

@@ -30,7 +30,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 const SAFETY_MS: f64 = 8_000.0;
-/// After the last fault is lifted: connections resume, replicas copy and catch up, gossip settles.
+/// Time in milliseconds after the last fault is lifted, in which connections resume, replicas catch up and
+/// gossip settles.
 const SETTLE_MS: f64 = 30_000.0;
 const READS_MS: f64 = 6_000.0;
 const READS_PER_KEY: u32 = 12;
@@ -119,7 +120,8 @@ fn draw_scenario(seed: u64) -> Scenario {
     scenario
 }
 
-/// Replicas by region, clocks of clients, repair jobs, old hints and pauses; from dice of its own.
+/// Randomizes the ring's Cassandra options (replicas by region, client timestamps, repair jobs, hint expiry,
+/// pause guard), from a separate random stream.
 fn draw_ways_of_cassandra(seed: u64, scenario: &mut Scenario) {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 32));
     let ClusterSection::GossipRing(ring) = &mut scenario.clusters[1] else { return };
@@ -139,7 +141,7 @@ fn draw_ways_of_cassandra(seed: u64, scenario: &mut Scenario) {
     }
 }
 
-/// How the ring stores and protects what it has; from dice of its own, too.
+/// Randomizes the ring's storage engine and encryption, from a separate random stream.
 fn draw_storage(seed: u64, scenario: &mut Scenario) {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 4));
     let ClusterSection::GossipRing(ring) = &mut scenario.clusters[1] else { return };
@@ -171,7 +173,7 @@ fn draw_storage(seed: u64, scenario: &mut Scenario) {
     ring.rows_per_partition = dice.one_in(3).then(|| 2 + dice.below(20));
 }
 
-/// How a ring's coordinators go about it, and what heals replicas.
+/// Randomizes the ring's quorum and repair settings.
 fn draw_quorums(dice: &mut Dice, scenario: &mut Scenario) {
     let ClusterSection::GossipRing(ring) = &mut scenario.clusters[1] else { return };
     ring.sloppy_quorum = dice.one_in(2);
@@ -196,7 +198,8 @@ fn draw_quorums(dice: &mut Dice, scenario: &mut Scenario) {
     }
 }
 
-/// How the ring gossips and judges; from dice of its own, so that all else stays as it was drawn.
+/// Randomizes the ring's gossip and failure detection, from a separate random stream so that the other
+/// choices stay unchanged.
 fn draw_membership(seed: u64, scenario: &mut Scenario) {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 2));
     let ClusterSection::GossipRing(ring) = &mut scenario.clusters[1] else { return };
@@ -233,7 +236,7 @@ fn draw_membership(seed: u64, scenario: &mut Scenario) {
     };
 }
 
-/// What becomes of writes that did not know of each other; from dice of its own.
+/// Randomizes how the ring resolves concurrent writes, from a separate random stream.
 fn draw_versions(seed: u64, scenario: &mut Scenario) {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 3));
     let ClusterSection::GossipRing(ring) = &mut scenario.clusters[1] else { return };
@@ -256,7 +259,7 @@ fn draw_versions(seed: u64, scenario: &mut Scenario) {
     }
 }
 
-/// Nodes that join and leave meanwhile; from dice of its own.
+/// Adds random joins and leaves of ring nodes, from a separate random stream.
 fn draw_ring_changes(seed: u64, scenario: &mut Scenario) {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 31));
     let ClusterSection::GossipRing(ring) = &mut scenario.clusters[1] else { return };
@@ -281,7 +284,7 @@ fn draw_ring_changes(seed: u64, scenario: &mut Scenario) {
     }
 }
 
-/// What an operator does meanwhile.
+/// Adds random operator procedures, and the settings that they need, to the SQL cluster.
 fn draw_operations(dice: &mut Dice, scenario: &mut Scenario) {
     let ClusterSection::ShardedSql(sql) = &mut scenario.clusters[0] else { return };
     if dice.one_in(3) {
@@ -413,7 +416,8 @@ fn draw_fault(dice: &mut Dice, scenario: &Scenario) -> ScheduledFault {
     ScheduledFault { at_ms, for_ms: Some(dice.between(10.0, SAFETY_MS - at_ms)), fault }
 }
 
-/// Reads and writes of random keys in the safety phase; then, after a pause, every key several times.
+/// Generates the traffic: random reads and writes in the safety phase, and after a pause several reads of
+/// every key.
 fn draw_traffic(seed: u64, keys: u32) -> Recording {
     let mut dice = Dice(Stream::new(seed, Purpose::Swarm, 1));
     let mut operations = Vec::new();
@@ -451,12 +455,12 @@ fn draw_traffic(seed: u64, keys: u32) -> Recording {
     }
 }
 
-/// Runs a seed and says what did not heal.
+/// Runs the scenario of a seed. The error describes what did not recover.
 fn run_seed(seed: u64) -> Result<u64, String> {
     run_scenario(seed, draw_scenario(seed), &mut Groups::new())
 }
 
-/// Runs the SQL cluster of a seed as Raft shards, and says how often their leaders changed.
+/// Runs the SQL cluster of a seed as Raft shards, and returns the number of leader changes.
 fn run_seed_with_raft(seed: u64) -> Result<usize, String> {
     let mut scenario = draw_scenario(seed);
     crate::drawn_raft::draw(seed, SAFETY_MS, &mut scenario);
@@ -585,7 +589,7 @@ fn reads_return_what_was_written_to_their_key(run: &ClusterRun) -> Result<(), St
     }
 }
 
-/// Where no write can win over another, and what is acknowledged is on disk.
+/// Checks that a ring has lost no write, if it syncs every write and does not use last-write-wins.
 fn nothing_that_is_promised_is_lost(run: &ClusterRun) -> Result<(), String> {
     let Some(ring) = run.blueprint().design.ring() else { return Ok(()) };
     let promised =
@@ -673,7 +677,7 @@ fn a_drawn_run_gives_the_same_hash_twice() {
     }
 }
 
-/// `cargo xtask swarm --runs N [--seed S]`.
+/// Checks many seeds: `cargo xtask swarm --runs N [--seed S]`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn swarm_many() {

@@ -1,4 +1,4 @@
-//! The defaults of real systems, and the page of the docs that is printed from them.
+//! Tests the defaults of real systems, and the page of the manual that is generated from them.
 
 use faultline_scenario::systems::bundled;
 use faultline_test_runs::{run, scenario};

@@ -1,4 +1,5 @@
-//! One history takes back edits and faults, and goes on after the page has opened its run anew.
+//! Tests that a single history undoes both edits and faults, and continues after the page has reopened its
+//! run.
 
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
@@ -38,7 +39,7 @@ impl Page {
         self.driver.slice(&mut || 0.0);
     }
 
-    /// Service nodes, commands, and the moment in ms.
+    /// Returns the number of service nodes, the number of commands, and the simulated time in milliseconds.
     fn state(&self) -> (usize, usize, u64) {
         let session = self.driver.session().unwrap();
         let names = &session.clusters()[0].blueprint().directory.names;
@@ -49,7 +50,7 @@ impl Page {
         )
     }
 
-    /// A second service node, then a crash of it.
+    /// Returns a page on which a second service node was added and then killed.
     fn edited_and_broken() -> Page {
         let mut page = Page::open(shop(1), None, Resumption::Board);
         page.say(ToWorker::Seek { time_ns: 500_000_000 });

@@ -1,12 +1,15 @@
-//! A cache that writes behind: fast while all is well, and a crash takes what it had not written yet.
+//! Tests a write-behind cache: it is fast without faults, and a crash loses the writes that it has not
+//! flushed.
 
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::parse;
 use faultline_session::Session;
+use faultline_test_runs::story::{tells_with, template};
 use faultline_test_runs::{merge, run, scenario};
 use serde_json::{Value, json};
 
-/// A service with a cache that does something with writes, before a database; with settings of the cache.
+/// Returns a design with a service, a cache and a database. `caching` is the write policy, and `cache` has
+/// the cache's settings.
 fn design(caching: &str, cache: Value) -> Value {
     let mut wires =
         json!([["people", "app"], {"from": "app", "to": "memory", "cache": caching}, ["app", "db"]]);
@@ -19,7 +22,7 @@ fn design(caching: &str, cache: Value) -> Value {
     json!({"design": {"name": caching, "parts": parts, "wires": wires}})
 }
 
-/// Ten seconds of designs side by side; half of all operations write.
+/// Runs designs side by side for ten seconds, with half of all operations writing.
 fn session(workload: Value, designs: &[Value], faults: Value) -> Session {
     let mut all = json!({"rate_per_s": 200, "reads": 0.5, "keys": 500});
     merge(&mut all, &workload);
@@ -29,7 +32,7 @@ fn session(workload: Value, designs: &[Value], faults: Value) -> Session {
     })))
 }
 
-/// Writes that the cache has taken, and rows that it has written for them.
+/// Returns the number of writes that the cache has accepted, and the number of rows that it has flushed.
 fn taken_and_written(run: &ClusterRun) -> (u64, u64) {
     let mut caches = run.world().node_ids().filter_map(|node| run.world().process(node).as_cache()?.behind());
     caches.next().expect("a cache that writes behind").taken_and_written()
@@ -100,8 +103,11 @@ fn a_crash_of_the_cache_loses_acknowledged_writes_and_the_report_says_so() {
     assert!(ledger.overwritten < 10, "{ledger:?}");
     let told: Vec<&str> = session.narration().map(|line| line.text.as_str()).collect();
     assert!(
-        told.iter().any(|line| line
-            .contains("stopped and lost its memory, and no replica, log or queue can bring them back")),
+        told.iter().any(|line| tells_with(
+            line,
+            "said.lost",
+            &[("why", template("loss.crash")), ("writes", "many")]
+        )),
         "{told:?}"
     );
 }
@@ -183,7 +189,7 @@ fn a_cache_that_cannot_write_behind_is_refused_with_what_would_be_right() {
             "write_behind",
             vec![],
             json!({}),
-            "parts.memory: writes behind to nobody: draw a wire from it to a store",
+            "parts.memory: has no store to write behind to: draw a wire from it to a store",
         ),
         ("write_behind", vec![behind.clone(), json!(["memory", "ring"])], json!({}), "it can have one store"),
         ("aside", vec![behind.clone()], json!({}), "app wants something else of it"),

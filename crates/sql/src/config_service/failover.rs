@@ -1,11 +1,12 @@
-//! One shard's failover, as the leader of the configuration service drives it.
+//! The failover of one shard, driven by the leader of the configuration service.
 //!
 //! ```text
 //! watched ─dead─► intent ─agreed─► fencing ─old primary harmless─► promoting ─promoted─► agreed ─► watched
 //!    └─restore─► restoring ─►┘
 //! ```
 //!
-//! A planned switchover, and fencing by semi-sync, ask the servers to hold still in place of `fencing`: see `holding`.
+//! A planned switchover and semi-sync fencing replace the `fencing` phase by pausing the servers: see
+//! `switchover`.
 
 use super::ConfigService;
 use super::resharding::moved;
@@ -18,31 +19,32 @@ use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-/// How long it takes until a machine is off.
+/// Time that it takes to power off a machine.
 const POWER_SWITCH: SimDuration = SimDuration::from_ms(100);
 
-/// Where a failover is.
+/// The phase of a shard's failover.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) enum Phase {
-    /// The primary is watched.
+    /// No failover is in progress, and the primary is health-checked.
     #[default]
     Watched,
-    /// A majority has to agree (state `number`), then the target restores the shard from a backup.
+    /// Waits for configuration state `number` to commit. Then `target` restores the shard from a backup.
     Restoring { target: NodeId, number: u64 },
-    /// A majority has to agree that there is going to be another one: state `number`.
+    /// Waits for configuration state `number`, which records the intent to promote `target`, to commit.
     Intent { target: NodeId, epoch: u32, number: u64 },
-    /// The old primary has to be harmless first.
+    /// Waits until the old primary is fenced.
     Fencing { target: NodeId, epoch: u32, until: SimTime },
-    /// The servers were asked at `since` to hold still and to say what they have.
+    /// Waits for the servers to pause and report their positions, as requested at `since`.
     Holding { target: NodeId, epoch: u32, since: SimTime },
-    /// The new one has been asked, the last time at `since`.
+    /// Waits for `target` to confirm its promotion, last requested at `since`.
     Promoting { target: NodeId, epoch: u32, since: SimTime },
-    /// It is primary, and a majority has to agree: state `number`; with it, a range may have moved.
+    /// Waits for configuration state `number`, which names the new primary, to commit. That state may also
+    /// complete a range move.
     Concluding { target: NodeId, epoch: u32, number: u64, moving: Option<Moving> },
 }
 
 impl Phase {
-    /// Who is to be primary, and under which epoch.
+    /// Returns the server being promoted and its new epoch, or `None` if no promotion is under way.
     pub fn target(self) -> Option<(NodeId, u32)> {
         match self {
             Phase::Watched | Phase::Restoring { .. } => None,
@@ -58,48 +60,52 @@ impl Phase {
         matches!(self, Phase::Restoring { .. })
     }
 
-    /// Whether the target has been asked to become primary.
+    /// Returns whether the target has been asked to become primary.
     pub fn is_asked(self) -> bool {
         matches!(self, Phase::Promoting { .. } | Phase::Concluding { .. })
     }
 }
 
-/// What the leader remembers of one shard.
+/// The configuration leader's failover state for one shard.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Failover {
     pub phase: Phase,
-    /// Nobody holds a lease for longer than this, and who holds it; a new leader does not know who.
+    /// The latest time at which any primary lease expires. `lease_holder` is `None` if the leader is new and
+    /// does not know the holder.
     pub lease_end: SimTime,
     pub lease_holder: Option<NodeId>,
-    /// When the last promotion of another node was agreed on.
+    /// The time when another server last replaced the primary, for anti-flapping.
     pub recovered: Option<SimTime>,
-    /// It was told already that one is blocked, or that there is nobody.
-    pub told: bool,
-    /// Since the map last had a primary that serves, nobody else was asked to be one: it can go on.
+    /// Whether the failover has already been reported as blocked, unsafe or without a candidate.
+    pub is_reported: bool,
+    /// Whether the old primary may resume, because no other server has been asked to take over since it last
+    /// served.
     pub undisputed: bool,
-    /// The target has restored the shard from a backup, as this number asked for: nobody else will do.
+    /// The ID of the restore from backup that the promotion target has completed. If set, no other server may
+    /// be promoted.
     pub restores: Option<u64>,
-    /// Nothing is kept of it that could be restored.
+    /// Whether the shard is known to have no backup to restore from.
     pub has_no_backup: bool,
-    /// Nodes that were asked to become primary and may be by now.
+    /// Servers that were asked to become primary and may have done so.
     pub asked: Vec<NodeId>,
 }
 
 impl Failover {
-    /// For a new leader, who knows nothing of what its predecessor granted, and only whom it chose last.
+    /// Creates the failover state of a new configuration leader, which knows whom its predecessor last tried
+    /// to promote but not which leases it granted.
     pub fn since(lease_end: SimTime, chosen: Option<NodeId>) -> Failover {
         Failover { lease_end, asked: chosen.into_iter().collect(), ..Failover::default() }
     }
 }
 
 impl ConfigService {
-    /// The node that should be primary: of those that answer, the one that has most. The
-    /// primary itself, if it is back from a restart, is preferred among equals, then the first.
-    pub(super) fn best(&self, shard: usize) -> Option<(NodeId, Position)> {
+    /// Returns the best candidate for primary: the responsive server with the highest binlog position. Ties
+    /// go to the current primary, if it is back from a restart, and then to the lowest node ID.
+    pub(super) fn best_candidate(&self, shard: usize) -> Option<(NodeId, Position)> {
         let entry = &self.map().shards[shard];
         let of_shard = || self.health.iter().filter(|health| health.shard == shard);
-        // Nothing is left of anything: any will do.
-        let all_empty = self.nothing_is_left(shard);
+        // // If all data is lost, any server will do.
+        let all_empty = self.has_lost_all_data(shard);
         let candidates = of_shard().filter(|health| health.missed == 0).filter_map(|health| {
             let pong = health.answered?;
             let allowed = self.region_allows(shard, health.node);
@@ -108,30 +114,30 @@ impl ConfigService {
         candidates.max_by_key(|(node, position)| (*position, *node == entry.primary, Reverse(*node)))
     }
 
-    /// Whether a server stands in a region in which it may become primary.
+    /// Returns whether a server's region allows it to become primary.
     pub(super) fn region_allows(&self, shard: usize, node: NodeId) -> bool {
         let region = |node: NodeId| self.settings.regions[node.index()];
         self.settings.failover.cross_region || region(node) == region(self.map().shards[shard].primary)
     }
 
-    /// Whether all nodes of a shard answer and none has anything.
-    pub(super) fn nothing_is_left(&self, shard: usize) -> bool {
+    /// Returns whether all servers of a shard respond and none has any data.
+    pub(super) fn has_lost_all_data(&self, shard: usize) -> bool {
         let mut of_shard = self.health.iter().filter(|health| health.shard == shard);
         of_shard.all(|health| health.missed == 0 && health.answered.is_some_and(|pong| !pong.initialised))
     }
 
     pub(super) fn begin<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) {
-        if self.move_hinders(shard, ctx) {
+        if self.abort_move_of(shard, ctx) {
             return;
         }
         self.failovers[shard].restores = None;
-        if self.nothing_is_left(shard) && self.restore_lost_shard(shard, ctx) {
+        if self.has_lost_all_data(shard) && self.restore_lost_shard(shard, ctx) {
             return;
         }
         let now = ctx.monotonic();
         let primary = self.map().shards[shard].primary;
-        let Some((target, _)) = self.best(shard) else {
-            if !std::mem::replace(&mut self.failovers[shard].told, true) {
+        let Some((target, _)) = self.best_candidate(shard) else {
+            if !std::mem::replace(&mut self.failovers[shard].is_reported, true) {
                 ctx.output(SqlEvent::NobodyToPromote { shard: shard as u8 });
             }
             return;
@@ -139,7 +145,7 @@ impl ConfigService {
         let block = self.settings.failover.block;
         let blocked = self.failovers[shard].recovered.is_some_and(|recovered| now.since(recovered) < block);
         if target != primary && blocked {
-            if !std::mem::replace(&mut self.failovers[shard].told, true) {
+            if !std::mem::replace(&mut self.failovers[shard].is_reported, true) {
                 ctx.output(SqlEvent::FailoverBlocked { shard: shard as u8 });
             }
             return;
@@ -147,7 +153,8 @@ impl ConfigService {
         self.intend(shard, target, false, ctx);
     }
 
-    /// Has a majority agree that the shard stops serving, and that a new epoch follows.
+    /// Proposes a configuration state that stops the shard from serving and reserves a new epoch for
+    /// `target`.
     pub(super) fn intend<P: SqlHost>(
         &mut self,
         shard: usize,
@@ -155,9 +162,9 @@ impl ConfigService {
         is_planned: bool,
         ctx: &mut Context<P>,
     ) {
-        // Only a new epoch frees servers that hold still, so that cannot be taken back.
+        // // Only a new epoch releases paused servers, so such a failover cannot be cancelled.
         let holds = is_planned || self.settings.failover.fencing == Fencing::SemiSync;
-        self.failovers[shard].told = false;
+        self.failovers[shard].is_reported = false;
         self.failovers[shard].undisputed = self.map().shards[shard].serving && !holds;
         let epoch = self.member.newest().epochs[shard] + 1;
         let number = self.member.propose(
@@ -174,8 +181,8 @@ impl ConfigService {
         }
     }
 
-    /// Lets every failover take its next step, if it can.
-    pub(super) fn go_on<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+    /// Advances every failover that is ready for its next phase.
+    pub(super) fn advance_failovers<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if !self.acts(ctx) {
             return;
         }
@@ -187,8 +194,8 @@ impl ConfigService {
                     self.fence(shard, target, epoch, ctx);
                 }
                 Phase::Fencing { target, epoch, until } if until <= now => {
-                    let target = self.best_by_now(shard, target, epoch, ctx);
-                    self.ask(shard, target, epoch, ctx);
+                    let target = self.rechoose_target(shard, target, epoch, ctx);
+                    self.request_promotion(shard, target, epoch, ctx);
                 }
                 Phase::Concluding { target, number, moving, .. } if number <= agreed => {
                     if let Some(moving) = moving {
@@ -205,7 +212,7 @@ impl ConfigService {
         }
     }
 
-    /// Sees to it that whoever may be primary now is harmless.
+    /// Fences every server that may currently be primary, and then requests the promotion.
     pub(super) fn fence<P: SqlHost>(
         &mut self,
         shard: usize,
@@ -224,7 +231,7 @@ impl ConfigService {
         }
         let until = match self.settings.failover.fencing {
             Fencing::None | Fencing::SemiSync => now,
-            // It need not wait for itself.
+            // // The target need not wait for its own lease to expire.
             Fencing::Lease(_) if self.failovers[shard].lease_holder == Some(target) => now,
             Fencing::Lease(_) => self.failovers[shard].lease_end.max(now),
             Fencing::Shutdown { off_for } => {
@@ -244,24 +251,25 @@ impl ConfigService {
         if until > now {
             ctx.set_timer_at(until, SqlTimer::Failover);
         } else {
-            self.ask(shard, target, epoch, ctx);
+            self.request_promotion(shard, target, epoch, ctx);
         }
     }
 
-    /// The old primary may have gone on for as long as its lease, and not every replica have got it.
-    /// Nobody was asked for this epoch yet.
-    pub(super) fn best_by_now<P: SqlHost>(
+    /// Chooses the promotion target again after fencing. The old primary may have taken writes until its
+    /// lease expired, and not every replica has them. No server has been offered this epoch yet, so switching
+    /// is safe.
+    pub(super) fn rechoose_target<P: SqlHost>(
         &self,
         shard: usize,
         target: NodeId,
         epoch: u32,
         ctx: &mut Context<P>,
     ) -> NodeId {
-        // The primary itself stays, however old its last answer is; and where machines are switched off,
-        // whom it was to be, who is on.
+        // // Keep the target if it is the primary, however old its last answer, or if fencing powers off the
+        // other machines.
         let is_fixed = self.failovers[shard].restores.is_some();
         let stays = is_fixed || target == self.map().shards[shard].primary || self.shuts_down();
-        match self.best(shard) {
+        match self.best_candidate(shard) {
             Some((best, _)) if best != target && !stays => {
                 ctx.output(SqlEvent::Promoting { shard: shard as u8, node: best, epoch });
                 best
@@ -270,7 +278,13 @@ impl ConfigService {
         }
     }
 
-    pub(super) fn ask<P: SqlHost>(&mut self, shard: usize, target: NodeId, epoch: u32, ctx: &mut Context<P>) {
+    pub(super) fn request_promotion<P: SqlHost>(
+        &mut self,
+        shard: usize,
+        target: NodeId,
+        epoch: u32,
+        ctx: &mut Context<P>,
+    ) {
         let answered =
             self.health.iter().find(|health| health.node == target).and_then(|health| health.answered);
         let at_least = answered.map_or(Position::default(), |pong| pong.position);
@@ -282,8 +296,9 @@ impl ConfigService {
         ctx.send(target, SqlMessage::Promote { epoch, at_least });
     }
 
-    /// No answer yet: the same one again, or another if it does not answer its health checks.
-    pub(super) fn ask_again<P: SqlHost>(
+    /// Retries an unanswered promotion, or restarts the failover if the target is unresponsive or has fallen
+    /// behind.
+    pub(super) fn retry_promotion<P: SqlHost>(
         &mut self,
         shard: usize,
         target: NodeId,
@@ -298,16 +313,17 @@ impl ConfigService {
         let answered =
             self.health.iter().find(|health| health.node == target).and_then(|health| health.answered);
         let has_begun = answered.is_some_and(|pong| pong.primary && pong.epoch == epoch);
-        // It may have lost its disk since, or what was not on it.
+        // // The target may since have lost its disk or its unsynced writes.
         let has = answered.filter(|pong| pong.initialised).map(|pong| pong.position);
-        let is_behind = self.best(shard).is_some_and(|(best, most)| best != target && Some(most) > has);
+        let is_behind =
+            self.best_candidate(shard).is_some_and(|(best, most)| best != target && Some(most) > has);
         let is_replica = target != self.map().shards[shard].primary;
         let is_fixed = self.failovers[shard].restores.is_some();
         if self.missed(target) > 0 || is_behind && !is_fixed && !has_begun && (is_replica || has.is_none()) {
             self.failovers[shard].phase = Phase::Watched;
             self.begin(shard, ctx);
         } else {
-            self.ask(shard, target, epoch, ctx);
+            self.request_promotion(shard, target, epoch, ctx);
         }
     }
 
@@ -352,7 +368,7 @@ impl ConfigService {
         }
     }
 
-    /// Grants a lease to the primary that is agreed on, or to the one that is being made.
+    /// Grants a lease to the agreed primary, or to the server being promoted.
     pub(super) fn on_lease_request<P: SqlHost>(
         &mut self,
         from: NodeId,

@@ -9,14 +9,15 @@ use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_raft::{Host, Log, Message, Raft, Role, Settings, Synced};
 use std::rc::Rc;
 
-/// What the service's nodes say to each other.
+/// A Raft message between nodes of the configuration service.
 pub type Agreement = Message<Applied>;
 
-/// The leases that a node without its disk waits for a leader. No shard fails over meanwhile, so it only outlasts one election.
+/// Number of lease periods for which a node that lost its disk waits for a leader before voting again. No
+/// shard can fail over meanwhile, so the wait only just outlasts one election.
 const ABSTENTION: u64 = 3;
-/// Most states that wait for agreement; beyond, nothing new is proposed.
+/// Maximum number of uncommitted configuration states. Further proposals are refused.
 const PROPOSED_MAX: u64 = 1_024;
-/// Agreed states that a log keeps for a follower that is behind.
+/// Number of committed states that the log retains for lagging followers.
 const KEPT: u64 = 64;
 const HEARTBEATS_PER_LEASE: u64 = 8;
 
@@ -37,7 +38,7 @@ impl Group {
         log.entry(index).or(log.snapshot().state.0.as_ref()).unwrap_or(&self.first)
     }
 
-    /// The newest state of a leader, as its next entry.
+    /// Returns a copy of the leader's newest state, numbered as its next log entry.
     fn next_state(&self, raft: &Raft<Applied>) -> ConfigState {
         let last = raft.entries().last_index();
         ConfigState {
@@ -65,12 +66,12 @@ impl Member {
         &self.raft
     }
 
-    /// The last state that it knows to be agreed on.
+    /// Returns the last configuration state that this node knows to be committed.
     pub fn agreed(&self) -> &Rc<ConfigState> {
         self.group.state_at(self.raft.entries(), self.raft.commit_index())
     }
 
-    /// The newest state, agreed on or not.
+    /// Returns the newest configuration state in the log, committed or not.
     pub fn newest(&self) -> &ConfigState {
         self.group.state_at(self.raft.entries(), self.raft.entries().last_index())
     }
@@ -83,7 +84,7 @@ impl Member {
         self.raft.role() == Role::Follower
     }
 
-    /// Whether it may act at this time of its clock.
+    /// Returns whether this node holds the leader's lease at `now` on its own clock.
     pub fn leads(&self, now: SimTime) -> bool {
         self.raft.holds_lease(now)
     }
@@ -115,7 +116,8 @@ impl Member {
         }
     }
 
-    /// Proposes the newest state with a change; its number. None if it does not lead.
+    /// Proposes the newest state with `change` applied. Returns its log index, or `None` if this node is not
+    /// the leader or too many proposals are pending.
     pub fn propose<P: SqlHost>(
         &mut self,
         change: impl FnOnce(&mut ConfigState),

@@ -33,14 +33,14 @@
 //! Left out: witnesses (nodes that only vote).
 
 mod failover;
-mod holding;
 pub mod member;
 mod resharding;
 mod restoring;
 mod schema_change;
 pub mod state;
+mod switchover;
 
-/// The path under which earlier releases have these types.
+/// Re-exports that keep the module path of earlier releases valid.
 pub mod agreement {
     pub use super::member::{Agreement, Member};
     pub use super::state::{ConfigState, Moving};
@@ -59,10 +59,10 @@ use member::Member;
 use resharding::Resharding;
 use std::rc::Rc;
 
-/// How often the leader looks after what an operator asked for.
+/// Interval at which the leader drives pending operator requests.
 const LOOK_EVERY: SimDuration = SimDuration::from_ms(20);
 
-/// What the leader knows of one MySQL node.
+/// The configuration leader's health record for one MySQL server.
 #[derive(Clone, Debug)]
 pub struct Health {
     pub node: NodeId,
@@ -71,7 +71,8 @@ pub struct Health {
     pub missed: u32,
     answered_round: u32,
     answered: Option<Pong>,
-    /// The last epoch for which it said that it holds still, and whether it had executed all that it has.
+    /// The last epoch for which the server confirmed that it paused for a change of primary, and whether it
+    /// had executed all its transactions.
     held: (u32, bool),
 }
 
@@ -83,23 +84,24 @@ pub struct ConfigService {
     health: Vec<Health>,
     failovers: Vec<Failover>,
     resharding: Resharding,
-    /// By shard: the number of the one that an operator asked for and that is not done.
+    /// The number of each shard's pending schema change, if any.
     schema_changes: Vec<Option<u64>>,
-    /// By shard: the restore that is wanted and not done.
-    restores: Vec<Option<restoring::Wanted>>,
+    /// Each shard's pending restore request, if any.
+    restores: Vec<Option<restoring::RestoreRequest>>,
     operation_timer_set: bool,
     round: u32,
-    /// The term in which it last began to act as leader.
+    /// The Raft term in which this node last began to act as leader.
     acts_in: u32,
-    /// The last map that it told everybody.
+    /// The last shard map that this node broadcast.
     announced: Rc<ShardMap>,
-    /// What it last told callers: how often so far, and which servers were silent.
-    told: (u32, Vec<NodeId>),
+    /// The number of topology updates sent to direct callers, and the unavailable servers in the latest
+    /// update.
+    topology_sent: (u32, Vec<NodeId>),
 }
 
 impl ConfigService {
-    /// The node at a place among the service's nodes.
-    pub fn new(settings: Rc<SqlSettings>, place: usize) -> ConfigService {
+    /// Creates the configuration node with the given index in the service's Raft group.
+    pub fn new(settings: Rc<SqlSettings>, index: usize) -> ConfigService {
         let map = &settings.first_map;
         let watched = |(shard, entry): (usize, &ShardEntry)| {
             let nodes = entry.nodes.clone().into_iter();
@@ -115,9 +117,9 @@ impl ConfigService {
         ConfigService {
             health: map.shards.iter().enumerate().flat_map(watched).collect(),
             failovers: vec![Failover::default(); map.shards.len()],
-            member: Member::new(Rc::clone(&settings), place),
+            member: Member::new(Rc::clone(&settings), index),
             announced: Rc::clone(map),
-            told: (0, Vec::new()),
+            topology_sent: (0, Vec::new()),
             resharding: Resharding::default(),
             schema_changes: vec![None; map.shards.len()],
             restores: vec![None; map.shards.len()],
@@ -128,7 +130,7 @@ impl ConfigService {
         }
     }
 
-    /// The last map that it knows to be agreed on.
+    /// Returns the last shard map that this node knows to be committed.
     pub fn map(&self) -> &ShardMap {
         &self.member.agreed().map
     }
@@ -145,17 +147,17 @@ impl ConfigService {
         self.settings.failover.health_threshold
     }
 
-    /// Whether it leads the service, at this time of its clock.
+    /// Returns whether this node leads the configuration service at `now` on its own clock.
     pub fn leads(&self, now: SimTime) -> bool {
         self.member.leads(now)
     }
 
-    /// Whether it follows a leader, or waits for one.
+    /// Returns whether this node is a Raft follower, with or without a known leader.
     pub fn follows(&self) -> bool {
         self.member.follows()
     }
 
-    /// Whether it is the service's only node.
+    /// Returns whether the configuration service has only one node.
     pub fn is_alone(&self) -> bool {
         self.settings.config.len() == 1
     }
@@ -184,17 +186,17 @@ impl ConfigService {
                 ctx.set_timer(self.settings.failover.health_interval, SqlTimer::HealthRound);
             }
             SqlTimer::HealthCheck { round } if self.acts(ctx) => self.check_round(round, ctx),
-            SqlTimer::Failover => self.go_on(ctx),
+            SqlTimer::Failover => self.advance_failovers(ctx),
             SqlTimer::Operation => self.operation_timer(ctx),
             _ => {}
         }
-        self.look_at_agreement(ctx);
+        self.act_on_committed_state(ctx);
     }
 
     pub fn on_token<P: SqlHost>(&mut self, token: SqlToken, ctx: &mut Context<P>) {
         if let SqlToken::Raft(synced) = token {
             self.member.on_synced(synced, ctx);
-            self.look_at_agreement(ctx);
+            self.act_on_committed_state(ctx);
         }
     }
 
@@ -202,7 +204,7 @@ impl ConfigService {
         match message {
             SqlMessage::Agreement(message) => self.member.on_message(from, message, ctx),
             SqlMessage::MapRequest { .. } if self.settings.callers.contains(&from) && self.acts(ctx) => {
-                self.tell_callers(ctx);
+                self.send_topology(ctx);
             }
             SqlMessage::MapRequest { version } if !self.settings.callers.contains(&from) => {
                 let map = &self.member.agreed().map;
@@ -231,14 +233,14 @@ impl ConfigService {
             }
             _ => {}
         }
-        self.look_at_agreement(ctx);
+        self.act_on_committed_state(ctx);
     }
 
     pub fn expire_election_timer<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.member.expire_election_timer(ctx);
     }
 
-    /// An operator asks for something, or takes it back.
+    /// Handles an operator's request or its cancellation.
     pub fn on_admin<P: SqlHost>(&mut self, admin: Admin, ctx: &mut Context<P>) {
         match admin {
             Admin::Split { .. } | Admin::Merge { .. } => self.resharding.want(Some(admin)),
@@ -260,7 +262,7 @@ impl ConfigService {
         }
     }
 
-    /// Looks how far what an operator asked for is.
+    /// Drives the pending range moves, schema changes, restores and switchovers.
     fn operation_timer<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.operation_timer_set = false;
         if self.acts(ctx) {
@@ -280,8 +282,8 @@ impl ConfigService {
         self.member.leads(ctx.clock()) && self.acts_in == self.member.term()
     }
 
-    /// Something may have been agreed on.
-    fn look_at_agreement<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+    /// Acts on newly committed configuration states, if this node is the leader.
+    fn act_on_committed_state<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if !self.member.leads(ctx.clock()) {
             return;
         }
@@ -291,10 +293,11 @@ impl ConfigService {
         if self.announced.version < self.map().version {
             self.announce(false, ctx);
         }
-        self.go_on(ctx);
+        self.advance_failovers(ctx);
     }
 
-    /// It leads now: what it has heard as a follower is old, and so may be what others were told.
+    /// Starts a term as leader: resets stale health records, and announces the map in case other nodes missed
+    /// it.
     fn begin_to_act<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.acts_in = self.member.term();
         let granted_until = match self.settings.failover.fencing {
@@ -314,13 +317,14 @@ impl ConfigService {
         self.inherit_move(ctx);
     }
 
-    /// Tells everybody the map as it is agreed on, or nodes only what changed.
+    /// Sends the committed shard map to proxies and callers. Servers get their shard's entry if it changed,
+    /// or if `everything` is set.
     fn announce<P: SqlHost>(&mut self, everything: bool, ctx: &mut Context<P>) {
         let map = Rc::clone(&self.member.agreed().map);
         for proxy in &self.settings.proxies {
             ctx.send(*proxy, SqlMessage::Map(Rc::clone(&map)));
         }
-        self.tell_callers(ctx);
+        self.send_topology(ctx);
         for (entry, before) in map.shards.iter().zip(&self.announced.shards) {
             if everything || entry.stamp != before.stamp {
                 let shared = Rc::new(entry.clone());
@@ -333,20 +337,20 @@ impl ConfigService {
         self.announced = map;
     }
 
-    /// Tells callers that know where each key is whom to ask now.
-    fn tell_callers<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+    /// Sends the current topology to the callers that route queries without a query proxy.
+    fn send_topology<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if self.settings.callers.is_empty() {
             return;
         }
-        let (times, silent) = (self.told.0 + 1, self.silent());
+        let (times, silent) = (self.topology_sent.0 + 1, self.silent());
         let topology = driver::topology(&self.settings, self.map(), &silent);
         let number = u64::from(self.acts_in) << 32 | u64::from(times);
         let topology = Rc::new(Topology { number, ..topology });
         self.settings.callers.iter().for_each(|caller| ctx.send(*caller, Rc::clone(&topology)));
-        self.told = (times, silent);
+        self.topology_sent = (times, silent);
     }
 
-    /// Servers that have missed so many health checks that they count as dead, or that are diverged.
+    /// Returns the servers that have diverged, or have missed enough health checks to count as dead.
     fn silent(&self) -> Vec<NodeId> {
         let silent = self.health.iter().filter(|health| {
             health.missed >= self.threshold() || health.answered.is_some_and(|pong| pong.is_diverged)
@@ -354,14 +358,14 @@ impl ConfigService {
         silent.map(|health| health.node).collect()
     }
 
-    /// Callers read elsewhere while a server is silent.
-    fn look_after_callers<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        if !self.settings.callers.is_empty() && self.silent() != self.told.1 {
-            self.tell_callers(ctx);
+    /// Updates direct callers when the set of unavailable servers changes, so that they read elsewhere.
+    fn update_callers<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        if !self.settings.callers.is_empty() && self.silent() != self.topology_sent.1 {
+            self.send_topology(ctx);
         }
     }
 
-    fn tell_shard<P: SqlHost>(&self, node: NodeId, shard: usize, ctx: &mut Context<P>) {
+    fn send_shard_entry<P: SqlHost>(&self, node: NodeId, shard: usize, ctx: &mut Context<P>) {
         let map = self.map();
         let entry = Rc::new(map.shards[shard].clone());
         ctx.send(node, SqlMessage::Shard { version: map.version, entry });
@@ -380,7 +384,7 @@ impl ConfigService {
                 }
             }
         }
-        self.look_after_callers(ctx);
+        self.update_callers(ctx);
         for shard in 0..self.failovers.len() {
             match self.failovers[shard].phase {
                 Phase::Watched => {
@@ -389,9 +393,11 @@ impl ConfigService {
                         self.begin(shard, ctx);
                     }
                 }
-                Phase::Promoting { target, epoch, since } => self.ask_again(shard, target, epoch, since, ctx),
+                Phase::Promoting { target, epoch, since } => {
+                    self.retry_promotion(shard, target, epoch, since, ctx)
+                }
                 Phase::Holding { epoch, .. } => self.ask_to_hold(shard, epoch, ctx),
-                // Another will restore it.
+                // // Another server will restore the shard.
                 Phase::Restoring { target, .. } if self.missed(target) >= threshold => {
                     self.failovers[shard].phase = Phase::Watched;
                 }
@@ -407,7 +413,7 @@ impl ConfigService {
         self.health.iter().find(|health| health.node == node).map(|health| health.shard)
     }
 
-    /// Whether a shard's primary is well, and nothing is done about it.
+    /// Returns whether a shard's primary is healthy and serving, with no failover in progress.
     fn is_quiet(&self, shard: usize) -> bool {
         let entry = &self.map().shards[shard];
         let health = self.health.iter().find(|health| health.node == entry.primary);
@@ -436,15 +442,15 @@ impl ConfigService {
             ctx.output(SqlEvent::HealthCheckAnswered { node: from });
         }
         let shard = health.shard;
-        self.look_after_callers(ctx);
+        self.update_callers(ctx);
         let entry = &self.map().shards[shard];
         let (primary, epoch, serving) = (entry.primary, entry.epoch, entry.serving);
         let phase = self.failovers[shard].phase;
         if from == primary {
             let is_primary = pong.primary && pong.epoch == epoch;
             match phase {
-                // It restarted, and waits to be told what it is; or it began an epoch that a former
-                // leader did not live to see.
+                // // The primary restarted and awaits its role, or it began an epoch that a former leader
+                // never saw.
                 Phase::Watched if (!pong.primary || pong.epoch > epoch) && serving => self.begin(shard, ctx),
                 Phase::Intent { target, .. } | Phase::Fencing { target, .. }
                     if is_primary
@@ -452,17 +458,17 @@ impl ConfigService {
                         && self.failovers[shard].undisputed
                         && !self.shuts_down() =>
                 {
-                    self.take_back(shard, ctx);
+                    self.cancel_failover(shard, ctx);
                 }
                 _ => {}
             }
         }
-        self.tell_if_over(from, pong.moves, ctx);
-        self.tell_if_unwanted(from, pong.alters, ctx);
+        self.cancel_stale_move(from, pong.moves, ctx);
+        self.cancel_unwanted_alter(from, pong.alters, ctx);
         let is_target = phase.target().is_some_and(|(target, _)| target == from) || phase.is_of_restore();
         let knows = pong.epoch >= epoch && (pong.primary || pong.has_source);
         if !knows && !is_target && from != primary {
-            self.tell_shard(from, shard, ctx);
+            self.send_shard_entry(from, shard, ctx);
         }
     }
 
@@ -470,8 +476,8 @@ impl ConfigService {
         matches!(self.settings.failover.fencing, Fencing::Shutdown { .. })
     }
 
-    /// The old primary is there after all, and nobody else was asked.
-    fn take_back<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) {
+    /// Cancels a failover because the old primary responds again and no other server was asked to take over.
+    fn cancel_failover<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) {
         self.failovers[shard].phase = Phase::Watched;
         self.member
             .propose(|state| state.map = Rc::new(state.map.next(|shards| shards[shard].serving = true)), ctx);

@@ -1,4 +1,4 @@
-//! Moving a range of keys from one shard to another, as the leader drives it.
+//! Moves a key range from one shard to another, driven by the leader of the configuration service.
 //!
 //! ```text
 //! copying ─all rows there─► catching up ─nearly there─► frozen ─all there, and equal─► new epoch ─► new map
@@ -6,17 +6,16 @@
 //!                                └──── takes too long ─────┘
 //! ```
 //!
-//! Models VReplication and `SwitchTraffic` of Vitess (20): rows are copied in
-//! chunks while the source serves, its binlog is replayed on top; then the source
-//! takes no more writes in the range for a bounded time, both sides are compared
-//! (VDiff) at the same transaction, and the map is changed. That it moves is agreed
-//! on before it begins, so that a later leader gives up what it finds half done: until the new map
-//! is agreed on, the source has the range, and nothing is lost by giving up.
+//! Models VReplication and `SwitchTraffic` of Vitess (20). Rows are copied in chunks while the source serves,
+//! and its binlog is replayed on top. Then the source pauses writes to the range for a bounded time, both
+//! sides are compared (VDiff) at the same transaction, and the map is changed. The move is committed to the
+//! configuration state before it begins, so a later leader can abort a half-done move. Aborting loses
+//! nothing, because the source owns the range until the new map is committed.
 //!
-//! Simplified: the comparison happens within the pause (each side reads its rows and
-//! says what they amount to); one range moves at a time. Rows are copied from the primary,
-//! and the source deletes them at once. Vitess prefers a replica, compares before the pause,
-//! and replicates backwards afterwards, so that the switch can be undone.
+//! Simplified: the comparison happens within the pause (each side reads its rows and reports a digest), and
+//! one range moves at a time. Rows are copied from the primary, and the source deletes them at once. Vitess
+//! prefers a replica, compares before the pause, and replicates backwards afterwards, so that the switch can
+//! be undone.
 
 use super::ConfigService;
 use super::failover::Phase;
@@ -26,18 +25,19 @@ use crate::message::{ImportProgress, SqlMessage};
 use crate::shard_map::{KeyRange, ShardEntry, Sharding};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 
-/// The source is frozen when so few transactions are missing.
+/// When a key range moves between shards, the source pauses writes once the target lags by at most this many
+/// transactions.
 const NEARLY_THERE: u64 = 1_000;
-/// After a pause that took too long, the next one is tried after this; so often at most.
+/// Delay before retrying a write pause that timed out. At most `PAUSES_MAX` pauses are tried.
 const THAW_FOR: SimDuration = SimDuration::from_ms(1_000);
 const PAUSES_MAX: u32 = 5;
 
-/// What was asked for, and where the leader is with it.
+/// The requested range move and the leader's progress with it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Resharding {
-    /// By an operator; kept until it is done or taken back.
+    /// The operator's split or merge request, kept until it is done or cancelled.
     wanted: Option<Admin>,
-    stage: Stage,
+    stage: MovePhase,
     pauses: u32,
     not_before: SimTime,
 }
@@ -49,19 +49,19 @@ impl Resharding {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-enum Stage {
+enum MovePhase {
     #[default]
     Copying,
-    /// The source was told to take no more writes.
+    /// The source shard has been told to pause writes.
     Freezing { since: SimTime },
-    /// It takes none, and this is where it stands.
+    /// The source shard has paused writes, and has reported its last transaction and the range's digest.
     Frozen { since: SimTime, sequence: u64, digest: u64 },
-    /// Both are equal: the target begins a new epoch.
+    /// The digests of source and target match, and the target shard is starting a new epoch.
     CuttingOver { since: SimTime },
 }
 
 impl ConfigService {
-    /// A new leader gives up what it finds half done, and begins anew if it is still wanted.
+    /// Aborts a previous leader's unfinished range move. The move restarts if it is still requested.
     pub(super) fn inherit_move<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if self.member.newest().moving.is_some() {
             self.abort_move(ctx);
@@ -69,12 +69,12 @@ impl ConfigService {
         self.set_operation_timer(ctx);
     }
 
-    /// The move that is agreed on, unless another state is about to replace it.
+    /// Returns the committed range move, unless an uncommitted state is about to replace it.
     fn moving(&self) -> Option<Moving> {
         self.member.agreed().moving.filter(|moving| self.member.newest().moving == Some(*moving))
     }
 
-    /// Whether something moves or is to.
+    /// Returns whether a range move is requested or in progress.
     pub(super) fn moves_are_due(&self) -> bool {
         self.resharding.wanted.is_some() || self.member.newest().moving.is_some()
     }
@@ -88,7 +88,8 @@ impl ConfigService {
             }
             return;
         };
-        if self.resharding.wanted.is_none() && !matches!(self.resharding.stage, Stage::CuttingOver { .. }) {
+        if self.resharding.wanted.is_none() && !matches!(self.resharding.stage, MovePhase::CuttingOver { .. })
+        {
             self.abort_move(ctx);
             return;
         }
@@ -96,18 +97,20 @@ impl ConfigService {
         let (source, target) = (self.primary_of(moving.source), self.primary_of(moving.target));
         let Moving { id, range, .. } = moving;
         match self.resharding.stage {
-            Stage::Copying => ctx.send(target, SqlMessage::Import { id, source, range, upto: None }),
-            Stage::Freezing { since } | Stage::Frozen { since, .. } if self.pause_is_over(since, now) => {
+            MovePhase::Copying => ctx.send(target, SqlMessage::Import { id, source, range, upto: None }),
+            MovePhase::Freezing { since } | MovePhase::Frozen { since, .. }
+                if self.pause_is_over(since, now) =>
+            {
                 self.thaw(moving, ctx);
             }
-            Stage::Freezing { .. } => {
+            MovePhase::Freezing { .. } => {
                 let attempt = self.resharding.pauses + 1;
                 ctx.send(source, SqlMessage::Freeze { id, attempt, range });
             }
-            Stage::Frozen { sequence, .. } => {
+            MovePhase::Frozen { sequence, .. } => {
                 ctx.send(target, SqlMessage::Import { id, source, range, upto: Some(sequence) });
             }
-            Stage::CuttingOver { .. } => {}
+            MovePhase::CuttingOver { .. } => {}
         }
     }
 
@@ -132,7 +135,7 @@ impl ConfigService {
         if !is_free(source) || !is_free(target) {
             return;
         }
-        self.resharding.stage = Stage::Copying;
+        self.resharding.stage = MovePhase::Copying;
         self.resharding.pauses = 0;
         self.resharding.not_before = SimTime::ZERO;
         let id = self.member.newest().number + 1;
@@ -143,7 +146,8 @@ impl ConfigService {
         }
     }
 
-    /// Which range moves from where to where; none if it can't be or has been.
+    /// Returns the source shard, target shard and key range of a request, or `None` if the move is impossible
+    /// or already done.
     fn planned(&self, wanted: Admin) -> Option<(u16, u16, KeyRange)> {
         let map = self.map();
         let range_of = |shard: u16| map.shards.get(usize::from(shard))?.range;
@@ -179,25 +183,25 @@ impl ConfigService {
         }
     }
 
-    /// Gives up: the source has the range, as it had all the time.
+    /// Aborts the current range move. The source shard keeps the range.
     pub(super) fn abort_move<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let Some(moving) = self.member.newest().moving else {
             return;
         };
         if self.member.propose(|state| state.moving = None, ctx).is_some() {
-            self.resharding.stage = Stage::Copying;
+            self.resharding.stage = MovePhase::Copying;
             let Moving { source, target, .. } = moving;
             ctx.output(SqlEvent::MoveAborted { source: source as u8, target: target as u8 });
         }
     }
 
-    /// The pause took too long: the source takes writes again.
+    /// Resumes writes at the source shard after a pause has timed out.
     fn thaw<P: SqlHost>(&mut self, moving: Moving, ctx: &mut Context<P>) {
         self.resharding.pauses += 1;
         let thaw = SqlMessage::Thaw { id: moving.id, attempt: self.resharding.pauses };
         ctx.send(self.primary_of(moving.source), thaw);
         self.resharding.not_before = ctx.monotonic() + THAW_FOR;
-        self.resharding.stage = Stage::Copying;
+        self.resharding.stage = MovePhase::Copying;
         let (source, target) = (moving.source as u8, moving.target as u8);
         ctx.output(SqlEvent::MoveThaws { source, target });
         if self.resharding.pauses >= PAUSES_MAX {
@@ -205,8 +209,9 @@ impl ConfigService {
         }
     }
 
-    /// A failover of a shard begins: a move that it takes part in is given up first.
-    pub(super) fn move_hinders<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) -> bool {
+    /// Aborts any range move that involves `shard`, which is about to fail over. Returns whether there was
+    /// such a move.
+    pub(super) fn abort_move_of<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) -> bool {
         let Some(moving) = self.member.newest().moving else {
             return false;
         };
@@ -232,19 +237,19 @@ impl ConfigService {
         }
         let now = ctx.monotonic();
         match (self.resharding.stage, progress) {
-            (Stage::Copying, ImportProgress::CatchingUp { behind })
+            (MovePhase::Copying, ImportProgress::CatchingUp { behind })
                 if behind <= NEARLY_THERE && now >= self.resharding.not_before =>
             {
-                self.resharding.stage = Stage::Freezing { since: now };
+                self.resharding.stage = MovePhase::Freezing { since: now };
                 let (source, target) = (moving.source as u8, moving.target as u8);
                 ctx.output(SqlEvent::MoveFreezes { source, target });
                 self.drive_move(ctx);
             }
-            (Stage::Frozen { since, digest, .. }, ImportProgress::Done { digest: found }) => {
+            (MovePhase::Frozen { since, digest, .. }, ImportProgress::Done { digest: found }) => {
                 if digest == found {
                     self.cut_over(moving, since, ctx);
                 } else {
-                    // The copy is not what it should be: nothing is changed.
+                    // // The copy differs from the source, so the move is abandoned.
                     self.resharding.wanted = None;
                     self.abort_move(ctx);
                 }
@@ -264,17 +269,17 @@ impl ConfigService {
         let Some(moving) = self.moving().filter(|moving| moving.id == id) else {
             return;
         };
-        if let Stage::Freezing { since } = self.resharding.stage
+        if let MovePhase::Freezing { since } = self.resharding.stage
             && from == self.primary_of(moving.source)
             && attempt == self.resharding.pauses + 1
         {
-            self.resharding.stage = Stage::Frozen { since, sequence, digest };
+            self.resharding.stage = MovePhase::Frozen { since, sequence, digest };
             self.drive_move(ctx);
         }
     }
 
-    /// The target begins an epoch that is later than all that wrote the range before, so that what it
-    /// writes is newer in the order of versions too.
+    /// Starts an epoch on the target shard that is later than any epoch of the source, so that new writes to
+    /// the range get higher versions.
     fn cut_over<P: SqlHost>(&mut self, moving: Moving, since: SimTime, ctx: &mut Context<P>) {
         let target = usize::from(moving.target);
         let epochs = &self.member.newest().epochs;
@@ -283,37 +288,37 @@ impl ConfigService {
         let number = self.member.propose(|state| state.epochs[target] = epoch, ctx);
         if let Some(number) = number {
             self.failovers[target].phase = Phase::Intent { target: primary, epoch, number };
-            self.resharding.stage = Stage::CuttingOver { since };
+            self.resharding.stage = MovePhase::CuttingOver { since };
         }
     }
 
-    /// What changes in the map besides the primary when a shard's new epoch has begun.
+    /// Returns the range move that completes when `shard` starts its new epoch, if any.
     pub(super) fn cut_over_ranges(&self, shard: usize) -> Option<Moving> {
         let moving = self.moving()?;
-        let cutting_over = matches!(self.resharding.stage, Stage::CuttingOver { .. });
+        let cutting_over = matches!(self.resharding.stage, MovePhase::CuttingOver { .. });
         (cutting_over && usize::from(moving.target) == shard).then_some(moving)
     }
 
-    /// The new map is agreed on.
+    /// Reports a range move as complete, once the new shard map is committed.
     pub(super) fn conclude_move<P: SqlHost>(&mut self, moving: Moving, ctx: &mut Context<P>) {
-        if let Stage::CuttingOver { since } = self.resharding.stage {
+        if let MovePhase::CuttingOver { since } = self.resharding.stage {
             let (source, target, range) = (moving.source as u8, moving.target as u8, moving.range);
             let pause = ctx.monotonic().since(since);
             ctx.output(SqlEvent::RangeMoved { source, target, range, pause });
         }
-        self.resharding.stage = Stage::Copying;
+        self.resharding.stage = MovePhase::Copying;
         self.resharding.wanted = None;
     }
 
-    /// A node takes part in a move that is over: it has missed that.
-    pub(super) fn tell_if_over<P: SqlHost>(&mut self, node: NodeId, id: u64, ctx: &mut Context<P>) {
+    /// Tells a server to forget a range move that has ended without its knowledge.
+    pub(super) fn cancel_stale_move<P: SqlHost>(&mut self, node: NodeId, id: u64, ctx: &mut Context<P>) {
         if id != 0 && self.member.newest().moving.is_none_or(|moving| moving.id != id) {
             ctx.send(node, SqlMessage::Forget { id });
         }
     }
 }
 
-/// The map's ranges after a move.
+/// Updates the key ranges of the source and target shards after a move.
 pub(super) fn moved(moving: Moving, shards: &mut [ShardEntry]) {
     let (source, target) = (usize::from(moving.source), usize::from(moving.target));
     let (kept, joined) = moving.range.moved(shards[source].range, shards[target].range);

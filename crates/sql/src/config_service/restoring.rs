@@ -1,13 +1,12 @@
-//! Restores of a shard from its backups: an operator asks for one, or nothing is
-//! left of a shard and there are backups.
+//! Restores a shard from its backups, at an operator's request or when all its data is lost.
 //!
 //! ```text
 //! watched ─wanted─► restoring (no primary; one server fetches and replays) ─restored─► intent … as a failover
 //! ```
 //!
-//! The server that is to restore is the one that would be promoted. It becomes
-//! primary under a new epoch, whose base is what was restored, so the others take a
-//! copy of it. That it is done is agreed on with the new map: nobody restores twice.
+//! The server that a failover would promote performs the restore. It becomes primary under a new epoch based
+//! on the restored data, so the other servers take a snapshot from it. The restore's completion is committed
+//! with the new map, so it never runs twice.
 
 use super::ConfigService;
 use super::failover::Phase;
@@ -16,17 +15,18 @@ use crate::message::SqlMessage;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use std::rc::Rc;
 
-/// A restore that is not done.
+/// A pending request to restore a shard from backup.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Wanted {
-    /// When it was asked for: the same at every node of the service, and later ones are greater.
+pub(super) struct RestoreRequest {
+    /// The restore's ID: the time of the request, which is equal on all configuration nodes and grows with
+    /// each request.
     pub number: u64,
-    /// Up to this time on wall clocks, in nanoseconds.
+    /// The wall-clock time to restore to, in nanoseconds.
     to: u64,
 }
 
 impl ConfigService {
-    /// An operator wants a shard as it was so long ago; without a time, as its newest backup has it.
+    /// Requests a restore of `shard` to its state `back` ago, or to its newest backup if `back` is `None`.
     pub(super) fn want_restore<P: SqlHost>(
         &mut self,
         shard: u16,
@@ -36,26 +36,26 @@ impl ConfigService {
         let to = back.map_or(u64::MAX, |back| ctx.local_time().saturating_sub(back.0));
         let number = ctx.monotonic().0.max(1);
         if usize::from(shard) < self.restores.len() && self.settings.backup_store.is_some() {
-            self.restores[usize::from(shard)] = Some(Wanted { number, to });
+            self.restores[usize::from(shard)] = Some(RestoreRequest { number, to });
         } else if self.acts(ctx) {
             ctx.output(SqlEvent::NothingToRestore { shard: shard as u8 });
         }
     }
 
-    /// Nothing is left of a shard: from its backups, if there are any; whether that is tried.
+    /// Requests a restore of a shard that has lost all its data. Returns `false` if there is no backup.
     pub(super) fn restore_lost_shard<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) -> bool {
         if self.settings.backup_store.is_none() || self.failovers[shard].has_no_backup {
             return false;
         }
         if self.restores[shard].is_none() {
             let number = ctx.monotonic().0.max(1);
-            self.restores[shard] = Some(Wanted { number, to: u64::MAX });
+            self.restores[shard] = Some(RestoreRequest { number, to: u64::MAX });
             self.set_operation_timer(ctx);
         }
         true
     }
 
-    /// It was taken back before it began.
+    /// Cancels a restore request, unless the restore has begun.
     pub(super) fn give_up_restore(&mut self, shard: u16) {
         let shard = usize::from(shard);
         if self.failovers.get(shard).is_some_and(|failover| !failover.phase.is_of_restore()) {
@@ -69,7 +69,7 @@ impl ConfigService {
 
     pub(super) fn drive_restores<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         for shard in 0..self.restores.len() {
-            let Some(Wanted { number, to }) = self.restores[shard] else {
+            let Some(RestoreRequest { number, to }) = self.restores[shard] else {
                 continue;
             };
             if number <= self.member.agreed().restored[shard] {
@@ -88,10 +88,10 @@ impl ConfigService {
     }
 
     fn begin_restore<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) {
-        if self.move_hinders(shard, ctx) {
+        if self.abort_move_of(shard, ctx) {
             return;
         }
-        let Some((target, _)) = self.best(shard) else {
+        let Some((target, _)) = self.best_candidate(shard) else {
             return;
         };
         let stated = self.member.propose(
@@ -127,7 +127,7 @@ impl ConfigService {
         }
     }
 
-    /// The new primary is agreed on, with what was restored.
+    /// Reports a restore as complete, once the restored primary is committed to the map.
     pub(super) fn conclude_restore<P: SqlHost>(&mut self, shard: usize, node: NodeId, ctx: &mut Context<P>) {
         if let Some(number) = self.failovers[shard].restores.take() {
             self.restores[shard] = None;
@@ -136,7 +136,7 @@ impl ConfigService {
         }
     }
 
-    /// There is no backup from that time or before.
+    /// Abandons a restore because no backup is old enough.
     pub(super) fn on_nothing_to_restore<P: SqlHost>(
         &mut self,
         from: NodeId,

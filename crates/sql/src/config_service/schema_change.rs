@@ -1,6 +1,5 @@
-//! Schema changes that an operator asked for: the leader passes them on to the
-//! primary of the shard, again and again until it says that it is done, so that
-//! a change begins anew when another is primary.
+//! Schema changes requested by an operator. The leader resends each request to the shard's primary until that
+//! reports completion, so the change restarts after a failover.
 
 use super::ConfigService;
 use crate::event::{SqlEvent, SqlHost};
@@ -8,7 +7,8 @@ use crate::message::SqlMessage;
 use faultline_engine::{Context, NodeId};
 
 impl ConfigService {
-    /// Its number is when it was asked for: the same at every node of the service, and later ones are greater.
+    /// Records a schema change request. Its number is the time of the request, which is equal on all
+    /// configuration nodes and grows with each request.
     pub(super) fn want_schema_change<P: SqlHost>(&mut self, shard: u16, ctx: &mut Context<P>) {
         let number = ctx.monotonic().0.max(1);
         if let Some(wanted) = self.schema_changes.get_mut(usize::from(shard)) {
@@ -28,7 +28,8 @@ impl ConfigService {
         self.schema_changes.iter().any(Option::is_some)
     }
 
-    /// Asks primaries for what is wanted, where nothing else is done to the shard.
+    /// Sends each pending schema change to its primary, unless the shard is busy with a failover or a range
+    /// move.
     pub(super) fn drive_schema_changes<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         for shard in 0..self.schema_changes.len() {
             if let Some(number) = self.schema_changes[shard]
@@ -40,7 +41,7 @@ impl ConfigService {
         }
     }
 
-    /// Whether a schema change stands in the way of a move.
+    /// Returns whether a shard has a pending or running schema change, which blocks range moves.
     pub(super) fn is_altered(&self, shard: usize) -> bool {
         let primary = self.map().shards[shard].primary;
         let answered =
@@ -56,8 +57,13 @@ impl ConfigService {
         }
     }
 
-    /// A node makes a schema change that nobody wants any more.
-    pub(super) fn tell_if_unwanted<P: SqlHost>(&mut self, node: NodeId, alters: u64, ctx: &mut Context<P>) {
+    /// Tells a server to abort a schema change that is no longer requested.
+    pub(super) fn cancel_unwanted_alter<P: SqlHost>(
+        &mut self,
+        node: NodeId,
+        alters: u64,
+        ctx: &mut Context<P>,
+    ) {
         if let Some(shard) = self.shard_of(node)
             && alters != 0
             && self.schema_changes[shard].is_none_or(|wanted| wanted != alters)

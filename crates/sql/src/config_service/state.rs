@@ -1,31 +1,32 @@
-//! What the nodes of the configuration service agree on. Each entry of their log is a whole state, and replaces the one before.
+//! The replicated state of the configuration service. Each Raft log entry is a whole state, and replaces the
+//! previous one.
 
 use crate::shard_map::{KeyRange, ShardMap};
 use faultline_engine::NodeId;
 use faultline_raft::{Entry, StateMachine};
 use std::rc::Rc;
 
-/// What is agreed upon.
+/// The state that the configuration service replicates: the shard map, epochs and operations in progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConfigState {
-    /// The term of the leader that wrote it, and its index in the log.
+    /// The Raft term of the leader that wrote this state. `number` is the state's log index.
     pub term: u32,
     pub number: u64,
     pub map: Rc<ShardMap>,
     /// The highest epoch ever given out, per shard.
     pub epochs: Vec<u32>,
-    /// The node that was last chosen to become primary, per shard: it may be by now.
+    /// Each shard's last promotion target, which may have become primary since.
     pub targets: Vec<Option<NodeId>>,
-    /// The number of the last restore that was done, per shard; zero if there was none.
+    /// The number of each shard's last completed restore, or zero if there was none.
     pub restored: Vec<u64>,
-    /// The range that is being moved, if one is.
+    /// The range move in progress, if any.
     pub moving: Option<Moving>,
 }
 
-/// A range on its way from one shard to another.
+/// A key range that is moving from one shard to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Moving {
-    /// Of all moves there ever were.
+    /// An ID that is unique among all range moves.
     pub id: u64,
     pub source: u16,
     pub target: u16,
@@ -33,14 +34,14 @@ pub struct Moving {
 }
 
 impl Moving {
-    /// Whether a shard gives or gets it.
+    /// Returns whether `shard` is the source or the target of this move.
     pub fn takes_part(&self, shard: usize) -> bool {
         usize::from(self.source) == shard || usize::from(self.target) == shard
     }
 }
 
 impl ConfigState {
-    /// As an operator has set it up.
+    /// Creates the initial configuration state from the operator's shard map.
     pub fn first(map: Rc<ShardMap>) -> ConfigState {
         let epochs = map.shards.iter().map(|shard| shard.epoch).collect();
         let (targets, restored) = (vec![None; map.shards.len()], vec![0; map.shards.len()]);
@@ -58,7 +59,7 @@ impl Entry for ConfigState {
     }
 }
 
-/// The last state that was applied; none before the first.
+/// The last applied configuration state, or `None` before the first.
 #[derive(Clone, Debug, Default)]
 pub struct Applied(pub Option<Rc<ConfigState>>);
 

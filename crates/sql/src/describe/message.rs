@@ -1,4 +1,4 @@
-//! What the messages of a SQL cluster say.
+//! Labels and payload descriptions for the messages of a SQL cluster.
 
 use super::server::watched_key;
 use crate::binlog::Entry;
@@ -6,9 +6,9 @@ use crate::message::SqlMessage;
 use crate::mysql::MySql;
 use crate::tables::Tables;
 use faultline_describe::DescribeMessage;
-use faultline_describe::consensus::{Says, says};
+use faultline_describe::consensus::{RaftSummary, says};
 use faultline_describe::message::{Ends, Label};
-use faultline_describe::payload::{Cargo, Purpose, Reading};
+use faultline_describe::payload::{Purpose, Reading, RowPayload};
 use faultline_describe::trace::{Tracer, WRITES_MAX};
 use faultline_workload::holding::Value;
 use faultline_workload::operation::OperationId;
@@ -61,7 +61,7 @@ impl DescribeMessage for SqlMessage {
         }
     }
 
-    fn payload(&self, ends: Ends<MySql>, reading: Reading) -> Option<Cargo> {
+    fn payload(&self, ends: Ends<MySql>, reading: Reading) -> Option<RowPayload> {
         match self {
             SqlMessage::Query { request, .. } | SqlMessage::Execute { request, .. } => {
                 reading.request(request)
@@ -87,19 +87,20 @@ impl DescribeMessage for SqlMessage {
                 .or_else(|| consensus(reading, ends, message)),
             SqlMessage::Acknowledge { sequence, .. } => {
                 let waiting = ends.receiver?.pending().filter(|entry| entry.sequence() <= *sequence);
-                writes(reading, Purpose::Acknowledge, waiting).map(Cargo::without_values)
+                writes(reading, Purpose::Acknowledge, waiting).map(RowPayload::without_values)
             }
             _ => None,
         }
     }
 }
 
-/// The writes to the first watched row in some transactions. The loading of initial rows is left out.
+/// Describes, for display, the writes in `entries` to the first row being watched. Writes that load the
+/// initial data are ignored.
 fn writes<'e>(
     reading: Reading,
     purpose: Purpose,
     entries: impl IntoIterator<Item = &'e Entry>,
-) -> Option<Cargo> {
+) -> Option<RowPayload> {
     let rows = entries.into_iter().flat_map(|entry| {
         let prepared = entry.transaction.iter().filter(|logged| !logged.stage.commits());
         entry.rows().chain(prepared.flat_map(|logged| logged.rows.iter().copied()))
@@ -113,26 +114,34 @@ fn writes<'e>(
     )
 }
 
-/// A question about a prepared transaction, or its answer. It is named by the first watched row that `shard` has prepared.
-fn in_doubt(reading: Reading, purpose: Purpose, shard: &MySql, id: TransactionId) -> Option<Cargo> {
+/// Describes, for display, an inquiry about a prepared transaction or its answer, in terms of the first
+/// watched row that `shard` has prepared.
+fn in_doubt(reading: Reading, purpose: Purpose, shard: &MySql, id: TransactionId) -> Option<RowPayload> {
     let part = shard.prepared().iter().find(|part| part.id == id)?;
     let (key, _) = part.rows.iter().find(|(key, _)| reading.watch.focus.has_key(*key))?;
-    Some(Cargo { purpose, key: *key, operation: Some(OperationId(id.0)), values: Vec::new(), ballot: None })
+    Some(RowPayload {
+        purpose,
+        key: *key,
+        operation: Some(OperationId(id.0)),
+        values: Vec::new(),
+        ballot: None,
+    })
 }
 
-/// A Raft message that carries no watched write.
+/// Describes, for display, a Raft message that carries no write to the rows being watched.
 fn consensus(
     reading: Reading,
     ends: Ends<MySql>,
     message: &faultline_raft::Message<Tables>,
-) -> Option<Cargo> {
+) -> Option<RowPayload> {
     let (sender, receiver, focus) = (ends.sender?, ends.receiver?, reading.watch.focus);
     let key = watched_key(sender, reading.watch)?;
     let mut reads = sender.unconfirmed().chain(receiver.unconfirmed());
     let read = reads.find(|(_, read)| focus.has_key(read.key) && focus.has_operation(read.id.trunk()));
-    let place = sender.servers().iter().position(|node| *node == ends.from)?;
-    let says = says(message, (receiver.raft(), place), read.map(|(since, _)| since), reading.watch)?;
-    let read = read.filter(|_| matches!(says, Says::Confirm | Says::Confirmed)).map(|(_, read)| read);
+    let index = sender.servers().iter().position(|node| *node == ends.from)?;
+    let says = says(message, (receiver.raft(), index), read.map(|(since, _)| since), reading.watch)?;
+    let read =
+        read.filter(|_| matches!(says, RaftSummary::Confirm | RaftSummary::Confirmed)).map(|(_, read)| read);
     let (key, operation) = (read.map_or(key, |read| read.key), read.map(|read| read.id));
-    Some(Cargo { purpose: Purpose::Raft(says), key, operation, values: Vec::new(), ballot: None })
+    Some(RowPayload { purpose: Purpose::Raft(says), key, operation, values: Vec::new(), ballot: None })
 }

@@ -1,4 +1,5 @@
-//! How the proxies, the configuration service and the backup store of a SQL cluster describe themselves.
+//! `Describe` implementations for the proxies, the configuration service and the backup store of a SQL
+//! cluster.
 
 mod message;
 mod server;

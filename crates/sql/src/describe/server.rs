@@ -1,8 +1,8 @@
-//! How a database server describes itself.
+//! The `Describe` implementation of a database server.
 
 use super::keys;
-use crate::binlog::{Change, Entry, Stage};
-use crate::mysql::{MySql, Standing};
+use crate::binlog::{Change, CommitStep, Entry};
+use crate::mysql::{MySql, ReplicationRole};
 use crate::record::MySqlDisk;
 use crate::settings::ReadRouting;
 use crate::tables::Tables;
@@ -22,7 +22,7 @@ use faultline_workload::holding::Value;
 use faultline_workload::operation::{KeyId, OperationId};
 use std::any::Any;
 
-/// Number of statements waiting for row locks that a short burst does not explain.
+/// Minimum number of statements waiting for row locks that indicates a hot row rather than a short burst.
 const LOCK_WAITERS_MIN: usize = 5;
 
 impl Describe for MySql {
@@ -38,15 +38,15 @@ impl Describe for MySql {
         Some(match self.standing() {
             _ if self.is_recovering() => Activity::Recovering,
             _ if let Some(raft) = self.raft() => Activity::Raft(RaftStatus::of(raft)),
-            Standing::Primary if !self.holds_lease(time.clock) => Activity::LeaseExpired,
-            Standing::Primary if self.is_held() => Activity::Held,
-            Standing::Primary if self.stands_by() => Activity::StandingBy,
-            Standing::Primary if self.is_degraded() => Activity::Degraded,
-            Standing::Primary => Activity::Primary { epoch: self.epoch() },
+            ReplicationRole::Primary if !self.holds_lease(time.clock) => Activity::LeaseExpired,
+            ReplicationRole::Primary if self.is_held() => Activity::Held,
+            ReplicationRole::Primary if self.stands_by() => Activity::StandingBy,
+            ReplicationRole::Primary if self.is_degraded() => Activity::Degraded,
+            ReplicationRole::Primary => Activity::Primary { epoch: self.epoch() },
             _ if self.is_diverged() => Activity::Diverged,
             _ if self.is_restoring() => Activity::Restoring,
-            Standing::Replica { source: None } => Activity::WaitingForSource,
-            Standing::Replica { .. } => Activity::Replicating,
+            ReplicationRole::Replica { source: None } => Activity::WaitingForSource,
+            ReplicationRole::Replica { .. } => Activity::Replicating,
         })
     }
 
@@ -58,8 +58,8 @@ impl Describe for MySql {
                 Fact::Raft(RaftStatus::of(raft)),
                 Fact::RaftLog { entries: raft.entries().last_index(), committed: raft.commit_index() },
             ],
-            Standing::Primary => vec![Fact::Primary { epoch }],
-            Standing::Replica { source } => vec![Fact::Replica { source, epoch }],
+            ReplicationRole::Primary => vec![Fact::Primary { epoch }],
+            ReplicationRole::Replica { source } => vec![Fact::Replica { source, epoch }],
         };
         facts.extend(self.lease_until().map(|until| Fact::Lease(until.since(time.clock))));
         facts.extend(
@@ -217,13 +217,14 @@ impl Shown for Tables {
         match watched.find_map(|(key, cell)| Some((key, Value::of(&cell.content, false)?))) {
             Some((key, value)) => Content::Write(key, value),
             None if entry.change == Change::Nothing => Content::Empty,
-            None if matches!(stage, Some(Stage::Prepare(_))) => Content::Prepare,
+            None if matches!(stage, Some(CommitStep::Prepare(_))) => Content::Prepare,
             None => entry.voters().map_or(Content::Other, |voters| Content::Voters(voters.count())),
         }
     }
 }
 
-/// The first watched row of a server's shard, if the shard replicates by Raft.
+/// Returns the first of the rows watched in the UI that belongs to a server's shard, or `None` if the shard
+/// does not use Raft.
 pub(super) fn watched_key(server: &MySql, watch: Watch) -> Option<KeyId> {
     let settings = server.settings();
     let is_here = |key: &KeyId| {

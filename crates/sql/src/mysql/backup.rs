@@ -1,4 +1,4 @@
-//! Backups at the server that they are taken from.
+//! The server's side of taking backups.
 
 use super::MySql;
 use crate::binlog::{Position, is_prefix};
@@ -6,11 +6,12 @@ use crate::event::SqlHost;
 use crate::message::SqlMessage;
 use faultline_engine::{Context, NodeId};
 
-/// Transactions in one answer.
+/// Maximum number of transactions in one reply to the backup store.
 const BACKUP_ENTRIES: u64 = 4_096;
 
 impl MySql {
-    /// The backup store wants what comes after a transaction, or a snapshot.
+    /// Sends the backup store the transactions after `after`, or offers a snapshot if the binlog cannot
+    /// supply them.
     pub fn on_backup_pull<P: SqlHost>(
         &mut self,
         store: NodeId,
@@ -21,7 +22,7 @@ impl MySql {
             return;
         }
         let end = self.executed;
-        // One that has more than this server was filled by another: there is nothing for it here.
+        // // A store that is ahead of this server was filled by another server.
         let is_ahead = |after: Position| after > end;
         let follows = |after: Position| {
             is_prefix(after, &self.epochs, end.sequence) && after.sequence + 1 >= self.log.first()
@@ -29,7 +30,7 @@ impl MySql {
         match after {
             Some(after) if is_ahead(after) || follows(after) => {
                 let upto = end.sequence.min(after.sequence + BACKUP_ENTRIES);
-                // Nothing, if it is ahead.
+                // // Empty if the store is ahead.
                 let entries = self.logged_between(after.sequence + 1, if is_ahead(after) { 0 } else { upto });
                 ctx.send(store, SqlMessage::BackupEntries { entries, end: end.sequence });
             }

@@ -1,8 +1,7 @@
-//! The buffer pool: which pages of the table are in memory.
+//! The buffer pool: the table pages that are in memory.
 //!
-//! Rows lie in the order of their keys, so many to a page. A page that is not in
-//! memory is read from disk, and the least recently used one makes room. After a
-//! crash it is empty; a server that an operator set up begins with the pages of
+//! Rows are stored in key order, with a fixed number per page. A missing page is read from disk, and evicts
+//! the least recently used page. The pool is empty after a crash. At the start of a run it holds the pages of
 //! the most popular rows.
 
 use crate::settings::BufferPool as Settings;
@@ -10,12 +9,12 @@ use faultline_engine::lru::LruList;
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 
-/// Pages in memory.
+/// An LRU cache of table pages.
 #[derive(Clone)]
 pub struct BufferPool {
     settings: Settings,
     in_memory: LruList,
-    /// Pages of its memory that something else takes.
+    /// Number of pages of the buffer pool's memory that connections occupy.
     taken: u32,
     pub hits: u64,
     pub misses: u64,
@@ -30,14 +29,14 @@ impl BufferPool {
         keys.rank(key) / self.settings.rows_per_page
     }
 
-    /// Brings the most popular rows into memory; keys are numbered by popularity.
+    /// Loads the pages of the most popular rows. Keys are numbered by popularity.
     pub fn warm_up(&mut self, keys: &KeySpace) {
         for key in (0..keys.len() as KeyId).rev() {
             self.bring_in(self.page(keys, key));
         }
     }
 
-    /// Pages that have to be read before the rows from one key to another can be; they are in memory from now on.
+    /// Loads the pages of the rows from `from` to `to`, and returns how many must be read from disk.
     pub fn need(&mut self, keys: &KeySpace, from: KeyId, to: KeyId) -> u32 {
         let (first, last) = (self.page(keys, from), self.page(keys, to));
         let mut missing = 0;
@@ -62,12 +61,12 @@ impl BufferPool {
         }
     }
 
-    /// Pages that fit. One always does.
+    /// Returns the buffer pool's capacity in pages, which is at least one.
     fn room(&self) -> u32 {
         self.settings.pages.saturating_sub(self.taken).max(1)
     }
 
-    /// This many pages of its memory are taken by something else from now on.
+    /// Reserves `pages` of the buffer pool's memory for other uses, evicting cached pages if necessary.
     pub fn leave_to_others(&mut self, pages: u32) {
         self.taken = pages;
         while self.in_memory.len() > self.room() as usize
@@ -77,7 +76,7 @@ impl BufferPool {
         }
     }
 
-    /// Pages in memory, and pages that fit.
+    /// Returns the number of cached pages and the buffer pool's capacity.
     pub fn fill(&self) -> (usize, u32) {
         (self.in_memory.len(), self.room())
     }

@@ -1,15 +1,15 @@
-//! What a server gives a connector that reads its binlog (change data capture).
+//! The server's side of change data capture: serves the binlog to a connector.
 
 use super::MySql;
 use crate::binlog::{Entry, Position, is_prefix};
 use faultline_workload::operation::{Cell, KeyId};
 
-/// Transactions in one answer.
+/// Maximum number of transactions in one reply to a connector.
 const ENTRIES_MAX: usize = 512;
 
 impl MySql {
-    /// The transactions that a reader lacks who has read up to a version. If a failover has undone what it read last, it goes on
-    /// where the two histories part. What the log has dropped is skipped.
+    /// Returns the executed transactions after `version`. If a failover undid that version, reading resumes
+    /// where the two histories diverge. Entries purged from the binlog are skipped.
     pub fn entries_after(&self, version: u64) -> impl Iterator<Item = &Entry> {
         let (after, end) = (Position::of_version(version), self.executed.sequence);
         let parted = self
@@ -21,7 +21,8 @@ impl MySql {
         ((read + 1).max(self.log.first())..=end).filter_map(|sequence| self.log.get(sequence))
     }
 
-    /// The next rows that callers have written, and the version to ask for after them. Only a primary answers.
+    /// Returns the next client writes after `version` and the version to resume from, or `None` unless this
+    /// server is a running primary.
     pub fn changes_after(&self, version: u64) -> Option<(Vec<(KeyId, Cell)>, u64)> {
         if !self.is_primary() || self.is_recovering() || self.is_restoring() {
             return None;

@@ -1,14 +1,14 @@
-//! The way of a transaction: lock, redo log, binlog, replicas, commit.
+//! The commit pipeline: row lock, redo log, binlog, replicas, commit.
 //!
 //! ```text
 //! lock row → redo log (prepare) → fsync → binlog → fsync → replicas (wait for k) → visible, unlocked, acknowledged
 //! ```
 //!
-//! Transactions go through in the order of their numbers; each stage does at
-//! once what has come to it, which is MySQL's group commit.
+//! Transactions pass through in sequence order. Each stage processes all waiting transactions as one batch,
+//! which is MySQL's group commit.
 
 use super::locks::Lock;
-use super::query::Asked;
+use super::query::PendingQuery;
 use super::{BINLOG, MySql, REDO};
 use crate::binlog::{Change, Entry, Position};
 use crate::event::{SqlEvent, SqlHost, SqlTimer, SqlToken};
@@ -22,39 +22,39 @@ use faultline_workload::tally::Tally;
 use faultline_workload::transaction::TransactionId;
 use std::collections::VecDeque;
 
-/// A primary without a time-out reports that it stands still after this wait.
+/// Time after which a primary reports a commit as stalled, if it must wait for replicas without a time-out.
 const STALLED_AFTER: SimDuration = SimDuration::from_ms(1_000);
 
 /// A transaction that is not yet committed.
 #[derive(Clone)]
 struct Transaction {
     entry: Entry,
-    /// Who asked for it; none if the server did itself.
-    asked: Option<Asked>,
-    /// What the concurrency control calls it, if it went through that.
+    /// The query to answer on commit, or `None` for the server's internal writes.
+    query: Option<PendingQuery>,
+    /// The transaction's ID in concurrency control, or `None` if it bypassed concurrency control.
     session: Option<TransactionId>,
-    /// When it was sent to the replicas.
+    /// The time when the transaction was sent to the replicas.
     sent: Option<SimTime>,
 }
 
-/// How far transactions are.
+/// A primary's uncommitted transactions, and the progress of each commit stage.
 #[derive(Clone, Default)]
 pub(super) struct Pipeline {
-    /// The last number given out.
+    /// The last sequence number assigned.
     assigned: u64,
     redo_synced: u64,
     binlog_synced: u64,
-    /// The dump thread has been woken for all up to the first, and has sent all up to the second.
+    /// The last sequence number for which the dump thread was woken. `dumped` is the last that it has sent.
     pub dump_woken: u64,
     pub dumped: u64,
-    /// In the order of their numbers.
+    /// The uncommitted transactions, in sequence order.
     transactions: VecDeque<Transaction>,
-    /// It goes on without replicas.
+    /// Whether semi-synchronous replication has timed out, so that commits no longer wait for replicas.
     pub degraded: bool,
-    /// It has reported that its oldest transaction gets no confirmation.
+    /// Whether the oldest commit has been reported as stalled.
     stalled: bool,
     timer_set: bool,
-    /// Commits since the last fsync of a log that is synced every so many.
+    /// Commits since the redo log's last fsync, if it is synced every N commits.
     redo_unsynced: u32,
     binlog_unsynced: u32,
 }
@@ -71,27 +71,28 @@ impl Pipeline {
         }
     }
 
-    /// The last number given out.
+    /// Returns the last sequence number assigned.
     pub fn assigned(&self) -> u64 {
         self.assigned
     }
 
-    /// Transactions that are begun and not committed.
+    /// Returns the number of uncommitted transactions in the commit pipeline.
     pub fn len(&self) -> usize {
         self.transactions.len()
     }
 
-    /// Those that are begun and not committed, in order.
+    /// Returns the entries of the uncommitted transactions, in sequence order.
     pub fn entries(&self) -> impl Iterator<Item = &Entry> {
         self.transactions.iter().map(|transaction| &transaction.entry)
     }
 
-    /// The last transaction that is begun and not committed.
+    /// Returns the position of the newest uncommitted transaction.
     pub fn last(&self) -> Option<Position> {
         self.transactions.back().map(|last| last.entry.position())
     }
 
-    /// What may be sent to replicas: in the binlog, and on disk if commits wait for that.
+    /// Returns the last sequence number that may be sent to replicas: written to the binlog, and synced if
+    /// commits wait for the fsync.
     pub fn shippable(&self, sync: LogSync, logged: u64) -> u64 {
         match sync {
             LogSync::EveryCommit => self.binlog_synced.min(logged),
@@ -101,48 +102,49 @@ impl Pipeline {
 }
 
 impl MySql {
-    /// Begins a write, as soon as it has its row.
-    pub(super) fn lock_and_write<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
-        // It may have waited for a page.
-        if let Some(cause) = self.objection(&asked, ctx.clock()) {
-            self.refuse(&asked, cause, ctx);
+    /// Starts a write as soon as its row lock is granted.
+    pub(super) fn lock_and_write<P: SqlHost>(&mut self, query: PendingQuery, ctx: &mut Context<P>) {
+        // // The server's state may have changed while the write waited for a page.
+        if let Some(cause) = self.refusal_cause(&query, ctx.clock()) {
+            self.refuse(&query, cause, ctx);
             return;
         }
-        if self.lacks_field(&asked.request) {
-            self.refuse(&asked, Cause::UnknownField, ctx);
+        if self.lacks_field(&query.request) {
+            self.refuse(&query, Cause::UnknownField, ctx);
             return;
         }
         if ctx.disk_falls_behind() {
-            self.refuse(&asked, Cause::Overloaded, ctx);
+            self.refuse(&query, Cause::Overloaded, ctx);
             return;
         }
         if self.table_is_locked() {
-            self.wait_for_table(asked, ctx);
+            self.wait_for_table(query, ctx);
             return;
         }
-        let key = asked.request.key;
+        let key = query.request.key;
         match self.locks.ask(key, self.settings.storage.row_queue_max as usize, ctx.monotonic()) {
-            Lock::Granted => match self.rejection(&asked.request) {
+            Lock::Granted => match self.rejection(&query.request) {
                 Some(cause) => {
-                    self.refuse(&asked, cause, ctx);
+                    self.refuse(&query, cause, ctx);
                     self.unlock(key, ctx);
                 }
-                None => self.write(asked, ctx),
+                None => self.write(query, ctx),
             },
-            Lock::TooMany => self.refuse(&asked, Cause::RowLocked, ctx),
-            Lock::Held => match self.lock_waiters.insert(ctx.monotonic(), asked) {
+            Lock::TooMany => self.refuse(&query, Cause::RowLocked, ctx),
+            Lock::Held => match self.lock_waiters.insert(ctx.monotonic(), query) {
                 Ok(waiter) => {
                     self.locks.wait(key, waiter);
                     if let Some(at) = self.lock_waiters.arm() {
                         ctx.set_timer_at(at, SqlTimer::AttemptTimeOut);
                     }
                 }
-                Err(asked) => self.refuse(&asked, Cause::Overloaded, ctx),
+                Err(query) => self.refuse(&query, Cause::Overloaded, ctx),
             },
         }
     }
 
-    /// Why a write cannot be done to its row as it is now. A replacement needs what was read (`UPDATE … WHERE version = ?`).
+    /// Returns why a write's precondition fails on the current row, if it does. A replacement requires the
+    /// value that was read (`UPDATE … WHERE version = ?`).
     fn rejection(&self, request: &Request) -> Option<Cause> {
         match (request.kind, request.precondition) {
             (OperationKind::Replace, _) => {
@@ -153,13 +155,13 @@ impl MySql {
         }
     }
 
-    /// What is in a row; zero if there is none.
+    /// Returns a row's current value, or zero if the row does not exist.
     fn value_before(&self, key: KeyId) -> u64 {
         let row = self.row(key);
         if row.count > 0 { row.content.value } else { 0 }
     }
 
-    /// Whether a row would have a field that its table gets with a schema change only.
+    /// Returns whether a write uses a column that the table lacks until a schema change adds it.
     fn lacks_field(&self, request: &Request) -> bool {
         let is_tally = matches!(request.kind, OperationKind::Add | OperationKind::Raise);
         is_tally && Tally(request.value).has_field() && self.schema() == 0
@@ -167,28 +169,28 @@ impl MySql {
 
     pub(super) fn lock_time_out<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.lock_waiters.timer_fired();
-        while let Some(asked) = self.lock_waiters.pop_expired(ctx.monotonic()) {
-            self.refuse(&asked, Cause::RowLocked, ctx);
+        while let Some(query) = self.lock_waiters.pop_expired(ctx.monotonic()) {
+            self.refuse(&query, Cause::RowLocked, ctx);
         }
         if let Some(at) = self.lock_waiters.arm() {
             ctx.set_timer_at(at, SqlTimer::AttemptTimeOut);
         }
     }
 
-    /// A transaction that has its row gets its number and goes into the redo log.
-    fn write<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
-        let request = &asked.request;
+    /// Assigns a sequence number to a write that holds its row lock, and appends it to the redo log.
+    fn write<P: SqlHost>(&mut self, query: PendingQuery, ctx: &mut Context<P>) {
+        let request = &query.request;
         let Cell { content, count, .. } = self.row(request.key);
         let before = if count > 0 { content.value } else { 0 };
         let value = request.value_after(before);
         let content = Versioned { value, ..request.written(content.number, self.next_position().version()) };
         let cell = Cell { content, bytes: request.bytes, count: request.count_after(count) };
         request.report_addition(false, ctx);
-        self.prepare(request.key, Change::Write, cell, Some(asked), ctx);
+        self.prepare(request.key, Change::Write, cell, Some(query), ctx);
     }
 
-    /// A transaction of the server's own: nobody waits for its row or its answer.
-    pub(super) fn write_own<P: SqlHost>(
+    /// Starts an internal transaction, which takes no row lock and has no client to answer.
+    pub(super) fn write_internal<P: SqlHost>(
         &mut self,
         key: KeyId,
         change: Change,
@@ -207,17 +209,17 @@ impl MySql {
         key: KeyId,
         change: Change,
         cell: Cell,
-        asked: Option<Asked>,
+        query: Option<PendingQuery>,
         ctx: &mut Context<P>,
     ) {
-        self.enter(Entry::new(self.next_position(), key, change, cell, ctx.local_time()), asked, None, ctx);
+        self.enter(Entry::new(self.next_position(), key, change, cell, ctx.local_time()), query, None, ctx);
     }
 
-    /// Puts the entry with the next position into the redo log, or into Raft's.
+    /// Appends the next entry to the redo log, or proposes it to Raft.
     pub(super) fn enter<P: SqlHost>(
         &mut self,
         entry: Entry,
-        asked: Option<Asked>,
+        query: Option<PendingQuery>,
         session: Option<TransactionId>,
         ctx: &mut Context<P>,
     ) {
@@ -225,7 +227,7 @@ impl MySql {
         self.pipeline.assigned = position.sequence;
         self.pipeline.transactions.push_back(Transaction {
             entry: entry.clone(),
-            asked,
+            query,
             session,
             sent: None,
         });
@@ -267,14 +269,14 @@ impl MySql {
         }
     }
 
-    /// Lets every stage do what it can.
+    /// Advances every stage of the commit pipeline as far as possible.
     pub(super) fn advance<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.write_binlog(ctx);
         self.ship(ctx);
         self.commit(ctx);
     }
 
-    /// What is prepared goes into the binlog.
+    /// Appends the prepared transactions to the binlog.
     fn write_binlog<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let prepared = match self.settings.storage.redo_log_sync {
             LogSync::EveryCommit => self.pipeline.redo_synced.min(self.pipeline.assigned),
@@ -307,7 +309,8 @@ impl MySql {
         }
     }
 
-    /// Tells the checkers of transactions which writes have taken effect. Under Raft, each leader does so for what it commits.
+    /// Reports an entry's writes to the transaction checkers. Under Raft, each leader reports the entries
+    /// that it commits.
     pub(super) fn report_logged<P: SqlHost>(&self, entry: &Entry, ctx: &mut Context<P>) {
         let is_reporter = match self.raft() {
             Some(raft) => self.settings.transactions.is_some() && (raft.is_leader() || self.is_primary()),
@@ -326,7 +329,7 @@ impl MySql {
         ctx.disk_append_to(BINLOG, SqlRecord::MySql(MySqlRecord::Binlog(entry)));
     }
 
-    /// What replicas may have is sent to them.
+    /// Sends the shippable binlog entries to the replicas.
     fn ship<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let upto = self.pipeline.shippable(self.settings.storage.binlog_sync, self.logged_to());
         if self.settings.replication == Replication::Asynchronous {
@@ -345,12 +348,12 @@ impl MySql {
         self.arm_acknowledgement(ctx);
     }
 
-    /// How far enough replicas are for a commit.
+    /// Returns the highest sequence number that enough replicas have acknowledged for a commit.
     fn acknowledged(&self) -> u64 {
         if self.pipeline.degraded { u64::MAX } else { self.acknowledged_by(self.settings.confirmations()) }
     }
 
-    /// Commits what has been through everything.
+    /// Commits the transactions that have passed every stage of the pipeline.
     pub(super) fn commit<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let shippable = self.pipeline.shippable(self.settings.storage.binlog_sync, self.logged_to());
         self.commit_upto(shippable.min(self.acknowledged()), ctx);
@@ -358,26 +361,26 @@ impl MySql {
 
     pub(super) fn commit_upto<P: SqlHost>(&mut self, upto: u64, ctx: &mut Context<P>) {
         while self.pipeline.transactions.front().is_some_and(|first| first.entry.sequence() <= upto) {
-            let Transaction { entry, asked, session, .. } =
+            let Transaction { entry, query, session, .. } =
                 self.pipeline.transactions.pop_front().expect("the front was just seen");
-            self.report_commit(&entry, asked.as_ref().map(|asked| &asked.request), ctx);
+            self.report_commit(&entry, query.as_ref().map(|query| &query.request), ctx);
             self.execute(&entry);
             self.pipeline.stalled = false;
-            if let Some(asked) = &asked {
+            if let Some(query) = &query {
                 let response = if self.holds_lease(ctx.clock()) {
                     Response {
                         served_by: ServedBy::Primary,
-                        ..Response::ok(asked.request.id, entry.cell.content, 0)
+                        ..Response::ok(query.request.id, entry.cell.content, 0)
                     }
                 } else {
-                    // Another may be primary by now, and not have it.
-                    Response::unknown(asked.request.id, Cause::LeaseLost)
+                    // // Another server may be primary by now, and lack this write.
+                    Response::unknown(query.request.id, Cause::LeaseLost)
                 };
-                self.send_reply(asked, response, ctx);
+                self.send_reply(query, response, ctx);
             }
-            match (session, asked, &mut self.transactions) {
+            match (session, query, &mut self.transactions) {
                 (Some(session), ..) => self.transaction_logged(session, &entry, ctx),
-                (None, Some(asked), _) => self.unlock(asked.request.key, ctx),
+                (None, Some(query), _) => self.unlock(query.request.key, ctx),
                 (None, None, Some(open)) => {
                     entry.rows().for_each(|(key, cell)| open.manager.install(key, cell))
                 }
@@ -385,27 +388,28 @@ impl MySql {
             }
         }
         self.compare_frozen(ctx);
-        self.go_on_with_schema_change(ctx);
+        self.advance_schema_change(ctx);
     }
 
     fn unlock<P: SqlHost>(&mut self, key: u32, ctx: &mut Context<P>) {
         loop {
             let waiters = &mut self.lock_waiters;
             let next = self.locks.release(key, ctx.monotonic(), |waiter| waiters.get_mut(waiter).is_some());
-            let Some(asked) = next.and_then(|waiter| self.lock_waiters.remove(waiter)) else {
+            let Some(query) = next.and_then(|waiter| self.lock_waiters.remove(waiter)) else {
                 return;
             };
-            match self.objection(&asked, ctx.clock()).or_else(|| self.rejection(&asked.request)) {
-                Some(cause) => self.refuse(&asked, cause, ctx),
-                None => return self.write(asked, ctx),
+            match self.refusal_cause(&query, ctx.clock()).or_else(|| self.rejection(&query.request)) {
+                Some(cause) => self.refuse(&query, cause, ctx),
+                None => return self.write(query, ctx),
             }
         }
     }
 
     // Waiting for replicas.
 
-    /// How long a commit waits until the primary goes on without replicas, or reports that it must not.
-    fn patience(&self) -> Option<SimDuration> {
+    /// Returns how long a commit waits for replicas before the primary falls back to asynchronous replication
+    /// or reports a stall. `None` means no limit.
+    fn ack_timeout(&self) -> Option<SimDuration> {
         match self.settings.replication {
             _ if self.settings.failover.fencing == Fencing::SemiSync => Some(STALLED_AFTER),
             Replication::SemiSynchronous { timeout, .. } => Some(timeout),
@@ -414,7 +418,7 @@ impl MySql {
     }
 
     fn arm_acknowledgement<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        let Some(timeout) = self.patience() else {
+        let Some(timeout) = self.ack_timeout() else {
             return;
         };
         if self.pipeline.timer_set || self.pipeline.degraded || self.pipeline.stalled {
@@ -426,10 +430,11 @@ impl MySql {
         }
     }
 
-    /// The oldest transaction may have waited for too long: then nobody waits any more.
+    /// Falls back to asynchronous replication, or reports a stall, if the oldest commit has waited too long
+    /// for replicas.
     pub(super) fn acknowledgements_due<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.pipeline.timer_set = false;
-        let Some(timeout) = self.patience() else {
+        let Some(timeout) = self.ack_timeout() else {
             return;
         };
         let oldest = self.pipeline.transactions.front().and_then(|first| first.sent);
@@ -446,8 +451,9 @@ impl MySql {
         }
     }
 
-    /// A replica has more on its disk.
-    pub(super) fn acknowledgement_came<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+    /// Commits after a replica's acknowledgement, and resumes semi-synchronous replication if the replicas
+    /// have caught up.
+    pub(super) fn on_replica_ack<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if let Replication::SemiSynchronous { replicas, .. } = self.settings.replication
             && self.pipeline.degraded
         {
@@ -460,33 +466,33 @@ impl MySql {
         self.commit(ctx);
     }
 
-    /// Everything that was begun is put into the log and executed, and nobody is told how it ended.
+    /// Logs and executes all uncommitted transactions, and tells their clients that the outcome is unknown.
     pub(super) fn give_up_transactions<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        while let Some(Transaction { entry, asked, .. }) = self.pipeline.transactions.pop_front() {
+        while let Some(Transaction { entry, query, .. }) = self.pipeline.transactions.pop_front() {
             if entry.sequence() > self.logged_to() {
                 self.append_to_binlog(entry.clone(), ctx);
             }
             self.execute(&entry);
-            self.leave_unknown(asked, ctx);
+            self.leave_unknown(query, ctx);
         }
         self.abandon_transactions(ctx);
     }
 
-    fn leave_unknown<P: SqlHost>(&mut self, asked: Option<Asked>, ctx: &mut Context<P>) {
-        if let Some(asked) = asked {
-            self.reply(&asked, Response::unknown(asked.request.id, Cause::NotPrimary), ctx);
+    fn leave_unknown<P: SqlHost>(&mut self, query: Option<PendingQuery>, ctx: &mut Context<P>) {
+        if let Some(query) = query {
+            self.reply(&query, Response::unknown(query.request.id, Cause::NotPrimary), ctx);
         }
     }
 
-    /// Forgets what was begun, and all locks.
+    /// Discards all uncommitted transactions and releases all locks.
     pub(super) fn abandon_transactions<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         while let Some(transaction) = self.pipeline.transactions.pop_front() {
-            self.leave_unknown(transaction.asked, ctx);
+            self.leave_unknown(transaction.query, ctx);
         }
         self.locks.clear();
         self.forget_transactions(ctx);
-        while let Some(asked) = self.lock_waiters.pop_any() {
-            self.refuse(&asked, Cause::NotPrimary, ctx);
+        while let Some(query) = self.lock_waiters.pop_any() {
+            self.refuse(&query, Cause::NotPrimary, ctx);
         }
         self.pipeline = Pipeline::default();
     }

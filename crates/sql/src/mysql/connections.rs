@@ -1,8 +1,8 @@
-//! Connections of callers that have no proxy before this server.
+//! Connections of direct callers, which reach this server without a proxy.
 //!
-//! Each caller opens as many as it has queries under way. Opening one takes a greeting, a login and core time; it stays
-//! open until it was idle for long. Each takes memory from the buffer pool, and a server takes only a bounded number:
-//! that is why people put proxies before a database with many callers.
+//! Each caller opens one connection per query in flight. Opening one costs a greeting, a login and CPU time,
+//! and it stays open until it has long been idle. Each connection takes memory from the buffer pool, and a
+//! server accepts only a bounded number. That is why databases with many callers use proxies.
 
 use super::{Execute, MySql};
 use crate::event::{SqlHost, SqlTimer};
@@ -12,29 +12,29 @@ use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream, Ticket};
 use faultline_workload::operation::{Cause, Request, Response};
 
-/// Connections of one caller.
+/// The connection counts of one client that connects without a proxy.
 #[derive(Clone, Copy, Default)]
 struct Caller {
     open: u32,
-    /// Those that a query is under way on.
+    /// Number of connections with a query in flight.
     busy: u32,
     used: SimTime,
 }
 
-/// Who has connections to a server.
+/// The connections that clients without a proxy hold to one server.
 #[derive(Clone, Default)]
 pub struct Connections {
-    /// By number of the caller's node.
+    /// Connection counts, keyed by the caller's node ID.
     callers: Table<Caller>,
     open: u32,
     refused: u64,
 }
 
-/// What a query of a caller gets.
+/// Whether a direct caller's query can get a connection.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Got {
+enum Availability {
     Connection,
-    /// One has to be opened first.
+    /// A new connection must be opened first.
     New,
     Nothing,
 }
@@ -44,39 +44,39 @@ impl Connections {
         self.open
     }
 
-    /// Those that a query is under way on.
+    /// Returns the number of connections with a query in flight.
     pub fn busy(&self) -> u32 {
         self.callers.iter().map(|(_, caller)| caller.busy).sum()
     }
 
-    /// Queries that were refused as there was no connection left.
+    /// Returns the number of queries refused at the connection limit.
     pub fn refused(&self) -> u64 {
         self.refused
     }
 
-    /// What a query would get now.
-    fn offer(&self, caller: NodeId, most: u32) -> Got {
+    /// Returns whether a caller's query would get an idle connection, a new one, or none.
+    fn offer(&self, caller: NodeId, most: u32) -> Availability {
         let own = self.callers.get(caller.0.into()).copied().unwrap_or_default();
         match () {
-            () if own.busy < own.open => Got::Connection,
-            () if self.open < most => Got::New,
-            () => Got::Nothing,
+            () if own.busy < own.open => Availability::Connection,
+            () if self.open < most => Availability::New,
+            () => Availability::Nothing,
         }
     }
 
-    fn take(&mut self, caller: NodeId, now: SimTime, settings: &Settings) -> Got {
-        if self.offer(caller, settings.max) == Got::Nothing {
+    fn take(&mut self, caller: NodeId, now: SimTime, settings: &Settings) -> Availability {
+        if self.offer(caller, settings.max) == Availability::Nothing {
             self.close_idle(now, settings.idle);
         }
         let got = self.offer(caller, settings.max);
-        if got == Got::Nothing {
+        if got == Availability::Nothing {
             self.refused += 1;
             return got;
         }
         let own = self.callers.entry(caller.0.into(), Caller::default);
         own.busy += 1;
         own.used = now;
-        if got == Got::New {
+        if got == Availability::New {
             own.open += 1;
             self.open += 1;
         }
@@ -105,15 +105,16 @@ impl MySql {
         &self.connections
     }
 
-    /// Core time for a query of a caller without a proxy: little where a connection must be opened first, or none is left.
+    /// Returns the CPU time of a direct caller's query. It is small if a connection must be opened first or
+    /// none is available.
     pub fn direct_service_time(&self, from: NodeId, request: &Request, stream: &mut Stream) -> SimDuration {
         match self.connections.offer(from, self.settings.connections.max) {
-            Got::Connection => self.query_time(request, stream),
-            Got::New | Got::Nothing => super::CONTROL_SERVICE,
+            Availability::Connection => self.query_time(request, stream),
+            Availability::New | Availability::Nothing => super::CONTROL_SERVICE,
         }
     }
 
-    /// Core time for a login, and for the query that waits for it.
+    /// Returns the CPU time of a login plus the query that waits for it.
     pub(super) fn login_time(&self, ticket: Ticket, stream: &mut Stream) -> SimDuration {
         match self.logins.get(ticket) {
             Some((_, request)) => self.settings.connections.login + self.query_time(request, stream),
@@ -121,12 +122,12 @@ impl MySql {
         }
     }
 
-    /// A query of a caller without a proxy.
+    /// Handles a query from a direct caller, opening a connection if necessary.
     pub fn on_request<P: SqlHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         match self.connections.take(from, now, &self.settings.connections) {
-            Got::Connection => self.on_direct(from, request, ctx),
-            Got::New => {
+            Availability::Connection => self.on_direct(from, request, ctx),
+            Availability::New => {
                 self.make_room_for_connections();
                 match self.logins.insert(now, (from, request)) {
                     Ok(ticket) => {
@@ -138,11 +139,11 @@ impl MySql {
                     Err(_) => self.refuse_connection(from, &request, ctx),
                 }
             }
-            Got::Nothing => ctx.send(from, Response::failed(request.id, Cause::TooManyConnections)),
+            Availability::Nothing => ctx.send(from, Response::failed(request.id, Cause::TooManyConnections)),
         }
     }
 
-    /// A caller's process is gone: its connections are free for others.
+    /// Frees the connections of a caller whose process has died.
     pub fn on_reset(&mut self, caller: NodeId) {
         if let Some(own) = self.connections.callers.remove(caller.0.into()) {
             self.connections.open -= own.open;
@@ -155,14 +156,14 @@ impl MySql {
         ctx.send(from, Response::failed(request.id, Cause::TooManyConnections));
     }
 
-    /// The caller has logged in on a new connection.
+    /// Runs the waiting query once its caller has logged in on a new connection.
     pub fn on_login<P: SqlHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         if let Some((from, request)) = self.logins.remove(ticket) {
             self.on_direct(from, request, ctx);
         }
     }
 
-    /// Logins that never came: the connections are closed.
+    /// Releases the connections whose logins have timed out.
     pub(super) fn logins_time_out<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.logins.timer_fired();
         while let Some((from, _)) = self.logins.pop_expired(ctx.monotonic()) {
@@ -184,7 +185,7 @@ impl MySql {
         self.on_execute(from, execute, ctx);
     }
 
-    /// Answers a caller without a proxy, whose connection is free then.
+    /// Replies to a direct caller and frees its connection.
     pub(super) fn answer_directly<P: SqlHost>(
         &mut self,
         to: NodeId,
@@ -195,7 +196,7 @@ impl MySql {
         ctx.send(to, response);
     }
 
-    /// Frees the connection of such a caller; returns its answer, which names the shard.
+    /// Frees a direct caller's connection, and returns the response with the shard number filled in.
     pub(super) fn release_connection<P: SqlHost>(
         &mut self,
         to: NodeId,

@@ -1,7 +1,7 @@
-//! What a server holds: rows in its table, transactions that it has yet to apply, and a binlog for connectors.
+//! The writes that a server holds: table rows, unapplied transactions, and the binlog that connectors read.
 
 use super::MySql;
-use crate::binlog::{Change, Entry, Position, Stage};
+use crate::binlog::{Change, CommitStep, Entry, Position};
 use crate::event::SqlHost;
 use crate::holding::visit_rows;
 use crate::record::MySqlDisk;
@@ -9,7 +9,7 @@ use crate::tables::Tables;
 use faultline_engine::Context;
 use faultline_engine::custody::{Effect, Release, Report, Write};
 use faultline_workload::holding::{
-    Custody, Held, Holder, Inspection, Keeping, Medium, Reader, Span, Visit, visit_writes,
+    Custody, Held, Holder, Inspection, Medium, Reader, Span, StorageState, Visit, visit_writes,
 };
 use faultline_workload::operation::{KeyId, Request};
 
@@ -21,7 +21,7 @@ impl MySql {
         }
     }
 
-    /// Whether a row has moved to another shard, so that what is left of it here only waits to be removed.
+    /// Returns whether a row has moved to another shard, so that the local copy only awaits removal.
     fn has_given_away(&self, key: KeyId) -> bool {
         let first = self.settings.first_map.shards[self.shard].range;
         self.knows_range && self.range != first && {
@@ -31,7 +31,8 @@ impl MySql {
         }
     }
 
-    /// Whether a connector that has read up to this version finds a gap, because the binlog has dropped what follows.
+    /// Returns whether the binlog has purged entries after `version`, so that a connector resuming there
+    /// would find a gap.
     pub fn has_dropped_after(&self, version: u64) -> bool {
         Position::of_version(version).sequence + 1 < self.log.first()
     }
@@ -40,15 +41,16 @@ impl MySql {
         ctx.report(Report::Leads { shard: self.shard as u16, epoch: self.epoch.into(), is_restore });
     }
 
-    /// Reports what a transaction does to the rows that the primary holds. It is called just before the commit.
+    /// Reports a transaction's changes to the primary's rows to the ledger, which tracks where each write is
+    /// held. Called just before the commit.
     pub(super) fn report_commit<P: SqlHost>(
         &self,
         entry: &Entry,
-        asked: Option<&Request>,
+        query: Option<&Request>,
         ctx: &mut Context<P>,
     ) {
         let shard = self.shard as u16;
-        let single = asked.filter(|request| request.is_write());
+        let single = query.filter(|request| request.is_write());
         let effect = single.map_or(Effect::Set, |request| request.as_write().effect);
         for (key, cell) in entry.writes() {
             let write = Write { key, id: cell.content.value, effect };
@@ -57,7 +59,8 @@ impl MySql {
         if entry.change == Change::Remove {
             ctx.report(Report::Discarded { key: Some(entry.key), why: Release::Moved });
         }
-        let Some(aborted) = entry.transaction.as_ref().filter(|logged| logged.stage == Stage::AbortPrepared)
+        let Some(aborted) =
+            entry.transaction.as_ref().filter(|logged| logged.stage == CommitStep::AbortPrepared)
         else {
             return;
         };
@@ -90,13 +93,13 @@ impl Holder for MySql {
         }
         match medium {
             Medium::Memory => {
-                // What a primary has begun can still be given up.
+                // // A primary's uncommitted transactions can still be abandoned.
                 let custody = if self.is_primary() { Custody::InTransit } else { Custody::Unapplied };
                 visit_rows(MySql::pending(self), custody, visit);
                 let waiting =
-                    self.suspended.iter().map(|suspended| &suspended.asked).chain(self.lock_waiters.iter());
+                    self.suspended.iter().map(|suspended| &suspended.query).chain(self.lock_waiters.iter());
                 let logins = self.logins.iter().map(|(_, request)| request);
-                visit_writes(waiting.map(|asked| &asked.request).chain(logins), Custody::InTransit, visit);
+                visit_writes(waiting.map(|query| &query.request).chain(logins), Custody::InTransit, visit);
             }
             Medium::Disk(disk) => {
                 let unapplied =
@@ -145,7 +148,8 @@ impl Holder for MySql {
     }
 }
 
-/// Lists the committed value of a stored row, the versions that snapshots see, and the writes that are not applied yet.
+/// Lists, for display, a row's committed value, the versions that snapshots see, and the writes that are not
+/// applied yet.
 fn show_row(server: &MySql, row: KeyId, at: &mut Inspection) {
     let (disk, is_up) = (at.disk.downcast_ref::<MySqlDisk>(), at.is_up);
     let durable = disk.map(|disk| disk.tables.row(row).content).unwrap_or_default();
@@ -154,21 +158,21 @@ fn show_row(server: &MySql, row: KeyId, at: &mut Inspection) {
     at.content(
         &shown,
         if durable.version >= shown.version || server.raft().is_some() {
-            Keeping::Durable
+            StorageState::Durable
         } else {
-            Keeping::InMemory
+            StorageState::InMemory
         },
     );
     let manager = server.manager().filter(|_| is_up);
     for (id, cell) in manager.map(|manager| manager.snapshot_versions(row)).unwrap_or_default() {
-        at.content(&cell.content, Keeping::SnapshotOf(server.operation_of(id).unwrap_or_default()));
+        at.content(&cell.content, StorageState::SnapshotOf(server.operation_of(id).unwrap_or_default()));
     }
     let prepared = match disk {
         Some(disk) if !is_up => disk.tables.prepared(),
         _ => server.prepared(),
     };
     let prepared =
-        prepared.iter().flat_map(|part| part.rows.iter().copied()).map(|row| (row, Keeping::Prepared));
+        prepared.iter().flat_map(|part| part.rows.iter().copied()).map(|row| (row, StorageState::Prepared));
     let is_committed = |entry: &Entry| match server.raft() {
         Some(raft) => entry.sequence() <= raft.commit_index(),
         None => is_up && !server.is_primary(),
@@ -180,12 +184,12 @@ fn show_row(server: &MySql, row: KeyId, at: &mut Inspection) {
         _ => None,
     };
     let pending = server.pending().chain(unapplied_on_disk.into_iter().flatten()).flat_map(|entry| {
-        let keeping = if is_committed(entry) { Keeping::Unapplied } else { Keeping::Uncommitted };
+        let keeping = if is_committed(entry) { StorageState::Unapplied } else { StorageState::Uncommitted };
         entry.rows().map(move |row| (row, keeping))
     });
     let open = manager
         .and_then(|manager| manager.uncommitted(row))
-        .map(|(_, cell)| ((row, cell), Keeping::Uncommitted));
+        .map(|(_, cell)| ((row, cell), StorageState::Uncommitted));
     let mut listed = Vec::new();
     for ((_, cell), keeping) in prepared.chain(pending).chain(open).filter(|((key, _), _)| *key == row) {
         if !listed.contains(&cell.content.value) {

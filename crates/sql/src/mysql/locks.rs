@@ -1,34 +1,33 @@
-//! Locks: a row is held by one transaction from when it is written until it
-//! is committed, and others wait for it in the order in which they came. The
-//! table is held by a schema change, and writes wait for it likewise.
+//! Row and table locks. A transaction locks a row from its write until its commit, and a schema change locks
+//! the table. Waiters queue in FIFO order.
 
 use faultline_engine::table::Table;
 use faultline_engine::{Heaviest, SimTime, Ticket};
 use faultline_workload::operation::KeyId;
 use std::collections::VecDeque;
 
-/// Rows that are held, and who waits for each, and for the table.
+/// The locked rows with their wait queues, and the wait queue of the table lock.
 #[derive(Clone, Default)]
 pub struct Locks {
-    /// Since when, and who waits.
+    /// The acquisition time and the wait queue of each locked row.
     held: Table<(SimTime, VecDeque<Ticket>)>,
-    /// Nanoseconds for which rows were held.
+    /// The total time for which each row was locked, in nanoseconds.
     pub held_for: Heaviest,
     table_queue: Vec<Ticket>,
 }
 
-/// What a transaction gets.
+/// The result of requesting a row lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Lock {
     Granted,
-    /// It has to wait.
+    /// Another transaction holds the row lock, so the requester must wait.
     Held,
-    /// So many wait already that it is turned away.
+    /// The row's wait queue is full, so the request is refused.
     TooMany,
 }
 
 impl Locks {
-    /// Asks for a row.
+    /// Tries to lock a row.
     pub fn ask(&mut self, key: KeyId, queue_max: usize, now: SimTime) -> Lock {
         match self.held.get_mut(key.into()) {
             None => {
@@ -40,12 +39,12 @@ impl Locks {
         }
     }
 
-    /// Waits for a row that is held.
+    /// Adds a waiter to a locked row's queue.
     pub fn wait(&mut self, key: KeyId, waiter: Ticket) {
         self.held.entry(key.into(), Default::default).1.push_back(waiter);
     }
 
-    /// Gives a row to the next who is still waiting, or frees it.
+    /// Passes a row lock to the next live waiter and returns that waiter, or frees the lock.
     pub fn release(
         &mut self,
         key: KeyId,
@@ -63,28 +62,28 @@ impl Locks {
         None
     }
 
-    /// Nobody holds or waits for anything any more.
+    /// Drops all locks and all waiters.
     pub fn clear(&mut self) {
         self.held.clear();
         self.table_queue.clear();
     }
 
-    /// Whether no row is held.
+    /// Returns whether no row is locked.
     pub fn is_free(&self) -> bool {
         self.held.is_empty()
     }
 
-    /// Waits for the table.
+    /// Adds a waiter to the table lock's queue.
     pub fn wait_for_table(&mut self, waiter: Ticket) {
         self.table_queue.push(waiter);
     }
 
-    /// Whoever waited for the table, in the order in which they came.
+    /// Removes and returns the table lock's waiters, in arrival order.
     pub fn take_table_queue(&mut self) -> Vec<Ticket> {
         std::mem::take(&mut self.table_queue)
     }
 
-    /// Rows that somebody waits for.
+    /// Returns the number of locked rows that have waiters.
     pub fn contended(&self) -> usize {
         self.held.iter().filter(|(_, (_, queue))| !queue.is_empty()).count()
     }

@@ -52,20 +52,20 @@ mod backup;
 mod buffer_pool;
 mod capture;
 mod commit;
-mod conclusion;
 mod connections;
 pub mod consensus;
 mod errant;
 mod holding;
 mod locks;
-mod moving;
 mod point_in_time;
 mod query;
+mod range_move;
 mod replica;
+mod role;
 mod schema_change;
 mod source;
-mod standing;
 mod statements;
+mod transaction_end;
 
 use crate::binlog::{BINLOG_ENTRIES_MAX, Change, Entry, EpochStart, Position};
 use crate::event::{Admin, SqlEvent, SqlHost, SqlTimer, SqlToken};
@@ -84,11 +84,11 @@ use faultline_engine::disk::File;
 use faultline_engine::{Context, Heaviest, NodeId, PagedLog, PendingTable, SimDuration, SimTime, Stream};
 use faultline_workload::operation::{Cell, KeyId, Number, OperationKind, Request, Versioned};
 use locks::Locks;
-use moving::{Cleanup, Frozen, Import};
-pub use moving::{CopiedRows, Replayed};
 use point_in_time::PointInTime;
 pub use query::Execute;
-use query::{Asked, Suspended, WaitingReads};
+use query::{PendingQuery, Suspended, WaitingReads};
+use range_move::{Cleanup, Frozen, Import};
+pub use range_move::{CopiedRows, Replayed};
 use replica::{Applying, Restoring};
 use schema_change::SchemaChange;
 use source::Subscriber;
@@ -96,97 +96,103 @@ pub(crate) use statements::SWEEP_EVERY;
 use statements::Transactions;
 use std::rc::Rc;
 
-/// The two files of a server.
+/// The disk file of the redo log. The binlog uses the server's other file.
 const REDO: File = File::First;
 const BINLOG: File = File::Second;
-/// Operations that wait for pages, and for rows, at most.
+/// Capacity of each of a server's wait queues, such as those for page reads and row locks.
 const SUSPENDED_MAX: usize = 65_536;
 /// How long a server waits for a login (MySQL's `connect_timeout`).
 const LOGIN_TIMEOUT: SimDuration = SimDuration::from_ms(10_000);
-/// How often a primary says that it is there, and when a replica asks anew.
+/// Interval between a primary's heartbeats to its replicas.
 const SOURCE_ALIVE_EVERY: SimDuration = SimDuration::from_ms(200);
 const SOURCE_CHECK_EVERY: SimDuration = SimDuration::from_ms(500);
 const SOURCE_SILENT_AFTER: SimDuration = SimDuration::from_ms(1_000);
-/// How often what nobody waits for goes to disk.
+/// Maximum interval between background fsyncs of a log.
 const BACKGROUND_SYNC_EVERY: SimDuration = SimDuration::from_ms(1_000);
-/// Core time for a control message (a health check and the like), and for a page of a copy.
+/// CPU time for a control message, such as a health check.
 const CONTROL_SERVICE: SimDuration = SimDuration(20_000);
 const SNAPSHOT_PAGE_SERVICE: SimDuration = SimDuration(200_000);
-/// Transactions recovered in one piece of work.
+/// Number of transactions that crash recovery replays in one batch.
 const RECOVERY_PIECE: u64 = 256;
 
-/// What the node is.
+/// A server's replication role: primary or replica.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Standing {
+pub enum ReplicationRole {
     Primary,
-    /// Follows a source, once it knows one.
+    /// A replica of `source`, which is `None` until the server learns whom to follow.
     Replica {
         source: Option<NodeId>,
     },
 }
+
+#[doc(hidden)]
+pub use self::ReplicationRole as Standing;
 
 /// One MySQL server.
 #[derive(Clone)]
 pub struct MySql {
     settings: Rc<SqlSettings>,
     shard: usize,
-    standing: Standing,
-    /// Transactions that recovery has still to go through; none when it is over.
+    role: ReplicationRole,
+    /// Number of transactions that crash recovery has yet to replay, or `None` if the server is not
+    /// recovering.
     recovering: Option<u64>,
     recovered: u64,
-    /// The epoch it serves or follows.
+    /// The epoch that this server serves as primary or follows as replica.
     epoch: u32,
-    /// Until this epoch it takes no queries as primary, and confirms nothing as replica.
+    /// The epoch until which the server is paused: it refuses queries as primary, and acknowledges nothing as
+    /// replica.
     held_until: u32,
-    /// The version of the map that it was last told of its shard from, and its keys.
-    told_version: u32,
+    /// The version of the shard map from which this server last received its shard entry.
+    map_version: u32,
     range: Option<KeyRange>,
-    /// False after a restart, until it is told.
+    /// Whether the server knows its key range. False after a restart, until the range is announced again.
     knows_range: bool,
     tables: Tables,
     buffer_pool: Option<BufferPool>,
-    /// All it has, executed or not.
+    /// The binlog, including transactions that are received but not yet executed.
     log: PagedLog<Entry>,
     executed: Position,
     epochs: Vec<EpochStart>,
     suspended: PendingTable<Suspended>,
-    /// Of callers without a proxy.
+    /// The connections of callers that use no proxy.
     connections: Connections,
-    /// Callers that open a connection, and what they will ask.
+    /// Callers that are logging in on a new connection, each with its waiting query.
     logins: PendingTable<(NodeId, Request)>,
-    /// None unless its shard replicates by Raft.
+    /// The server's Raft state, or `None` if its shard does not use Raft.
     group: Option<Box<Group>>,
     // As primary.
     pipeline: Pipeline,
     locks: Locks,
     transactions: Option<Box<Transactions>>,
-    lock_waiters: PendingTable<Asked>,
+    lock_waiters: PendingTable<PendingQuery>,
     subscribers: Vec<Subscriber>,
     lease_until: SimTime,
-    lease_told: bool,
-    /// The epoch before this one, if it was primary then too and only its number was raised.
+    lease_expiry_reported: bool,
+    /// The previous epoch, if this server was primary in it and stayed primary when the epoch was raised.
     epoch_before: Option<u32>,
     schema_change: Option<SchemaChange>,
     /// Open transactions that have read the table, and so share its metadata lock.
     long_transactions: u32,
     frozen: Option<Frozen>,
     import: Option<Import>,
-    /// Moves, and attempts to freeze, up to this one are over.
+    /// The ID of the latest key range move that has ended, and the number of its write pause. Messages about
+    /// these or earlier ones are stale.
     over: (u64, u32),
     cleanup: Cleanup,
     // As replica.
     applying: Applying,
     waiting_reads: WaitingReads,
-    /// Up to here everything is on disk.
+    /// The highest sequence number that is synced to disk.
     durable: u64,
     source_sequence: u64,
     source_heard: SimTime,
-    /// The transaction after which it has last pulled.
+    /// The sequence number after which this replica last requested transactions.
     pulled: u64,
-    /// On its source's clock: everything committed until then is executed here.
+    /// The time on the source's clock up to which this replica has executed every commit.
     fresh_at: u64,
     promoting: Option<(NodeId, u32)>,
-    /// The primary of the shard as a person arranged it, where no configuration service does.
+    /// The primary that an operator has designated, in a cluster without a configuration service.
     arranged: NodeId,
     restoring: Option<Restoring>,
     point_in_time: Option<PointInTime>,
@@ -194,7 +200,8 @@ pub struct MySql {
     backup: Option<Tables>,
     errant: u64,
     divergence: Divergence,
-    /// Queries by their key, and the time that all appliers have worked: for the forecast.
+    /// Query counts by key, which the capacity forecast uses together with the total applier time in
+    /// `applied_for`.
     pub keys_asked: Heaviest,
     pub applied_for: SimDuration,
 }
@@ -205,12 +212,12 @@ impl MySql {
         let storage = &settings.storage;
         MySql {
             shard,
-            standing: Standing::Replica { source: None },
+            role: ReplicationRole::Replica { source: None },
             recovering: None,
             recovered: 0,
             epoch: 0,
             held_until: 0,
-            told_version: 0,
+            map_version: 0,
             range: None,
             knows_range: false,
             tables: Tables::empty(keys),
@@ -228,7 +235,7 @@ impl MySql {
             lock_waiters: PendingTable::new(storage.lock_wait_timeout, SUSPENDED_MAX),
             subscribers: Vec::new(),
             lease_until: SimTime::ZERO,
-            lease_told: false,
+            lease_expiry_reported: false,
             epoch_before: None,
             schema_change: None,
             long_transactions: 0,
@@ -260,7 +267,7 @@ impl MySql {
         &self.settings
     }
 
-    /// Core time for a message that has waited for its core.
+    /// Returns the CPU time for a message that was queued for `waited`.
     pub fn service_time(
         &self,
         message: &SqlMessage,
@@ -282,7 +289,7 @@ impl MySql {
         }
     }
 
-    /// Core time for a query.
+    /// Returns the CPU time for a query.
     fn query_time(&self, request: &Request, stream: &mut Stream) -> SimDuration {
         let services = &self.settings.services;
         match request.kind {
@@ -295,8 +302,8 @@ impl MySql {
         }
     }
 
-    /// Rows that a query over many goes through: those of its range or, where groups are added up, as an index
-    /// on what they have in common lists them, this shard's part of them.
+    /// Returns the number of rows that a multi-row query reads: its range or, for a top query over groups,
+    /// this shard's share of the grouped rows, found through an index.
     fn rows_touched(&self, request: &Request) -> u64 {
         if request.kind != OperationKind::SelectTop {
             return u64::from(request.rows);
@@ -306,20 +313,20 @@ impl MySql {
         (groups * u64::from(summed)).div_ceil(self.settings.first_map.shards.len() as u64)
     }
 
-    pub fn standing(&self) -> Standing {
-        self.standing
+    pub fn standing(&self) -> ReplicationRole {
+        self.role
     }
 
     pub fn is_primary(&self) -> bool {
-        self.standing == Standing::Primary
+        self.role == ReplicationRole::Primary
     }
 
-    /// Whose keys are here, as far as it knows; none while its shard stands by.
+    /// Returns the key range that this server believes its shard owns, or `None` for a spare shard.
     pub fn range(&self) -> Option<KeyRange> {
         self.range
     }
 
-    /// Whether it knows that its shard has no keys yet.
+    /// Returns whether the server knows that its shard is a spare without keys.
     pub fn stands_by(&self) -> bool {
         self.knows_range && self.range.is_none()
     }
@@ -332,32 +339,33 @@ impl MySql {
         self.epoch
     }
 
-    /// The last transaction that was executed here.
+    /// Returns the position of the last transaction that this server has executed.
     pub fn executed(&self) -> Position {
         self.executed
     }
 
-    /// The number of the last transaction that it has, executed or not.
+    /// Returns the sequence number of the last transaction in the binlog, executed or not.
     pub fn logged_to(&self) -> u64 {
         self.log.next() - 1
     }
 
-    /// The transaction with this number, if the log still has it.
+    /// Returns the transaction with this sequence number, if the binlog still has it.
     pub fn logged(&self, sequence: u64) -> Option<&Entry> {
         self.log.get(sequence)
     }
 
-    /// The number of the oldest transaction that the log still has.
+    /// Returns the sequence number of the oldest transaction in the binlog.
     pub fn logged_from(&self) -> u64 {
         self.log.first()
     }
 
-    /// Transactions that it has and has not executed: at a replica, the relay log.
+    /// Returns the number of logged but unexecuted transactions. On a replica, this is the length of the
+    /// relay log.
     pub fn relay_len(&self) -> usize {
         (self.logged_to() - self.executed.sequence) as usize
     }
 
-    /// Whether it takes a copy of everything, from its source or from a backup.
+    /// Returns whether the server is taking a full copy from its source or from a backup.
     pub fn is_restoring(&self) -> bool {
         self.restoring.is_some() || self.point_in_time.is_some()
     }
@@ -366,22 +374,22 @@ impl MySql {
         self.recovering.is_some()
     }
 
-    /// Transactions that its last recovery had to go through.
+    /// Returns the number of transactions that the last crash recovery replayed.
     pub fn recovered(&self) -> u64 {
         self.recovered
     }
 
-    /// Transactions that are begun and not committed.
+    /// Returns the number of uncommitted transactions in the commit pipeline.
     pub fn uncommitted(&self) -> usize {
         self.pipeline.len()
     }
 
-    /// Whether it waits for replicas no more, though it is set up to.
+    /// Returns whether the primary has fallen back from semi-synchronous to asynchronous replication.
     pub fn is_degraded(&self) -> bool {
         self.pipeline.degraded
     }
 
-    /// Transactions that it alone had, and gave up for a copy of another history.
+    /// Returns the number of errant transactions that this server has dropped by taking full copies.
     pub fn errant(&self) -> u64 {
         self.errant
     }
@@ -390,7 +398,7 @@ impl MySql {
         self.buffer_pool.as_ref()
     }
 
-    /// The time for which one row was locked, of the row with the longest.
+    /// Returns the total lock time of the row that was locked longest.
     pub fn longest_locked(&self) -> SimDuration {
         SimDuration(self.locks.held_for.most())
     }
@@ -399,13 +407,14 @@ impl MySql {
         self.locks.contended()
     }
 
-    /// Whether it has a lease, where that is what fences; when it runs out, by its clock.
+    /// Returns when the primary's lease expires on its own clock, or `None` unless it is a primary fenced by
+    /// leases.
     pub fn lease_until(&self) -> Option<SimTime> {
         (self.is_primary() && matches!(self.settings.failover.fencing, Fencing::Lease(_)))
             .then_some(self.lease_until)
     }
 
-    /// The number of the last schema change that was made here; zero if there was none.
+    /// Returns the number of the last schema change applied here, or zero if there was none.
     pub fn schema(&self) -> u64 {
         self.tables.schema()
     }
@@ -430,18 +439,18 @@ impl MySql {
                 pool.warm_up(&self.settings.keys);
             }
             if primary == ctx.id() {
-                self.standing = Standing::Primary;
+                self.role = ReplicationRole::Primary;
                 self.report_leading(false, ctx);
                 if let Fencing::Lease(length) = self.settings.failover.fencing {
                     self.lease_until = ctx.clock() + length;
                 }
             } else {
-                self.standing = Standing::Replica { source: Some(primary) };
+                self.role = ReplicationRole::Replica { source: Some(primary) };
             }
-            match self.standing {
+            match self.role {
                 _ if self.group.is_some() => self.bootstrap_raft(ctx),
-                Standing::Replica { .. } => self.connect(ctx),
-                Standing::Primary => {}
+                ReplicationRole::Replica { .. } => self.connect(ctx),
+                ReplicationRole::Primary => {}
             }
         } else {
             self.recover(disk, ctx);
@@ -460,8 +469,8 @@ impl MySql {
         }
     }
 
-    /// Takes a row that is there when the run begins, if its shard has the key. All servers of the shard take the same rows, as
-    /// the first transactions of their history.
+    /// Loads an initial row, if this shard owns its key. All servers of a shard load the same rows as the
+    /// first transactions of their history.
     pub fn load<P: SqlHost>(&mut self, key: KeyId, number: Number, ctx: &mut Context<P>) {
         if !self.range.is_some_and(|range| range.contains(self.settings.point(key))) {
             return;
@@ -477,8 +486,8 @@ impl MySql {
         ctx.disk_preload(SqlRecord::MySql(MySqlRecord::Relay(entry)));
     }
 
-    /// Transactions that it has and does not show yet: a primary's wait for their commit, a replica's to be applied. A Raft
-    /// follower's may wait for both.
+    /// Returns the transactions that are not yet visible: uncommitted on a primary, unapplied on a replica,
+    /// and either on a Raft follower.
     pub fn pending(&self) -> impl Iterator<Item = &Entry> {
         let relayed = if self.is_primary() { 0 } else { self.logged_to() };
         let relayed = (self.executed.sequence + 1..=relayed).filter_map(|sequence| self.log.get(sequence));
@@ -488,7 +497,7 @@ impl MySql {
         self.pipeline.entries().chain(relayed).chain(uncommitted)
     }
 
-    /// Begins with what the disk has. Until recovery is over, nobody gets an answer.
+    /// Starts crash recovery from the disk. The server serves no queries until recovery ends.
     fn recover<P: SqlHost>(&mut self, disk: &MySqlDisk, ctx: &mut Context<P>) {
         self.epoch = disk.epoch;
         self.epochs = disk.epochs.clone();
@@ -517,7 +526,7 @@ impl MySql {
             if self.group.is_some() {
                 self.rejoin_raft(ctx);
             } else if self.settings.config.is_empty() {
-                self.stand_as_arranged(ctx);
+                self.take_assigned_role(ctx);
             }
             return;
         }
@@ -527,7 +536,7 @@ impl MySql {
         ctx.submit_work(SimDuration(each.0.saturating_mul(piece)), SqlToken::Recovered);
     }
 
-    /// A person does something at the servers of a shard.
+    /// Handles an operator's command to the servers of a shard.
     pub fn on_admin<P: SqlHost>(&mut self, admin: Admin, ctx: &mut Context<P>) {
         match admin {
             _ if usize::from(admin.shard()) != self.shard => {}
@@ -540,7 +549,7 @@ impl MySql {
     pub fn on_timer<P: SqlHost>(&mut self, timer: SqlTimer, ctx: &mut Context<P>) {
         match timer {
             SqlTimer::SourceAlive => {
-                self.tell_subscribers(ctx);
+                self.send_heartbeats(ctx);
                 ctx.set_timer(SOURCE_ALIVE_EVERY, SqlTimer::SourceAlive);
             }
             SqlTimer::SourceCheck => {
@@ -548,8 +557,8 @@ impl MySql {
                     self.source_heard = ctx.monotonic();
                 }
                 let silent = ctx.monotonic().since(self.source_heard) > SOURCE_SILENT_AFTER;
-                if matches!(self.standing, Standing::Replica { source: Some(_) }) && silent {
-                    // A copy that got stuck is begun anew by the answer to this.
+                if matches!(self.role, ReplicationRole::Replica { source: Some(_) }) && silent {
+                    // // The reply also restarts a snapshot copy that got stuck.
                     self.connect(ctx);
                 }
                 ctx.set_timer(SOURCE_CHECK_EVERY, SqlTimer::SourceCheck);

@@ -1,12 +1,12 @@
-//! A server restores its shard from a backup, to a point in time.
+//! Point-in-time recovery: a server restores its shard from a backup.
 //!
 //! ```text
-//! stop serving ─► newest snapshot that is old enough ─► replay the binlog up to the time ─► on disk ─► say so
+//! stop serving ─► newest snapshot that is old enough ─► replay the binlog up to the time ─► sync to disk ─► report
 //! ```
 //!
-//! What the server has stays until all of it has come.
+//! The server keeps its current data until the whole backup has arrived.
 
-use super::{BINLOG, MySql, Standing};
+use super::{BINLOG, MySql, ReplicationRole};
 use crate::backup_archive::epochs_of;
 use crate::binlog::{BINLOG_ENTRIES_MAX, Entry, EpochStart, Position};
 use crate::event::{SqlEvent, SqlHost, SqlToken};
@@ -17,42 +17,42 @@ use faultline_engine::{Context, NodeId, PagedLog, SimDuration, SimTime};
 use faultline_workload::operation::Cell;
 use std::rc::Rc;
 
-/// An answer that does not come is asked for again after this.
+/// Time after which an unanswered request to the backup store is resent.
 const ASK_AGAIN_AFTER: SimDuration = SimDuration::from_ms(500);
 
-/// What was asked for, and how far it is.
+/// A point-in-time restore request and its progress.
 #[derive(Clone)]
 pub(super) struct PointInTime {
     number: u64,
-    /// On wall clocks, in nanoseconds.
+    /// The wall-clock time to restore to, in nanoseconds.
     to: u64,
-    stage: Stage,
+    stage: RestorePhase,
     asked: SimTime,
-    /// When the last transaction that is restored was committed.
+    /// The commit time of the last restored transaction.
     reached: u64,
     replayed: u64,
 }
 
 #[derive(Clone)]
-enum Stage {
+enum RestorePhase {
     Asks,
     Copies {
-        copy: Copy,
+        copy: RestoredData,
         next_page: u32,
     },
-    /// Waits for transactions, or works on them.
+    /// The restore is fetching or replaying binlog entries.
     Replays {
-        copy: Copy,
+        copy: RestoredData,
         arrived: Option<(Rc<[Entry]>, bool)>,
     },
     Stores,
-    /// It is on disk; the configuration service was told.
+    /// The restored data is on disk, and its completion is reported to the configuration service.
     Done,
 }
 
-/// What is to become the server's.
+/// The restored data that will replace the server's own.
 #[derive(Clone)]
-struct Copy {
+struct RestoredData {
     taken: u64,
     tables: Tables,
     position: Position,
@@ -60,8 +60,8 @@ struct Copy {
 }
 
 impl MySql {
-    /// Restores the shard up to a time on wall clocks in nanoseconds (the largest number: as its newest backup has
-    /// it), or says that it is done.
+    /// Starts or continues a restore to wall-clock time `to` in nanoseconds (`u64::MAX` for the newest
+    /// backup), or reports its completion.
     pub fn on_restore<P: SqlHost>(
         &mut self,
         config: NodeId,
@@ -76,8 +76,8 @@ impl MySql {
         let now = ctx.monotonic();
         match &self.point_in_time {
             Some(point) if point.number == number => match point.stage {
-                Stage::Done => ctx.send(config, SqlMessage::Restored { number }),
-                Stage::Stores | Stage::Replays { arrived: Some(_), .. } => {}
+                RestorePhase::Done => ctx.send(config, SqlMessage::Restored { number }),
+                RestorePhase::Stores | RestorePhase::Replays { arrived: Some(_), .. } => {}
                 _ if now.since(point.asked) < ASK_AGAIN_AFTER => {}
                 _ if self.settings.backup_store.is_some_and(|store| ctx.is_receiving(store)) => {}
                 _ => self.fetch(ctx),
@@ -86,12 +86,18 @@ impl MySql {
                 if self.is_primary() {
                     self.step_down(ctx);
                 }
-                self.standing = Standing::Replica { source: None };
+                self.role = ReplicationRole::Replica { source: None };
                 self.promoting = None;
                 self.restoring = None;
                 self.stop_appliers();
-                let point =
-                    PointInTime { number, to, stage: Stage::Asks, asked: now, reached: 0, replayed: 0 };
+                let point = PointInTime {
+                    number,
+                    to,
+                    stage: RestorePhase::Asks,
+                    asked: now,
+                    reached: 0,
+                    replayed: 0,
+                };
                 self.point_in_time = Some(point);
                 ctx.output(SqlEvent::RestoreBegins { shard: self.shard as u8, node: ctx.id() });
                 self.fetch(ctx);
@@ -99,22 +105,22 @@ impl MySql {
         }
     }
 
-    /// Whether it is about to become what a backup has, and not there yet.
+    /// Returns whether a restore from backup is in progress and not yet on disk.
     pub fn is_going_back(&self) -> bool {
-        self.point_in_time.as_ref().is_some_and(|point| !matches!(point.stage, Stage::Done))
+        self.point_in_time.as_ref().is_some_and(|point| !matches!(point.stage, RestorePhase::Done))
     }
 
-    /// Asks the store for what comes next.
+    /// Requests the next part of the backup from the backup store.
     fn fetch<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let (Some(point), Some(store)) = (&mut self.point_in_time, self.settings.backup_store) else {
             return;
         };
         point.asked = ctx.monotonic();
         let (taken, fetch) = match &point.stage {
-            Stage::Asks => (0, Fetch::Offer),
-            Stage::Copies { copy, next_page } => (copy.taken, Fetch::Page(*next_page)),
-            Stage::Replays { copy, .. } => (copy.taken, Fetch::Log { after: copy.position.sequence }),
-            Stage::Stores | Stage::Done => return,
+            RestorePhase::Asks => (0, Fetch::Offer),
+            RestorePhase::Copies { copy, next_page } => (copy.taken, Fetch::Page(*next_page)),
+            RestorePhase::Replays { copy, .. } => (copy.taken, Fetch::Log { after: copy.position.sequence }),
+            RestorePhase::Stores | RestorePhase::Done => return,
         };
         let shard = self.shard as u16;
         ctx.send(store, SqlMessage::Fetch { shard, taken, to: point.to, fetch });
@@ -128,11 +134,11 @@ impl MySql {
         ctx: &mut Context<P>,
     ) {
         if let Some(point) = &mut self.point_in_time
-            && matches!(point.stage, Stage::Asks)
+            && matches!(point.stage, RestorePhase::Asks)
         {
             let tables = Tables::outlined(outline);
-            let copy = Copy { taken, tables, position, epochs: epochs.to_vec() };
-            point.stage = Stage::Copies { copy, next_page: 0 };
+            let copy = RestoredData { taken, tables, position, epochs: epochs.to_vec() };
+            point.stage = RestorePhase::Copies { copy, next_page: 0 };
             point.reached = taken;
             self.fetch(ctx);
         }
@@ -142,13 +148,13 @@ impl MySql {
         let Some(point) = &mut self.point_in_time else {
             return;
         };
-        if let Stage::Copies { copy, next_page } = &mut point.stage
+        if let RestorePhase::Copies { copy, next_page } = &mut point.stage
             && *next_page == page
         {
             copy.tables.replace_page(page as usize, rows);
             *next_page += 1;
             if *next_page as usize == copy.tables.page_count() {
-                point.stage = Stage::Replays { copy: copy.clone(), arrived: None };
+                point.stage = RestorePhase::Replays { copy: copy.clone(), arrived: None };
             }
             self.fetch(ctx);
         }
@@ -162,7 +168,7 @@ impl MySql {
         ctx: &mut Context<P>,
     ) {
         let each = self.settings.services.apply.sample(ctx.random());
-        if let Some(PointInTime { stage: Stage::Replays { copy, arrived }, number, .. }) =
+        if let Some(PointInTime { stage: RestorePhase::Replays { copy, arrived }, number, .. }) =
             &mut self.point_in_time
             && arrived.is_none()
             && copy.position.sequence == after
@@ -173,12 +179,12 @@ impl MySql {
         }
     }
 
-    /// Transactions of the backup have been executed.
+    /// Applies a replayed batch of backup transactions, and then fetches more or finishes the restore.
     pub(super) fn replayed<P: SqlHost>(&mut self, number: u64, ctx: &mut Context<P>) {
         let Some(point) = self.point_in_time.as_mut().filter(|point| point.number == number) else {
             return;
         };
-        let Stage::Replays { copy, arrived } = &mut point.stage else {
+        let RestorePhase::Replays { copy, arrived } = &mut point.stage else {
             return;
         };
         let Some((entries, is_last)) = arrived.take() else {
@@ -192,21 +198,22 @@ impl MySql {
         epochs_of(&entries, &mut copy.epochs);
         point.replayed += entries.len() as u64;
         if is_last {
-            self.become_what_was_restored(ctx);
+            self.install_restored_data(ctx);
         } else {
             self.fetch(ctx);
         }
     }
 
-    fn become_what_was_restored<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+    fn install_restored_data<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let Some(point) = &mut self.point_in_time else {
             return;
         };
-        let Stage::Replays { copy, .. } = std::mem::replace(&mut point.stage, Stage::Stores) else {
+        let RestorePhase::Replays { copy, .. } = std::mem::replace(&mut point.stage, RestorePhase::Stores)
+        else {
             return;
         };
         let number = point.number;
-        let Copy { tables, position, epochs, .. } = copy;
+        let RestoredData { tables, position, epochs, .. } = copy;
         self.tables = tables;
         self.executed = position;
         self.epochs = epochs;
@@ -217,10 +224,10 @@ impl MySql {
         ctx.disk_sync_file(BINLOG, SqlToken::RestoreStored { number });
     }
 
-    /// What was restored is on disk.
+    /// Completes a restore once the restored data is on disk.
     pub(super) fn restore_stored<P: SqlHost>(&mut self, number: u64, ctx: &mut Context<P>) {
         if let Some(point) = self.point_in_time.as_mut().filter(|point| point.number == number) {
-            point.stage = Stage::Done;
+            point.stage = RestorePhase::Done;
             self.durable = self.durable.max(self.executed.sequence);
             let (shard, node) = (self.shard as u8, ctx.id());
             let (reached, transactions) = (point.reached, point.replayed);
@@ -228,24 +235,25 @@ impl MySql {
         }
     }
 
-    /// There is no backup that is old enough, or the one that was being copied is gone.
+    /// Abandons the restore if no backup is old enough, or restarts it if the backup being copied has
+    /// expired.
     pub fn on_no_backup<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let Some(point) = &mut self.point_in_time else {
             return;
         };
         match point.stage {
-            Stage::Asks => {
+            RestorePhase::Asks => {
                 let number = point.number;
                 self.point_in_time = None;
                 for config in &self.settings.config {
                     ctx.send(*config, SqlMessage::NothingToRestore { number });
                 }
             }
-            Stage::Copies { .. } | Stage::Replays { .. } => {
-                point.stage = Stage::Asks;
+            RestorePhase::Copies { .. } | RestorePhase::Replays { .. } => {
+                point.stage = RestorePhase::Asks;
                 self.fetch(ctx);
             }
-            Stage::Stores | Stage::Done => {}
+            RestorePhase::Stores | RestorePhase::Done => {}
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Queries: who may ask, the pages they need, the rows they get.
+//! Query execution: admission checks, page reads, and result rows.
 
 use super::consensus::Answer;
 use super::{MySql, SUSPENDED_MAX};
@@ -10,41 +10,42 @@ use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy};
 use faultline_workload::tally::Tally;
 
-/// Bytes of a name and a number.
+/// Size in bytes of one aggregated result row: a name and a number.
 const SUM_BYTES: u32 = 16;
 
-/// A query, and whom to answer.
+/// A query being served, with its reply address.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Asked {
-    /// A proxy, or a caller that has none before this server.
+pub(super) struct PendingQuery {
+    /// The node to reply to: a proxy or a direct caller.
     pub proxy: NodeId,
     pub ticket: Ticket,
     pub request: Request,
-    /// The epoch of the primary that it is meant for; zero for any node.
+    /// The primary epoch by which the query was routed, or zero if any server may answer.
     pub epoch: u32,
 }
 
-impl Asked {
-    /// Whether its caller has no proxy before this server: such a caller knows its query by the operation alone.
+impl PendingQuery {
+    /// Returns whether the query came without a proxy. Such a caller matches replies by operation ID alone.
     fn is_direct(&self) -> bool {
         self.ticket.is_outside()
     }
 }
 
-/// A query that waits for pages.
+/// A query that waits for page reads from disk.
 #[derive(Clone)]
 pub(super) struct Suspended {
-    pub asked: Asked,
+    pub query: PendingQuery,
     pages: u32,
-    /// Pages that are still to be decrypted.
+    /// Number of pages still to be decrypted.
     encrypted: u32,
 }
 
-/// Reads that wait for a transaction: its version, until when, and what was asked; by version, then as they came.
+/// Reads that wait for the replica to catch up, as (required version, deadline, query). Sorted by version,
+/// then by arrival.
 #[derive(Clone, Default)]
-pub(super) struct WaitingReads(Vec<(u64, SimTime, Asked)>);
+pub(super) struct WaitingReads(Vec<(u64, SimTime, PendingQuery)>);
 
-/// Everything that one `Execute` says.
+/// The fields of an `Execute` message.
 #[derive(Clone, Copy, Debug)]
 pub struct Execute {
     pub ticket: Ticket,
@@ -57,35 +58,35 @@ pub struct Execute {
 impl MySql {
     pub fn on_execute<P: SqlHost>(&mut self, proxy: NodeId, execute: Execute, ctx: &mut Context<P>) {
         let Execute { ticket, request, epoch, remaining, wait } = execute;
-        let asked = Asked { proxy, ticket, request, epoch };
+        let query = PendingQuery { proxy, ticket, request, epoch };
         if let Some(id) = request.transaction_id().filter(|_| request.is_abort()) {
             self.abort(id, ctx);
         }
         if remaining.is_over(ctx.waited()) {
-            self.refuse(&asked, Cause::DeadlinePassed, ctx);
-        } else if let Some(cause) = self.objection(&asked, ctx.clock()) {
-            self.refuse(&asked, cause, ctx);
+            self.refuse(&query, Cause::DeadlinePassed, ctx);
+        } else if let Some(cause) = self.refusal_cause(&query, ctx.clock()) {
+            self.refuse(&query, cause, ctx);
         } else if epoch == 0 && !request.needs_primary() && request.after > self.executed.version() {
-            self.wait_for(asked, wait, ctx);
+            self.wait_for(query, wait, ctx);
         } else {
-            self.bring_pages(asked, ctx);
+            self.load_pages(query, ctx);
         }
     }
 
-    /// Why it does not take a query at this time of its clock.
-    pub(super) fn objection(&self, asked: &Asked, now: SimTime) -> Option<Cause> {
-        let request = &asked.request;
+    /// Returns why the server must refuse a query at `now` on its own clock, or `None` if it can serve it.
+    pub(super) fn refusal_cause(&self, query: &PendingQuery, now: SimTime) -> Option<Cause> {
+        let request = &query.request;
         if self.is_recovering() || self.is_restoring() {
             return Some(Cause::Restoring);
         }
-        if asked.epoch != 0 || request.needs_primary() || self.settings.reads_through_leader() {
-            if !self.is_primary_of(asked.epoch) {
+        if query.epoch != 0 || request.needs_primary() || self.settings.reads_through_leader() {
+            if !self.is_primary_of(query.epoch) {
                 return Some(Cause::NotPrimary);
             }
-            // An abort only frees locks, which a primary that holds still needs to finish.
+            // // An abort only frees locks, which a paused primary needs in order to drain.
             if self.is_held() && request.kind != OperationKind::Abort {
-                // A newer map tells a proxy why.
-                return Some(if asked.is_direct() { Cause::NotPrimary } else { Cause::StaleMap });
+                // // A proxy learns the reason from a newer map.
+                return Some(if query.is_direct() { Cause::NotPrimary } else { Cause::StaleMap });
             }
             if !self.holds_lease(now) {
                 return Some(Cause::LeaseLost);
@@ -97,7 +98,7 @@ impl MySql {
         let is_point =
             request.is_write() || matches!(request.kind, OperationKind::Read | OperationKind::ReadForUpdate);
         let moves_away = request.is_write() && self.is_frozen(request.key);
-        let cause = if asked.is_direct() && request.transaction.is_some() && !moves_away {
+        let cause = if query.is_direct() && request.transaction.is_some() && !moves_away {
             Cause::CrossShard
         } else {
             Cause::StaleMap
@@ -113,66 +114,76 @@ impl MySql {
         self.frozen.as_ref().is_some_and(|frozen| frozen.range.contains(self.settings.point(key)))
     }
 
-    pub(super) fn refuse<P: SqlHost>(&mut self, asked: &Asked, cause: Cause, ctx: &mut Context<P>) {
+    pub(super) fn refuse<P: SqlHost>(&mut self, query: &PendingQuery, cause: Cause, ctx: &mut Context<P>) {
         if cause == Cause::NotPrimary {
-            self.name_leader(asked.proxy, ctx);
+            self.name_leader(query.proxy, ctx);
         }
-        self.reply(asked, Response::failed(asked.request.id, cause), ctx);
-        if let Some(id) = asked.request.transaction_id().filter(|_| cause == Cause::CrossShard) {
+        self.reply(query, Response::failed(query.request.id, cause), ctx);
+        if let Some(id) = query.request.transaction_id().filter(|_| cause == Cause::CrossShard) {
             self.roll_back(id, cause, ctx);
         }
     }
 
-    pub(super) fn reply<P: SqlHost>(&mut self, asked: &Asked, response: Response, ctx: &mut Context<P>) {
-        if self.needs_confirmation(asked, &response) {
+    pub(super) fn reply<P: SqlHost>(
+        &mut self,
+        query: &PendingQuery,
+        response: Response,
+        ctx: &mut Context<P>,
+    ) {
+        if self.needs_confirmation(query, &response) {
             return self
-                .send_when_confirmed(Answer::Query { asked: Box::new(*asked), response, rows: None }, ctx);
+                .send_when_confirmed(Answer::Query { query: Box::new(*query), response, rows: None }, ctx);
         }
-        self.send_reply(asked, response, ctx);
+        self.send_reply(query, response, ctx);
     }
 
-    pub(super) fn send_reply<P: SqlHost>(&mut self, asked: &Asked, response: Response, ctx: &mut Context<P>) {
-        if asked.is_direct() {
-            self.answer_directly(asked.proxy, response, ctx);
+    pub(super) fn send_reply<P: SqlHost>(
+        &mut self,
+        query: &PendingQuery,
+        response: Response,
+        ctx: &mut Context<P>,
+    ) {
+        if query.is_direct() {
+            self.answer_directly(query.proxy, response, ctx);
             return;
         }
         let executed = self.executed.version();
-        ctx.send(asked.proxy, SqlMessage::ExecuteReply { ticket: asked.ticket, response, executed });
+        ctx.send(query.proxy, SqlMessage::ExecuteReply { ticket: query.ticket, response, executed });
     }
 
     pub(super) fn reply_with_rows<P: SqlHost>(
         &mut self,
-        asked: &Asked,
+        query: &PendingQuery,
         response: Response,
         rows: Vec<Row>,
         ctx: &mut Context<P>,
     ) {
-        if self.needs_confirmation(asked, &response) {
+        if self.needs_confirmation(query, &response) {
             return self.send_when_confirmed(
-                Answer::Query { asked: Box::new(*asked), response, rows: Some(rows) },
+                Answer::Query { query: Box::new(*query), response, rows: Some(rows) },
                 ctx,
             );
         }
-        self.send_rows(asked, response, rows, ctx);
+        self.send_rows(query, response, rows, ctx);
     }
 
     pub(super) fn send_rows<P: SqlHost>(
         &mut self,
-        asked: &Asked,
+        query: &PendingQuery,
         response: Response,
         rows: Vec<Row>,
         ctx: &mut Context<P>,
     ) {
-        if asked.is_direct() {
-            let response = self.release_connection(asked.proxy, response, ctx);
-            return answer_with_rows(asked.proxy, asked.request.kind, response, &rows, ctx);
+        if query.is_direct() {
+            let response = self.release_connection(query.proxy, response, ctx);
+            return answer_with_rows(query.proxy, query.request.kind, response, &rows, ctx);
         }
-        ctx.send(asked.proxy, SqlMessage::Rows { ticket: asked.ticket, response, rows: rows.into() });
+        ctx.send(query.proxy, SqlMessage::Rows { ticket: query.ticket, response, rows: rows.into() });
     }
 
-    /// Reads from disk what is not in memory, and goes on when it is there.
-    fn bring_pages<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
-        let request = &asked.request;
+    /// Reads a query's missing pages from disk, and runs the query once they are in memory.
+    fn load_pages<P: SqlHost>(&mut self, query: PendingQuery, ctx: &mut Context<P>) {
+        let request = &query.request;
         let missing = match &mut self.buffer_pool {
             // The index by count is small and always in memory.
             Some(pool)
@@ -186,21 +197,21 @@ impl MySql {
             _ => 0,
         };
         if missing == 0 {
-            self.run(asked, ctx);
+            self.run(query, ctx);
             return;
         }
-        let suspended = Suspended { asked, pages: missing, encrypted: missing };
+        let suspended = Suspended { query, pages: missing, encrypted: missing };
         match self.suspended.insert(ctx.monotonic(), suspended) {
             Ok(operation) => {
                 for _ in 0..missing {
                     if !ctx.disk_read(SqlToken::PageRead { operation }) {
                         self.suspended.remove(operation);
-                        self.refuse(&asked, Cause::Overloaded, ctx);
+                        self.refuse(&query, Cause::Overloaded, ctx);
                         return;
                     }
                 }
             }
-            Err(Suspended { asked, .. }) => self.refuse(&asked, Cause::Overloaded, ctx),
+            Err(Suspended { query, .. }) => self.refuse(&query, Cause::Overloaded, ctx),
         }
     }
 
@@ -216,22 +227,22 @@ impl MySql {
             ctx.submit_work(work, SqlToken::PageRead { operation });
         } else if suspended.pages == 0 {
             let suspended = self.suspended.remove(operation).expect("it was just there");
-            self.run(suspended.asked, ctx);
+            self.run(suspended.query, ctx);
         }
     }
 
-    pub(super) fn run<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
-        let request = asked.request;
+    pub(super) fn run<P: SqlHost>(&mut self, query: PendingQuery, ctx: &mut Context<P>) {
+        let request = query.request;
         if !request.needs_primary() && self.reads_wait() {
-            self.wait_for_table(asked, ctx);
+            self.wait_for_table(query, ctx);
             return;
         }
         self.keys_asked.add(request.key, 1);
-        if self.is_transactional(&asked) {
-            return self.run_statement(asked, ctx);
+        if self.is_transactional(&query) {
+            return self.run_statement(query, ctx);
         }
         if request.is_write() {
-            self.lock_and_write(asked, ctx);
+            self.lock_and_write(query, ctx);
             return;
         }
         let served_by = if self.is_primary() { ServedBy::Primary } else { ServedBy::Replica };
@@ -239,7 +250,7 @@ impl MySql {
             // The first row is read; it refers to the second.
             OperationKind::Join if request.key != request.end => {
                 let second = Request { key: request.end, ..request };
-                self.bring_pages(Asked { request: second, ..asked }, ctx);
+                self.load_pages(PendingQuery { request: second, ..query }, ctx);
             }
             kind if kind.has_rows() => {
                 let rows = match kind {
@@ -248,17 +259,17 @@ impl MySql {
                     _ => self.scan(&request),
                 };
                 let response = Response { served_by, ..Response::ok(request.id, Default::default(), 0) };
-                self.reply_with_rows(&asked, response, rows, ctx);
+                self.reply_with_rows(&query, response, rows, ctx);
             }
             _ => {
                 let row = self.row(request.key);
                 let response = Response::ok(request.id, row.content, row.bytes);
-                self.reply(&asked, Response { served_by, ..response }, ctx);
+                self.reply(&query, Response { served_by, ..response }, ctx);
             }
         }
     }
 
-    /// Rows of its own in a range of keys, in their order, as many as are asked for at most.
+    /// Returns this shard's rows in a key range, in key order, up to the request's limit.
     fn scan(&self, request: &Request) -> Vec<Row> {
         let keys = &self.settings.keys;
         let (first, last) = (keys.rank(request.key) as usize, keys.rank(request.end) as usize);
@@ -266,7 +277,7 @@ impl MySql {
         own.take(usize::from(request.rows)).collect()
     }
 
-    /// Its rows that were written most often; equally often written ones by key.
+    /// Returns this shard's `count` most often written rows. Ties are ordered by key.
     fn top(&self, count: usize) -> Vec<Row> {
         let mut top: Vec<Row> = Vec::with_capacity(count + 1);
         for key in 0..self.settings.keys.len() as KeyId {
@@ -276,14 +287,14 @@ impl MySql {
             if top.len() == count && top.last().is_some_and(|last| last.count >= row.count) {
                 continue;
             }
-            let place = top.partition_point(|other| other.count >= row.count);
-            top.insert(place, row);
+            let index = top.partition_point(|other| other.count >= row.count);
+            top.insert(index, row);
             top.truncate(count);
         }
         top
     }
 
-    /// The groups of rows with the highest counts, each by the first of the rows that are added up.
+    /// Returns the row groups with the highest summed counts, each identified by its first key.
     fn top_counts(&self, request: &Request) -> Vec<Row> {
         let (stride, summed) = request.stride_and_summed();
         let wanted = usize::from(request.rows);
@@ -294,15 +305,15 @@ impl MySql {
             let sum = rows.map(|row| Tally(row.value)).fold(Tally::default(), Tally::plus);
             let row = Row { key: first, count: 0, bytes: SUM_BYTES, value: sum.0, number: None };
             if sum.count() > 0 {
-                let place = top.partition_point(|other| Tally(other.value).count() >= sum.count());
-                top.insert(place, row);
+                let index = top.partition_point(|other| Tally(other.value).count() >= sum.count());
+                top.insert(index, row);
                 top.truncate(wanted);
             }
         }
         top
     }
 
-    /// A row that was written and not deleted, of a key that this shard has.
+    /// Returns a row if it exists and this shard owns its key.
     fn own_row(&self, key: KeyId) -> Option<Row> {
         let cell = self.row(key);
         (cell.count > 0 && self.owns(key)).then(|| Row::of(key, &cell))
@@ -310,38 +321,38 @@ impl MySql {
 
     // Reads that wait for what the session wrote.
 
-    fn wait_for<P: SqlHost>(&mut self, asked: Asked, wait: SimDuration, ctx: &mut Context<P>) {
+    fn wait_for<P: SqlHost>(&mut self, query: PendingQuery, wait: SimDuration, ctx: &mut Context<P>) {
         if wait == SimDuration::ZERO || self.waiting_reads.0.len() >= SUSPENDED_MAX {
-            self.refuse(&asked, Cause::ReplicaBehind, ctx);
+            self.refuse(&query, Cause::ReplicaBehind, ctx);
             return;
         }
         let until = ctx.monotonic() + wait;
-        let version = asked.request.after;
+        let version = query.request.after;
         let reads = &mut self.waiting_reads.0;
-        let place = reads.partition_point(|(other, ..)| *other <= version);
-        reads.insert(place, (version, until, asked));
+        let index = reads.partition_point(|(other, ..)| *other <= version);
+        reads.insert(index, (version, until, query));
         ctx.set_timer_at(until, SqlTimer::WaitTimeOut);
     }
 
-    /// Something was executed: reads that waited for it go on.
+    /// Resumes the reads whose required transaction has now been executed.
     pub(super) fn wake_reads<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let executed = self.executed.version();
         let ready = self.waiting_reads.0.partition_point(|(version, ..)| *version <= executed);
         let woken: Vec<_> = self.waiting_reads.0.drain(..ready).collect();
-        for (_, _, asked) in woken {
-            self.bring_pages(asked, ctx);
+        for (_, _, query) in woken {
+            self.load_pages(query, ctx);
         }
     }
 
     pub(super) fn wait_time_out<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
-        while let Some(place) = self.waiting_reads.0.iter().position(|(_, until, _)| *until <= now) {
-            let (_, _, asked) = self.waiting_reads.0.remove(place);
-            self.refuse(&asked, Cause::ReplicaBehind, ctx);
+        while let Some(index) = self.waiting_reads.0.iter().position(|(_, until, _)| *until <= now) {
+            let (_, _, query) = self.waiting_reads.0.remove(index);
+            self.refuse(&query, Cause::ReplicaBehind, ctx);
         }
     }
 
-    // What proxies ask replicas.
+    // // Lag probes.
 
     pub fn on_lag_probe<P: SqlHost>(&mut self, proxy: NodeId, ctx: &mut Context<P>) {
         if self.is_recovering() || self.is_restoring() {

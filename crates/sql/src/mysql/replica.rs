@@ -1,8 +1,8 @@
-//! Replication at the replica: the relay log, its appliers, and copies of everything.
+//! The replica's side of replication: the relay log, its appliers, and snapshots.
 
 use super::errant::Divergence;
 use super::source::{BATCH_ENTRIES, BATCHES_PER_PULL};
-use super::{BINLOG, MySql, Standing};
+use super::{BINLOG, MySql, ReplicationRole};
 use crate::binlog::{BINLOG_ENTRIES_MAX, Change, Entry, EpochStart, Logged, Position, start_epoch};
 use crate::event::{SqlEvent, SqlHost, SqlToken};
 use crate::message::SqlMessage;
@@ -14,38 +14,40 @@ use faultline_workload::operation::{Cell, KeyId};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Transactions that wait for the appliers at most; beyond, the replica lets its source wait.
+/// Maximum number of unapplied transactions in the relay log. A replica with a full log accepts no more from
+/// its source.
 pub const RELAY_ENTRIES_MAX: u64 = 65_536;
-/// Transactions that one applier may be ahead of the slowest, so that they can be committed in order.
+/// Number of transactions per applier thread that a replica may work on ahead of its in-order commit.
 const AHEAD_PER_APPLIER: usize = 8;
 
-/// Transactions that appliers have taken, in order, from the first that is not executed on.
+/// The transactions assigned to appliers, in order, starting at the first unexecuted one.
 #[derive(Clone, Default)]
 pub(super) struct Applying {
-    taken: VecDeque<Taken>,
+    taken: VecDeque<ApplyTask>,
     busy: u32,
-    /// Rows that a rebuild of the table has still to write.
+    /// Number of rows that the running table rebuild has yet to write.
     rebuild_left: u32,
-    /// Raised when the log is replaced: what appliers still do is void.
+    /// An offset added to the ids of applier tasks. It is raised when the log is replaced, which invalidates
+    /// the tasks in flight.
     generation_base: u64,
 }
 
 #[derive(Clone)]
-struct Taken {
+struct ApplyTask {
     key: KeyId,
     transaction: Option<Rc<Logged>>,
     rebuilds: bool,
     state: ApplyState,
 }
 
-impl Taken {
+impl ApplyTask {
     fn keys(&self) -> impl Iterator<Item = KeyId> + '_ {
         let rows = self.transaction.iter().flat_map(|logged| &logged.rows);
         [self.key].into_iter().chain(rows.map(|(key, _)| *key))
     }
 
-    /// Whether it has to wait for an earlier one, because both write the same row.
-    fn waits_for(&self, earlier: &Taken) -> bool {
+    /// Returns whether this transaction must wait for `earlier`, because both write the same row.
+    fn waits_for(&self, earlier: &ApplyTask) -> bool {
         let is_of_one_row = self.transaction.is_none() && earlier.transaction.is_none();
         let shares_row = || self.keys().any(|key| earlier.keys().any(|other| other == key));
         earlier.state != ApplyState::Done
@@ -55,13 +57,13 @@ impl Taken {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ApplyState {
-    /// Another one that writes the same row has to be done first.
+    /// The transaction waits for an earlier one that writes the same row.
     Waits,
     Runs,
     Done,
 }
 
-/// The copy that a replica is taking.
+/// The snapshot that a replica is copying from its source.
 #[derive(Clone)]
 pub(super) struct Restoring {
     tables: Tables,
@@ -72,13 +74,13 @@ pub(super) struct Restoring {
 
 impl MySql {
     pub(super) fn source(&self) -> Option<NodeId> {
-        match self.standing {
-            Standing::Replica { source } => source,
-            Standing::Primary => None,
+        match self.role {
+            ReplicationRole::Replica { source } => source,
+            ReplicationRole::Primary => None,
         }
     }
 
-    /// The last transaction that it has.
+    /// Returns the position of the last transaction received, executed or not.
     pub(super) fn received(&self) -> Position {
         self.log.get(self.logged_to()).map_or(self.executed, Entry::position)
     }
@@ -96,7 +98,8 @@ impl MySql {
         }
     }
 
-    /// Opens a connection to its source and pulls: what an old one held back is not waited for.
+    /// Reconnects to the source and requests transactions, without waiting for data stuck on the old
+    /// connection.
     pub(super) fn connect<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if let Some(source) = self.source() {
             ctx.reconnect(source);
@@ -104,8 +107,8 @@ impl MySql {
         self.pull(ctx);
     }
 
-    /// Whether a message is from the source that it follows now.
-    fn hears<P: SqlHost>(&mut self, from: NodeId, epoch: u32, ctx: &mut Context<P>) -> bool {
+    /// Returns whether a message comes from the current source. If so, records its epoch and arrival time.
+    fn accept_from_source<P: SqlHost>(&mut self, from: NodeId, epoch: u32, ctx: &mut Context<P>) -> bool {
         if self.source() != Some(from) || epoch < self.epoch || self.is_recovering() || self.is_diverged() {
             return false;
         }
@@ -122,7 +125,8 @@ impl MySql {
         source_sequence: u64,
         ctx: &mut Context<P>,
     ) {
-        if !self.hears(from, epoch, ctx) || self.restoring.is_some() || self.promoting.is_some() {
+        if !self.accept_from_source(from, epoch, ctx) || self.restoring.is_some() || self.promoting.is_some()
+        {
             return;
         }
         self.source_sequence = source_sequence;
@@ -133,13 +137,14 @@ impl MySql {
             }
         }
         if self.settings.replication == Replication::Asynchronous {
-            // Nobody waits for it to be on disk.
+            // // No commit waits for this fsync.
         } else if self.logged_to() > before {
             ctx.disk_sync_file(BINLOG, SqlToken::BinlogSynced { sequence: self.logged_to() });
         } else {
             self.acknowledge(ctx);
         }
-        // Only the last batch of an answer asks for more: else each would bring all the others again.
+        // // Only the last batch of a reply triggers another pull. Otherwise each batch would fetch the rest
+        // again.
         let answered_to = self.pulled + BATCHES_PER_PULL * BATCH_ENTRIES;
         if before < answered_to && answered_to <= self.logged_to() {
             self.pull_if_behind(ctx);
@@ -156,7 +161,7 @@ impl MySql {
         ctx.disk_append_to(BINLOG, SqlRecord::MySql(MySqlRecord::Relay(entry)));
     }
 
-    /// Tells the source what is on disk, if it waits for that.
+    /// Acknowledges the synced transactions to the source, unless replication is asynchronous or paused.
     pub(super) fn acknowledge<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if let Some(source) = self.source()
             && self.restoring.is_none()
@@ -175,13 +180,13 @@ impl MySql {
         local_time: u64,
         ctx: &mut Context<P>,
     ) {
-        if self.hears(from, epoch, ctx) && self.restoring.is_none() {
+        if self.accept_from_source(from, epoch, ctx) && self.restoring.is_none() {
             self.source_sequence = sequence;
             if self.executed.sequence >= sequence {
                 self.fresh_at = self.fresh_at.max(local_time);
             }
             self.pull_if_behind(ctx);
-            // The last acknowledgement may have been lost, and nothing new come since.
+            // // The last acknowledgement may have been lost, with no new transaction since.
             self.acknowledge(ctx);
         }
     }
@@ -207,16 +212,16 @@ impl MySql {
                 return;
             };
             // A rebuild runs alone.
-            let is_alone = |taken: &Taken| taken.rebuilds;
+            let is_alone = |taken: &ApplyTask| taken.rebuilds;
             if self.applying.taken.front().is_some_and(is_alone)
                 || entry.change == Change::Rebuild && !self.applying.taken.is_empty()
             {
                 return;
             }
             let (rebuilds, transaction) = (entry.change == Change::Rebuild, entry.transaction.clone());
-            let taken = Taken { key: entry.key, transaction, rebuilds, state: ApplyState::Runs };
+            let taken = ApplyTask { key: entry.key, transaction, rebuilds, state: ApplyState::Runs };
             let blocked = self.applying.taken.iter().any(|earlier| taken.waits_for(earlier));
-            self.applying.taken.push_back(Taken {
+            self.applying.taken.push_back(ApplyTask {
                 state: if blocked { ApplyState::Waits } else { ApplyState::Runs },
                 ..taken
             });
@@ -254,7 +259,7 @@ impl MySql {
         }
         taken.state = ApplyState::Done;
         self.applying.busy -= 1;
-        // Those that waited for it alone can run.
+        // // Start the transactions that waited only for this one.
         for next in at + 1..self.applying.taken.len() {
             let (all, taken) = (&self.applying.taken, &self.applying.taken[next]);
             if taken.state == ApplyState::Waits && !all.range(..next).any(|earlier| taken.waits_for(earlier))
@@ -281,15 +286,15 @@ impl MySql {
         self.apply_next(ctx);
     }
 
-    /// What appliers are doing is void: the log is another one.
+    /// Discards all applier work in flight, because the log is being replaced.
     pub(super) fn stop_appliers(&mut self) {
-        // Numbers of the old log are never those of the new one.
+        // // Tokens of the old log must never match those of the new one.
         self.applying.generation_base += 1 << 48;
         self.applying.taken.clear();
         self.applying.busy = 0;
     }
 
-    // Copies.
+    // // Snapshots.
 
     pub fn on_snapshot_offer<P: SqlHost>(
         &mut self,
@@ -304,7 +309,7 @@ impl MySql {
             return;
         }
         let epoch = epochs.last().map_or(0, |last| last.epoch);
-        if !self.hears(from, epoch, ctx) || self.promoting.is_some() {
+        if !self.accept_from_source(from, epoch, ctx) || self.promoting.is_some() {
             return;
         }
         let end = self.received();
@@ -375,7 +380,7 @@ impl MySql {
     }
 }
 
-/// How many of the transactions up to `position` are not part of a history with these epochs.
+/// Returns how many transactions up to `position` are missing from the history described by `epochs`.
 fn errant_transactions(position: Position, epochs: &[EpochStart]) -> u64 {
     let next = epochs.iter().find(|start| start.epoch > position.epoch);
     next.filter(|start| !start.is_restore).map_or(0, |start| position.sequence.saturating_sub(start.base))

@@ -1,99 +1,97 @@
-//! A schema change on a live shard, as its primary makes it.
+//! Schema changes on a live shard, as its primary runs them.
 //!
 //! ```text
 //! instant:  lock the table ─alone─► one transaction ─► unlock
-//! blocking: lock the table ─alone─► write every row anew ─► one transaction, which replicas repeat ─► unlock
-//! online:   ghost table ─► copy rows, replay what is written ─nearly all─► lock ─► replay the rest ─► rename ─► unlock
+//! blocking: lock the table ─alone─► rewrite every row ─► one transaction, which replicas repeat ─► unlock
+//! online:   ghost table ─► copy rows, replay new writes ─nearly all─► lock ─► replay the rest ─► rename ─► unlock
 //! ```
 //!
-//! Models, of MySQL 8.0, `ALTER TABLE … ALGORITHM=COPY`: it waits for the
-//! transactions that have begun, and whoever comes later waits for it (the
-//! metadata lock); reads go on. A replica executes it when it comes to it, alone,
-//! and takes as long again. And gh-ost 1.1: rows are copied in chunks by way of
-//! the binlog, so replicas take part as they go; the changes in the binlog come
-//! first; it pauses while a replica is too far behind; the table is locked for the
-//! last of them only, and given free again if that takes too long.
+//! A blocking change models `ALTER TABLE … ALGORITHM=COPY` of MySQL 8.0. It waits for running transactions,
+//! and later writes wait for it (the metadata lock), while reads continue. A replica executes it alone when
+//! it reaches the entry, and takes as long again.
 //!
-//! `ALGORITHM=INSTANT`, by which MySQL adds a column since 8.0.12, writes no row.
-//! But the last step of all three needs the metadata lock for itself. A transaction
-//! that has read the table shares that lock until it ends. The change waits for it,
-//! and every later query waits behind the change, reads too.
+//! An online change models gh-ost 1.1. Rows are copied in chunks through the binlog, so replicas follow
+//! along. Replaying new writes takes priority over copying, and copying pauses while a replica lags too far.
+//! The table is locked only for the last writes, and is unlocked again if they take too long.
 //!
-//! Simplified: the new schema has the same rows; copying reads no pages; replicas
-//! run the copy's transactions beside those of the table unless they are of the
-//! same row. A change that is under way when the primary fails begins anew.
-//! A query waits for the table as long as for a row. Long transactions run at the
-//! primary only, and never wait themselves.
+//! `ALGORITHM=INSTANT`, by which MySQL adds a column since 8.0.12, writes no row. But the last step of all
+//! three kinds needs the metadata lock exclusively. A transaction that has read the table shares that lock
+//! until it ends. The change waits for it, and every later query waits behind the change, reads too.
+//!
+//! Simplified: the new schema has the same rows, and copying reads no pages. Replicas apply the copy's
+//! transactions in parallel with the table's, unless they write the same row. A change restarts if the
+//! primary fails. A query waits for the table as long as for a row. Long transactions run only at the
+//! primary, and never wait themselves.
 
 use super::MySql;
-use super::query::Asked;
+use super::query::PendingQuery;
 use crate::binlog::{Change, Entry, schema_cell};
 use crate::event::{SqlEvent, SqlHost, SqlTimer, SqlToken};
 use crate::message::SqlMessage;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_workload::operation::{Cause, Cell, KeyId};
 
-/// Rows written anew in one piece of work.
+/// Number of rows that a table rebuild rewrites in one batch.
 const PIECE_ROWS: u32 = 50;
-/// Transactions replayed in one piece of work.
+/// Maximum number of transactions replayed onto the ghost table in one batch.
 const REPLAY_ENTRIES: u64 = 1_000;
-/// The table is locked when so few changes of rows are missing in its ghost.
+/// The cut-over starts once the ghost table lacks at most this many row changes.
 const NEARLY_THERE: usize = 20;
-/// A cut-over that took too long is tried again after this.
+/// Delay before retrying a schema change cut-over that timed out.
 const CUT_OVER_AGAIN_AFTER: SimDuration = SimDuration::from_ms(1_000);
-/// How often replicas are asked how far behind they are, and looked at again while they are too far.
+/// Interval at which an online schema change probes replica lag, and rechecks it while throttled.
 const LAG_EVERY: SimDuration = SimDuration::from_ms(100);
-/// A replica that says nothing for so long at the start is not waited for.
+/// Time from the start of a schema change after which a replica that has not reported its lag is ignored.
 const LAG_UNKNOWN_FOR: SimDuration = SimDuration::from_ms(1_000);
 
-/// One that is being made.
+/// A schema change in progress on a primary.
 #[derive(Clone)]
 pub(super) struct SchemaChange {
     number: u64,
-    stage: Stage,
+    stage: AlterPhase,
     work: Option<Work>,
     timer_set: bool,
-    /// Rows from this key on are not yet copied; none when all are.
+    /// The first key not yet copied to the ghost table, or `None` once all rows are copied.
     copy_from: Option<KeyId>,
-    /// Transactions up to this one are in the ghost table.
+    /// The sequence number up to which the binlog has been replayed onto the ghost table.
     after: u64,
-    /// No cut-over before this.
+    /// The earliest time for the next cut-over attempt.
     not_before: SimTime,
-    /// What replicas said how far behind they are, and when they were asked.
+    /// The lag that each replica last reported. `probed_at` is the time of the last probe.
     lags: Vec<(NodeId, SimDuration)>,
-    asked: Option<SimTime>,
+    probed_at: Option<SimTime>,
     began: SimTime,
 }
 
 #[derive(Clone, Copy)]
-enum Stage {
-    /// Waits until it has the table to itself.
+enum AlterPhase {
+    /// The schema change waits for exclusive use of the table.
     Locks { since: SimTime },
-    /// Writes rows anew, of which so many are left.
+    /// The schema change rewrites the table, with `left` of its `rows` remaining.
     Rebuilds { since: SimTime, rows: u32, left: u32 },
-    /// Waits for long transactions to end, with `rows` written anew.
+    /// The schema change has rewritten `rows` rows, and waits for long transactions to end.
     Awaits { since: SimTime, rows: u32 },
-    /// Has waited too long for them, and begins again later.
+    /// The schema change timed out waiting for long transactions, and will restart later.
     Rests,
-    /// This transaction creates the ghost table.
+    /// The schema change waits for transaction `sequence`, which creates the ghost table.
     Creates { sequence: u64 },
-    /// Fills it.
+    /// The schema change fills the ghost table.
     Copies,
-    /// Has locked the table for the rest.
+    /// The schema change has locked the table to replay the last writes.
     CutsOver { since: SimTime },
-    /// This transaction makes the change.
+    /// The schema change waits for transaction `sequence`, which completes it.
     Commits { since: SimTime, sequence: u64 },
 }
 
-/// What a core is at.
+/// The CPU work that a schema change has in flight.
 #[derive(Clone, Copy)]
 enum Work {
     Rebuild,
-    /// Transactions up to this one.
+    /// Replays the transactions up to `upto` onto the ghost table.
     Replay {
         upto: u64,
     },
-    /// Rows up to the one before this; none: to the last.
+    /// Copies the rows before key `next` to the ghost table, or all remaining rows if `next` is `None`.
     Copy {
         next: Option<KeyId>,
     },
@@ -102,30 +100,30 @@ enum Work {
 impl SchemaChange {
     fn locks_table(&self) -> bool {
         match self.stage {
-            Stage::Locks { .. }
-            | Stage::Rebuilds { .. }
-            | Stage::Awaits { .. }
-            | Stage::CutsOver { .. }
-            | Stage::Commits { .. } => true,
-            Stage::Creates { .. } | Stage::Copies | Stage::Rests => false,
+            AlterPhase::Locks { .. }
+            | AlterPhase::Rebuilds { .. }
+            | AlterPhase::Awaits { .. }
+            | AlterPhase::CutsOver { .. }
+            | AlterPhase::Commits { .. } => true,
+            AlterPhase::Creates { .. } | AlterPhase::Copies | AlterPhase::Rests => false,
         }
     }
 }
 
 impl MySql {
-    /// The schema change that it makes; zero if none.
+    /// Returns the number of the running schema change, or zero if none.
     pub(super) fn alters(&self) -> u64 {
         self.schema_change.as_ref().map_or(0, |change| change.number)
     }
 
-    /// A schema change that is being made: the rows that are done, and whether writes have to wait.
+    /// Returns the running schema change's number of finished rows, and whether it blocks writes.
     pub fn schema_change(&self) -> Option<(u32, bool)> {
         let change = self.schema_change.as_ref()?;
         let done = match (change.stage, change.copy_from) {
-            (Stage::Rebuilds { rows, left, .. }, _) => rows - left,
-            (Stage::Copies, Some(from)) => from,
-            (Stage::Locks { .. } | Stage::Creates { .. } | Stage::Rests, _) => 0,
-            (Stage::Awaits { rows, .. }, _) => rows,
+            (AlterPhase::Rebuilds { rows, left, .. }, _) => rows - left,
+            (AlterPhase::Copies, Some(from)) => from,
+            (AlterPhase::Locks { .. } | AlterPhase::Creates { .. } | AlterPhase::Rests, _) => 0,
+            (AlterPhase::Awaits { rows, .. }, _) => rows,
             _ => self.tables.row_count(),
         };
         Some((done, change.locks_table()))
@@ -135,25 +133,26 @@ impl MySql {
         self.schema_change.as_ref().is_some_and(SchemaChange::locks_table)
     }
 
-    /// Whether a schema change waits for the metadata lock, so that reads queue behind it.
+    /// Returns whether a schema change waits for the metadata lock, so that reads queue behind it.
     pub(super) fn reads_wait(&self) -> bool {
-        let waits =
-            |change: &SchemaChange| matches!(change.stage, Stage::Awaits { .. } | Stage::CutsOver { .. });
+        let waits = |change: &SchemaChange| {
+            matches!(change.stage, AlterPhase::Awaits { .. } | AlterPhase::CutsOver { .. })
+        };
         self.long_transactions > 0 && self.schema_change.as_ref().is_some_and(waits)
     }
 
-    /// Whether queries wait behind a schema change, which has the table or waits for it.
+    /// Returns whether queries are blocked by a schema change that holds or awaits the table lock.
     pub fn is_blocked_by_schema_change(&self) -> bool {
         self.table_is_locked() || self.reads_wait()
     }
 
-    /// A long transaction opens at the primary, or ends.
+    /// Opens or ends a long transaction at the primary.
     pub(super) fn long_transaction<P: SqlHost>(&mut self, is_open: bool, ctx: &mut Context<P>) {
         if is_open {
             self.long_transactions += u32::from(self.is_primary());
         } else {
             self.long_transactions = self.long_transactions.saturating_sub(1);
-            self.go_on_with_schema_change(ctx);
+            self.advance_schema_change(ctx);
         }
     }
 
@@ -171,14 +170,14 @@ impl MySql {
         let (now, online) = (ctx.monotonic(), self.settings.schema_change.online);
         self.schema_change = Some(SchemaChange {
             number,
-            stage: Stage::Locks { since: now },
+            stage: AlterPhase::Locks { since: now },
             work: None,
             timer_set: false,
             copy_from: None,
             after: 0,
             not_before: now,
             lags: Vec::new(),
-            asked: None,
+            probed_at: None,
             began: now,
         });
         let rows = self.tables.row_count();
@@ -190,53 +189,54 @@ impl MySql {
         if online {
             self.create_ghost(ctx);
         }
-        self.go_on_with_schema_change(ctx);
+        self.advance_schema_change(ctx);
     }
 
     pub fn on_give_up_alter<P: SqlHost>(&mut self, number: u64, ctx: &mut Context<P>) {
         let is_meant = |change: &mut SchemaChange| {
-            change.number <= number && !matches!(change.stage, Stage::Commits { .. })
+            change.number <= number && !matches!(change.stage, AlterPhase::Commits { .. })
         };
         if self.schema_change.take_if(is_meant).is_none() {
             return;
         }
         if self.settings.schema_change.online {
-            self.write_own(0, Change::DropGhost, Cell::default(), ctx);
+            self.write_internal(0, Change::DropGhost, Cell::default(), ctx);
         }
         ctx.output(SqlEvent::SchemaChangeGivenUp { shard: self.shard as u8, node: ctx.id() });
         self.schema_change_is_over(ctx);
     }
 
-    /// Writes may go on.
+    /// Resumes the queries and the row cleanup that a finished schema change had blocked.
     fn schema_change_is_over<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.serve_table_queue(ctx);
-        // That had to wait.
         self.clean_up(ctx);
     }
 
-    /// Takes the next step, if what it waits for has come.
-    pub(super) fn go_on_with_schema_change<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+    /// Advances the running schema change, if its current stage is complete.
+    pub(super) fn advance_schema_change<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let Some(change) = &mut self.schema_change else {
             return;
         };
         let has_sessions = self.transactions.as_ref().is_some_and(|open| !open.sessions.is_empty());
         let is_unused = self.pipeline.len() == 0 && self.locks.is_free() && !has_sessions;
         match change.stage {
-            Stage::Locks { since } if is_unused => {
+            AlterPhase::Locks { since } if is_unused => {
                 let rows = if self.settings.schema_change.instant { 0 } else { self.tables.row_count() };
-                change.stage = Stage::Rebuilds { since, rows, left: rows };
+                change.stage = AlterPhase::Rebuilds { since, rows, left: rows };
                 self.rebuild(ctx);
             }
-            Stage::Awaits { .. } | Stage::CutsOver { .. } if self.long_transactions > 0 => {}
-            Stage::Awaits { since, rows } => self.commit_schema_change(Change::Rebuild, since, rows, ctx),
-            Stage::Creates { sequence } if self.executed.sequence >= sequence => {
-                change.stage = Stage::Copies;
+            AlterPhase::Awaits { .. } | AlterPhase::CutsOver { .. } if self.long_transactions > 0 => {}
+            AlterPhase::Awaits { since, rows } => {
+                self.commit_schema_change(Change::Rebuild, since, rows, ctx)
+            }
+            AlterPhase::Creates { sequence } if self.executed.sequence >= sequence => {
+                change.stage = AlterPhase::Copies;
                 self.fill_ghost(ctx);
             }
-            Stage::CutsOver { since } if change.work.is_none() && is_unused => {
+            AlterPhase::CutsOver { since } if change.work.is_none() && is_unused => {
                 self.cut_over_table(since, ctx);
             }
-            Stage::Commits { since, sequence } if self.executed.sequence >= sequence => {
+            AlterPhase::Commits { since, sequence } if self.executed.sequence >= sequence => {
                 self.schema_change = None;
                 let locked = ctx.monotonic().since(since);
                 ctx.output(SqlEvent::SchemaChanged { shard: self.shard as u8, node: ctx.id(), locked });
@@ -246,8 +246,13 @@ impl MySql {
         }
     }
 
-    /// Asks for the metadata lock, for the last step.
-    fn await_lock<P: SqlHost>(&mut self, stage: Stage, longest: Option<SimDuration>, ctx: &mut Context<P>) {
+    /// Enters the final stage of a schema change, which waits for the metadata lock for at most `longest`.
+    fn await_lock<P: SqlHost>(
+        &mut self,
+        stage: AlterPhase,
+        longest: Option<SimDuration>,
+        ctx: &mut Context<P>,
+    ) {
         if let Some(change) = &mut self.schema_change {
             change.stage = stage;
         }
@@ -255,12 +260,12 @@ impl MySql {
             ctx.output(SqlEvent::AwaitsLock { node: ctx.id() });
         }
         if let Some(longest) = longest {
-            self.look_again_at_schema_change(longest, ctx);
+            self.arm_schema_change_timer(longest, ctx);
         }
-        self.go_on_with_schema_change(ctx);
+        self.advance_schema_change(ctx);
     }
 
-    /// The transaction that makes the change.
+    /// Writes the transaction that completes the schema change.
     fn commit_schema_change<P: SqlHost>(
         &mut self,
         change: Change,
@@ -270,13 +275,13 @@ impl MySql {
     ) {
         let sequence = self.pipeline.assigned() + 1;
         if let Some(made) = &mut self.schema_change {
-            made.stage = Stage::Commits { since, sequence };
+            made.stage = AlterPhase::Commits { since, sequence };
             let cell = schema_cell(made.number, rows);
-            self.write_own(0, change, cell, ctx);
+            self.write_internal(0, change, cell, ctx);
         }
     }
 
-    /// What a core was at is done.
+    /// Continues a schema change after a batch of CPU work has finished.
     pub(super) fn altered<P: SqlHost>(&mut self, number: u64, ctx: &mut Context<P>) {
         let is_meant = |change: &&mut SchemaChange| change.number == number;
         let Some(work) = self.schema_change.as_mut().filter(is_meant).and_then(|change| change.work.take())
@@ -296,23 +301,23 @@ impl MySql {
         };
         change.timer_set = false;
         match change.stage {
-            Stage::Copies => self.fill_ghost(ctx),
-            Stage::Awaits { .. } => {
-                change.stage = Stage::Rests;
+            AlterPhase::Copies => self.fill_ghost(ctx),
+            AlterPhase::Awaits { .. } => {
+                change.stage = AlterPhase::Rests;
                 ctx.output(SqlEvent::StopsWaiting { node: ctx.id() });
                 self.postpone(ctx);
             }
-            Stage::Rests => {
-                change.stage = Stage::Locks { since: ctx.monotonic() };
-                self.go_on_with_schema_change(ctx);
+            AlterPhase::Rests => {
+                change.stage = AlterPhase::Locks { since: ctx.monotonic() };
+                self.advance_schema_change(ctx);
             }
-            Stage::CutsOver { since } => {
+            AlterPhase::CutsOver { since } => {
                 let now = ctx.monotonic();
                 if now.since(since) < self.settings.schema_change.cut_over_max {
-                    self.look_again_at_schema_change(LAG_EVERY, ctx);
+                    self.arm_schema_change_timer(LAG_EVERY, ctx);
                     return;
                 }
-                change.stage = Stage::Copies;
+                change.stage = AlterPhase::Copies;
                 change.not_before = now + CUT_OVER_AGAIN_AFTER;
                 ctx.output(SqlEvent::CutOverPostponed { shard: self.shard as u8, node: ctx.id() });
                 self.postpone(ctx);
@@ -321,13 +326,13 @@ impl MySql {
         }
     }
 
-    /// Lets the queries go on that waited, and tries again later.
+    /// Unblocks the waiting queries, and retries the schema change later.
     fn postpone<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.serve_table_queue(ctx);
-        self.look_again_at_schema_change(CUT_OVER_AGAIN_AFTER, ctx);
+        self.arm_schema_change_timer(CUT_OVER_AGAIN_AFTER, ctx);
     }
 
-    fn look_again_at_schema_change<P: SqlHost>(&mut self, after: SimDuration, ctx: &mut Context<P>) {
+    fn arm_schema_change_timer<P: SqlHost>(&mut self, after: SimDuration, ctx: &mut Context<P>) {
         if let Some(change) = &mut self.schema_change
             && !change.timer_set
         {
@@ -338,16 +343,16 @@ impl MySql {
 
     // Blocking.
 
-    /// Writes the next rows anew.
+    /// Rewrites the next batch of rows of a blocking schema change.
     fn rebuild<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        let Some(SchemaChange { stage: Stage::Rebuilds { since, rows, left }, number, work, .. }) =
+        let Some(SchemaChange { stage: AlterPhase::Rebuilds { since, rows, left }, number, work, .. }) =
             &mut self.schema_change
         else {
             return;
         };
         if *left == 0 {
             let (since, rows) = (*since, *rows);
-            self.await_lock(Stage::Awaits { since, rows }, self.settings.schema_change.lock_wait, ctx);
+            self.await_lock(AlterPhase::Awaits { since, rows }, self.settings.schema_change.lock_wait, ctx);
             return;
         }
         *work = Some(Work::Rebuild);
@@ -357,13 +362,13 @@ impl MySql {
         ctx.submit_work(duration, SqlToken::Altered { number });
     }
 
-    /// Core time for writing so many rows anew.
+    /// Returns the CPU time to rewrite `rows` rows.
     fn rewriting<P: SqlHost>(&mut self, rows: u32, ctx: &mut Context<P>) -> SimDuration {
         let each = self.settings.schema_change.row_service.sample(ctx.random());
         SimDuration((each + self.settings.encryption.per_io).0 * u64::from(rows))
     }
 
-    /// Takes the next piece of a rebuild that a replica repeats; how long it takes.
+    /// Takes the next batch of a table rebuild on a replica. Returns the rows left and the batch's CPU time.
     pub(super) fn repeat_rebuild<P: SqlHost>(
         &mut self,
         left: u32,
@@ -375,19 +380,19 @@ impl MySql {
 
     // Online.
 
-    /// Begins with an empty ghost table.
+    /// Starts or restarts an online schema change with an empty ghost table.
     fn create_ghost<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let sequence = self.pipeline.assigned() + 1;
         if let Some(change) = &mut self.schema_change {
-            change.stage = Stage::Creates { sequence };
+            change.stage = AlterPhase::Creates { sequence };
             change.copy_from = Some(0);
             change.after = sequence;
-            self.write_own(0, Change::CreateGhost, Cell::default(), ctx);
+            self.write_internal(0, Change::CreateGhost, Cell::default(), ctx);
         }
     }
 
-    /// Changes of rows that are in the binlog and not in the ghost table: how many, and up to which
-    /// transaction; none if the binlog does not reach back far enough.
+    /// Returns the number of row changes in the next batch to replay onto the ghost table, and the batch's
+    /// last sequence number. Returns `None` if the binlog no longer reaches back to `after`.
     fn missing_in_ghost(&self, after: u64) -> Option<(usize, u64)> {
         let upto = self.executed.sequence.min(after + REPLAY_ENTRIES);
         if after + 1 < self.log.first() {
@@ -397,7 +402,7 @@ impl MySql {
         Some((entries.flat_map(Entry::rows).count(), upto))
     }
 
-    /// Does the next of what there is to do: replay, copy, or cut over.
+    /// Takes the next step of an online schema change: replay, copy, or cut over.
     fn fill_ghost<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let Some(change) = self.schema_change.as_ref().filter(|change| change.work.is_none()) else {
             return;
@@ -412,12 +417,12 @@ impl MySql {
         match copy_from {
             None if is_nearly_there && now >= not_before => {
                 let longest = self.settings.schema_change.cut_over_max;
-                self.await_lock(Stage::CutsOver { since: now }, Some(longest), ctx);
+                self.await_lock(AlterPhase::CutsOver { since: now }, Some(longest), ctx);
             }
             _ if missing > 0 => self.begin_replay(missing, upto, ctx),
-            Some(_) if self.replicas_are_behind(ctx) => self.look_again_at_schema_change(LAG_EVERY, ctx),
+            Some(_) if self.replicas_are_behind(ctx) => self.arm_schema_change_timer(LAG_EVERY, ctx),
             Some(from) => self.begin_copy(from, ctx),
-            None => self.look_again_at_schema_change(LAG_EVERY, ctx),
+            None => self.arm_schema_change_timer(LAG_EVERY, ctx),
         }
     }
 
@@ -440,11 +445,11 @@ impl MySql {
         let rows: Vec<_> = entries.flat_map(Entry::rows).collect();
         change.after = upto;
         for (key, row) in rows {
-            self.write_own(key, Change::Ghost, row, ctx);
+            self.write_internal(key, Change::Ghost, row, ctx);
         }
         match self.schema_change.as_ref().map(|change| change.stage) {
-            Some(Stage::Copies) => self.fill_ghost(ctx),
-            _ => self.go_on_with_schema_change(ctx),
+            Some(AlterPhase::Copies) => self.fill_ghost(ctx),
+            _ => self.advance_schema_change(ctx),
         }
     }
 
@@ -477,20 +482,20 @@ impl MySql {
         for key in from..next.unwrap_or(self.settings.keys.len() as KeyId) {
             let row = self.row(key);
             if row.content.version > 0 {
-                self.write_own(key, Change::Ghost, row, ctx);
+                self.write_internal(key, Change::Ghost, row, ctx);
             }
         }
-        self.look_again_at_schema_change(self.settings.schema_change.chunk_every, ctx);
+        self.arm_schema_change_timer(self.settings.schema_change.chunk_every, ctx);
     }
 
-    /// Asks replicas how far behind they are; whether one is too far, as far as is known.
+    /// Probes the replicas' lag, and returns whether any is too far behind or has yet to report.
     fn replicas_are_behind<P: SqlHost>(&mut self, ctx: &mut Context<P>) -> bool {
         let now = ctx.monotonic();
         let Some(change) = &mut self.schema_change else {
             return false;
         };
-        if change.asked.is_none_or(|asked| now.since(asked) >= LAG_EVERY) {
-            change.asked = Some(now);
+        if change.probed_at.is_none_or(|probed_at| now.since(probed_at) >= LAG_EVERY) {
+            change.probed_at = Some(now);
             for replica in self.subscribers.iter().map(|subscriber| subscriber.node()) {
                 ctx.send(replica, SqlMessage::LagProbe);
             }
@@ -508,7 +513,7 @@ impl MySql {
         }
     }
 
-    /// The table is locked, and nobody is at it.
+    /// Replays the last writes and swaps in the ghost table, once the table is locked and idle.
     fn cut_over_table<P: SqlHost>(&mut self, since: SimTime, ctx: &mut Context<P>) {
         let Some(change) = &self.schema_change else {
             return;
@@ -519,7 +524,7 @@ impl MySql {
             }
             Some((missing, upto)) if missing > 0 => self.begin_replay(missing, upto, ctx),
             _ => {
-                // It is not what it should be: anew.
+                // // The ghost table is inconsistent, so start over.
                 self.create_ghost(ctx);
                 self.serve_table_queue(ctx);
             }
@@ -528,28 +533,28 @@ impl MySql {
 
     // Queries that wait.
 
-    /// A query that comes while the table is locked.
-    pub(super) fn wait_for_table<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
-        match self.lock_waiters.insert(ctx.monotonic(), asked) {
+    /// Queues a query that arrives while the table is locked.
+    pub(super) fn wait_for_table<P: SqlHost>(&mut self, query: PendingQuery, ctx: &mut Context<P>) {
+        match self.lock_waiters.insert(ctx.monotonic(), query) {
             Ok(waiter) => {
                 self.locks.wait_for_table(waiter);
                 if let Some(at) = self.lock_waiters.arm() {
                     ctx.set_timer_at(at, SqlTimer::AttemptTimeOut);
                 }
             }
-            Err(asked) => self.refuse(&asked, Cause::Overloaded, ctx),
+            Err(query) => self.refuse(&query, Cause::Overloaded, ctx),
         }
     }
 
-    /// The table is free: whoever waited goes on, in the order in which they came.
+    /// Resumes the queries that waited for the table lock, in arrival order.
     fn serve_table_queue<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         for waiter in self.locks.take_table_queue() {
-            let Some(asked) = self.lock_waiters.remove(waiter) else { continue };
-            match self.objection(&asked, ctx.clock()) {
-                Some(cause) => self.refuse(&asked, cause, ctx),
-                None if self.is_transactional(&asked) => self.run_statement(asked, ctx),
-                None if asked.request.is_write() => self.lock_and_write(asked, ctx),
-                None => self.run(asked, ctx),
+            let Some(query) = self.lock_waiters.remove(waiter) else { continue };
+            match self.refusal_cause(&query, ctx.clock()) {
+                Some(cause) => self.refuse(&query, cause, ctx),
+                None if self.is_transactional(&query) => self.run_statement(query, ctx),
+                None if query.request.is_write() => self.lock_and_write(query, ctx),
+                None => self.run(query, ctx),
             }
         }
     }

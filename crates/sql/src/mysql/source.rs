@@ -1,4 +1,4 @@
-//! Replication at the source: serves the log from a position on, or a copy of everything.
+//! The source's side of replication: serves the binlog from a position, or a full snapshot.
 
 use super::MySql;
 use crate::binlog::{Entry, Position, is_prefix};
@@ -9,25 +9,28 @@ use faultline_engine::order::ascending;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use std::rc::Rc;
 
-/// Transactions in one batch of catching up, and batches sent for one pull.
+/// Maximum number of transactions in one catch-up batch sent to a replica.
 pub(super) const BATCH_ENTRIES: u64 = 256;
 pub(super) const BATCHES_PER_PULL: u64 = 16;
-/// A pull that repeats another within this time was sent before the answer to that one could arrive.
+/// A replica's binlog request that repeats within this time is ignored, because it was sent before the first
+/// reply could arrive.
 const REPEATED_WITHIN: SimDuration = SimDuration::from_ms(100);
 
 /// A replica that follows this source.
 #[derive(Clone)]
 pub(super) struct Subscriber {
     node: NodeId,
-    /// The last transaction that was sent to it.
+    /// The sequence number of the last transaction sent to the replica.
     sent: u64,
-    /// The last one that it said is on its disk.
+    /// The highest sequence number that the replica has acknowledged as on disk.
     acknowledged: u64,
-    /// The copy it is taking.
+    /// The snapshot that the replica is copying, if any.
     snapshot: Option<Tables>,
-    /// Its last pull of more than a batch, and when that was answered.
+    /// The binlog position of the replica's last request that needed more than one batch, and when that
+    /// request was answered.
     long_pull: Option<(Position, SimTime)>,
-    /// When the answer to its last pull has left, if it had to wait for the wire.
+    /// The time when the reply to the replica's last pull finishes transmitting, if it had to queue for the
+    /// link.
     sending_until: Option<SimTime>,
 }
 
@@ -38,12 +41,13 @@ impl Subscriber {
 }
 
 impl MySql {
-    /// For each commit or read that waits for confirmations, the servers that have not confirmed it.
+    /// Yields the servers whose acknowledgements are outstanding, once for every commit or read that waits
+    /// for them.
     pub fn awaited(&self, own: NodeId) -> impl Iterator<Item = NodeId> + '_ {
         let waits = self.settings.confirmations() > 0 && !self.pipeline.degraded;
         let (first, commits) = (self.executed.sequence + 1, if waits { self.uncommitted() } else { 0 });
-        let has_confirmed = move |place: usize, node: NodeId| match self.raft() {
-            Some(raft) => raft.match_index(place) >= first,
+        let has_confirmed = move |index: usize, node: NodeId| match self.raft() {
+            Some(raft) => raft.match_index(index) >= first,
             None => self
                 .subscribers
                 .iter()
@@ -51,12 +55,12 @@ impl MySql {
         };
         let reads = self.unconfirmed().count();
         let others = self.servers().iter().copied().enumerate().filter(move |(_, node)| *node != own);
-        others.flat_map(move |(place, node)| {
-            std::iter::repeat_n(node, reads + if has_confirmed(place, node) { 0 } else { commits })
+        others.flat_map(move |(index, node)| {
+            std::iter::repeat_n(node, reads + if has_confirmed(index, node) { 0 } else { commits })
         })
     }
 
-    /// Writes that wait for the lock of a row.
+    /// Returns the number of queries that wait for a lock.
     pub fn lock_waiters(&self) -> usize {
         self.lock_waiters.len() + self.waiting_requests().count()
     }
@@ -93,14 +97,14 @@ impl MySql {
             return;
         }
         self.subscribers[at].snapshot = None;
-        // On a thin wire a replica hears nothing for as long as a batch takes, and asks again for what is on its way.
+        // // On a slow link, a replica hears nothing while a batch is in transit, and requests it again.
         let Subscriber { sent, sending_until, .. } = self.subscribers[at];
         if position.sequence < sent
             && sending_until.is_some_and(|until| ctx.monotonic() < until + REPEATED_WITHIN)
         {
             return;
         }
-        // Heartbeats and pulls that a cut or a pause has held back come all at once.
+        // // Heartbeats and pulls delayed by a partition or a pause all arrive at once.
         if end > position.sequence + BATCH_ENTRIES {
             let (now, last) = (ctx.monotonic(), &mut self.subscribers[at].long_pull);
             if last.is_some_and(|(from, then)| from == position && now.since(then) < REPEATED_WITHIN) {
@@ -122,12 +126,13 @@ impl MySql {
         self.subscribers[at].sending_until = ctx.sending_until(replica);
     }
 
-    /// Transactions from one to another, as far as the log has them.
+    /// Returns the transactions from `first` to `last` inclusive that are still in the binlog.
     pub(super) fn logged_between(&self, first: u64, last: u64) -> Rc<[Entry]> {
         (first..=last).filter_map(|sequence| self.log.get(sequence).cloned()).collect()
     }
 
-    /// Where no commit waits for a replica, the answer leaves first, and the transaction a moment later.
+    /// Schedules the dump thread. With asynchronous replication, the client's reply leaves first and the
+    /// transaction a moment later.
     pub(super) fn wake_dump_thread<P: SqlHost>(&mut self, upto: u64, ctx: &mut Context<P>) {
         if self.subscribers.is_empty() || self.settings.binlog_send == SimDuration::ZERO {
             self.dump(upto, ctx);
@@ -137,12 +142,13 @@ impl MySql {
         self.pipeline.dump_woken = upto;
     }
 
-    /// Sends everything up to a transaction to those who have all before it; others pull.
+    /// Pushes the transactions up to `upto` to the replicas that are caught up. Lagging replicas pull
+    /// instead.
     pub(super) fn dump<P: SqlHost>(&mut self, upto: u64, ctx: &mut Context<P>) {
         if !self.is_primary() {
             return;
         }
-        // It may have been woken in an earlier term as primary.
+        // // The dump thread may have been woken during an earlier term as primary.
         let upto = upto.min(self.pipeline.shippable(self.settings.storage.binlog_sync, self.logged_to()));
         self.pipeline.dumped = self.pipeline.dumped.max(upto);
         for at in 0..self.subscribers.len() {
@@ -151,7 +157,7 @@ impl MySql {
                 continue;
             }
             let (node, first) = (subscriber.node, subscriber.sent + 1);
-            // One that is far behind has been sent as much as it can take, and pulls the rest.
+            // // A replica that is far behind has been sent all that it can take, and pulls the rest.
             if upto - first >= BATCH_ENTRIES {
                 continue;
             }
@@ -168,12 +174,12 @@ impl MySql {
         }
     }
 
-    pub(super) fn tell_subscribers<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+    pub(super) fn send_heartbeats<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if !self.is_primary() {
             return;
         }
         let (epoch, sequence) = (self.epoch, self.pipeline.dumped);
-        // A replica that has all that was sent is as old as the first commit that was not.
+        // // A replica that has everything sent so far is only as fresh as the first unsent commit.
         let unsent = self.log.get(sequence + 1).filter(|_| sequence < self.pipeline.dump_woken);
         let local_time = unsent.map_or(ctx.local_time(), |entry| entry.committed_at);
         for subscriber in &self.subscribers {
@@ -181,7 +187,7 @@ impl MySql {
         }
     }
 
-    /// How far so many replicas are at least, by what they have on disk.
+    /// Returns the highest sequence number that at least `replicas` replicas have on disk.
     pub(super) fn acknowledged_by(&self, replicas: usize) -> u64 {
         if replicas == 0 {
             return u64::MAX;
@@ -203,7 +209,7 @@ impl MySql {
         let subscriber = self.subscribers.iter_mut().find(|subscriber| subscriber.node == replica);
         if let Some(subscriber) = subscriber.filter(|subscriber| subscriber.snapshot.is_none()) {
             subscriber.acknowledged = subscriber.acknowledged.max(sequence.min(subscriber.sent));
-            self.acknowledgement_came(ctx);
+            self.on_replica_ack(ctx);
         }
     }
 

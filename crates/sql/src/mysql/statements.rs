@@ -1,9 +1,9 @@
-//! Statements of transactions at a primary: it hands them to its concurrency control, and answers when that does.
+//! Transaction statements at a primary, which passes them to concurrency control and relays the results.
 //!
-//! Where a run has transactions, single reads and writes go this way too, as transactions of one statement.
+//! If a run uses transactions, single reads and writes take this path too, as autocommit transactions.
 
 use super::MySql;
-use super::query::Asked;
+use super::query::PendingQuery;
 use crate::abandoned::Abandoned;
 use crate::event::{SqlEvent, SqlHost, SqlTimer};
 use crate::message::Row;
@@ -15,11 +15,11 @@ use faultline_workload::operation::{
 use faultline_workload::transaction::TransactionId;
 use std::collections::BTreeMap;
 
-/// How often deleted rows are purged, and idle transactions are looked for.
+/// Interval at which deleted rows are purged and idle transactions are rolled back.
 pub(crate) const SWEEP_EVERY: SimDuration = SimDuration::from_ms(1_000);
-/// Transactions that a server has open at most.
+/// Maximum number of open transactions on one server.
 const SESSIONS_MAX: usize = 65_536;
-/// Marks the identity that a server gives to a statement without a transaction.
+/// The bit that marks the transaction IDs which a server assigns to autocommit statements.
 const AUTOCOMMIT: u64 = 1 << 61;
 
 /// The open transactions of a primary.
@@ -29,7 +29,8 @@ pub(super) struct Transactions {
     pub sessions: BTreeMap<TransactionId, Session>,
     abandoned: Abandoned,
     autocommits: u64,
-    /// An answer can commit a transaction and so cause further answers. The outermost call sends them all.
+    /// Guards against re-entry: one result can commit a transaction and cause further results, and the
+    /// outermost call sends them all.
     is_answering: bool,
 }
 
@@ -37,20 +38,20 @@ pub(super) struct Transactions {
 pub(super) struct Session {
     pub state: State,
     caller: NodeId,
-    /// The operation of its first statement, which names its client.
+    /// The operation of the transaction's first statement, which identifies its client.
     opened_by: OperationId,
     used: SimTime,
     statement: Option<Statement>,
-    /// The rows that it has locked exclusively, and since when.
+    /// The rows that the transaction has locked exclusively, each with its acquisition time.
     locked: Vec<(KeyId, SimTime)>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum State {
     Active,
-    /// An entry of it is on its way into the binlog.
+    /// The transaction's entry is passing through the commit pipeline.
     Logging,
-    /// It has promised to commit, and waits for the decision.
+    /// The transaction is prepared, and waits for the commit decision.
     Prepared {
         since: SimTime,
         is_overdue: bool,
@@ -59,9 +60,9 @@ pub(super) enum State {
 
 #[derive(Clone, Copy)]
 struct Statement {
-    asked: Asked,
+    query: PendingQuery,
     waits_since: Option<SimTime>,
-    /// When PostgreSQL looks for a deadlock; none once it has.
+    /// The time of PostgreSQL's deadlock check for this statement, or `None` if no check is pending.
     check_at: Option<SimTime>,
 }
 
@@ -72,7 +73,7 @@ impl Session {
 }
 
 impl MySql {
-    /// Its concurrency control, while it is a primary that has had a transaction.
+    /// Returns the server's concurrency control, or `None` unless it is a primary that has run a transaction.
     pub fn manager(&self) -> Option<&Manager> {
         self.transactions.as_ref().map(|transactions| &transactions.manager)
     }
@@ -84,33 +85,33 @@ impl MySql {
             .map(|(id, session)| (*id, session))
     }
 
-    /// An operation of an open transaction's client.
+    /// Returns the operation that opened transaction `id`, if that is still open.
     pub fn operation_of(&self, id: TransactionId) -> Option<OperationId> {
         Some(self.transactions.as_ref()?.sessions.get(&id)?.opened_by)
     }
 
-    /// The statements that wait for a lock and are in no deadlock, each with the transaction that it waits for.
+    /// Returns the statements that wait for a lock outside any deadlock, each with the blocking transaction.
     pub fn blocked_statements(&self) -> impl Iterator<Item = (OperationId, TransactionId)> + '_ {
         self.sessions().filter_map(|(id, session)| {
             let (statement, manager) = (session.statement?, self.manager()?);
             let is_settled = statement.check_at.is_none() && !manager.is_deadlocked(id);
-            Some((statement.asked.request.id, manager.blocker(id).filter(|_| is_settled)?))
+            Some((statement.query.request.id, manager.blocker(id).filter(|_| is_settled)?))
         })
     }
 
-    /// The statements that wait for a lock.
+    /// Returns the statements that wait for a lock.
     pub fn waiting_requests(&self) -> impl Iterator<Item = Request> + '_ {
-        self.sessions().filter_map(|(_, session)| Some(session.statement?.asked.request))
+        self.sessions().filter_map(|(_, session)| Some(session.statement?.query.request))
     }
 
-    pub(super) fn is_transactional(&self, asked: &Asked) -> bool {
+    pub(super) fn is_transactional(&self, query: &PendingQuery) -> bool {
         use OperationKind::{Join, Scan, Select, SelectTop, Top};
         self.settings.transactions.is_some()
             && self.is_primary()
-            && !matches!(asked.request.kind, Scan | Top | Join | Select | SelectTop)
+            && !matches!(query.request.kind, Scan | Top | Join | Select | SelectTop)
     }
 
-    /// It is made when it is first needed, from the rows of that moment.
+    /// Returns the primary's transaction state, creating it from the current rows on first use.
     pub(super) fn transactions(&mut self) -> &mut Transactions {
         let MySql { transactions, settings, tables, .. } = self;
         transactions.get_or_insert_with(|| {
@@ -130,39 +131,39 @@ impl MySql {
         })
     }
 
-    pub(super) fn run_statement<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
-        let (request, now) = (asked.request, ctx.monotonic());
-        // It may have waited for a page or for the table.
-        if let Some(cause) = self.objection(&asked, ctx.clock()) {
-            return self.refuse(&asked, cause, ctx);
+    pub(super) fn run_statement<P: SqlHost>(&mut self, query: PendingQuery, ctx: &mut Context<P>) {
+        let (request, now) = (query.request, ctx.monotonic());
+        // // The server's state may have changed while the statement waited for a page or the table.
+        if let Some(cause) = self.refusal_cause(&query, ctx.clock()) {
+            return self.refuse(&query, cause, ctx);
         }
         if let Some(id) = request.transaction_id().filter(|_| !request.kind.is_of_rows()) {
-            return self.conclude(id, asked, ctx);
+            return self.conclude(id, query, ctx);
         }
         let opens = request.transaction.is_none_or(|enlistment| enlistment.opens());
         if opens && request.needs_primary() && self.table_is_locked() {
-            return self.wait_for_table(asked, ctx);
+            return self.wait_for_table(query, ctx);
         }
         let transactions = self.transactions();
         transactions.autocommits += 1;
         let id = request.transaction_id().unwrap_or(TransactionId(AUTOCOMMIT | transactions.autocommits));
         if opens && transactions.sessions.len() >= SESSIONS_MAX {
-            return self.refuse(&asked, Cause::Overloaded, ctx);
+            return self.refuse(&query, Cause::Overloaded, ctx);
         }
         if opens && !transactions.sessions.contains_key(&id) && !transactions.abandoned.has(id) {
             transactions.manager.begin(id, request.transaction.is_none());
-            transactions.sessions.insert(id, Session::new(asked.proxy, request.id, now));
+            transactions.sessions.insert(id, Session::new(query.proxy, request.id, now));
         }
         let is_ready = |session: &&mut Session| session.state == State::Active && session.statement.is_none();
         let Some(session) = transactions.sessions.get_mut(&id).filter(is_ready) else {
-            return self.refuse(&asked, Cause::TransactionLost, ctx);
+            return self.refuse(&query, Cause::TransactionLost, ctx);
         };
-        session.statement = Some(Statement { asked, waits_since: None, check_at: None });
+        session.statement = Some(Statement { query, waits_since: None, check_at: None });
         transactions.manager.execute(id, request);
         self.answer_statements(ctx);
     }
 
-    /// Acts on all that the concurrency control has to say.
+    /// Processes all pending events from concurrency control: lock waits and statement results.
     pub(super) fn answer_statements<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         if std::mem::replace(&mut self.transactions().is_answering, true) {
             return;
@@ -174,7 +175,7 @@ impl MySql {
             }
         }
         self.transactions().is_answering = false;
-        self.go_on_with_schema_change(ctx);
+        self.advance_schema_change(ctx);
     }
 
     fn begin_wait<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
@@ -185,7 +186,7 @@ impl MySql {
         let is_crowded = sessions.len() > queue_max;
         let statement = sessions.get_mut(&id).and_then(|session| session.statement.as_mut());
         let Some(statement) = statement.filter(|_| manager.blocker(id).is_some()) else { return };
-        if is_crowded && manager.waiting_at(statement.asked.request.key) > queue_max {
+        if is_crowded && manager.waiting_at(statement.query.request.key) > queue_max {
             return self.roll_back(id, Cause::RowLocked, ctx);
         }
         statement.waits_since.get_or_insert(now);
@@ -193,13 +194,13 @@ impl MySql {
             statement.check_at = Some(now + chosen.deadlock_timeout);
             ctx.set_timer(chosen.deadlock_timeout, SqlTimer::LockWait { transaction: id });
         }
-        // The sweep finds a longer one, so that no timer stays in the queue for long.
+        // // The sweep catches longer time-outs, so that no timer stays queued for long.
         if timeout < SWEEP_EVERY {
             ctx.set_timer(timeout, SqlTimer::LockWait { transaction: id });
         }
     }
 
-    /// A statement may have waited for long enough to look for a deadlock, or for too long.
+    /// Rolls back a transaction whose lock wait has timed out, or runs its deadlock check if that is due.
     pub(super) fn check_wait<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
         let (now, timeout) = (ctx.monotonic(), self.settings.storage.lock_wait_timeout);
         let Some(transactions) = &mut self.transactions else { return };
@@ -216,15 +217,15 @@ impl MySql {
         }
     }
 
-    /// Takes the statement of a session, and reports how long it has waited.
-    fn end_statement<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) -> Option<Asked> {
+    /// Removes a session's current statement, and reports how long it waited for locks.
+    fn end_statement<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) -> Option<PendingQuery> {
         let session = self.transactions().sessions.get_mut(&id)?;
-        let Statement { asked, waits_since, .. } = session.statement.take()?;
+        let Statement { query, waits_since, .. } = session.statement.take()?;
         session.used = ctx.monotonic();
         if let Some(since) = waits_since {
             ctx.output(SqlEvent::LockWaited { waited: ctx.monotonic().since(since) });
         }
-        Some(asked)
+        Some(query)
     }
 
     fn answer_statement<P: SqlHost>(
@@ -233,13 +234,13 @@ impl MySql {
         result: Result<Reply, Cause>,
         ctx: &mut Context<P>,
     ) {
-        let Some(asked) = self.end_statement(id, ctx) else { return };
-        let request = asked.request;
+        let Some(query) = self.end_statement(id, ctx) else { return };
+        let request = query.request;
         let reply = match result {
             Ok(reply) => reply,
             Err(cause) => {
                 self.close_session(id, ctx.monotonic());
-                return self.refuse(&asked, cause, ctx);
+                return self.refuse(&query, cause, ctx);
             }
         };
         let locks = request.is_write() || request.kind == OperationKind::ReadForUpdate;
@@ -253,21 +254,21 @@ impl MySql {
             ..Response::ok(request.id, result, bytes)
         };
         match reply {
-            Reply::Written { .. } if is_autocommit => return self.commit_statement(id, asked, ctx),
+            Reply::Written { .. } if is_autocommit => return self.commit_statement(id, query, ctx),
             Reply::Written { before, after } => {
-                self.reply(&asked, served(Versioned { number: after.number, ..before }, 0), ctx);
+                self.reply(&query, served(Versioned { number: after.number, ..before }, 0), ctx);
             }
             Reply::Unmatched(cause, seen) => {
-                self.reply(&asked, Response { outcome: Outcome::Failed(cause), ..served(seen, 0) }, ctx);
+                self.reply(&query, Response { outcome: Outcome::Failed(cause), ..served(seen, 0) }, ctx);
             }
-            Reply::Row(row) => self.reply(&asked, served(row.content, row.bytes), ctx),
+            Reply::Row(row) => self.reply(&query, served(row.content, row.bytes), ctx),
             Reply::Rows(rows) => {
                 let own = rows
                     .into_iter()
                     .filter(|(key, _)| self.owns(*key))
                     .map(|(key, cell)| Row::of(key, &cell));
                 let rows = own.take(usize::from(request.rows)).collect();
-                self.reply_with_rows(&asked, served(Versioned::default(), 0), rows, ctx);
+                self.reply_with_rows(&query, served(Versioned::default(), 0), rows, ctx);
             }
         }
         if is_autocommit {
@@ -275,7 +276,8 @@ impl MySql {
         }
     }
 
-    /// An abort stands for a connection that is closed, so no deadline, lease or full queue keeps it from freeing locks.
+    /// Aborts a transaction. An abort stands for a closed connection, so it frees locks regardless of
+    /// deadlines, leases and full queues.
     pub(super) fn abort<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
         if self.is_primary() && self.settings.transactions.is_some() && self.state_of(id).is_none() {
             self.transactions().abandoned.note(id);
@@ -283,25 +285,26 @@ impl MySql {
         self.roll_back(id, Cause::Aborted, ctx);
     }
 
-    /// Rolls a transaction back, unless it commits or has promised to. Its waiting statement fails with this cause.
+    /// Rolls back a transaction unless it is committing or prepared. Its waiting statement fails with
+    /// `cause`.
     pub(super) fn roll_back<P: SqlHost>(&mut self, id: TransactionId, cause: Cause, ctx: &mut Context<P>) {
         if self.state_of(id) != Some(State::Active) {
             return;
         }
-        if let Some(asked) = self.end_statement(id, ctx) {
-            self.refuse(&asked, cause, ctx);
+        if let Some(query) = self.end_statement(id, ctx) {
+            self.refuse(&query, cause, ctx);
         }
         self.transactions().manager.roll_back(id);
         self.close_session(id, ctx.monotonic());
         self.answer_statements(ctx);
     }
 
-    /// Each transaction that waits for a lock, with the one that it waits for.
+    /// Returns the edges of the wait-for graph, as (waiting transaction, blocking transaction).
     pub fn wait_for_edges(&self) -> impl Iterator<Item = (TransactionId, TransactionId)> + '_ {
         self.sessions().filter_map(|(id, _)| Some((id, self.manager()?.blocker(id)?)))
     }
 
-    /// Whether an open transaction has sent nothing here after that time.
+    /// Returns whether an open transaction has been idle on this server since `since`.
     pub fn is_idle_since(&self, id: TransactionId, since: SimTime) -> bool {
         let session = self.transactions.as_ref().and_then(|transactions| transactions.sessions.get(&id));
         session.is_some_and(|session| {
@@ -334,12 +337,13 @@ impl MySql {
         lost.into_iter().for_each(|id| self.roll_back(id, Cause::TransactionLost, ctx));
     }
 
-    /// Its keys have changed, so the locks of open transactions may no longer protect what they have read.
+    /// Rolls back all active transactions after the key range has changed, because their locks may no longer
+    /// protect their reads.
     pub(super) fn roll_back_all<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.roll_back_where(&|_| true, ctx);
     }
 
-    /// A caller's process is gone, and its connections with it.
+    /// Rolls back the active transactions of a caller whose process has died.
     pub fn roll_back_of<P: SqlHost>(&mut self, caller: NodeId, ctx: &mut Context<P>) {
         self.roll_back_where(&|session| session.caller == caller, ctx);
     }
@@ -361,12 +365,13 @@ impl MySql {
         );
     }
 
-    /// It is no primary any more. What it has prepared stays in its tables.
+    /// Drops all transaction state when the server stops being primary. Prepared transactions stay in the
+    /// tables.
     pub(super) fn forget_transactions<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let sessions =
             self.transactions.take().into_iter().flat_map(|transactions| transactions.sessions.into_values());
         for statement in sessions.filter_map(|session| session.statement) {
-            self.refuse(&statement.asked, Cause::NotPrimary, ctx);
+            self.refuse(&statement.query, Cause::NotPrimary, ctx);
         }
     }
 }

@@ -1,24 +1,22 @@
 //! Buffering during a failover: writes wait for the new primary instead of failing.
 //!
-//! Its limits are those of VTGate's buffer (Vitess 20), which is for planned changes
-//! only. It begins when a shard turns out to have no
-//! primary, keeps a query for a window at most and a failover for its maximum,
-//! holds a number of queries over all shards (the oldest is given up for a new
-//! one), does not begin again too soon after the last failover, and lets so many
-//! queries at once go on when the new primary is known.
+//! The limits are those of VTGate's buffer (Vitess 20), which serves planned changes only. Buffering starts
+//! when a shard is found to have no primary. Both the wait of one query and the whole failover have a time
+//! limit. The size is bounded over all shards, and a new query evicts the oldest. Buffering does not restart
+//! too soon after a failover. Once the new primary is known, the buffer drains with bounded concurrency.
 
 use crate::settings::Buffering;
 use faultline_engine::{SimTime, Ticket};
 use std::collections::VecDeque;
 
-/// One shard's buffer.
+/// A query proxy's failover buffer for one shard.
 #[derive(Clone, Debug, Default)]
 pub struct ShardBuffer {
-    /// When each came, oldest first.
+    /// The buffered queries with their arrival times, oldest first.
     waiting: VecDeque<(SimTime, Ticket)>,
     began: Option<SimTime>,
     ended: Option<SimTime>,
-    /// Queries that were let go and are not answered yet.
+    /// Number of queries released from the buffer and not yet answered.
     draining: u32,
 }
 
@@ -35,12 +33,12 @@ impl ShardBuffer {
         self.waiting.is_empty()
     }
 
-    /// Whether a query may be kept: buffering is on, or may begin now.
+    /// Returns whether a query may be buffered: buffering is active, or may start now.
     pub fn accepts(&self, now: SimTime, settings: &Buffering) -> bool {
         self.is_on() || self.ended.is_none_or(|ended| now.since(ended) >= settings.failovers_apart)
     }
 
-    /// Keeps a query; true if buffering begins with it.
+    /// Buffers a query, and returns whether that starts buffering.
     pub fn keep(&mut self, now: SimTime, query: Ticket) -> bool {
         self.waiting.push_back((now, query));
         let begins = self.began.is_none();
@@ -56,7 +54,7 @@ impl ShardBuffer {
         self.waiting.pop_front().map(|(_, query)| query)
     }
 
-    /// Takes out what has waited for longer than the window.
+    /// Removes and returns the oldest buffered query if it has exceeded the buffer window.
     pub fn expired(&mut self, now: SimTime, settings: &Buffering) -> Option<Ticket> {
         let came = self.oldest()?;
         if now.since(came) >= settings.window { self.give_up_oldest() } else { None }
@@ -66,15 +64,15 @@ impl ShardBuffer {
         self.began.is_some_and(|began| now.since(began) >= settings.failover_max)
     }
 
-    /// Ends buffering: from now on what waits is let go.
+    /// Ends buffering, so that the waiting queries can drain.
     pub fn end(&mut self, now: SimTime) {
         self.began = None;
         self.ended = Some(now);
         self.draining = 0;
     }
 
-    /// The next query to let go, if fewer than `drain` are under way.
-    pub fn next_to_go(&mut self, drain: u32) -> Option<Ticket> {
+    /// Releases the next buffered query, if buffering has ended and fewer than `drain` are in flight.
+    pub fn release_next(&mut self, drain: u32) -> Option<Ticket> {
         if self.is_on() || self.draining >= drain {
             return None;
         }
@@ -83,8 +81,8 @@ impl ShardBuffer {
         Some(query)
     }
 
-    /// A query that was let go is answered.
-    pub fn went(&mut self) {
+    /// Records that a query released from the buffer has finished.
+    pub fn finish_draining(&mut self) {
         self.draining = self.draining.saturating_sub(1);
     }
 }

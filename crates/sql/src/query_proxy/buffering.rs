@@ -1,15 +1,15 @@
-//! What a query proxy does with queries whose shard has no primary: keeps them, lets them go, gives them up.
+//! How a query proxy buffers, releases and evicts queries whose shard has no primary.
 
 use super::QueryProxy;
 use crate::event::{Part, SqlEvent, SqlHost, SqlTimer};
 use faultline_engine::{Context, SimDuration, Ticket};
 use faultline_workload::operation::{Cause, Outcome};
 
-/// How often the buffers are looked at while something waits in them.
+/// Interval at which non-empty failover buffers are checked for expired queries.
 const BUFFER_LOOK_EVERY: SimDuration = SimDuration::from_ms(10);
 
 impl QueryProxy {
-    /// Keeps a query until its shard has a primary; false if it can't be kept.
+    /// Buffers a query until its shard has a primary. Returns `false` if the query cannot be buffered.
     pub(super) fn keep<P: SqlHost>(&mut self, part: Part, is_write: bool, ctx: &mut Context<P>) -> bool {
         let Some(settings) = self.settings.buffering else {
             return false;
@@ -21,7 +21,7 @@ impl QueryProxy {
             return false;
         }
         if self.buffered() >= settings.size as usize {
-            // The oldest of all makes room.
+            // // Evict the oldest query of any shard.
             let fullest = (0..self.buffers.len())
                 .filter(|shard| !self.buffers[*shard].is_empty())
                 .min_by_key(|shard| self.buffers[*shard].oldest());
@@ -32,7 +32,7 @@ impl QueryProxy {
         if let Some(query) = self.queries.get_mut(part.query)
             && let Some(drained) = query.drains.take()
         {
-            self.buffers[usize::from(drained)].went();
+            self.buffers[usize::from(drained)].finish_draining();
         }
         if self.buffers[shard].keep(now, part.query) {
             ctx.output(SqlEvent::BufferingBegan { shard: part.shard as u8, node: ctx.id() });
@@ -51,8 +51,8 @@ impl QueryProxy {
         }
     }
 
-    /// Looks for what has waited too long.
-    pub(super) fn look_at_buffers<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+    /// Fails the buffered queries that have expired, and ends buffering for failovers that take too long.
+    pub(super) fn expire_buffered<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let Some(settings) = self.settings.buffering else {
             return;
         };
@@ -64,8 +64,8 @@ impl QueryProxy {
             if self.buffers[shard].is_overdue(now, &settings) {
                 self.end_buffering(shard, ctx);
             } else if settings.planned_only {
-                // A read of several shards may have moved to another buffer, and left its turn here.
-                self.let_go(shard, ctx);
+                // // A multi-shard read may have moved to another buffer, and freed its drain slot here.
+                self.drain_buffer(shard, ctx);
             }
         }
         self.buffer_timer_set = self.buffers.iter().any(|buffer| buffer.is_on() || !buffer.is_empty());
@@ -78,14 +78,14 @@ impl QueryProxy {
         let kept = self.buffers[shard].len() as u32;
         self.buffers[shard].end(ctx.monotonic());
         ctx.output(SqlEvent::BufferingEnded { shard: shard as u8, node: ctx.id(), kept });
-        self.let_go(shard, ctx);
+        self.drain_buffer(shard, ctx);
     }
 
-    pub(super) fn let_go<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) {
+    pub(super) fn drain_buffer<P: SqlHost>(&mut self, shard: usize, ctx: &mut Context<P>) {
         let Some(settings) = self.settings.buffering else {
             return;
         };
-        while let Some(ticket) = self.buffers[shard].next_to_go(settings.drain) {
+        while let Some(ticket) = self.buffers[shard].release_next(settings.drain) {
             match self.queries.get_mut(ticket).filter(|query| query.drains.is_none()) {
                 Some(query) => {
                     query.drains = Some(shard as u16);
@@ -93,16 +93,16 @@ impl QueryProxy {
                     let part = Part::first(ticket, shard as u16, 0, round);
                     self.retry(part, ctx);
                 }
-                // It ran out of time meanwhile, or the buffer of another shard has let it go.
-                None => self.buffers[shard].went(),
+                // // The query has timed out, or another shard's buffer has released it.
+                None => self.buffers[shard].finish_draining(),
             }
         }
     }
 
     pub(super) fn drained<P: SqlHost>(&mut self, drains: Option<u16>, ctx: &mut Context<P>) {
         if let Some(shard) = drains {
-            self.buffers[usize::from(shard)].went();
-            self.let_go(usize::from(shard), ctx);
+            self.buffers[usize::from(shard)].finish_draining();
+            self.drain_buffer(usize::from(shard), ctx);
         }
     }
 }

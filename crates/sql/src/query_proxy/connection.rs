@@ -1,4 +1,4 @@
-//! What a query proxy does when a shard refuses a connection, resets one or stays silent.
+//! How a query proxy handles refused connections, resets and time-outs.
 
 use super::{QueryProxy, Sent};
 use crate::event::{SqlHost, SqlTimer};
@@ -6,12 +6,12 @@ use faultline_engine::{Context, NodeId, Ticket};
 use faultline_workload::operation::{Outcome, Response};
 
 impl QueryProxy {
-    /// For each attempt under way, the node that it waits for.
+    /// Returns the node that each attempt in flight waits for.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.sent.iter().map(|sent| sent.proxy)
     }
 
-    /// No process listens where an attempt went.
+    /// Handles a refused connection: sends the attempt to another node if possible, and otherwise fails it.
     pub fn on_refused<P: SqlHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let Some(sent) = self.sent.remove(ticket) else { return };
         let now = ctx.monotonic();
@@ -25,7 +25,7 @@ impl QueryProxy {
         }
     }
 
-    /// A process is gone, and with it all attempts that it had.
+    /// Fails all attempts sent to a process that has died, and aborts its transactions if it was a client.
     pub fn on_reset<P: SqlHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         for sent in self.sent.remove_where(|sent| sent.proxy == from) {
             self.attempt_failed(&sent, Outcome::RESET, ctx);
@@ -50,7 +50,7 @@ impl QueryProxy {
             let response = Response { shard: sent.part.shard, ..Response::ended(id, outcome) };
             return self.on_shard_answer(transaction, response, &[], ctx);
         }
-        self.tell_breaker(sent.part.shard, outcome, ctx);
-        self.judge_failure(sent.part, outcome, ctx);
+        self.update_breaker(sent.part.shard, outcome, ctx);
+        self.handle_failure(sent.part, outcome, ctx);
     }
 }

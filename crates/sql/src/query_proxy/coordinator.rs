@@ -23,11 +23,11 @@ use faultline_workload::operation::{Cause, KeyId, OperationId, OperationKind, Ou
 use faultline_workload::steps::Stepped;
 use faultline_workload::transaction::{Enlistment, TransactionId};
 
-/// One open transaction.
+/// The coordinator's state for one open transaction.
 #[derive(Clone)]
 pub(super) struct Coordinated {
     client: NodeId,
-    /// In the order of their first statements.
+    /// The shards that take part in the transaction, in the order of their first statements.
     participants: Vec<Participant>,
     round: Option<Round>,
     used: SimTime,
@@ -36,29 +36,30 @@ pub(super) struct Coordinated {
 #[derive(Clone, Copy)]
 struct Participant {
     shard: u16,
-    /// Where its statements go, and the epoch in which the first one went there.
+    /// The node that receives this shard's statements. `epoch` is the shard's epoch at the first statement.
     node: NodeId,
     epoch: u32,
-    /// The row of its first statement.
+    /// The key of the transaction's first statement on this shard.
     key: KeyId,
     has_written: bool,
 }
 
-/// A request of the client, and the shards that it waits for.
+/// The client's current request in a transaction, and the shard replies that it awaits.
 #[derive(Clone)]
 struct Round {
     request: Request,
-    /// What the shards were sent last.
+    /// The kind of operation last sent to the shards.
     sent: OperationKind,
     awaited: usize,
     failure: Option<Outcome>,
-    /// Of a commit: one for each shard that was asked to commit.
+    /// The replies of the shards that were asked to commit or for the transaction's status.
     answers: Vec<Response>,
     gathered: Gathered,
 }
 
 impl Coordinated {
-    /// The first shard that was written to decides, so that its own part needs no prepare.
+    /// Returns the participant that records the commit decision: the first shard written to, which then needs
+    /// no prepare.
     fn decider(&self) -> Participant {
         *self.participants.iter().find(|participant| participant.has_written).unwrap_or(&self.participants[0])
     }
@@ -129,7 +130,8 @@ impl QueryProxy {
         !self.settings.config.is_empty() && self.map.shards.len() > 1
     }
 
-    /// A shard remembers its commits, and keeps that record when the rows move away. So any shard can be the one that knows.
+    /// Asks every shard for a transaction's status. A shard keeps its commit records when rows move away, so
+    /// any shard may have the answer.
     pub(super) fn ask_all_for_status<P: SqlHost>(
         &mut self,
         client: NodeId,
@@ -232,7 +234,8 @@ impl QueryProxy {
         }
     }
 
-    /// A prepared part goes to the shard's primary of now. Everything else needs the connection that the transaction has.
+    /// Sends a request to a participant. Committing a prepared transaction goes to the shard's current
+    /// primary; all else uses the transaction's connection.
     fn call<P: SqlHost>(
         &mut self,
         mut to: Participant,
@@ -248,13 +251,13 @@ impl QueryProxy {
         }
         let part = Part::first(Ticket::default(), to.shard, 0, 0);
         let statement = request.transaction_id().filter(|_| is_awaited).map(|id| (id, request.id));
-        // There is room for a call of every transaction to every shard, and an abort beside it.
+        // // The table has room for one call and one abort per transaction and shard.
         if let Ok(ticket) = self.sent.insert(now, Sent { part, proxy: to.node, statement }) {
             self.send(to.node, shard, ticket, (request, self.sent.timeout()), ctx);
         }
     }
 
-    /// A shard has answered a call of a transaction, or will not.
+    /// Records a shard's reply or failure for a transaction, and continues once all shards have answered.
     pub(super) fn on_shard_answer<P: SqlHost>(
         &mut self,
         id: TransactionId,
@@ -291,12 +294,12 @@ impl QueryProxy {
         }
         round.awaited -= 1;
         if round.awaited == 0 {
-            self.go_on(id, response, ctx);
+            self.advance_transaction(id, response, ctx);
         }
     }
 
-    /// All shards of a step have answered, and this one last.
-    fn go_on<P: SqlHost>(&mut self, id: TransactionId, last: Response, ctx: &mut Context<P>) {
+    /// Takes a transaction's next step once all shards have answered. `last` is the final reply.
+    fn advance_transaction<P: SqlHost>(&mut self, id: TransactionId, last: Response, ctx: &mut Context<P>) {
         use OperationKind::{Abort, Commit, CommitPrepared, Decide, Prepare, Status};
         let transaction = &self.transactions[&id];
         let (decider, writers) = (transaction.decider(), transaction.other_writers());
@@ -306,7 +309,8 @@ impl QueryProxy {
         let next = transaction.participants.get(answers.len()).copied().filter(|_| is_best_effort);
         let has_committed = |answer: &Response| answer.outcome.is_ok() && answer.result.version != 0;
         match (sent, failure) {
-            // One shard that has it is enough. That it was aborted is sure only if all say so.
+            // // One shard that knows of the commit is enough. An abort is certain only if all shards report
+            // it.
             (Status, _) => {
                 let outcomes =
                     std::mem::take(&mut self.round(id).answers).into_iter().map(|answer| answer.outcome);
@@ -354,12 +358,12 @@ impl QueryProxy {
         }
     }
 
-    /// The second phase of textbook two-phase commit.
+    /// Sends the logged commit decision to the writing shards: the second phase of textbook two-phase commit.
     pub(super) fn announce_commit<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
         self.ask_shards(id, OperationKind::CommitPrepared, &self.transactions[&id].writers(), ctx);
     }
 
-    /// Ends a transaction, and tells its client.
+    /// Ends a transaction, and sends the outcome to its client.
     fn finish<P: SqlHost>(&mut self, id: TransactionId, outcome: Outcome, ctx: &mut Context<P>) {
         let Some(Coordinated {
             client,
@@ -382,7 +386,8 @@ impl QueryProxy {
         ctx.send(client, Stepped(answers.into()));
     }
 
-    /// Rolls back what can be rolled back. If nobody knows the decision, prepared shards stay in doubt.
+    /// Fails a transaction, and rolls it back where possible. If the decision is unknown, prepared shards
+    /// stay in doubt.
     fn fail<P: SqlHost>(&mut self, id: TransactionId, outcome: Outcome, ctx: &mut Context<P>) {
         let Round { request, sent, ref answers, .. } = *self.round(id);
         let ended: Vec<u16> =
@@ -407,7 +412,7 @@ impl QueryProxy {
         self.finish(id, outcome, ctx);
     }
 
-    /// Its client has given a transaction up, or is gone. A commit that has begun goes on.
+    /// Aborts a transaction whose client has given up or died. A commit that has begun continues.
     fn abandon<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
         let is_before_commit =
             |open: &Coordinated| open.round.as_ref().is_none_or(|round| round.sent.is_of_rows());

@@ -14,14 +14,16 @@ use crate::two_phase::DecisionLog;
 use faultline_engine::{Context, NodeId, SimDuration};
 use faultline_workload::transaction::TransactionId;
 
-/// The time from the logged decision to its first message. A crash in between leaves every shard in doubt.
+/// Delay between logging a commit decision and announcing it. A coordinator crash in between leaves every
+/// shard in doubt.
 const ANNOUNCE_AFTER: SimDuration = SimDuration(10_000);
 
-/// The decisions that are known to be on disk.
+/// The coordinator's commit decisions that are known to be on disk.
 #[derive(Clone, Default)]
 pub(super) struct Decisions {
     committed: DecisionLog,
-    /// The log was read at the start, and may have records that the last process had not synced.
+    /// Whether the decision log read at startup may still contain records that the previous process had not
+    /// synced.
     is_recovering: bool,
 }
 
@@ -33,7 +35,7 @@ impl Decisions {
 }
 
 impl QueryProxy {
-    /// Reads the log after a restart.
+    /// Reads the coordinator's decision log after a restart.
     pub fn recover<P: SqlHost>(&mut self, log: &DecisionLog, ctx: &mut Context<P>) {
         self.decisions = Decisions { committed: log.clone(), is_recovering: true };
         ctx.disk_sync(SqlToken::DecisionsRecovered);

@@ -1,4 +1,4 @@
-//! Putting the shards' answers to one query together.
+//! Scatter-gather: merges the shards' results for one query.
 
 use crate::event::SqlHost;
 use crate::message::Row;
@@ -9,7 +9,7 @@ use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::{OperationKind, Request, Response, Selected, SelectedRow, Versioned};
 use faultline_workload::tally::{COUNT_MAX, Tally};
 
-/// Rows that came so far.
+/// The rows received so far from the shards of one query.
 #[derive(Clone, Debug, Default)]
 pub struct Gathered {
     rows: Vec<Row>,
@@ -20,21 +20,22 @@ impl Gathered {
         self.rows.extend_from_slice(rows);
     }
 
-    /// The rows that the query asked for, in their order: the most written for a
-    /// top (equal ones by key), the first of its range for a scan.
+    /// Returns the merged rows, sorted and limited: by write count for a top query (ties by key), and in key
+    /// order for a scan.
     pub fn finish(self, request: &Request, keys: &KeySpace) -> Vec<Row> {
         let rows = self.rows;
-        let rank = |place: usize| match request.kind {
-            OperationKind::Top => u64::from(u32::MAX - rows[place].count) << 32 | u64::from(rows[place].key),
-            OperationKind::SelectTop => COUNT_MAX - Tally(rows[place].value).count(),
-            _ => u64::from(keys.rank(rows[place].key)),
+        let rank = |index: usize| match request.kind {
+            OperationKind::Top => u64::from(u32::MAX - rows[index].count) << 32 | u64::from(rows[index].key),
+            OperationKind::SelectTop => COUNT_MAX - Tally(rows[index].value).count(),
+            _ => u64::from(keys.rank(rows[index].key)),
         };
         let order = places_by(rows.len(), rank);
-        order.into_iter().take(usize::from(request.rows)).map(|place| rows[place as usize]).collect()
+        order.into_iter().take(usize::from(request.rows)).map(|index| rows[index as usize]).collect()
     }
 }
 
-/// Answers a query over many rows: with the rows themselves, if it asks for them.
+/// Replies to a multi-row query. Only a select gets the rows themselves; other queries get a checksum of the
+/// rows.
 pub fn answer_with_rows<P: SqlHost>(
     to: NodeId,
     kind: OperationKind,
@@ -50,14 +51,14 @@ pub fn answer_with_rows<P: SqlHost>(
     ctx.send(to, Selected { response, rows: rows.iter().map(selected).collect() });
 }
 
-/// The answer to whoever wants no rows, but what they amount to.
+/// Builds a response that summarizes `rows` by their digest, count and total size.
 pub fn standing_for(response: Response, rows: &[Row]) -> Response {
     let bytes = rows.iter().fold(0_u32, |sum, row| sum.saturating_add(row.bytes));
     let result = Versioned::of(digest(rows), rows.len() as u64);
     Response { result, bytes, ..response }
 }
 
-/// A number that stands for rows and their order, as the value of the answer.
+/// Returns an order-sensitive checksum of `rows`, used as the response's value.
 fn digest(rows: &[Row]) -> u64 {
     rows.iter().fold(0, |digest, row| mix(digest ^ u64::from(row.key) << 32 ^ u64::from(row.count)))
 }

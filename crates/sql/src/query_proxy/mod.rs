@@ -43,7 +43,7 @@ use buffer::ShardBuffer;
 use coordinator::Coordinated;
 use decisions::Decisions;
 use faultline_call::breaker::{CircuitBreaker, Passage};
-use faultline_call::retry::{RetryBudget, Verdict, backoff, judge};
+use faultline_call::retry::{RetryBudget, RetryDecision, backoff, judge};
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
 use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, OperationId, OperationKind, Outcome, Request, Response};
@@ -52,45 +52,49 @@ use gather::{Gathered, answer_with_rows};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// How often a query is sent on by a newer map, and the wait before the first time, doubled each time.
+/// Maximum number of times that a query is rerouted after a stale shard map. The delay starts at
+/// `REDIRECT_FIRST` and doubles.
 const REDIRECTS_MAX: u8 = 8;
 const REDIRECT_FIRST: SimDuration = SimDuration::from_ms(2);
-/// Core time to merge one row.
+/// CPU time to merge one result row.
 const MERGE_ROW: SimDuration = SimDuration(500);
 
-/// A client's operation.
+/// A client's query in flight at a query proxy.
 #[derive(Clone)]
 struct Query {
     client: NodeId,
     request: Request,
     deadline: SimTime,
-    /// A join has found its first row.
+    /// Whether a join has read its first row.
     joined: bool,
-    /// Raised when its parts are sent anew: answers to earlier ones don't count.
+    /// A counter raised whenever the query is dispatched to its shards again. Replies to earlier rounds are
+    /// ignored.
     round: u8,
-    /// Attempts that were sent and are not answered.
+    /// Number of attempts that were sent and are not yet answered.
     attempts_open: u8,
-    /// Shards that have not answered.
+    /// Number of shards that have not yet answered.
     open_parts: u16,
-    /// What the first failed part came to.
+    /// The outcome of the first per-shard subquery that failed.
     failure: Option<Outcome>,
-    /// An attempt to write has ended without saying whether it was done.
+    /// Whether a write attempt has ended with an unknown outcome.
     may_be_done: bool,
-    /// It goes on from the buffer, and counts there until it is answered.
+    /// The shard whose failover buffer released this query. Until it is answered, the query counts toward
+    /// that buffer's limit on released queries.
     drains: Option<u16>,
     gathered: Gathered,
 }
 
-/// An attempt at a part that was sent.
+/// An attempt in flight from a query proxy to a shard.
 #[derive(Clone)]
 struct Sent {
     part: Part,
     proxy: NodeId,
-    /// Of a call for a transaction, which is part of no query.
+    /// The transaction and operation that await this call, or `None` if the call belongs to a plain query or
+    /// is not awaited.
     statement: Option<(TransactionId, OperationId)>,
 }
 
-/// One query proxy.
+/// A stateless proxy that routes client queries to shards.
 #[derive(Clone)]
 pub struct QueryProxy {
     settings: Rc<SqlSettings>,
@@ -105,7 +109,7 @@ pub struct QueryProxy {
     buffers: Vec<ShardBuffer>,
     buffer_timer_set: bool,
     next_proxy: usize,
-    /// Nodes that did not answer, and until when they are avoided.
+    /// Unresponsive nodes, each with the time until which it is avoided.
     avoided: Vec<(NodeId, SimTime)>,
     map_requests: MapRequests,
     retries: u64,
@@ -142,17 +146,17 @@ impl QueryProxy {
         &self.map
     }
 
-    /// Queries under way.
+    /// Returns the number of queries and transactions in flight.
     pub fn in_flight(&self) -> usize {
         self.queries.len() + self.transactions.len()
     }
 
-    /// Queries that wait for a failover.
+    /// Returns the number of queries in the failover buffers.
     pub fn buffered(&self) -> usize {
         self.buffers.iter().map(ShardBuffer::len).sum()
     }
 
-    /// Second attempts so far.
+    /// Returns the number of retries so far.
     pub fn retries(&self) -> u64 {
         self.retries
     }
@@ -161,7 +165,7 @@ impl QueryProxy {
         self.settings.retries.as_ref()?.budget.map(|_| self.budget.tokens())
     }
 
-    /// Shards whose circuit breaker is open.
+    /// Returns the shards whose circuit breaker is open.
     pub fn broken_shards(&self) -> impl Iterator<Item = usize> + '_ {
         self.breakers.iter().enumerate().filter(|(_, breaker)| breaker.is_shut()).map(|(shard, _)| shard)
     }
@@ -170,12 +174,12 @@ impl QueryProxy {
         &self.settings
     }
 
-    /// Core time for one query.
+    /// Returns the proxy's CPU time for one query.
     pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
         self.settings.services.query_proxy.sample(stream)
     }
 
-    /// Core time to merge rows.
+    /// Returns the CPU time to merge `rows`.
     pub fn merge_time(rows: &[Row]) -> SimDuration {
         SimDuration(MERGE_ROW.0 * rows.len() as u64)
     }
@@ -222,7 +226,7 @@ impl QueryProxy {
         }
     }
 
-    /// Sends a query's parts to their shards.
+    /// Sends a query to each shard that it involves.
     fn begin<P: SqlHost>(&mut self, ticket: Ticket, redirects: u8, ctx: &mut Context<P>) {
         let Some(query) = self.queries.get_mut(ticket) else {
             return;
@@ -253,7 +257,7 @@ impl QueryProxy {
         }
     }
 
-    /// Sends one part to its shard, or keeps it, or fails it.
+    /// Sends a subquery to its shard, or buffers or fails it.
     fn dispatch<P: SqlHost>(&mut self, part: Part, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         let Some(query) = self.current(part) else {
@@ -273,7 +277,7 @@ impl QueryProxy {
         if request.is_write() && !draining && has_no_primary || for_primary && entry.switches_over {
             let cause = Outcome::Failed(Cause::NoPrimary);
             if !self.keep(part, request.is_write(), ctx) {
-                self.judge_failure(part, cause, ctx);
+                self.handle_failure(part, cause, ctx);
             }
             return;
         }
@@ -297,7 +301,7 @@ impl QueryProxy {
         }
     }
 
-    /// Sends a request that has so much time left to a proxy or a server of a shard.
+    /// Sends a request and its remaining time to a shard's proxy or server.
     fn send<P: SqlHost>(
         &mut self,
         to: NodeId,
@@ -344,11 +348,11 @@ impl QueryProxy {
             return self.on_shard_answer(transaction, response, rows, ctx);
         }
         self.attempt_ended(part);
-        self.tell_breaker(part.shard, response.outcome, ctx);
+        self.update_breaker(part.shard, response.outcome, ctx);
         if response.outcome.is_ok() {
             self.part_done(part, response, rows, ctx);
         } else {
-            self.judge_failure(part, response.outcome, ctx);
+            self.handle_failure(part, response.outcome, ctx);
         }
     }
 
@@ -392,8 +396,8 @@ impl QueryProxy {
         }
     }
 
-    /// Decides what becomes of a part that did not succeed.
-    fn judge_failure<P: SqlHost>(&mut self, part: Part, outcome: Outcome, ctx: &mut Context<P>) {
+    /// Decides whether to reroute, buffer, retry or fail a subquery that did not succeed at its shard.
+    fn handle_failure<P: SqlHost>(&mut self, part: Part, outcome: Outcome, ctx: &mut Context<P>) {
         let Some(query) = self.current(part) else {
             return;
         };
@@ -419,12 +423,12 @@ impl QueryProxy {
         let retries = self.settings.retries.clone();
         let unknown_writes = retries.as_ref().is_some_and(|retries| retries.unknown_writes);
         match judge(outcome, !is_write || unknown_writes) {
-            Verdict::Redirect if part.redirects < REDIRECTS_MAX => {
+            RetryDecision::Redirect if part.redirects < REDIRECTS_MAX => {
                 let wait = SimDuration(REDIRECT_FIRST.0 << part.redirects);
                 let part = Part { redirects: part.redirects + 1, ..part };
                 ctx.set_timer(wait, SqlTimer::Retry { part });
             }
-            Verdict::Retry
+            RetryDecision::Retry
                 if retries.as_ref().is_some_and(|retries| u32::from(part.attempt) < retries.max) =>
             {
                 let retries = retries.expect("it was just looked at");
@@ -441,7 +445,7 @@ impl QueryProxy {
         }
     }
 
-    /// Sends a part again: by the map as it is now, whole queries over several shards anew.
+    /// Resends a subquery using the current shard map. A redirected multi-shard query restarts on all shards.
     fn retry<P: SqlHost>(&mut self, part: Part, ctx: &mut Context<P>) {
         let Some(query) = self.current(part) else {
             return;
@@ -464,7 +468,8 @@ impl QueryProxy {
         }
     }
 
-    /// The query of a part, unless it is answered or its parts were sent anew since.
+    /// Returns the client query that a per-shard subquery belongs to, or `None` if it is already answered or
+    /// has been dispatched again.
     fn current(&mut self, part: Part) -> Option<&mut Query> {
         self.queries.get_mut(part.query).filter(|query| query.round == part.round)
     }
@@ -500,7 +505,7 @@ impl QueryProxy {
         }
     }
 
-    fn tell_breaker<P: SqlHost>(&mut self, shard: u16, outcome: Outcome, ctx: &mut Context<P>) {
+    fn update_breaker<P: SqlHost>(&mut self, shard: u16, outcome: Outcome, ctx: &mut Context<P>) {
         let Some(settings) = self.settings.breaker else {
             return;
         };
@@ -520,14 +525,14 @@ impl QueryProxy {
                     ctx.output(SqlEvent::BreakerOpened { shard, node });
                 }
             }
-            // It answers, and says no.
+            // // The shard responded, so its refusal does not count as a failure.
             Outcome::Failed(_) => {}
         }
     }
 
     // The map.
 
-    /// A person has made another server the primary of a shard.
+    /// Updates the shard map after an operator has made `primary` the primary of its shard.
     pub fn on_arranged<P: SqlHost>(&mut self, primary: NodeId, ctx: &mut Context<P>) {
         if let Some(map) = self.map.with_primary(primary) {
             self.on_map(Rc::new(map), ctx);
@@ -569,7 +574,7 @@ impl QueryProxy {
             SqlTimer::Retry { part } => self.retry(part, ctx),
             SqlTimer::Sweep => self.sweep(ctx),
             SqlTimer::Announce { transaction } => self.announce_commit(transaction, ctx),
-            SqlTimer::Buffer => self.look_at_buffers(ctx),
+            SqlTimer::Buffer => self.expire_buffered(ctx),
             _ => {}
         }
     }

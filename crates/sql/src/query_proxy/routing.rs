@@ -1,4 +1,4 @@
-//! Whom a query proxy asks: which shards, and which of a shard's proxies, tablets or servers.
+//! Routing at a query proxy: chooses the shards, and a proxy, tablet or server within each.
 
 use super::QueryProxy;
 use crate::event::Part;
@@ -7,11 +7,11 @@ use crate::shard_map::Sharding;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::operation::Request;
 
-/// How long a shard proxy, or a replica without one, that did not answer is avoided, if its shard has another.
+/// Time for which an unresponsive shard proxy or replica is avoided, if its shard has another.
 const AVOID_FOR: SimDuration = SimDuration::from_ms(1_000);
 
 impl QueryProxy {
-    /// The shards that can have rows of a scan's range.
+    /// Returns the shards that may hold rows in a scan's range.
     pub(super) fn scanned(&self, request: &Request) -> Vec<u16> {
         let shards = self.map.serving_shards();
         match self.settings.sharding {
@@ -27,7 +27,7 @@ impl QueryProxy {
         }
     }
 
-    /// The node that gets a query. A proxy of the whole shard chooses the server itself.
+    /// Chooses the node that receives a query. A proxy for the whole shard chooses the server itself.
     pub(super) fn pick(&mut self, shard: usize, for_primary: bool, now: SimTime) -> NodeId {
         let entry = &self.map.shards[shard];
         if !entry.proxies.is_empty() && !self.settings.tablets {
@@ -46,7 +46,7 @@ impl QueryProxy {
         in_turn.find(|replica| !self.is_avoided(*replica, now)).unwrap_or(primary)
     }
 
-    /// One of a shard's proxies in turn, unless it has just not answered.
+    /// Chooses one of a shard's proxies in round-robin order, skipping those that recently failed to respond.
     fn pick_proxy(&mut self, shard: usize, now: SimTime) -> NodeId {
         let proxies = &self.map.shards[shard].proxies;
         if proxies.len() == 1 {
@@ -61,7 +61,7 @@ impl QueryProxy {
         request.needs_primary() || part.fell_back || self.settings.reads == ReadRouting::Primary
     }
 
-    /// Whether [`pick`](Self::pick) would now take another node than the one that has refused a part.
+    /// Returns whether [`pick`](Self::pick) would now send this subquery to a node other than `refused`.
     pub(super) fn has_another(&self, request: &Request, part: Part, refused: NodeId, now: SimTime) -> bool {
         let entry = &self.map.shards[usize::from(part.shard)];
         if !entry.proxies.is_empty() && !self.settings.tablets {
@@ -78,7 +78,7 @@ impl QueryProxy {
         self.avoided.push((node, now + AVOID_FOR));
     }
 
-    /// Whether it did not answer a moment ago.
+    /// Returns whether a node is avoided because it recently failed to respond.
     fn is_avoided(&self, node: NodeId, now: SimTime) -> bool {
         self.avoided.iter().any(|(avoided, until)| *avoided == node && now < *until)
     }

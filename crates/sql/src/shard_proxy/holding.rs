@@ -1,8 +1,10 @@
-//! What a shard proxy holds: queries that are under way, and cached rows.
+//! The writes that a shard proxy holds: queries in flight, and cached rows.
 
 use super::ShardProxy;
 use faultline_engine::SimTime;
-use faultline_workload::holding::{Custody, Held, Holder, Inspection, Keeping, Medium, Visit, visit_writes};
+use faultline_workload::holding::{
+    Custody, Held, Holder, Inspection, Medium, StorageState, Visit, visit_writes,
+};
 use faultline_workload::operation::KeyId;
 
 impl Holder for ShardProxy {
@@ -17,7 +19,7 @@ impl Holder for ShardProxy {
     fn pending(&self, _medium: Medium<()>, visit: Visit) {
         let queued = self.backends.iter().flat_map(|backend| backend.pool.queued());
         visit_writes(
-            self.executing.iter().chain(queued).map(|asked| &asked.request),
+            self.executing.iter().chain(queued).map(|query| &query.request),
             Custody::InTransit,
             visit,
         );
@@ -28,7 +30,7 @@ impl Holder for ShardProxy {
             && !at.is_tally
             && let Some(cell) = self.cache.peek(at.key, at.now)
         {
-            at.content(&cell.content, Keeping::Cached);
+            at.content(&cell.content, StorageState::Cached);
         }
         false
     }

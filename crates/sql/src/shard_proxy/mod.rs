@@ -52,67 +52,68 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use transactions::Pinned;
 
-/// How often replicas are asked how far they are, if that matters.
+/// Interval between replica lag probes, if read routing depends on lag.
 pub const LAG_PROBE_EVERY: SimDuration = SimDuration::from_ms(100);
-/// Reads that wait for one and the same answer at most; more are asked on their own.
+/// Maximum number of reads coalesced onto one query. Further reads are sent separately.
 const COALESCED_MAX: usize = 4_096;
-/// Core time to see that a deadline has passed.
+/// CPU time to drop a query whose deadline has passed.
 pub const DROP_SERVICE: SimDuration = SimDuration(2_000);
 
-/// A query that was let in.
+/// A query that the shard proxy has admitted.
 #[derive(Clone)]
-struct Asked {
+struct AdmittedQuery {
     query_proxy: NodeId,
     ticket: Ticket,
     request: Request,
-    /// When it is no longer of use.
+    /// The time after which the query is dropped, or `None` if it has no deadline.
     deadline: Option<SimTime>,
-    /// Place of the node that it is for, in the shard's list.
+    /// Index of the target server in the shard's list.
     at: usize,
-    /// It was at a replica, which was behind, and goes to the primary now.
+    /// Whether the query was rerouted to the primary because a replica was behind.
     fell_back: bool,
-    /// Its connection belongs to its transaction.
+    /// Whether the query uses a connection pinned to its transaction.
     is_pinned: bool,
 }
 
-/// A row that is being read, and who else waits for it.
+/// A row read in flight, and the reads coalesced onto it.
 #[derive(Clone)]
-struct Reading {
-    /// Whose query it is that was sent.
+struct CoalescedRead {
+    /// The sender and ticket of the read that was forwarded to the server.
     leader: (NodeId, Ticket),
-    followers: Vec<Asked>,
+    followers: Vec<AdmittedQuery>,
 }
 
-/// What is known of one node.
+/// A shard proxy's connection pool and replication status for one server.
 #[derive(Clone, Default)]
 struct Backend {
-    pool: ConnectionPool<Asked>,
+    pool: ConnectionPool<AdmittedQuery>,
     avoid_until: SimTime,
-    /// The last transaction that it said it has executed, and how old its data was then.
+    /// The version of the last transaction that the server reported as executed. `lag` is its last reported
+    /// lag.
     executed: u64,
     lag: Option<SimDuration>,
 }
 
-/// One shard's proxy.
+/// A proxy in front of one shard, with connection pools, read routing and a row cache.
 #[derive(Clone)]
 pub struct ShardProxy {
     settings: Rc<SqlSettings>,
     shard: usize,
-    /// Place of the only server that it asks, if it is a tablet.
+    /// Index of the only server that this proxy uses, if it is dedicated to one server like a Vitess tablet.
     own: Option<usize>,
     map: Rc<ShardMap>,
     cache: RowCache,
-    executing: PendingTable<Asked>,
-    /// By place in the shard's list of nodes.
+    executing: PendingTable<AdmittedQuery>,
+    /// The state of each server, indexed as in the shard's list.
     backends: Vec<Backend>,
-    /// By key that is being read.
-    reading: Table<Reading>,
+    /// The reads in flight that other reads can join, by key.
+    reading: Table<CoalescedRead>,
     pinned: BTreeMap<TransactionId, Pinned>,
     next_replica: usize,
     map_requests: MapRequests,
     pool_timer_set: bool,
     coalesced: u64,
-    /// Queries of callers without a query proxy so far.
+    /// Number of queries received from callers without a query proxy.
     direct: u32,
 }
 
@@ -147,28 +148,28 @@ impl ShardProxy {
         self.executing.len()
     }
 
-    /// Queries that wait for a connection.
+    /// Returns the number of queries that wait for a pooled connection.
     pub fn waiting(&self) -> usize {
         self.backends.iter().map(|backend| backend.pool.waiting()).sum()
     }
 
-    /// Connections in use, to all nodes of the shard.
+    /// Returns the number of connections in use, over all servers of the shard.
     pub fn connections_in_use(&self) -> u32 {
         self.backends.iter().map(|backend| backend.pool.in_use()).sum()
     }
 
-    /// The share of its fullest pool of connections that is in use.
+    /// Returns the utilization of the fullest connection pool, from 0 to 1.
     pub fn pool_share(&self) -> f32 {
         let most = self.backends.iter().fold(0, |most, backend| backend.pool.in_use().max(most));
         most as f32 / self.settings.pool.connections as f32
     }
 
-    /// Reads that were answered by another's answer.
+    /// Returns the number of reads that were coalesced onto another read.
     pub fn coalesced(&self) -> u64 {
         self.coalesced
     }
 
-    /// Its shard, as it believes it to be.
+    /// Returns this shard's entry in the proxy's copy of the shard map.
     pub fn entry(&self) -> &ShardEntry {
         &self.map.shards[self.shard]
     }
@@ -177,7 +178,7 @@ impl ShardProxy {
         &self.settings
     }
 
-    /// Core time for one query that has waited for its core.
+    /// Returns the proxy's CPU time for a query that was queued for `waited`.
     pub fn service_time(
         &self,
         remaining: Remaining,
@@ -202,7 +203,7 @@ impl ShardProxy {
         }
     }
 
-    /// A query of a caller without a query proxy.
+    /// Handles a query from a caller without a query proxy.
     pub fn on_request<P: SqlHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         self.direct = self.direct.wrapping_add(1);
         let (ticket, stamp) = (Ticket::outside(self.direct), self.entry().stamp);
@@ -231,7 +232,7 @@ impl ShardProxy {
             && pinned_at.is_none()
             && !request.is_abort()
         {
-            // One of the two has an old map; the query proxy comes again.
+            // // One of the two proxies has a stale map. The query proxy will retry.
             if stamp > own_stamp {
                 self.request_map(ctx);
             }
@@ -242,11 +243,18 @@ impl ShardProxy {
             let left = SimDuration(remaining.0.0.saturating_sub(ctx.waited().0));
             now + left
         });
-        let mut asked =
-            Asked { query_proxy, ticket, request, deadline, at: 0, fell_back: false, is_pinned: false };
+        let mut query = AdmittedQuery {
+            query_proxy,
+            ticket,
+            request,
+            deadline,
+            at: 0,
+            fell_back: false,
+            is_pinned: false,
+        };
         // An abort needs no connection of the pool.
         if let Some(at) = pinned_at.or_else(|| request.is_abort().then(|| self.route(&request, now))) {
-            return self.execute(Asked { at, is_pinned: true, ..asked }, ctx);
+            return self.execute(AdmittedQuery { at, is_pinned: true, ..query }, ctx);
         }
         if self.own_replica_lags() {
             refuse(query_proxy, ticket, request.id, Cause::ReplicaBehind, ctx);
@@ -254,18 +262,23 @@ impl ShardProxy {
         }
         if request.is_write() && !self.settings.cache.ignores_writes {
             self.cache.invalidate(request.key);
-            // Whoever comes from now on must not get an answer that is under way.
+            // // Later reads must not share the result of a read that began before this write.
             self.stop_following(request.key, ctx);
-        } else if self.is_cacheable(&request) && self.answered_otherwise(&asked, ctx) {
+        } else if self.is_cacheable(&request) && self.serve_from_cache_or_coalesce(&query, ctx) {
             return;
         }
-        asked.at = self.route(&request, now);
-        self.ask(asked, ctx);
+        query.at = self.route(&request, now);
+        self.acquire_connection(query, ctx);
     }
 
-    /// From the cache, or by the answer to a read that is under way.
-    fn answered_otherwise<P: SqlHost>(&mut self, asked: &Asked, ctx: &mut Context<P>) -> bool {
-        let Asked { query_proxy, ticket, request, .. } = *asked;
+    /// Serves a read from the cache, or coalesces it onto a read in flight. Returns `false` if it must go to
+    /// a server.
+    fn serve_from_cache_or_coalesce<P: SqlHost>(
+        &mut self,
+        query: &AdmittedQuery,
+        ctx: &mut Context<P>,
+    ) -> bool {
+        let AdmittedQuery { query_proxy, ticket, request, .. } = *query;
         if let Some(cell) = self.cache.get(request.key, ctx.monotonic())
             && cell.content.version >= request.after
         {
@@ -278,25 +291,25 @@ impl ShardProxy {
         }
         match self.reading.get_mut(request.key.into()) {
             Some(reading) if reading.followers.len() < COALESCED_MAX => {
-                reading.followers.push(asked.clone());
+                reading.followers.push(query.clone());
                 self.coalesced += 1;
                 true
             }
             Some(_) => false,
             None => {
-                let reading = Reading { leader: (query_proxy, ticket), followers: Vec::new() };
+                let reading = CoalescedRead { leader: (query_proxy, ticket), followers: Vec::new() };
                 self.reading.entry(request.key.into(), || reading);
                 false
             }
         }
     }
 
-    /// Nobody waits any more for a read that is under way; those who did ask on their own.
+    /// Ends read coalescing for `key`, and sends the coalesced reads separately.
     fn stop_following<P: SqlHost>(&mut self, key: KeyId, ctx: &mut Context<P>) {
         if let Some(reading) = self.reading.remove(key.into()) {
-            for mut asked in reading.followers {
-                asked.at = self.route(&asked.request, ctx.monotonic());
-                self.ask(asked, ctx);
+            for mut query in reading.followers {
+                query.at = self.route(&query.request, ctx.monotonic());
+                self.acquire_connection(query, ctx);
             }
         }
     }
@@ -305,27 +318,27 @@ impl ShardProxy {
         Response { served_by, shard: self.shard as u16, ..response }
     }
 
-    /// Takes a connection for a query, or a place in the queue for one.
-    fn ask<P: SqlHost>(&mut self, asked: Asked, ctx: &mut Context<P>) {
+    /// Acquires a pooled connection for a query, or queues the query for one.
+    fn acquire_connection<P: SqlHost>(&mut self, query: AdmittedQuery, ctx: &mut Context<P>) {
         let pool = self.settings.pool;
-        let at = asked.at;
-        match self.backends[at].pool.ask(ctx.monotonic(), &pool, asked) {
-            (Admission::Connected, Some(asked)) => self.execute(asked, ctx),
-            (Admission::TurnedAway, Some(asked)) => {
-                self.fail(&asked, Outcome::Failed(Cause::Overloaded), ctx)
+        let at = query.at;
+        match self.backends[at].pool.ask(ctx.monotonic(), &pool, query) {
+            (Admission::Connected, Some(query)) => self.execute(query, ctx),
+            (Admission::TurnedAway, Some(query)) => {
+                self.fail(&query, Outcome::Failed(Cause::Overloaded), ctx)
             }
             _ => self.arm_pool_timer(ctx),
         }
     }
 
-    /// Sends a query that has a connection.
-    fn execute<P: SqlHost>(&mut self, mut asked: Asked, ctx: &mut Context<P>) {
+    /// Sends a query to its server, once it has a connection.
+    fn execute<P: SqlHost>(&mut self, mut query: AdmittedQuery, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
-        asked.is_pinned = self.pin(&asked, now);
-        let (at, request) = (asked.at, asked.request);
-        if asked.deadline.is_some_and(|deadline| deadline < now) {
-            self.fail(&asked, Outcome::Failed(Cause::DeadlinePassed), ctx);
-            self.release(&asked, Outcome::Failed(Cause::DeadlinePassed), ctx);
+        query.is_pinned = self.pin(&query, now);
+        let (at, request) = (query.at, query.request);
+        if query.deadline.is_some_and(|deadline| deadline < now) {
+            self.fail(&query, Outcome::Failed(Cause::DeadlinePassed), ctx);
+            self.release(&query, Outcome::Failed(Cause::DeadlinePassed), ctx);
             return;
         }
         let entry = self.entry();
@@ -333,46 +346,46 @@ impl ShardProxy {
         let for_primary = node == entry.primary;
         let epoch = if for_primary { self.settings.epoch_of(entry) } else { 0 };
         let remaining =
-            asked.deadline.map_or(Remaining::UNLIMITED, |deadline| Remaining(deadline.since(now)));
+            query.deadline.map_or(Remaining::UNLIMITED, |deadline| Remaining(deadline.since(now)));
         let wait = match self.settings.reads {
             ReadRouting::ReadYourWrites { wait } if !for_primary => wait,
             _ => SimDuration::ZERO,
         };
-        match self.executing.insert(now, asked) {
+        match self.executing.insert(now, query) {
             Ok(ticket) => {
                 ctx.send(node, SqlMessage::Execute { ticket, request, epoch, remaining, wait });
                 if let Some(at) = self.executing.arm() {
                     ctx.set_timer_at(at, SqlTimer::TimeOut);
                 }
             }
-            Err(asked) => {
-                self.fail(&asked, Outcome::Failed(Cause::Overloaded), ctx);
-                self.release(&asked, Outcome::Failed(Cause::Overloaded), ctx);
+            Err(query) => {
+                self.fail(&query, Outcome::Failed(Cause::Overloaded), ctx);
+                self.release(&query, Outcome::Failed(Cause::Overloaded), ctx);
             }
         }
     }
 
-    /// A connection to a node is free: the next query gets it.
+    /// Passes a freed connection to the next queued query, or returns it to the pool.
     fn connection_free<P: SqlHost>(&mut self, at: usize, ctx: &mut Context<P>) {
         if let Some(next) = self.backends[at].pool.give_back() {
             self.execute(next, ctx);
         }
     }
 
-    fn fail<P: SqlHost>(&mut self, asked: &Asked, outcome: Outcome, ctx: &mut Context<P>) {
-        let response = Response { outcome, ..Response::failed(asked.request.id, Cause::Overloaded) };
-        self.reply(asked, response, ctx);
+    fn fail<P: SqlHost>(&mut self, query: &AdmittedQuery, outcome: Outcome, ctx: &mut Context<P>) {
+        let response = Response { outcome, ..Response::failed(query.request.id, Cause::Overloaded) };
+        self.reply(query, response, ctx);
     }
 
-    /// Answers a query, and those who waited for the same row.
-    fn reply<P: SqlHost>(&mut self, asked: &Asked, response: Response, ctx: &mut Context<P>) {
+    /// Replies to a query and to all reads coalesced onto it.
+    fn reply<P: SqlHost>(&mut self, query: &AdmittedQuery, response: Response, ctx: &mut Context<P>) {
         let response = Response { shard: self.shard as u16, ..response };
-        reply(asked.query_proxy, asked.ticket, response, ctx);
-        let key = asked.request.key;
+        reply(query.query_proxy, query.ticket, response, ctx);
+        let key = query.request.key;
         let leads = self
             .reading
             .get_mut(key.into())
-            .is_some_and(|reading| reading.leader == (asked.query_proxy, asked.ticket));
+            .is_some_and(|reading| reading.leader == (query.query_proxy, query.ticket));
         if leads && let Some(reading) = self.reading.remove(key.into()) {
             for follower in reading.followers {
                 let response = Response { id: follower.request.id, ..response };
@@ -388,35 +401,35 @@ impl ShardProxy {
         executed: u64,
         ctx: &mut Context<P>,
     ) {
-        let Some(mut asked) = self.executing.remove(ticket) else {
+        let Some(mut query) = self.executing.remove(ticket) else {
             return;
         };
-        let at = asked.at;
+        let at = query.at;
         self.backends[at].executed = self.backends[at].executed.max(executed);
         match response.outcome {
-            Outcome::Failed(Cause::ReplicaBehind) if !asked.fell_back && self.own.is_none() => {
-                asked.fell_back = true;
-                if let Some(primary) = self.place_of_primary() {
-                    asked.at = primary;
-                    self.ask(asked, ctx);
+            Outcome::Failed(Cause::ReplicaBehind) if !query.fell_back && self.own.is_none() => {
+                query.fell_back = true;
+                if let Some(primary) = self.primary_index() {
+                    query.at = primary;
+                    self.acquire_connection(query, ctx);
                     self.connection_free(at, ctx);
                     return;
                 }
             }
             Outcome::Failed(Cause::NotPrimary | Cause::StaleMap) => self.request_map(ctx),
             Outcome::Ok => {
-                let key = asked.request.key;
-                if asked.request.is_write() && !self.settings.cache.ignores_writes {
+                let key = query.request.key;
+                if query.request.is_write() && !self.settings.cache.ignores_writes {
                     self.cache.invalidate(key);
-                } else if self.is_cacheable(&asked.request) {
+                } else if self.is_cacheable(&query.request) {
                     let cell = Cell { content: response.result, bytes: response.bytes, count: 0 };
                     self.cache.put(key, cell, ctx.monotonic());
                 }
             }
             _ => {}
         }
-        self.reply(&asked, response, ctx);
-        self.release(&asked, response.outcome, ctx);
+        self.reply(&query, response, ctx);
+        self.release(&query, response.outcome, ctx);
     }
 
     pub fn on_rows<P: SqlHost>(
@@ -426,14 +439,14 @@ impl ShardProxy {
         rows: Rc<[Row]>,
         ctx: &mut Context<P>,
     ) {
-        if let Some(asked) = self.executing.remove(ticket) {
+        if let Some(query) = self.executing.remove(ticket) {
             let response = Response { shard: self.shard as u16, ..response };
-            if asked.ticket.is_outside() {
-                answer_with_rows(asked.query_proxy, asked.request.kind, response, &rows, ctx);
+            if query.ticket.is_outside() {
+                answer_with_rows(query.query_proxy, query.request.kind, response, &rows, ctx);
             } else {
-                ctx.send(asked.query_proxy, SqlMessage::Rows { ticket: asked.ticket, response, rows });
+                ctx.send(query.query_proxy, SqlMessage::Rows { ticket: query.ticket, response, rows });
             }
-            self.release(&asked, response.outcome, ctx);
+            self.release(&query, response.outcome, ctx);
         }
     }
 
@@ -444,7 +457,7 @@ impl ShardProxy {
         }
     }
 
-    /// A person has made another server the primary of a shard.
+    /// Updates the shard map after an operator has made `primary` the primary of its shard.
     pub fn on_arranged(&mut self, primary: NodeId) {
         if let Some(map) = self.map.with_primary(primary) {
             self.on_map(Rc::new(map));
@@ -462,7 +475,7 @@ impl ShardProxy {
             let primary = self.entry().primary;
             self.map = map;
             if self.entry().primary != primary {
-                // Positions of another history mean nothing any more.
+                // // Positions reported under the old primary no longer apply.
                 for backend in &mut self.backends {
                     backend.executed = 0;
                     backend.lag = None;
@@ -496,8 +509,8 @@ impl ShardProxy {
         self.pool_timer_set = false;
         let pool = self.settings.pool;
         for at in 0..self.backends.len() {
-            while let Some(asked) = self.backends[at].pool.expired(ctx.monotonic(), &pool) {
-                self.fail(&asked, Outcome::Failed(Cause::PoolTimedOut), ctx);
+            while let Some(query) = self.backends[at].pool.expired(ctx.monotonic(), &pool) {
+                self.fail(&query, Outcome::Failed(Cause::PoolTimedOut), ctx);
             }
         }
         self.arm_pool_timer(ctx);
@@ -517,25 +530,25 @@ impl ShardProxy {
 
     // Routing.
 
-    fn place_of_primary(&self) -> Option<usize> {
+    fn primary_index(&self) -> Option<usize> {
         let entry = self.entry();
         entry.nodes.iter().position(|node| *node == entry.primary)
     }
 
-    /// Whether it is the tablet of a replica that is too far behind for reads.
+    /// Returns whether this proxy is dedicated to one replica, and that replica lags too far to serve reads.
     fn own_replica_lags(&self) -> bool {
         let (Some(own), ReadRouting::WithinLag(bound)) = (self.own, self.settings.reads) else {
             return false;
         };
-        self.own != self.place_of_primary() && self.backends[own].lag.is_none_or(|lag| lag > bound)
+        self.own != self.primary_index() && self.backends[own].lag.is_none_or(|lag| lag > bound)
     }
 
-    /// Place of the node that a query goes to.
+    /// Returns the index of the server that should receive a request.
     fn route(&mut self, request: &Request, now: SimTime) -> usize {
         if let Some(own) = self.own {
             return own;
         }
-        let primary = self.place_of_primary().unwrap_or(0);
+        let primary = self.primary_index().unwrap_or(0);
         if request.needs_primary() {
             return primary;
         }
@@ -556,7 +569,7 @@ impl ShardProxy {
         }
     }
 
-    /// The replicas in turn, leaving out those that did not answer.
+    /// Chooses the next suitable replica in round-robin order, skipping unresponsive ones.
     fn next_replica(
         &mut self,
         primary: usize,
@@ -577,7 +590,7 @@ impl ShardProxy {
         self.map_requests.ask(&self.settings, self.map.version, ctx);
     }
 
-    /// Only such a read may be answered from the cache, and fills it.
+    /// Returns whether a request is a read that may use and fill the row cache.
     fn is_cacheable(&self, request: &Request) -> bool {
         request.kind == OperationKind::Read
             && request.transaction.is_none()
@@ -589,7 +602,7 @@ fn refuse<P: SqlHost>(to: NodeId, ticket: Ticket, id: OperationId, cause: Cause,
     reply(to, ticket, Response::failed(id, cause), ctx);
 }
 
-/// Answers a query proxy, or a caller that has none.
+/// Sends a reply to a query proxy or a direct caller.
 fn reply<P: SqlHost>(to: NodeId, ticket: Ticket, response: Response, ctx: &mut Context<P>) {
     if ticket.is_outside() {
         ctx.send(to, response);

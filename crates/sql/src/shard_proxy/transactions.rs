@@ -1,6 +1,6 @@
 //! Transactions at a shard proxy: each keeps one connection of the pool from its first statement to its end.
 
-use super::{Asked, ShardProxy};
+use super::{AdmittedQuery, ShardProxy};
 use crate::event::{SqlHost, SqlTimer};
 use crate::message::{Remaining, SqlMessage};
 use crate::mysql::SWEEP_EVERY;
@@ -11,42 +11,49 @@ use faultline_workload::transaction::TransactionId;
 #[derive(Clone)]
 pub(super) struct Pinned {
     caller: NodeId,
-    /// The server of its connection. A prepared transaction has given its connection back.
+    /// Index of the server that the transaction is connected to, or `None` once it is prepared and has
+    /// released its connection.
     at: Option<usize>,
     used: SimTime,
-    /// The rows that leave the cache when it commits.
+    /// The keys to invalidate in the cache when the transaction ends.
     written: Vec<KeyId>,
 }
 
 impl ShardProxy {
-    /// The server to which the transaction of a request has a connection.
+    /// Returns the index of the server to which a request's transaction is pinned.
     pub(super) fn pinned_at(&self, request: &Request) -> Option<usize> {
         self.pinned.get(&request.transaction_id()?)?.at
     }
 
-    /// A statement is sent. The first one gives its connection to its transaction; returns whether that has the connection.
-    pub(super) fn pin(&mut self, asked: &Asked, now: SimTime) -> bool {
-        let Some(enlistment) = asked.request.transaction else { return false };
+    /// Pins a connection to a transaction at its first statement. Returns whether this statement uses a
+    /// pinned connection.
+    pub(super) fn pin(&mut self, query: &AdmittedQuery, now: SimTime) -> bool {
+        let Some(enlistment) = query.request.transaction else { return false };
         let opens = enlistment.opens() && !self.pinned.contains_key(&enlistment.id());
         if opens {
             self.pinned.insert(
                 enlistment.id(),
-                Pinned { caller: asked.query_proxy, at: Some(asked.at), used: now, written: Vec::new() },
+                Pinned { caller: query.query_proxy, at: Some(query.at), used: now, written: Vec::new() },
             );
         }
         if let Some(pinned) = self.pinned.get_mut(&enlistment.id()) {
             pinned.used = now;
-            pinned.written.extend(asked.request.is_write().then_some(asked.request.key));
+            pinned.written.extend(query.request.is_write().then_some(query.request.key));
         }
-        opens || asked.is_pinned
+        opens || query.is_pinned
     }
 
-    /// A query has ended. Its connection is free, unless a transaction goes on with it.
-    pub(super) fn release<P: SqlHost>(&mut self, asked: &Asked, outcome: Outcome, ctx: &mut Context<P>) {
-        if !asked.is_pinned {
-            self.connection_free(asked.at, ctx);
+    /// Releases a finished query's connection, unless its transaction still needs it.
+    pub(super) fn release<P: SqlHost>(
+        &mut self,
+        query: &AdmittedQuery,
+        outcome: Outcome,
+        ctx: &mut Context<P>,
+    ) {
+        if !query.is_pinned {
+            self.connection_free(query.at, ctx);
         }
-        let Some(id) = asked.request.transaction_id().filter(|_| asked.request.closes(outcome)) else {
+        let Some(id) = query.request.transaction_id().filter(|_| query.request.closes(outcome)) else {
             return;
         };
         let Some(pinned) = self.pinned.remove(&id) else { return };
@@ -56,12 +63,12 @@ impl ShardProxy {
         if let Some(at) = pinned.at {
             self.connection_free(at, ctx);
         }
-        if asked.request.kind == OperationKind::Prepare && !pinned.written.is_empty() {
+        if query.request.kind == OperationKind::Prepare && !pinned.written.is_empty() {
             self.pinned.insert(id, Pinned { at: None, ..pinned });
         }
     }
 
-    /// Closes connections, which rolls their transactions back.
+    /// Closes the matching pinned connections, which rolls their transactions back.
     fn close_where<P: SqlHost>(&mut self, is_left: &dyn Fn(&Pinned) -> bool, ctx: &mut Context<P>) {
         let left: Vec<(TransactionId, Pinned)> =
             self.pinned.extract_if(.., |_, pinned| is_left(pinned)).collect();
@@ -76,7 +83,7 @@ impl ShardProxy {
         }
     }
 
-    /// A process is gone: a caller, or a server.
+    /// Closes the pinned connections of a caller or server whose process has died.
     pub(super) fn close_of<P: SqlHost>(&mut self, node: NodeId, ctx: &mut Context<P>) {
         let server = self.entry().nodes.iter().position(|server| *server == node);
         self.close_where(&|pinned| pinned.caller == node || server.is_some() && pinned.at == server, ctx);

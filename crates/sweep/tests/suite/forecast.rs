@@ -1,4 +1,4 @@
-//! Advice holds when it is followed: designs grow as their forecast says, and meet ten times the load.
+//! Checks that a design scaled as its forecast advises can handle ten times the load.
 
 use faultline_measure::forecast::Forecast;
 use faultline_measure::load::Resource;
@@ -21,7 +21,8 @@ fn answered(session: &Session) -> f64 {
     counts.ok as f64 / counts.invoked as f64
 }
 
-/// Ten times the load fills the design as it is, and is served by the design that its forecast asks for, at that price.
+/// Asserts that ten times the load saturates the original design, and that the forecast design serves it at
+/// the forecast price.
 fn assert_advice_holds(file: &Value) {
     let ten = forecast(file).0.at.remove(0);
     assert!(ten.obstacles.is_empty(), "machines will do: {ten:?}");

@@ -17,7 +17,8 @@ fn search(target: Target, runs: usize) -> Search {
     Search::new(Space::new(&scenario, 1, KNOBS), target, scenario.seed, runs)
 }
 
-/// In the order in which it comes, or otherwise: as if some runs took longer than others.
+/// Runs a right-sizing search to its end. `order` can reorder each round's jobs, to simulate runs of
+/// different speeds.
 fn run_search(search: &mut Search, mut order: impl FnMut(&mut Vec<Job>)) {
     while !search.is_over() {
         let mut jobs = search.take_all();
@@ -225,7 +226,7 @@ fn no_point_of_the_frontier_is_beaten_by_another() {
     assert!(frontier.windows(2).all(|pair| figures(pair[0])[0] <= figures(pair[1])[0]), "by cost");
 }
 
-/// What a run of a configuration might say, by its price, how many operations succeed and how long reads take.
+/// Builds fake measurements with the given cost, success rate and read latency.
 fn said(usd_per_month: f64, success_share: f64, read_ms_p99: f64) -> Measured {
     Measured {
         falls_behind: false,

@@ -15,7 +15,7 @@ pub const KNOBS: &str = r#"[
     {"cluster": "sharded_sql", "label": "Not of this kind", "path": "replicas", "values": [0, 1]}
 ]"#;
 
-/// A ring that needs more than its smallest machines for its load.
+/// Returns a scenario with a ring whose load is too high for the smallest machines.
 pub fn loaded() -> Scenario {
     let scenario = json!({
         "version": 1, "name": "loaded", "title": "Loaded", "duration_ms": 1500,
@@ -27,7 +27,7 @@ pub fn loaded() -> Scenario {
     parse(&scenario.to_string()).expect("it is valid")
 }
 
-/// Views that are counted, for twenty-five seconds.
+/// Builds a 25-second view-counting scenario.
 pub fn counting(clusters: Value, faults: Value) -> Value {
     json!({
         "version": 1, "name": "counting", "title": "Counting", "duration_ms": 25_000, "clusters": clusters, "faults": faults,

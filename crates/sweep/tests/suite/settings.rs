@@ -1,4 +1,4 @@
-//! What is written at the settings (`crates/setting/src/lib.rs`), held against the program that follows from it.
+//! Checks that the program behaves as the settings' declarations say (`crates/setting/src/lib.rs`).
 
 use faultline_engine::Distribution;
 use faultline_scenario::parse;
@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::marker::PhantomData;
 
-/// Whether a number is right for a setting; what is no number is left to the format itself.
+/// Returns whether a number is within a setting's range. Other values are left to the parser.
 fn is_right(setting: &Setting, value: &Value) -> bool {
     match (setting.field.range, value.as_f64()) {
         (Some(Limits::Numbers(range)), Some(number)) => range.contains(number),
@@ -19,7 +19,8 @@ fn is_right(setting: &Setting, value: &Value) -> bool {
     }
 }
 
-/// Whether a field of a type may stand without a range: an inherent constant goes before a trait's.
+/// Detects whether a field of type `T` may be declared without a range, using the precedence of inherent
+/// constants over trait constants.
 struct Free<T>(PhantomData<T>);
 
 trait IsFree {

@@ -1,11 +1,11 @@
-//! A client's connections: it sends on them, and gives up on those that are refused, reset or silent.
+//! A client's connection handling: sending requests, and giving up on refused, reset or silent connections.
 
-use super::{Client, ClientHost, Waiting};
+use super::{Client, ClientHost, PendingOperation};
 use crate::operation::{OperationId, OperationKind, Outcome, Request, Response};
 use faultline_engine::{Context, NodeId, Ticket};
 
 impl Client {
-    /// For each operation under way, the node that it waits for.
+    /// Returns the endpoint node of each in-flight operation.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.pending.iter().map(|waiting| self.route.node(waiting.endpoint))
     }
@@ -13,7 +13,7 @@ impl Client {
     /// Sends the first message of an operation to its endpoint.
     pub(super) fn send_first<P: ClientHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let Some(waiting) = self.pending.get(ticket) else { return };
-        let Waiting { request, endpoint, .. } = *waiting;
+        let PendingOperation { request, endpoint, .. } = *waiting;
         if let Some(batch) = self.batch_of(&request) {
             return self.route.send_batch(endpoint, &batch, ctx);
         }
@@ -33,11 +33,13 @@ impl Client {
         }
     }
 
-    /// No process listens at the endpoint of an operation.
+    /// Handles a refused connection: sends the operation to another endpoint if possible, and otherwise fails
+    /// it.
     pub fn on_refused<P: ClientHost>(&mut self, from: NodeId, id: OperationId, ctx: &mut Context<P>) {
         let Some(ticket) = self.ticket_of(id) else { return };
-        let asked_there = |waiting: &&Waiting| self.route.node(waiting.endpoint) == from;
-        let Some(&Waiting { request, endpoint, tries, .. }) = self.pending.get(ticket).filter(asked_there)
+        let asked_there = |waiting: &&PendingOperation| self.route.node(waiting.endpoint) == from;
+        let Some(&PendingOperation { request, endpoint, tries, .. }) =
+            self.pending.get(ticket).filter(asked_there)
         else {
             return;
         };
@@ -52,7 +54,7 @@ impl Client {
                 Some(other).filter(|other| !self.route.is_avoided(*other, now))
             }
         };
-        // What it writes back belongs to the node that it has read from.
+        // A statement of a transaction must stay on the node that the transaction has used.
         let other = other.filter(|_| request.transaction.is_none());
         if let (Some(other), 0, Some(waiting)) = (other, tries, self.pending.get_mut(ticket)) {
             waiting.endpoint = other;
@@ -63,7 +65,7 @@ impl Client {
         }
     }
 
-    /// The process at an endpoint is gone, and with it all operations that it had.
+    /// Handles a connection reset: ends all operations pending at that endpoint with an unknown outcome.
     pub fn on_reset<P: ClientHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
         for waiting in self.pending.remove_where(|waiting| self.route.node(waiting.endpoint) == from) {
             self.give_up(&waiting, Outcome::RESET, ctx);
@@ -71,25 +73,25 @@ impl Client {
         self.forget_old_tickets();
     }
 
-    /// An operation gets no answer from its endpoint.
+    /// Ends an operation that got no response, and avoids its endpoint for a while.
     pub(super) fn give_up<P: ClientHost>(
         &mut self,
-        waiting: &Waiting,
+        waiting: &PendingOperation,
         outcome: Outcome,
         ctx: &mut Context<P>,
     ) {
         self.route.avoid(waiting.endpoint, ctx.monotonic());
         if let Some(follow) = waiting.follow {
-            self.look_again(follow, ctx);
+            self.poll_again(follow, ctx);
         }
         let outcome = match outcome {
-            // It has not begun to write.
+            // The write was never sent, so it definitely failed.
             Outcome::Unknown(cause) if waiting.is_reading => Outcome::Failed(cause),
             other => other,
         };
         if waiting.is_statement {
             return self.statement_ended(waiting, &[Response::ended(waiting.request.id, outcome)], ctx);
         }
-        self.tell_unanswered(waiting, outcome, ctx);
+        self.report_unanswered(waiting, outcome, ctx);
     }
 }

@@ -1,35 +1,37 @@
-//! Writes that a client follows until it can read them: so it is found how long a counting service takes.
+//! Measures the end-to-end delay of a counting pipeline: the client polls a sample of its writes until they
+//! are visible.
 
-use super::{Client, ClientHost, ClientTimer, MALFORMED_ROWS, Waiting};
+use super::{Client, ClientHost, ClientTimer, MALFORMED_ROWS, PendingOperation};
 use crate::client_event::ClientEvent;
 use crate::operation::{KeyId, Request, Response, Versioned};
 use faultline_engine::{Context, SimDuration, SimTime};
 
-/// A write that is followed: it is read again and again until it is in what is read.
+/// A write that the client polls for until a read includes it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Follow {
     pub key: KeyId,
-    /// When it was asked for.
+    /// The time at which the write was invoked.
     pub at: SimTime,
-    /// What a read is asked with, and what it must at least answer.
+    /// The time window and partial count to poll, packed for `Request::after`, and the minimum version that
+    /// includes the write.
     pub place: u64,
     pub least: u64,
 }
 
-/// Time between reads that follow a write: at least, and one part in so many of the time since the write. So what takes
-/// long is told less exactly, and not asked for without end.
+/// Minimum interval between polls for a write. The interval grows to the write's age divided by
+/// `FOLLOW_PARTS`, which bounds polling at the cost of precision.
 const FOLLOW_EVERY: SimDuration = SimDuration::from_ms(100);
 const FOLLOW_PARTS: u64 = 20;
-/// After this it is given up.
+/// How long the client polls for a write before giving up.
 const FOLLOW_FOR: SimDuration = SimDuration::from_ms(7_200_000);
-/// Writes that one client follows at a time; others are not followed.
+/// Maximum number of writes that one client polls for at a time; further writes are not sampled.
 const FOLLOWED_MAX: usize = 256;
 
 impl Client {
-    /// A service has taken a write, and said where it is.
+    /// Starts polling until an acknowledged write is visible to reads, if the write is one of those sampled.
     pub(super) fn follow_if_asked<P: ClientHost>(
         &mut self,
-        waiting: &Waiting,
+        waiting: &PendingOperation,
         written: &Versioned,
         ctx: &mut Context<P>,
     ) {
@@ -37,9 +39,9 @@ impl Client {
         let (follow_every, place) = match (self.settings.service, &self.settings.events) {
             (Some(service), _) => {
                 let window = ((waiting.invoked.0 / service.window.0) as u32).min(service.windows - 1);
-                (service.follow_every, followed_place(window, written.value as u32))
+                (service.follow_every, pack_poll_target(window, written.value as u32))
             }
-            // These reads are like any other, so caches answer them too.
+            // These are ordinary reads, so caches can serve them.
             (None, Some(events)) if events.followed.has(events.data.of(request.key)) => {
                 (events.follow_every, 0)
             }
@@ -58,8 +60,8 @@ impl Client {
         }
     }
 
-    /// A read that follows a write has ended.
-    pub(super) fn looked_for<P: ClientHost>(
+    /// Handles the response to a poll: reports the write as visible, or schedules another poll.
+    pub(super) fn on_poll_response<P: ClientHost>(
         &mut self,
         follow: Follow,
         response: &Response,
@@ -70,11 +72,11 @@ impl Client {
             self.followed -= 1;
             ctx.output(ClientEvent::Shown { after: since });
         } else {
-            self.look_again(follow, ctx);
+            self.poll_again(follow, ctx);
         }
     }
 
-    pub(super) fn look_again<P: ClientHost>(&mut self, follow: Follow, ctx: &mut Context<P>) {
+    pub(super) fn poll_again<P: ClientHost>(&mut self, follow: Follow, ctx: &mut Context<P>) {
         let since = ctx.monotonic().since(follow.at);
         if since < FOLLOW_FOR {
             let wait = FOLLOW_EVERY.max(SimDuration(since.0 / FOLLOW_PARTS));
@@ -85,12 +87,14 @@ impl Client {
     }
 }
 
-/// How a read says that it follows a write, of a window and one of its sub-counts.
-fn followed_place(window: u32, sub_count: u32) -> u64 {
+/// Packs a time window and the index of a partial count into the non-zero `Request::after` value that marks a
+/// polling read.
+fn pack_poll_target(window: u32, sub_count: u32) -> u64 {
     (u64::from(window) << 8 | u64::from(sub_count)) + 1
 }
 
-/// The window and the sub-count that a read follows a write to; none if it follows none.
+/// Returns the time window and the index of the partial count that a read polls, or `None` for an ordinary
+/// read.
 pub fn followed(request: &Request) -> Option<(u32, u32)> {
     let packed = request.after.checked_sub(1)?;
     Some(((packed >> 8) as u32, (packed & 0xFF) as u32))

@@ -1,4 +1,4 @@
-//! What a client holds: the operations that it waits for.
+//! Implements `Holder` for a client, which holds only its pending operations.
 
 use super::Client;
 use crate::holding::{Custody, Held, Holder, Medium, Visit};

@@ -12,12 +12,12 @@
 //! ([`probe`](super::probe)). A request of several [`steps`](super::steps) goes to a service as a whole. The statistics
 //! count it as one request, but the consistency checks see one operation for each row.
 //!
-//! [`ending`] says how operations end. [`following`] measures how long a counting service takes.
+//! [`completion`] says how operations end. [`following`] measures how long a counting service takes.
 //!
 //! Simplified: the client's machine has no limits, and opening a connection takes no time.
 
+mod completion;
 mod connection;
-mod ending;
 mod following;
 mod holding;
 mod scripted;
@@ -42,26 +42,26 @@ use faultline_engine::{Context, NodeId, PendingTable, Process, SimDuration, SimT
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-/// Writes on a condition that one operation tries at most.
+/// Maximum number of compare-and-set attempts per operation.
 const TRIES_MAX: u8 = 16;
 
-/// Writes of its own that a client remembers, to be able to ask for them.
+/// Maximum number of its own recent writes that a client remembers for read-your-writes.
 const SESSION_WRITES_MAX: usize = 64;
 
-/// What a client sets timers for.
+/// The timers of a client process.
 #[derive(Clone, Copy, Debug)]
 pub enum ClientTimer {
-    /// The next operation is due, unless the load has changed since.
+    /// The next operation is due. Ignored if the load has changed since the timer was set.
     Arrival { generation: u32 },
-    /// The oldest operation may have run out of time.
+    /// The oldest pending operation may have timed out.
     TimeOut,
-    /// A read that follows a write is due; one that comes too late, after a pause, says nothing.
+    /// A staleness probe is due. A probe that fires late, after a pause, is skipped.
     Probe { key: KeyId, probe: Probe, due: SimTime },
-    /// A write that is followed is read again.
+    /// Polls again for a write that is not yet visible.
     Follow(Follow),
 }
 
-/// A process that can contain clients.
+/// The bounds on a process type that hosts a client.
 pub trait ClientHost:
     Process<
         Message: From<Request> + From<Heartbeat> + From<Put> + From<Steps>,
@@ -80,21 +80,21 @@ impl<P> ClientHost for P where
 }
 
 #[derive(Clone)]
-struct Waiting {
+struct PendingOperation {
     request: Request,
-    /// All of them, if there are several; `request` is the first.
+    /// All steps of a multi-step request, of which `request` is the first; `None` for a single operation.
     steps: Option<Steps>,
     invoked: SimTime,
     endpoint: u16,
     probe: Option<Probe>,
     follow: Option<Follow>,
-    /// It is to write, and reads what is there first.
+    /// Whether the operation is in the read phase of a read-modify-write.
     is_reading: bool,
-    /// Writes so far.
+    /// Number of write attempts after a read so far.
     tries: u8,
-    /// Whether a script asked for it.
+    /// Whether the operation comes from a script rather than generated traffic.
     is_scripted: bool,
-    /// Whether it belongs to the open transaction of a script.
+    /// Whether the operation is a statement of a script's open transaction.
     is_statement: bool,
 }
 
@@ -104,25 +104,27 @@ pub struct Client {
     settings: Rc<ClientSettings>,
     generator: Generator,
     route: Route,
-    pending: PendingTable<Waiting>,
-    /// The ticket of an operation is found by its number: tickets are dense in time.
+    pending: PendingTable<PendingOperation>,
+    /// The pending-request handles of recent operations, indexed by operation number minus `first_ticket`.
     tickets: VecDeque<Ticket>,
     first_ticket: u64,
-    /// Keys and versions of the latest acknowledged writes, if reads say so; the oldest first.
+    /// Keys and versions of the latest acknowledged writes, oldest first; kept only for read-your-writes
+    /// sessions.
     session: VecDeque<(KeyId, u64)>,
     prober: Option<Prober>,
-    /// Reads that follow a write and are not due yet.
+    /// Number of staleness probes that are scheduled but not yet sent.
     probes_due: usize,
-    /// Writes that are followed.
+    /// Number of writes that the client is currently polling for.
     followed: usize,
     poison_shares: Vec<f64>,
-    /// By key: what a script has read last from a ring that keeps siblings, and has not written over.
+    /// For each key, a script's last read of siblings, kept as the causal context for its next write.
     contexts: BTreeMap<KeyId, Got>,
     transaction: Option<Box<transaction::Transaction>>,
     next_number: u64,
     load_factors: Vec<f64>,
     hot_shares: Vec<f64>,
-    /// Generated traffic: work left before the next arrival, as of `work_as_of`.
+    /// The wait left until the next generated request, in units of the mean gap between requests, as of
+    /// `work_as_of`.
     work_left: f64,
     work_as_of: SimTime,
     arrival_generation: u32,
@@ -158,19 +160,19 @@ impl Client {
         }
     }
 
-    /// Operations under way.
+    /// Returns the number of in-flight operations, counting an idle open transaction as one.
     pub fn in_flight(&self) -> usize {
         let is_between_statements =
             self.transaction.is_some() && !self.pending.iter().any(|waiting| waiting.is_statement);
         self.pending.len() + usize::from(is_between_statements)
     }
 
-    /// Whether it waits for an answer.
+    /// Returns whether the client is waiting for any response.
     pub fn is_waiting(&self) -> bool {
         !self.pending.is_empty()
     }
 
-    /// The operations under way, as they would end if the run ended now.
+    /// Returns the in-flight operations as completions with unknown outcome, as if the run ended now.
     pub fn open_operations(&self) -> impl Iterator<Item = Completed> + '_ {
         let open = self
             .pending
@@ -223,17 +225,17 @@ impl Client {
         self.take(response, None, ctx);
     }
 
-    /// A node has answered a heartbeat.
+    /// Marks a node as up after its heartbeat reply.
     pub fn on_heartbeat(&mut self, from: NodeId) {
         self.route.mark_up(from);
     }
 
-    /// The cluster has changed.
+    /// Updates the client's routing after a topology change.
     pub fn on_topology(&mut self, topology: Rc<Topology>) {
         self.route.learn(topology);
     }
 
-    /// A person has pointed callers to another primary.
+    /// Handles a manual failover: routes a shard's requests to the primary that an operator chose.
     pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {
         self.route.arrange(primary, servers);
     }
@@ -249,12 +251,12 @@ impl Client {
         let Some(ticket) = self.ticket_of(response.id) else {
             return;
         };
-        // Late: it was given up on before.
+        // A late response: the client has already given up.
         let Some(waiting) = self.pending.get_mut(ticket) else {
             return;
         };
         if waiting.is_statement {
-            return self.take_statement(ticket, &[response], ctx);
+            return self.on_statement_response(ticket, &[response], ctx);
         }
         let has_changed = response.outcome == Outcome::Failed(Cause::ConditionFailed);
         if waiting.is_reading && response.outcome.is_ok() || has_changed && waiting.tries < TRIES_MAX {
@@ -264,7 +266,7 @@ impl Client {
             }
         }
         if let (true, Some(cause)) = (waiting.is_reading, response.outcome.cause()) {
-            // It has not begun to write.
+            // The write was never sent, so it definitely failed.
             response.outcome = Outcome::Failed(cause);
         }
         let Some(waiting) = self.pending.remove(ticket) else {
@@ -278,8 +280,8 @@ impl Client {
             }
         }
         if waiting.steps.is_some() {
-            // Whoever stands before the service gave up on it.
-            self.tell_unanswered(&waiting, response.outcome, ctx);
+            // A proxy in front of the service gave up on the request.
+            self.report_unanswered(&waiting, response.outcome, ctx);
             self.forget_old_tickets();
             return;
         }
@@ -304,7 +306,7 @@ impl Client {
             }
         }
         match waiting.follow {
-            Some(follow) => self.looked_for(follow, &response, ctx),
+            Some(follow) => self.on_poll_response(follow, &response, ctx),
             None if response.outcome.is_ok() => self.follow_if_asked(&waiting, &response.result, ctx),
             None => {}
         }
@@ -312,7 +314,12 @@ impl Client {
         self.forget_old_tickets();
     }
 
-    fn take_statement<P: ClientHost>(&mut self, ticket: Ticket, answers: &[Response], ctx: &mut Context<P>) {
+    fn on_statement_response<P: ClientHost>(
+        &mut self,
+        ticket: Ticket,
+        answers: &[Response],
+        ctx: &mut Context<P>,
+    ) {
         if let Some(waiting) = self.pending.remove(ticket) {
             self.statement_ended(&waiting, answers, ctx);
             self.forget_old_tickets();
@@ -324,7 +331,7 @@ impl Client {
         self.tickets.get(place as usize).copied()
     }
 
-    /// Writes what it makes of what it has read.
+    /// Sends the write of a read-modify-write, computed from the value that was read.
     fn write_back<P: ClientHost>(
         &mut self,
         ticket: Ticket,
@@ -353,7 +360,7 @@ impl Client {
                 if self.settings.updates == Updates::CompareAndSet {
                     request.after = seen.value;
                 } else {
-                    // The client has checked it, and the store cannot.
+                    // The client has checked the precondition, which the store cannot do.
                     request.precondition = Precondition::None;
                 }
                 self.route.send(waiting.endpoint, request, ctx);
@@ -380,7 +387,8 @@ impl Client {
         }
     }
 
-    /// Takes off the work that was done since it was last looked at.
+    /// Reduces the wait for the next generated request by the time elapsed up to `now`, at the current load
+    /// factor.
     fn settle_work(&mut self, now: SimTime) {
         let gap = self.generator.mean_gap().0 as f64;
         if gap > 0.0 {
@@ -405,7 +413,7 @@ impl Client {
         }
     }
 
-    /// Lets the reads that follow a write come.
+    /// Schedules the staleness probes for an acknowledged write.
     fn follow<P: ClientHost>(&mut self, key: KeyId, written: Versioned, ctx: &mut Context<P>) {
         let Some(prober) = &mut self.prober else {
             return;
@@ -419,7 +427,7 @@ impl Client {
         }
     }
 
-    /// That of the operation which begins next.
+    /// Returns the id that the client's next operation will get.
     pub fn next_id(&self) -> OperationId {
         OperationId::new(self.generator.client(), self.next_number)
     }
@@ -461,7 +469,7 @@ impl Client {
         Request { key, end: if request.end == request.key { key } else { request.end }, ..request }
     }
 
-    /// Begins an operation of generated or recorded traffic that has the next number, or several.
+    /// Starts a generated or recorded request, which uses one operation number per step.
     fn start<P: ClientHost>(
         &mut self,
         request: Request,
@@ -470,8 +478,8 @@ impl Client {
         ctx: &mut Context<P>,
     ) {
         let request = if steps.is_none() { self.as_event(request, ctx) } else { request };
-        let mut waiting = Waiting { steps, probe, follow, ..self.invoked(request, ctx) };
-        // Only a service does steps, and the way of writes leads to one.
+        let mut waiting = PendingOperation { steps, probe, follow, ..self.invoked(request, ctx) };
+        // Only a service executes steps, and the write route leads to one.
         if waiting.steps.is_some() && self.route.is_to_nearest() {
             waiting.endpoint = self.route.pick(request.key, true, ctx.monotonic());
         }
@@ -481,7 +489,7 @@ impl Client {
         }
     }
 
-    /// A write that workers will add up becomes an event, which carries its time.
+    /// Converts a write that workers aggregate into a timestamped event. Other requests pass unchanged.
     #[inline]
     fn as_event<P: ClientHost>(&self, request: Request, ctx: &mut Context<P>) -> Request {
         let Request { id, key, rows, bytes, .. } = request;
@@ -490,7 +498,7 @@ impl Client {
             return request;
         }
         ctx.output(ClientEvent::Offered { id, key });
-        // Zero would mean that it has no time yet.
+        // Zero would mean "no timestamp".
         Request {
             rows,
             after: ctx.monotonic().0.max(1),
@@ -498,9 +506,9 @@ impl Client {
         }
     }
 
-    /// Reports that an operation begins, and chooses whom to ask.
+    /// Reports the invocation of an operation and chooses its endpoint.
     #[inline]
-    fn invoked<P: ClientHost>(&mut self, mut request: Request, ctx: &mut Context<P>) -> Waiting {
+    fn invoked<P: ClientHost>(&mut self, mut request: Request, ctx: &mut Context<P>) -> PendingOperation {
         if self.settings.sends_session && request.kind == OperationKind::Read {
             let own = self.session.iter().rev().find(|(key, _)| *key == request.key);
             request.after = own.map_or(0, |(_, version)| *version);
@@ -515,12 +523,12 @@ impl Client {
             Updates::ReadFirst | Updates::CompareAndSet => request.kind.counts(),
             Updates::WithContext => request.is_write(),
         };
-        Waiting { endpoint, is_reading, ..self.waiting_for(request, ctx.monotonic()) }
+        PendingOperation { endpoint, is_reading, ..self.waiting_for(request, ctx.monotonic()) }
     }
 
     #[inline]
-    fn waiting_for(&self, request: Request, invoked: SimTime) -> Waiting {
-        Waiting {
+    fn waiting_for(&self, request: Request, invoked: SimTime) -> PendingOperation {
+        PendingOperation {
             request,
             steps: None,
             invoked,
@@ -534,9 +542,9 @@ impl Client {
         }
     }
 
-    /// Takes an operation in, or fails it if too many are under way.
+    /// Registers an operation as pending, or fails it with `ClientBusy` if too many are in flight.
     #[inline]
-    fn admit<P: ClientHost>(&mut self, waiting: Waiting, ctx: &mut Context<P>) -> Option<Ticket> {
+    fn admit<P: ClientHost>(&mut self, waiting: PendingOperation, ctx: &mut Context<P>) -> Option<Ticket> {
         let numbers = waiting.steps.as_ref().map_or(1, |steps| steps.0.len());
         self.next_number += numbers as u64;
         let ticket = match self.pending.insert(ctx.monotonic(), waiting) {
@@ -544,7 +552,7 @@ impl Client {
             Err(waiting) => {
                 let busy = Outcome::Failed(Cause::ClientBusy);
                 if let Some(follow) = waiting.follow {
-                    self.look_again(follow, ctx);
+                    self.poll_again(follow, ctx);
                 }
                 ctx.output(ClientEvent::Completed(self.ended(&waiting, busy)));
                 None
@@ -569,14 +577,14 @@ impl Client {
         self.arm_time_out(ctx);
     }
 
-    /// One of those that take writes, or of the others; if it is avoided, the next that is not.
+    /// Picks a write or read endpoint of the counting service at random, skipping avoided endpoints.
     fn pick_of_service(&mut self, writers: u16, is_write: bool, now: SimTime) -> u16 {
         let all = self.route.endpoints().len() as u16;
         let (first, count) = if is_write { (0, writers) } else { (writers, all - writers) };
         self.route.pick_of(first, count, now)
     }
 
-    /// Drops tickets at the front whose operations are finished.
+    /// Drops the handles of the oldest operations, as far as those are finished.
     fn forget_old_tickets(&mut self) {
         while let Some(ticket) = self.tickets.front() {
             if self.pending.get_mut(*ticket).is_some() {

@@ -1,6 +1,7 @@
-//! Operations that a script asks for. They take the same way as generated ones, and report the values that they return.
+//! Scripted operations. They follow the same path as generated ones, and also report the values that they
+//! return.
 
-use super::{Client, ClientHost, Waiting};
+use super::{Client, ClientHost, PendingOperation};
 use crate::client_event::ClientEvent;
 use crate::operation::{Got, KeyId, OperationId, Request, Selected};
 use faultline_engine::{Context, NodeId};
@@ -8,13 +9,15 @@ use faultline_engine::{Context, NodeId};
 /// One request of a script.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ScriptedRequest {
-    /// It has the client's [next identity](Client::next_id).
+    /// The request to send; its id must be the client's [next id](Client::next_id).
     pub request: Request,
-    /// Whether the client reads the row first, because the store neither checks a precondition nor adds.
+    /// Whether the client must read the row first, because the store supports neither preconditions nor
+    /// increments.
     pub reads_first: bool,
-    /// The node to ask, in place of the client's own choice.
+    /// The node to send the request to; `None` lets the client choose.
     pub asks: Option<NodeId>,
-    /// Of a `begin`: whether the store is a ring, which takes a logged batch in place of a transaction.
+    /// For a `begin`: whether the store is a Dynamo-style ring, where a logged batch replaces the
+    /// transaction.
     pub is_batch: bool,
 }
 
@@ -39,14 +42,14 @@ impl Client {
         self.arm_time_out(ctx);
     }
 
-    /// What a script says beyond the request itself.
+    /// Applies a script's options (endpoint and read-before-write) to a pending operation.
     pub(super) fn scripted(
         &self,
-        waiting: Waiting,
+        waiting: PendingOperation,
         ScriptedRequest { reads_first, asks, .. }: ScriptedRequest,
-    ) -> Waiting {
+    ) -> PendingOperation {
         let asked = self.route.endpoints().iter().position(|node| Some(*node) == asks);
-        Waiting {
+        PendingOperation {
             endpoint: asked.map_or(waiting.endpoint, |endpoint| endpoint as u16),
             is_reading: waiting.is_reading || reads_first,
             is_scripted: true,
@@ -54,17 +57,17 @@ impl Client {
         }
     }
 
-    /// The nodes that it can be told to ask.
+    /// Returns the nodes that a script can direct this client's requests to.
     pub fn endpoints(&self) -> &[NodeId] {
         self.route.endpoints()
     }
 
-    /// Whether an operation is under way.
+    /// Returns whether the operation `id` is still pending.
     pub fn awaits(&self, id: OperationId) -> bool {
         self.ticket_of(id).is_some_and(|ticket| self.pending.get(ticket).is_some())
     }
 
-    /// The rows of a range have come.
+    /// Handles the rows returned by a range query.
     pub fn on_selected<P: ClientHost>(&mut self, selected: &Selected, ctx: &mut Context<P>) {
         let id = selected.response.id;
         if let Some(waiting) = self.ticket_of(id).and_then(|ticket| self.pending.get(ticket)) {

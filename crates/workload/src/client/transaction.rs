@@ -1,6 +1,7 @@
-//! The transaction of a script's client. Its statements are no requests of their own: the whole transaction counts as one.
+//! A scripted client's transaction. The whole transaction counts as one request; its statements are not
+//! counted separately.
 
-use super::{Client, ClientHost, ScriptedRequest, Waiting};
+use super::{Client, ClientHost, PendingOperation, ScriptedRequest};
 use crate::client_event::{ClientEvent, Completed};
 use crate::operation::{
     Cause, Operand, OperationKind, Outcome, Precondition, Request, Response, Selected, Versioned,
@@ -13,9 +14,10 @@ use faultline_engine::{Context, SimTime};
 pub(super) struct Transaction {
     open: Open,
     began: SimTime,
-    /// Where its first statement went.
+    /// The endpoint of the transaction's first statement, which all later statements use.
     endpoint: Option<u16>,
-    /// A ring has no transactions: reads go there at once, and the writes wait for the commit, which sends a logged batch.
+    /// Whether the transaction runs as a logged batch on a ring: reads are sent at once, and writes are
+    /// buffered until commit.
     is_batch: bool,
 }
 
@@ -24,11 +26,14 @@ impl Client {
         self.transaction.is_some()
     }
 
-    /// A request that begins a transaction, stands in one or ends one. A second `begin` does nothing, and so does an end without one.
+    /// Handles a scripted `begin`, statement, `commit` or `abort`. A nested `begin`, or an end outside a
+    /// transaction, is a no-op.
     pub(super) fn on_statement<P: ClientHost>(&mut self, scripted: ScriptedRequest, ctx: &mut Context<P>) {
         let (request, now) = (scripted.request, ctx.monotonic());
-        let mut waiting =
-            Waiting { is_statement: true, ..self.scripted(self.waiting_for(request, now), scripted) };
+        let mut waiting = PendingOperation {
+            is_statement: true,
+            ..self.scripted(self.waiting_for(request, now), scripted)
+        };
         waiting.endpoint =
             scripted.asks.map_or_else(|| self.route.pick(request.key, true, now), |_| waiting.endpoint);
         if request.kind == OperationKind::Begin && self.transaction.is_none() {
@@ -49,14 +54,14 @@ impl Client {
         }
     }
 
-    /// The logged batch that a commit stands for.
+    /// Returns the logged batch to send for a commit, or `None` if the transaction is not a batch.
     pub(super) fn batch_of(&self, commit: &Request) -> Option<Steps> {
         let transaction =
             self.transaction.as_ref().filter(|open| open.is_batch && commit.kind == OperationKind::Commit)?;
         Some(Steps::batch(*commit, transaction.open.buffered()))
     }
 
-    /// Notes all that a range has looked at, also the rows that it did not find.
+    /// Records a read of every key in a range, including keys without a row.
     pub(super) fn note_range(&mut self, range: &Request, selected: &Selected) {
         let (Some(transaction), keys) = (&mut self.transaction, self.generator.keys()) else { return };
         for key in keys
@@ -70,10 +75,10 @@ impl Client {
         }
     }
 
-    /// A statement has ended with these answers. Only the commit on several shards has more than one.
+    /// Handles the end of a statement. `answers` has one response, except for a multi-shard commit.
     pub(super) fn statement_ended<P: ClientHost>(
         &mut self,
-        waiting: &Waiting,
+        waiting: &PendingOperation,
         answers: &[Response],
         ctx: &mut Context<P>,
     ) {
@@ -105,7 +110,7 @@ impl Client {
     fn transaction_ended<P: ClientHost>(
         &self,
         transaction: Transaction,
-        last: &Waiting,
+        last: &PendingOperation,
         answers: &[Response],
         ctx: &mut Context<P>,
     ) {
@@ -115,7 +120,7 @@ impl Client {
             .into_iter()
             .for_each(|access| ctx.output(ClientEvent::Transaction(TransactionEvent::Access(access))));
         ctx.output(ClientEvent::Transaction(TransactionEvent::Ended { id, outcome, is_atomic: true }));
-        let whole = Waiting { invoked: transaction.began, ..last.clone() };
+        let whole = PendingOperation { invoked: transaction.began, ..last.clone() };
         for Settled { request, response } in &writes {
             ctx.output(ClientEvent::Step(Completed {
                 id: request.id,
@@ -130,8 +135,9 @@ impl Client {
 }
 
 impl Transaction {
-    /// Makes a statement of what a client waits for. None: nothing has to be sent. An error: the buffer has the row.
-    fn prepare(&mut self, waiting: &mut Waiting) -> Option<Result<(), Versioned>> {
+    /// Turns a pending operation into a statement. Returns `Some(Ok(()))` to send it, `Some(Err(row))` if the
+    /// write buffer answers it, and `None` if nothing needs sending.
+    fn prepare(&mut self, waiting: &mut PendingOperation) -> Option<Result<(), Versioned>> {
         let request = waiting.request;
         if !self.is_batch {
             waiting.request = match request.kind {
@@ -156,8 +162,8 @@ impl Transaction {
         }
     }
 
-    /// Notes the answer to a statement about rows, and returns it as the client shows it.
-    fn note(&mut self, waiting: &Waiting, response: Response) -> Response {
+    /// Records the response to a row statement, and returns the response that the client reports.
+    fn note(&mut self, waiting: &PendingOperation, response: Response) -> Response {
         let request = &waiting.request;
         if request.closes(response.outcome) || request.kind == OperationKind::Range {
             return response;

@@ -1,25 +1,26 @@
-//! What a script shows of a row at one node: each value, and how the node keeps it.
+//! The view of one row at one node that scripted runs display: each value, and how it is stored.
 
 use crate::operation::{DERIVED, KeyId, Number, Operand, OperationId, OperationKind, Request, Versioned};
 use crate::tally::Tally;
 use faultline_engine::{NodeId, SimTime};
 use std::any::Any;
 
-/// A value as people see it, and the write that made it.
+/// A row value for display, with the write that produced it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Value {
-    /// None: the row is deleted.
+    /// The row's value; `None` if the row is deleted.
     pub number: Option<Number>,
-    /// The number is to be added to the row.
+    /// Whether the number is an increment to add to the row rather than its full value.
     pub is_addend: bool,
-    /// The number is one node's share of a counter.
+    /// Whether the number is one node's share of a replicated counter.
     pub is_share: bool,
-    /// Zero if the row was there at the start, or many writes have made it.
+    /// The operation that wrote the value; zero for an initial row or a value combined from many writes.
     pub write: OperationId,
 }
 
 impl Value {
-    /// None if nothing was ever written. `is_tally` says that it is a row of sums.
+    /// Converts stored content to a display value; `None` if the row was never written. `is_tally` marks a
+    /// row of aggregated counts.
     #[doc(hidden)]
     pub fn of(content: &Versioned, is_tally: bool) -> Option<Value> {
         match content.number {
@@ -35,7 +36,7 @@ impl Value {
         Value { number: Tally(tally).count().try_into().ok(), ..Value::default() }
     }
 
-    /// The value that a request writes. `None` for a read.
+    /// Returns the value that a request writes, or `None` for a read.
     #[doc(hidden)]
     pub fn of_request(request: &Request, counts_views: bool) -> Option<Value> {
         let of = |number, is_addend| Value { number, is_addend, is_share: false, write: request.id.trunk() };
@@ -51,91 +52,95 @@ impl Value {
     }
 }
 
-/// How a node keeps a value.
+/// The storage state of a value at a node, such as durable, uncommitted or cached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Keeping {
-    /// Reads see it, and it is on the disk.
+pub enum StorageState {
+    /// The value is visible to reads and is on disk.
     Durable,
-    /// Reads see it, and a crash would lose it.
+    /// The value is visible to reads, but a crash would lose it.
     InMemory,
-    /// A primary has begun to write it, or an open transaction has written it.
+    /// The value belongs to a write in progress at a primary, or to an open transaction.
     Uncommitted,
-    /// The shard has promised to commit it, and does not know the decision.
+    /// The value is prepared in a two-phase commit, and the shard does not know the decision yet.
     Prepared,
-    /// It has been replaced, and the snapshot of the transaction with this operation still sees it.
+    /// The value has been overwritten, but is still visible in the snapshot of the transaction with this id.
     SnapshotOf(OperationId),
-    /// It is in the batchlog of a ring's node.
+    /// The value is in the batchlog of a ring node.
     Batched,
-    /// It is in a replica's relay log.
+    /// The value is in a replica's relay log and not yet applied.
     Unapplied,
     Cached,
-    /// A cache that writes behind has it, and its store has not.
+    /// The value is in a write-behind cache and not yet in the backing store.
     Unwritten,
     HintFor(NodeId),
-    /// A round of Paxos has proposed it, and this node has accepted.
+    /// The value is a Paxos proposal that this node has accepted.
     Proposed,
     /// An event in a log or a queue that workers have not processed.
     Logged {
         is_committed: bool,
     },
-    /// The node would have the row if there was one.
+    /// The node is responsible for the row, but the row does not exist there.
     Absent,
 }
+
+#[doc(hidden)]
+pub use self::StorageState as Keeping;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Holding {
     pub key: KeyId,
     pub value: Value,
-    pub keeping: Keeping,
+    pub keeping: StorageState,
     pub version: Version,
 }
 
-/// What a ring knows of the order of a row's writes.
+/// The ordering metadata that a Dynamo-style ring keeps for a row's value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Version {
     #[default]
     Unstated,
-    /// By the clock of whoever stamped it, from the start of the run.
+    /// A last-write-wins timestamp from the writer's clock, in nanoseconds since the start of the run.
     Timestamp { ns: i64 },
     /// The version vector of a row that has one value.
     Vector(Vec<(NodeId, i64)>),
-    /// One of several siblings: the entry that its write added to the vector (its dot), and the vector of all of them.
+    /// One of several sibling values: its own dot, and the version vector of all siblings together.
     Sibling { own: (NodeId, i64), seen: Vec<(NodeId, i64)> },
-    /// What each node has added to a counter. Without a node: what it had at the start.
+    /// Each node's contribution to a counter; the entry without a node is the initial value.
     Shares(Vec<(Option<NodeId>, i64)>),
 }
 
-/// The question that [`Holder::show`](super::Holder::show) answers, and the answers so far.
+/// A query about one row for [`Holder::show`](super::Holder::show), and the values collected so far.
 pub struct Inspection<'a> {
     pub node: NodeId,
     pub now: SimTime,
-    /// A node that is down shows what its disk has.
+    /// Whether the node is up. A node that is down shows its disk contents.
     pub is_up: bool,
     /// The content of the node's disk: a [`Holder::Disk`](super::Holder::Disk), unless nothing was written yet.
     pub disk: &'a dyn Any,
-    /// The row as clients know it.
+    /// The key of the inspected row, as clients know it.
     pub key: KeyId,
-    /// The rows under which the node's part stores it: none if the part is no store of it, and several if it has sums.
+    /// The keys under which this node's store keeps the row: none if it does not keep it, several if it keeps
+    /// aggregated counts.
     pub stored_as: &'a [KeyId],
-    /// Whether stored rows are sums of events.
+    /// Whether the stored rows hold aggregated event counts instead of ordinary values.
     pub is_tally: bool,
     pub holdings: Vec<Holding>,
 }
 
 impl Inspection<'_> {
-    pub fn push(&mut self, value: Value, keeping: Keeping) {
+    pub fn push(&mut self, value: Value, keeping: StorageState) {
         self.holdings.push(Holding { key: self.key, value, keeping, version: Version::Unstated });
     }
 
     /// Adds the value of a row, unless it was never written.
-    pub fn content(&mut self, content: &Versioned, keeping: Keeping) {
+    pub fn content(&mut self, content: &Versioned, keeping: StorageState) {
         if let Some(value) = Value::of(content, self.is_tally) {
             self.push(value, keeping);
         }
     }
 
-    /// Adds an entry of a cache, which can also say that there is no such row.
+    /// Adds a cache entry, which may be a negative entry for a missing row.
     pub fn cached(&mut self, content: &Versioned) {
-        self.push(Value::of(content, false).unwrap_or_default(), Keeping::Cached);
+        self.push(Value::of(content, false).unwrap_or_default(), StorageState::Cached);
     }
 }

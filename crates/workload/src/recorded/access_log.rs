@@ -1,4 +1,4 @@
-//! Recorded traffic as a web server's access log: the common or combined format, and what people add to it.
+//! Parses web server access logs: the common and combined formats, and their usual extensions.
 //!
 //! ```text
 //! host ident user [10/Oct/2000:13:55:36 -0700] "GET /path?query HTTP/1.0" 200 2326 "referer" "agent"
@@ -6,35 +6,36 @@
 //! host - user [time] site 0.018 "request" 0.018 status size …    fields before and after the request
 //! ```
 //!
-//! `GET`, `HEAD` and `OPTIONS` read the path, other methods write it. The key is the path without its query: what is asked of
-//! one resource is one key. Where a log names several sites, the site is a part of it. Every status counts, for the
-//! server was asked all the same. Other fields are passed over; between the request and the status there may be up to
-//! [`BEFORE_STATUS_MAX`], as many as in most of the first lines.
+//! `GET`, `HEAD` and `OPTIONS` are reads, and other methods are writes. The key is the path without its
+//! query, so one resource is one key. If a log names several sites, the site is part of the key. Lines of
+//! every status count, because the server received them all. Other fields are ignored. Up to
+//! [`BEFORE_STATUS_MAX`] fields may lie between the request and the status; their number is inferred from the
+//! first lines.
 
 use super::address::address;
-use super::moment::moment;
-use super::number::Marks;
-use super::{Entry, Kind, Refusal, quoted, size};
+use super::number::Notation;
+use super::timestamp::timestamp;
+use super::{Entry, LineError, LineKind, quoted, size};
 use std::borrow::Cow;
 
-/// Brackets before the time that are tried; user names seldom hold one.
+/// Maximum number of bracketed fields tried as the timestamp; user names rarely contain brackets.
 const BRACKETS_MAX: usize = 8;
-/// Fields in quotes that are tried for a request.
+/// Maximum number of quoted fields tried as the request line.
 const QUOTES_MAX: usize = 8;
-/// Longest name of a method.
+/// Maximum length of an HTTP method name.
 const METHOD_CHARS_MAX: usize = 32;
-/// Fields between the request and the status.
+/// Maximum number of fields between the request line and the status code.
 const BEFORE_STATUS_MAX: usize = 4;
 
-/// Reads lines one by one; holds what they share.
+/// A line parser for access logs.
 #[derive(Default)]
 pub(super) struct Lines {
-    /// Fields between the request and the status.
+    /// Number of fields between the request line and the status code.
     before_status: usize,
 }
 
 impl Lines {
-    /// Looks where in most lines a status stands, with a size behind it.
+    /// Infers the position of the status and size fields by majority vote over the sample lines.
     pub(super) fn learn(&mut self, lines: &[Cow<str>]) {
         let mut votes = [0; BEFORE_STATUS_MAX + 1];
         for line in lines {
@@ -43,19 +44,19 @@ impl Lines {
             };
             let after: Vec<&str> = rest.1.split_ascii_whitespace().take(BEFORE_STATUS_MAX + 2).collect();
             for (place, pair) in after.windows(2).enumerate() {
-                votes[place] += u32::from(is_known_status(pair[0]) && size(pair[1], Marks::PLAIN).is_ok());
+                votes[place] += u32::from(is_known_status(pair[0]) && size(pair[1], Notation::PLAIN).is_ok());
             }
         }
         let most = votes.iter().max().copied().unwrap_or(0);
         self.before_status = votes.iter().position(|count| *count == most).unwrap_or(0);
     }
 
-    /// What a line says, or why it cannot be read.
-    pub(super) fn read<'a>(&self, line: &'a str) -> Result<Entry<'a>, Refusal> {
+    /// Parses one access log line, or returns why it is invalid.
+    pub(super) fn read<'a>(&self, line: &'a str) -> Result<Entry<'a>, LineError> {
         let (time_ms, before, rest) = time(line)?;
         let (between, ((is_write, target), rest)) = request(rest)?;
-        let kind = if is_write { Kind::Write } else { Kind::Read };
-        let refusal = |reason: String| Refusal { reason, kind };
+        let kind = if is_write { LineKind::Write } else { LineKind::Read };
+        let refusal = |reason: String| LineError { reason, kind };
         if before.trim().is_empty() && between.trim().is_empty() {
             return Err("has no host before the time".to_string().into());
         }
@@ -65,7 +66,7 @@ impl Lines {
             return Err(refusal(format!("the status is {}; it must be three digits", quoted(status))));
         }
         let bytes = after.next().ok_or_else(|| refusal("has no size after the status".to_string()))?;
-        let bytes = size(bytes, Marks::PLAIN).map_err(refusal)?;
+        let bytes = size(bytes, Notation::PLAIN).map_err(refusal)?;
         let address = address(target).map_err(refusal)?;
         Ok(Entry {
             time_ms,
@@ -79,13 +80,14 @@ impl Lines {
     }
 }
 
-/// The time in brackets, or at the beginning without them; what stands before it and what follows it.
+/// Finds a line's timestamp, in brackets or else at the start. Returns it in milliseconds, with the text
+/// before and after it.
 pub(super) fn time(line: &str) -> Result<(f64, &str, &str), String> {
     let mut reason = "has no time in brackets, such as [10/Oct/2000:13:55:36 -0700]".to_string();
     for (place, _) in line.match_indices('[').take(BRACKETS_MAX) {
         let inside = &line[place + 1..];
         let Some(end) = inside.find(']') else { break };
-        match moment(&inside[..end]) {
+        match timestamp(&inside[..end]) {
             Some(time_ms) => return Ok((time_ms, &line[..place], &inside[end + 1..])),
             None => {
                 let found = quoted(&inside[..end]);
@@ -93,15 +95,16 @@ pub(super) fn time(line: &str) -> Result<(f64, &str, &str), String> {
             }
         }
     }
-    // Without brackets it is the first word or, with a blank between day and time, the first two.
+    // Without brackets, the timestamp is the first word, or the first two if a space separates date and time.
     let mut words = line.match_indices(' ').take(2).map(|(end, _)| line.split_at(end));
-    words.find_map(|(time, rest)| Some((moment(time)?, "", rest))).ok_or(reason)
+    words.find_map(|(time, rest)| Some((timestamp(time)?, "", rest))).ok_or(reason)
 }
 
-/// What stands before the request; whether it writes, and its target; what follows it.
+/// A log line split at its request: the preceding text, whether the request writes, its target, and the
+/// remaining text.
 type Requested<'a> = (&'a str, ((bool, &'a str), &'a str));
 
-/// The first field in quotes that is a request.
+/// Finds and parses the first quoted field that is an HTTP request line.
 pub(super) fn request(text: &str) -> Result<Requested<'_>, String> {
     let mut reason = "has no request in quotes after the time".to_string();
     let mut begin = 0;
@@ -115,7 +118,7 @@ pub(super) fn request(text: &str) -> Result<Requested<'_>, String> {
             break;
         };
         match split_request(&inside[..end]) {
-            // An agent may look like a request without its protocol.
+            // A user agent can look like a request line without a protocol.
             Ok(request) if number == 0 || inside[..end].contains(" HTTP/") => {
                 return Ok((&text[..quote], (request, &inside[end + 1..])));
             }
@@ -127,7 +130,7 @@ pub(super) fn request(text: &str) -> Result<Requested<'_>, String> {
     Err(reason)
 }
 
-/// The place of the quote that ends a text; a quote after a backslash does not.
+/// Returns the index of the first double quote that is not escaped by a backslash.
 fn closing_quote(text: &str) -> Option<usize> {
     let mut escaped = false;
     for (place, byte) in text.bytes().enumerate() {
@@ -141,7 +144,7 @@ fn closing_quote(text: &str) -> Option<usize> {
     None
 }
 
-/// Whether a request line writes, and its target.
+/// Parses an HTTP request line into whether it is a write, and its target.
 pub(super) fn split_request(request: &str) -> Result<(bool, &str), String> {
     let garbage = || format!("the request is {}; it must be such as GET /path HTTP/1.1", quoted(request));
     let (method, rest) = request.trim().split_once(' ').ok_or_else(garbage)?;
@@ -151,10 +154,10 @@ pub(super) fn split_request(request: &str) -> Result<(bool, &str), String> {
         return Err(garbage());
     }
     let rest = rest.trim();
-    // A path may hold blanks, where a client did not escape them.
+    // A path can contain spaces if the client did not escape them.
     let target = match rest.rsplit_once(' ') {
         Some((target, protocol)) if protocol.starts_with("HTTP/") => target.trim(),
-        // Version 0.9 has no protocol; anything but a path is then no request.
+        // HTTP/0.9 has no protocol field, so the target must be a path.
         _ if rest.starts_with('/') => rest,
         _ => return Err(garbage()),
     };
@@ -165,13 +168,14 @@ pub(super) fn split_request(request: &str) -> Result<(bool, &str), String> {
     Ok((!reads, target))
 }
 
-/// Those that servers and proxies give. A duration of three digits is seldom one of them.
+/// Returns whether a field is an HTTP status code in real use. A three-digit duration rarely is one.
 fn is_known_status(text: &str) -> bool {
     let code = if text.len() == 3 { text.parse::<u16>().unwrap_or(0) } else { 0 };
     matches!(code, 100..=103 | 200..=208 | 226 | 300..=308 | 400..=431 | 444 | 451 | 460 | 494..=499 | 500..=511 | 520..=530)
 }
 
-/// The site that was asked, where a log names it: before the client, between the time and the request, or at the end.
+/// Finds the virtual host in a log line: before the client address, between timestamp and request, or at the
+/// end.
 fn site_of<'a>(before: &'a str, between: &'a str, after: &'a str) -> Option<&'a str> {
     let unquoted = |field: &'a str| field.trim_matches(['"', ',']);
     let fields: Vec<&str> = before.split_ascii_whitespace().map(unquoted).collect();
@@ -181,17 +185,18 @@ fn site_of<'a>(before: &'a str, between: &'a str, after: &'a str) -> Option<&'a 
         });
         !is_network_address(site) && (has_port || is_network_address(fields[1]))
     };
-    // One more than client, identity and user.
+    // The site is an extra field before client, identity and user.
     let first = if fields.len() > 3 { fields.first().copied().filter(is_first) } else { None };
     let later = || between.split_ascii_whitespace().map(unquoted).find(|field| is_site(field));
-    // Cut at quotes, fields with and without them stand by turns. The first two with them are referer and agent.
+    // Splitting at quotes alternates unquoted and quoted fields. The first two quoted ones are referer and
+    // user agent.
     let plain =
         || after.split('"').next().unwrap_or_default().split_ascii_whitespace().find(|field| is_site(field));
     let last = || after.split('"').skip(4).map(str::trim).find(|field| is_site(field));
     first.or_else(later).or_else(plain).or_else(last)
 }
 
-/// Of a client, as IPv4 or IPv6.
+/// Returns whether a field looks like an IPv4 or IPv6 address.
 fn is_network_address(text: &str) -> bool {
     let is_four = text.split('.').count() == 4 && text.split('.').all(|part| part.parse::<u8>().is_ok());
     let is_six = text.matches(':').count() >= 2
@@ -204,7 +209,7 @@ fn is_network_address(text: &str) -> bool {
     is_four || is_six
 }
 
-/// Whether a field is a site's name, with or without a port: `shop.example:443`. Logs have them in small letters.
+/// Returns whether a field is a lower-case host name, with or without a port, such as `shop.example:443`.
 fn is_site(text: &str) -> bool {
     let name = text.split(':').next().unwrap_or_default();
     let is_name = name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'-'));

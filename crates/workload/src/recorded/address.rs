@@ -1,9 +1,9 @@
-//! The parts of an address, and which of them make a key.
+//! Splits URLs into host, path and query, and selects the parts that form a key.
 
 use serde::{Deserialize, Serialize};
 use std::str::FromStr;
 
-/// The parts in which two addresses have to agree to be the same key.
+/// Selects the URL parts that form a key: two URLs that agree in these parts are the same key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyParts {
     pub host: bool,
@@ -12,7 +12,7 @@ pub struct KeyParts {
 }
 
 impl Default for KeyParts {
-    /// Whatever is asked of one resource is one key.
+    /// Keys by host and path, so that all queries of one resource share a key.
     fn default() -> KeyParts {
         KeyParts { host: true, path: true, query: false }
     }
@@ -36,10 +36,10 @@ impl FromStr for KeyParts {
 }
 
 pub(super) struct Address<'a> {
-    /// Of an address with its scheme, such as `http://example.org/path`.
+    /// The host of an absolute URL such as `http://example.org/path`; `None` for a bare path.
     pub host: Option<&'a str>,
     pub path: &'a str,
-    /// Without its `?`.
+    /// The query string, without the leading `?`.
     pub query: &'a str,
 }
 
@@ -54,14 +54,14 @@ pub(super) fn address(target: &str) -> Result<Address<'_>, String> {
     let (path, query) = path.split_at(path.find(['?', '#']).unwrap_or(path.len()));
     let query = query.split('#').next().unwrap_or_default().trim_start_matches('?');
     match path {
-        // `?query` alone asks for the root.
+        // A bare `?query` refers to the root path.
         "" if target.starts_with('#') => Err("the path is empty".to_string()),
         "" => Ok(Address { host, path: "/", query }),
         _ => Ok(Address { host, path, query }),
     }
 }
 
-/// A site's name without the port that everybody uses.
+/// Strips a default port (80 or 443) from a host name.
 pub(super) fn site(host: &str) -> &str {
     host.strip_suffix(":80").or_else(|| host.strip_suffix(":443")).unwrap_or(host)
 }

@@ -1,16 +1,16 @@
-//! Which column of a table, or field of an object, says what. They are found by name, however it is spelled:
-//! `Time (ms)`, `time_ms` and `timeMs` are one.
+//! Maps table columns or JSON fields to the parts of an operation. Columns are matched by normalised name, so
+//! `Time (ms)`, `time_ms` and `timeMs` are equivalent.
 
 use super::address::address;
-use super::moment::moment;
-use super::number::{Marks, NoValue, number};
-use super::{Entry, Kind, Refusal, quoted, size};
+use super::number::{Notation, NumberError, number};
+use super::timestamp::timestamp;
+use super::{Entry, LineError, LineKind, quoted, size};
 use std::borrow::Cow;
 
-/// Largest time, of any epoch: some 30,000 years.
+/// Maximum absolute timestamp in milliseconds, for any epoch: about 30,000 years.
 const TIME_MS_MAX: f64 = 1e15;
 
-/// Names in the order in which they are taken, if a table has several.
+/// Names of timestamp columns, in order of preference.
 const TIMES: [&str; 24] = [
     // Traefik's `time` is when the line was written, to the second.
     "start_utc",
@@ -57,7 +57,7 @@ const OPERATIONS: [&str; 15] = [
 ];
 const KEYS: [&str; 10] =
     ["key", "object", "object_id", "obj_id", "key_id", "anonymized_key", "resource", "item", "item_id", "id"];
-/// Keys that may hold a host and a query.
+/// Names of key columns whose values are URLs, and so may include a host and a query.
 const ADDRESSES: [&str; 12] = [
     "uri",
     "url",
@@ -101,12 +101,13 @@ const HOSTS: [&str; 10] = [
     "authority",
 ];
 const QUERIES: [&str; 4] = ["uri_query", "query_string", "args", "query"];
-/// k6 writes a line for each thing that it measures of a request; the line of this metric counts the request.
+/// The k6 metric that counts requests. k6 writes one line per metric, and only this metric's lines become
+/// operations.
 const K6_REQUEST: &str = "http_reqs";
-/// A whole line of HTTP, such as `GET /path HTTP/1.1`.
+/// Names of columns that hold a whole HTTP request line, such as `GET /path HTTP/1.1`.
 const REQUESTS: [&str; 3] = ["request", "request_line", "cs_request"];
 
-/// Milliseconds in one unit, by the end of a column's name.
+/// Unit suffixes of column names, with the milliseconds per unit.
 const UNITS: [(&str, f64); 19] = [
     ("ms", 1.0),
     ("msec", 1.0),
@@ -193,33 +194,33 @@ const WRITES: [&str; 38] = [
     "unlink",
 ];
 
-/// Where in a line the columns stand, counted from 0.
+/// The zero-based index of each recognised column.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Columns {
     pub time: Option<usize>,
-    /// Of a time without a day.
+    /// Index of a separate date column, for timestamps that have only a time of day.
     pub date: Option<usize>,
-    /// Milliseconds in one unit of the time; none if nothing says it.
+    /// Milliseconds per unit of the time column; `None` if the unit is unknown.
     pub unit_ms: Option<f64>,
     pub operation: Option<usize>,
     pub key: Option<usize>,
-    /// Whether the key is an address: its query is left out, and its host may stand in a column of its own.
+    /// Whether the key column holds URLs, whose query is dropped and whose host may be in a separate column.
     pub is_address: bool,
     pub host: Option<usize>,
     pub query: Option<usize>,
-    /// The name of what k6 measured.
+    /// Index of the column with k6's metric name.
     pub metric: Option<usize>,
-    /// In place of operation and key.
+    /// Index of the HTTP request line column, which replaces the operation and key columns.
     pub request: Option<usize>,
     pub bytes: Option<usize>,
-    /// Of JMeter: a sample's label, its thread, and how long it took.
+    /// Indices of JMeter's label, thread and elapsed-time columns.
     pub sample: Option<[usize; 3]>,
 }
 
 impl Columns {
     pub(super) fn named<'n>(names: impl Iterator<Item = &'n str>) -> Columns {
         let names: Vec<String> = names.map(plain).collect();
-        let first = |wanted: &[&str]| place_of(&names, wanted);
+        let first = |wanted: &[&str]| index_of(&names, wanted);
         let (time, unit_ms) = match timed(&names) {
             Some((place, unit_ms)) => (Some(place), unit_ms),
             None => (first(&["date"]), None),
@@ -230,7 +231,7 @@ impl Columns {
             time,
             date: first(&["date"]).filter(|date| time != Some(*date)),
             unit_ms,
-            // JMeter keeps no method, but people begin the labels of their samplers with it.
+            // JMeter records no method, but sampler labels usually start with one.
             operation: first(&OPERATIONS).or_else(|| first(&["thread_name"]).and(first(&["label"]))),
             query: first(&QUERIES),
             metric: first(&["metric_value", "data_value"]).and(first(&["metric_name", "metric"])),
@@ -246,8 +247,8 @@ impl Columns {
         }
     }
 
-    /// A name can mislead: a firewall's `action` is `ALLOW`. If few values of the operation's column are operations, and most of
-    /// another column's are, that one takes its place. Returns a note on it.
+    /// Replaces the operation column if few of its values are operations and another column fits much better,
+    /// and returns a note for the user. Names can mislead: a firewall's `action` is `ALLOW`.
     pub(super) fn choose_by_values(&mut self, names: &[String], rows: &[Vec<String>]) -> Option<String> {
         let count = |place: usize, fits: fn(&str) -> bool| {
             rows.iter().filter(|row| row.get(place).is_some_and(|value| fits(value))).count()
@@ -274,7 +275,8 @@ impl Columns {
         Some(format!("{chosen} says what reads and what writes; the values of {named} are no operations"))
     }
 
-    /// What no column says, with a name for one that would; nothing if operations can be read.
+    /// Describes each required column that is missing, with a suggested name. Empty if operations can be
+    /// parsed.
     pub(super) fn missing(&self) -> Vec<&'static str> {
         let has_request = self.request.is_some();
         let parts = [
@@ -288,19 +290,19 @@ impl Columns {
         parts.into_iter().filter(|(is_there, _)| !is_there).map(|(_, what)| what).collect()
     }
 
-    /// How many of the three parts of an operation were found.
+    /// Returns how many of the three required columns (time, operation, key) were found.
     pub(super) fn found(&self) -> usize {
         3 - self.missing().len()
     }
 
-    /// What a line says whose fields are given by their places.
+    /// Parses one record into an entry. `field` returns the text of the column at an index.
     pub(super) fn entry<'a>(
         &self,
-        marks: Marks,
+        marks: Notation,
         field: &dyn Fn(Option<usize>) -> String,
-    ) -> Result<Entry<'a>, Refusal> {
+    ) -> Result<Entry<'a>, LineError> {
         if self.metric.is_some() && (field(self.metric) != K6_REQUEST || field(self.time).is_empty()) {
-            return Err(Refusal::aside(""));
+            return Err(LineError::aside(""));
         }
         let request = field(self.request);
         let (kind, target) = match self.operation {
@@ -335,19 +337,19 @@ impl Columns {
         read().map_err(|reason: String| {
             let is_timed = self.time(marks, field).is_ok();
             let kind = match kind {
-                Ok(true) => Kind::Write,
-                Ok(false) => Kind::Read,
-                Err(_) if is_timed && !field(self.operation).is_empty() => Kind::Unknown,
-                Err(_) => Kind::None,
+                Ok(true) => LineKind::Write,
+                Ok(false) => LineKind::Read,
+                Err(_) if is_timed && !field(self.operation).is_empty() => LineKind::Unknown,
+                Err(_) => LineKind::None,
             };
-            Refusal { reason, kind }
+            LineError { reason, kind }
         })
     }
 
-    /// In ms, and whether it is known to the second only.
+    /// Parses a record's timestamp. Returns milliseconds, and whether the precision is only whole seconds.
     pub(super) fn time(
         &self,
-        marks: Marks,
+        marks: Notation,
         field: &dyn Fn(Option<usize>) -> String,
     ) -> Result<(f64, bool), String> {
         let text = field(self.time);
@@ -364,10 +366,10 @@ impl Columns {
                 let is_to_second = unit_ms >= 1e3 && time_ms % 1e3 == 0.0;
                 if time_ms.abs() <= TIME_MS_MAX { Ok((time_ms, is_to_second)) } else { Err(wrong()) }
             }
-            Err(NoValue::TwoWays(one, other)) => Err(two_ways("time", &text, &one, &other)),
-            Err(NoValue::NoNumber) => {
-                let with_date = || moment(&format!("{} {text}", field(self.date)));
-                let time_ms = moment(&text).or_else(with_date).ok_or_else(wrong)?;
+            Err(NumberError::Ambiguous(one, other)) => Err(two_ways("time", &text, &one, &other)),
+            Err(NumberError::NoNumber) => {
+                let with_date = || timestamp(&format!("{} {text}", field(self.date)));
+                let time_ms = timestamp(&text).or_else(with_date).ok_or_else(wrong)?;
                 Ok((time_ms, time_ms % 1e3 == 0.0))
             }
         }
@@ -381,14 +383,15 @@ pub(super) fn two_ways(what: &str, text: &str, one: &str, other: &str) -> String
     )
 }
 
-/// Milliseconds in one unit of a number that counts from 1970 and lies between 2001 and 2100: no other unit gives
-/// such a time.
+/// Infers the unit of a Unix timestamp, as milliseconds per unit. At most one unit puts the value between
+/// 2001 and 2100.
 pub(super) fn unit_since_1970(value: f64) -> Option<f64> {
     [1e3, 1.0, 1e-3, 1e-6].into_iter().find(|unit_ms| (1e12..4.1e12).contains(&(value * unit_ms)))
 }
 
-/// The place of the first of these names. Names of two words may have others before them: `edge_response_bytes`.
-fn place_of(names: &[String], wanted: &[&str]) -> Option<usize> {
+/// Returns the index of the column that matches the earliest of the `wanted` names. A multi-word name also
+/// matches as a suffix, as in `edge_response_bytes`.
+fn index_of(names: &[String], wanted: &[&str]) -> Option<usize> {
     let ends = |name: &String, wanted: &str| {
         let before = name.strip_suffix(wanted);
         wanted.contains('_') && before.is_some_and(|before| before.ends_with('_'))
@@ -397,7 +400,8 @@ fn place_of(names: &[String], wanted: &[&str]) -> Option<usize> {
     exact.or_else(|| wanted.iter().find_map(|wanted| names.iter().position(|name| ends(name, wanted))))
 }
 
-/// The place of the time and its unit: `time_ms`, `op_time_s`, `seconds`; else a name without a unit.
+/// Finds the time column and its unit, preferring names with a unit such as `time_ms`, `op_time_s` or
+/// `seconds`.
 fn timed(names: &[String]) -> Option<(usize, Option<f64>)> {
     let mut with_unit = names.iter().enumerate().filter_map(|(place, name)| {
         let (base, unit) = name.rsplit_once('_').unwrap_or(("", name));
@@ -406,13 +410,13 @@ fn timed(names: &[String]) -> Option<(usize, Option<f64>)> {
         let is_time = base.is_empty() && name != "msec" || TIMES.contains(&base);
         is_time.then_some((place, Some(*unit_ms)))
     });
-    // Cache traces of Meta's and of Twitter's clusters count seconds, and have these columns.
+    // Meta's and Twitter's cache traces have these columns, and count in seconds.
     let is_trace = names.iter().any(|name| name == "op_time" || name == "anonymized_key");
-    let plain = || Some((place_of(names, &TIMES)?, is_trace.then_some(1e3)));
+    let plain = || Some((index_of(names, &TIMES)?, is_trace.then_some(1e3)));
     with_unit.next().or_else(plain)
 }
 
-/// A name in small letters, its words joined by `_`.
+/// Normalises a column name to snake case.
 fn plain(name: &str) -> String {
     let mut plain = String::with_capacity(name.len());
     let mut before = '_';
@@ -430,7 +434,8 @@ fn plain(name: &str) -> String {
     plain.trim_end_matches('_').to_string()
 }
 
-/// Whether an operation writes, by its first word. Object stores write `REST.PUT.OBJECT`.
+/// Classifies an operation name as a write or a read by its first word. Also accepts object store names such
+/// as `REST.PUT.OBJECT`.
 fn is_write(text: &str) -> Result<bool, String> {
     let word = text.split(' ').next().unwrap_or_default().to_ascii_lowercase();
     let word =

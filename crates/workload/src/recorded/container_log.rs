@@ -1,27 +1,31 @@
-//! What a container runtime wraps round each line that a program prints.
+//! Unwraps the envelope that a container runtime puts around each line of a program's output.
 //!
 //! ```text
 //! Docker      {"log": "LINE\n", "stream": "stdout", "time": "2026-03-02T10:00:00.500Z"}
 //! Kubernetes  2026-03-02T10:00:00.500Z stdout F LINE
 //! ```
 
-use super::moment::moment;
-use super::{Entry, Kind, Refusal};
+use super::timestamp::timestamp;
+use super::{Entry, LineError, LineKind};
 use serde_json::Value;
 
-/// One line of the program.
-pub(super) struct Printed {
+/// One line of a containerised program's output, with the runtime's timestamp.
+pub(super) struct ContainerLine {
     pub line: String,
     time_ms: Option<f64>,
     is_stderr: bool,
 }
 
-impl Printed {
-    /// None unless a runtime has wrapped the line.
-    pub(super) fn of(wrapped: &str) -> Option<Printed> {
+impl ContainerLine {
+    /// Unwraps a Docker or Kubernetes log line. Returns `None` if the line has no such envelope.
+    pub(super) fn of(wrapped: &str) -> Option<ContainerLine> {
         let printed = |time: &str, stream: &str, line: &str| {
             let (line, is_stderr) = (line.trim_end().to_string(), stream == "stderr");
-            (is_stderr || stream == "stdout").then(|| Printed { line, time_ms: moment(time), is_stderr })
+            (is_stderr || stream == "stdout").then(|| ContainerLine {
+                line,
+                time_ms: timestamp(time),
+                is_stderr,
+            })
         };
         if wrapped.trim_start().starts_with('{') {
             let object: Value = serde_json::from_str(wrapped).ok()?;
@@ -33,16 +37,17 @@ impl Printed {
         printed(time, stream, fields.next().unwrap_or_default()).filter(|_| matches!(tag, "F" | "P"))
     }
 
-    /// Completes what was read from the line. The runtime knows the fraction of a second that an access log leaves out.
+    /// Refines the entry parsed from the inner line, using the runtime's timestamp for the fraction of a
+    /// second that access logs omit.
     pub(super) fn finish<'a>(
         &self,
-        read: Result<Option<Entry>, Refusal>,
-    ) -> Result<Option<Entry<'a>>, Refusal> {
+        read: Result<Option<Entry>, LineError>,
+    ) -> Result<Option<Entry<'a>>, LineError> {
         let entry = match read {
             Ok(Some(entry)) => entry,
             Ok(None) => return Ok(None),
-            Err(refusal) if refusal.kind == Kind::None && (self.is_stderr || self.line.is_empty()) => {
-                return Err(Refusal::aside("messages that the container printed beside its requests"));
+            Err(refusal) if refusal.kind == LineKind::None && (self.is_stderr || self.line.is_empty()) => {
+                return Err(LineError::aside("messages that the container printed beside its requests"));
             }
             Err(refusal) => return Err(refusal),
         };

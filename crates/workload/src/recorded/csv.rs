@@ -1,25 +1,26 @@
-//! Recorded traffic as a table: a line an operation, its fields between commas, semicolons, tabs, bars or blanks.
+//! Parses recorded traffic from a table with one operation per line, separated by commas, semicolons, tabs,
+//! bars or spaces.
 //!
-//! A line that names the columns may put them in any order and add others ([`columns`](super::columns) knows the names).
-//! Without it they stand as in one of [`LAYOUTS`]. Fields may be quoted, with blanks around them; a quote inside is
-//! written twice. Every line is a record of its own: a key cannot hold a line break, and a quote that is never closed
-//! spoils one line, not the file.
+//! With a header line, columns may be in any order and extra ones are ignored ([`columns`](super::columns)
+//! has the names). Without a header, they must match one of [`LAYOUTS`]. Fields may be quoted and padded with
+//! spaces; a quote inside a field is doubled. Every line is a separate record: a key cannot contain a line
+//! break, and an unclosed quote spoils one line, not the file.
 
 use super::columns::{Columns, unit_since_1970};
 use super::jmeter::{Parents, Sample};
-use super::number::{Mark, Marks, is_shortened, number, shows};
-use super::{Entry, Refusal, quoted};
+use super::number::{DecimalMark, Notation, is_shortened, number, shows};
+use super::{Entry, LineError, quoted};
 use std::borrow::Cow;
 
-/// Fields that one line may have.
+/// Maximum number of fields per line.
 const FIELDS_MAX: usize = 64;
 
 pub(super) const SEPARATORS: [char; 5] = [',', ';', '\t', '|', ' '];
 
-/// A table without names of columns that is known all the same.
+/// A known column layout for tables without a header line.
 pub(super) struct Layout {
     pub name: &'static str,
-    /// Places of time, operation, key and bytes.
+    /// Column indices of time, operation, key and size.
     places: [usize; 4],
     unit_ms: f64,
     fields: std::ops::RangeInclusive<usize>,
@@ -27,10 +28,10 @@ pub(super) struct Layout {
 
 pub(super) const LAYOUTS: [Layout; 3] = [
     Layout { name: "", places: [0, 1, 2, 3], unit_ms: 1.0, fields: 3..=4 },
-    // Of Twitter's clusters: time, key, its size, value's size, client, operation, time to live
-    // (Yang, Yue, Rashmi: "A large scale analysis of hundreds of in-memory cache clusters", OSDI 2020).
+    // Twitter's cache traces: time, key, key size, value size, client, operation, time to live (Yang, Yue,
+    // Rashmi: "A large scale analysis of hundreds of in-memory cache clusters", OSDI 2020).
     Layout { name: "a cache trace as Twitter's", places: [0, 5, 1, 3], unit_ms: 1e3, fields: 7..=7 },
-    // Of Microsoft Research's servers: time in 100 ns, server, disk, type, offset, size, response time
+    // Microsoft Research's block traces: time in 100 ns, server, disk, type, offset, size, response time
     // (Narayanan, Donnelly, Rowstron: "Write off-loading", FAST 2008).
     Layout {
         name: "a block trace as Microsoft Research's",
@@ -40,14 +41,14 @@ pub(super) const LAYOUTS: [Layout; 3] = [
     },
 ];
 
-/// Reads lines one by one; holds what they share.
+/// A line parser for delimited tables such as CSV.
 pub(super) struct Lines {
     separator: char,
     columns: Columns,
-    marks: Marks,
-    /// Fields that a line has at most, if that is known.
+    marks: Notation,
+    /// Maximum number of non-empty fields per line, from the header or layout if known.
     most: usize,
-    /// The first line with names, if one has them.
+    /// The table's header line, if it has one.
     header: Option<String>,
     reader: csv_core::Reader,
     text: Vec<u8>,
@@ -56,9 +57,9 @@ pub(super) struct Lines {
 
 impl Lines {
     fn new(separator: char, columns: Columns, most: usize) -> Lines {
-        let fraction = if separator == ';' { Mark::Comma } else { Mark::Point };
+        let fraction = if separator == ';' { DecimalMark::Comma } else { DecimalMark::Point };
         let reader = csv_core::ReaderBuilder::new().delimiter(separator as u8).build();
-        let marks = Marks { fraction, is_shown: false };
+        let marks = Notation { fraction, is_shown: false };
         Lines {
             separator,
             columns,
@@ -71,7 +72,7 @@ impl Lines {
         }
     }
 
-    /// With columns that a line names, if it names enough.
+    /// Creates a parser from a header line. Returns `None` if a required column is missing.
     pub(super) fn with_header(separator: char, line: &str) -> Option<Lines> {
         let mut lines = Lines::new(separator, Columns::default(), FIELDS_MAX);
         let fields = lines.fields(line).ok()?;
@@ -81,18 +82,18 @@ impl Lines {
         lines.columns.missing().is_empty().then_some(lines)
     }
 
-    /// With the names of a log in the W3C's extended format, which stand between blanks.
+    /// Creates a parser from the space-separated field names of a W3C extended log.
     pub(super) fn with_names(separator: char, names: &str) -> Lines {
         let columns = Columns::named(names.split_ascii_whitespace());
         Lines { header: Some(names.to_string()), ..Lines::new(separator, columns, FIELDS_MAX) }
     }
 
-    /// What no column says; nothing if operations can be read.
+    /// Describes each required column that is missing. Empty if operations can be parsed.
     pub(super) fn missing(&self) -> Vec<&'static str> {
         self.columns.missing()
     }
 
-    /// The columns stand elsewhere from here on.
+    /// Replaces the column mapping for all following lines.
     pub(super) fn rename(&mut self, columns: Columns) {
         self.columns = columns;
     }
@@ -104,7 +105,8 @@ impl Lines {
         Lines::new(separator, columns, *layout.fields.end())
     }
 
-    /// Looks how the numbers of the first lines are written. Says what was found out that is not usual.
+    /// Infers the decimal mark, time unit and operation column from the sample lines. Returns notes on
+    /// anything unusual.
     pub(super) fn learn(&mut self, lines: &[Cow<str>]) -> Vec<String> {
         let (mut points, mut commas) = (0u32, 0u32);
         let (mut times, mut rows) = (Vec::new(), Vec::new());
@@ -113,8 +115,8 @@ impl Lines {
             let field =
                 |place: Option<usize>| place.and_then(|place| fields.get(place)).map_or("", String::as_str);
             for text in [field(self.columns.time), field(self.columns.bytes)] {
-                points += u32::from(shows(text) == Some(Mark::Point));
-                commas += u32::from(shows(text) == Some(Mark::Comma));
+                points += u32::from(shows(text) == Some(DecimalMark::Point));
+                commas += u32::from(shows(text) == Some(DecimalMark::Comma));
             }
             times.extend(number(field(self.columns.time), self.marks));
             rows.extend((!self.is_header(line)).then_some(fields));
@@ -122,11 +124,11 @@ impl Lines {
         let names = self.header.clone().and_then(|header| self.fields(&header).ok());
         let mut found = Vec::from_iter(names.and_then(|names| self.columns.choose_by_values(&names, &rows)));
         match (points, commas) {
-            (0, 1..) => self.marks = Marks { fraction: Mark::Comma, is_shown: true },
-            (1.., 0) => self.marks = Marks { fraction: Mark::Point, is_shown: true },
+            (0, 1..) => self.marks = Notation { fraction: DecimalMark::Comma, is_shown: true },
+            (1.., 0) => self.marks = Notation { fraction: DecimalMark::Point, is_shown: true },
             _ => {}
         }
-        if self.marks == (Marks { fraction: Mark::Comma, is_shown: true }) {
+        if self.marks == (Notation { fraction: DecimalMark::Comma, is_shown: true }) {
             found.push(
                 "numbers are read as 1.200,5: a comma before the fraction, points between thousands"
                     .to_string(),
@@ -160,13 +162,13 @@ impl Lines {
         found
     }
 
-    /// Whether a line is the one that names the columns, or the one that spreadsheets take the separator from.
+    /// Returns whether a line is the header, or a spreadsheet's `sep=` line.
     pub(super) fn is_header(&self, line: &str) -> bool {
         self.header.as_deref() == Some(line) || line.len() == 5 && line.starts_with("sep=")
     }
 
-    /// What a line says, or why it cannot be read.
-    pub(super) fn read<'a>(&mut self, line: &str) -> Result<Entry<'a>, Refusal> {
+    /// Parses one table row, or returns why it is invalid.
+    pub(super) fn read<'a>(&mut self, line: &str) -> Result<Entry<'a>, LineError> {
         let fields = self.fields(line)?;
         let Columns { time, operation, key, request, .. } = self.columns;
         let least = [time, operation, key, request].into_iter().flatten().max().unwrap_or(0) + 1;
@@ -208,19 +210,20 @@ impl Lines {
         {
             let follows = self.parents.check(line, thread, Sample { label, time_ms, elapsed_ms })?;
             let entry = self.columns.entry(self.marks, &field)?;
-            // A column of methods knows better than a label.
+            // A method column takes precedence over the label.
             let is_by_label = operation == self.columns.sample.map(|[label, ..]| label);
             return Ok(Entry { is_write: entry.is_write && !(follows && is_by_label), ..entry });
         }
         self.columns.entry(self.marks, &field)
     }
 
-    /// Whether what a line means depends on later ones.
+    /// Returns whether a line's meaning depends on later lines, as in JMeter results, so that two passes are
+    /// needed.
     pub(super) fn looks_ahead(&self) -> bool {
         self.columns.sample.is_some()
     }
 
-    /// The fields of one line, without quotes and the blanks around them.
+    /// Splits a line into fields, removing quotes and surrounding spaces.
     fn fields(&mut self, line: &str) -> Result<Vec<String>, String> {
         if self.separator == ' ' {
             return Ok(line.split_ascii_whitespace().take(FIELDS_MAX).map(str::to_string).collect());
@@ -237,7 +240,7 @@ impl Lines {
         self.text.resize(line.len() + 1, 0);
         let mut ends = [0; FIELDS_MAX];
         let (mut read, mut written, mut count) = (0, 0, 0);
-        // Twice at most per line: once for the text, once to learn that nothing follows.
+        // At most two iterations: one for the text, and one to signal the end of input.
         loop {
             let (result, more_read, more_written, more_ends) = self.reader.read_record(
                 &line.as_bytes()[read..],
@@ -265,9 +268,9 @@ impl Lines {
     }
 }
 
-/// A line that names columns, of which too few are known: why the file cannot be read. None if it names none.
+/// Returns an error message if a line looks like a header but lacks required columns, and `None` otherwise.
 pub(super) fn unknown_header(line: &str, next: Option<&str>) -> Option<String> {
-    // Blanks separate the words of any sentence.
+    // Skip the space separator, which would make any sentence a header.
     for separator in SEPARATORS.into_iter().filter(|separator| *separator != ' ') {
         let mut lines = Lines::new(separator, Columns::default(), FIELDS_MAX);
         let (Ok(names), Ok(next)) = (lines.fields(line), lines.fields(next.unwrap_or_default())) else {
@@ -288,8 +291,8 @@ pub(super) fn unknown_header(line: &str, next: Option<&str>) -> Option<String> {
     None
 }
 
-/// Drops blanks beside separators and at both ends, outside quotes: the reader takes
-/// a quote for one only where it begins a field.
+/// Strips whitespace around separators and at both ends, outside quotes. The CSV reader recognises a quote
+/// only at the very start of a field.
 fn without_outer_blanks(line: &str, separator: char) -> Result<String, String> {
     let is_blank = |character: char| character.is_whitespace() && character != separator;
     let mut text = String::with_capacity(line.len());

@@ -1,13 +1,13 @@
-//! From the bytes of a file to its lines as text.
+//! Detects a file's text encoding and splits the file into lines.
 //!
-//! UTF-8 and UTF-16 are told by their bytes. A file that is neither, and has no bytes that no text has, is in some
-//! encoding of one byte a character: it is read as Windows-1252, which keeps different names different in any of them.
-//! In anything else, bytes that are no text become replacement characters.
+//! UTF-8 and UTF-16 are detected from the bytes. Any other file without binary control bytes is assumed to
+//! use a single-byte encoding, and is read as Windows-1252, which keeps distinct names distinct whatever the
+//! real encoding. In all remaining files, invalid bytes become replacement characters.
 
 use super::RecordingError;
 use std::borrow::Cow;
 
-/// How files begin that hold no text, and what to do about them.
+/// Magic numbers of binary file formats, each with advice for the user.
 const NO_TEXT: [(&[u8], &str); 8] = [
     (&[0x1f, 0x8b], "compressed with gzip; unpack it and try again"),
     (&[0x28, 0xb5, 0x2f, 0xfd], "compressed with zstd; unpack it and try again"),
@@ -22,7 +22,8 @@ const NO_TEXT: [(&[u8], &str); 8] = [
     (b"SQLite format 3", "an SQLite database; write the table as CSV and try again"),
 ];
 
-/// Windows-1252 from 0x80 to 0x9f; from 0xa0 on it is as Unicode. Undefined bytes stay control characters.
+/// The Windows-1252 characters for bytes 0x80 to 0x9f; higher bytes match Unicode. Undefined bytes stay
+/// control characters.
 const WINDOWS_1252: [char; 32] = [
     '€', '\u{81}', '‚', 'ƒ', '„', '…', '†', '‡', 'ˆ', '‰', 'Š', '‹', 'Œ', '\u{8d}', 'Ž', '\u{8f}', '\u{90}',
     '‘', '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', '\u{9d}', 'ž', 'Ÿ',
@@ -33,11 +34,11 @@ pub(super) enum Encoding {
     Utf8,
     Utf16,
     Windows1252,
-    /// Bytes that are text in no encoding.
+    /// The file is not valid text in any supported encoding.
     Broken,
 }
 
-/// A file that holds text.
+/// The contents of a text file, with the detected encoding.
 pub(super) struct Text<'a> {
     bytes: Cow<'a, [u8]>,
     pub encoding: Encoding,
@@ -67,7 +68,8 @@ impl<'a> Text<'a> {
         Ok(Text { bytes: Cow::Borrowed(bytes), encoding })
     }
 
-    /// Without their ends: `\n`, `\r\n`, or `\r` alone, as spreadsheets on a Mac may have it.
+    /// Returns the file's lines without terminators: `\n`, `\r\n`, or the bare `\r` that Mac spreadsheets may
+    /// write.
     pub(super) fn lines(&self) -> impl Iterator<Item = &[u8]> {
         let end = if self.bytes.contains(&b'\n') { b'\n' } else { b'\r' };
         let lines = self.bytes.split(move |byte| *byte == end);
@@ -85,7 +87,8 @@ impl<'a> Text<'a> {
     }
 }
 
-/// Records of 24 bytes whose last eight say which request asks for the same next: a small number, or −1.
+/// Detects libCacheSim's binary oracleGeneral format: 24-byte records that end in the index of the next
+/// access, a small number or −1.
 fn is_oracle_trace(bytes: &[u8]) -> bool {
     let ends_so = |record: &[u8]| {
         matches!(record[21..], [0, 0, 0] | [0xff, 0xff, 0xff | 0x7f])
@@ -102,9 +105,11 @@ fn windows_1252(byte: u8) -> char {
     }
 }
 
-/// How two bytes are one unit, if a file is in UTF-16: by its mark, or because zeros stand at every other place, and only there.
+/// Detects UTF-16 by its byte order mark or by alternating zero bytes. Returns the code unit decoder for the
+/// file's byte order.
 pub fn utf_16(bytes: &[u8]) -> Option<fn([u8; 2]) -> u16> {
-    /// Most letters of the files that we read have one.
+    /// Number of leading bytes to inspect. In UTF-16, most characters of the supported files have a zero
+    /// byte.
     const TOLD_BY: usize = 64;
     const LEAST: usize = 4;
     let begin = &bytes[..bytes.len().min(TOLD_BY)];
@@ -121,7 +126,7 @@ pub fn utf_16(bytes: &[u8]) -> Option<fn([u8; 2]) -> u16> {
     }
 }
 
-/// The text of UTF-16, without its mark.
+/// Decodes UTF-16 text, dropping the byte order mark.
 pub fn of_utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> String {
     let units = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
     let text: String =

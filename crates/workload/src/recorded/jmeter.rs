@@ -1,38 +1,39 @@
-//! Lines of a JMeter result file that are no requests of their own.
+//! Filters out the lines of a JMeter result file that only summarise other lines.
 //!
-//! A sample that made several requests is followed by a sub-result for each: its own request, then redirects and embedded resources.
-//! They have its thread, lie within its time, and have its label with `-0`, `-1` and so on behind it. A transaction controller also
-//! writes a line that only sums up others.
+//! A sample that made several requests is followed by one sub-result for each: its own request, then
+//! redirects and embedded resources. Sub-results share the parent's thread, lie within its time span, and
+//! have its label with a suffix `-0`, `-1` and so on. A transaction controller also writes a summary line.
 
-use super::Refusal;
+use super::LineError;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Threads whose last sample is remembered.
+/// Maximum number of JMeter threads whose last sample is tracked.
 const THREADS_MAX: usize = 100_000;
-/// How the response message of a transaction controller begins.
+/// The prefix of the response message of a JMeter transaction controller.
 const TRANSACTION: &str = "Number of samples in transaction";
 
-/// One line of the file.
+/// One line of a JMeter result file.
 pub(super) struct Sample {
     pub label: String,
     pub time_ms: f64,
     pub elapsed_ms: f64,
 }
 
-/// Which samples have sub-results. That is known only after them, so a file is read twice.
+/// Tracks which JMeter samples have sub-results. Sub-results follow their parent, so the file is read twice.
 #[derive(Default)]
 pub(super) struct Parents {
-    /// By thread: its last sample, and before it those that it is a part of.
+    /// For each thread, the stack of enclosing samples, ending with the latest sample.
     open: BTreeMap<String, Vec<Sample>>,
-    /// Thread, label and the bits of the time.
+    /// The samples known to have sub-results, identified by thread, label and timestamp bits.
     known: BTreeSet<(String, String, u64)>,
 }
 
 impl Parents {
-    /// Refuses a line that is no request. Otherwise says whether it follows its sampler's own request, and so is a read.
-    pub(super) fn check(&mut self, line: &str, thread: String, sample: Sample) -> Result<bool, Refusal> {
+    /// Rejects a summary line. Otherwise returns whether the sample is a redirect or embedded resource, and
+    /// therefore a read.
+    pub(super) fn check(&mut self, line: &str, thread: String, sample: Sample) -> Result<bool, LineError> {
         if line.contains(TRANSACTION) {
-            return Err(Refusal::aside("transactions of JMeter, whose requests have lines of their own"));
+            return Err(LineError::aside("transactions of JMeter, whose requests have lines of their own"));
         }
         if self.open.len() == THREADS_MAX {
             self.open.clear();
@@ -46,7 +47,7 @@ impl Parents {
         let is_parent = self.known.contains(&name(&sample));
         open.push(sample);
         if is_parent {
-            return Err(Refusal::aside(
+            return Err(LineError::aside(
                 "samples of JMeter that only sum up their sub-results, such as redirects",
             ));
         }
@@ -59,7 +60,7 @@ impl Sample {
         let suffix = self.label.strip_prefix(&parent.label).and_then(|rest| rest.strip_prefix('-'));
         let is_numbered =
             suffix.is_some_and(|numbers| numbers.split('-').all(|part| part.parse::<u32>().is_ok()));
-        // The clock of a parent and that of its last part are rounded apart.
+        // Allow 1 ms, because the times of a parent and its last sub-result are rounded separately.
         let ends_within = self.time_ms + self.elapsed_ms <= parent.time_ms + parent.elapsed_ms + 1.0;
         is_numbered && self.time_ms >= parent.time_ms && ends_within
     }

@@ -1,24 +1,24 @@
-//! Recorded traffic as JSON, one object a line: what Caddy, Traefik and nginx write when they are asked to, and any
-//! program can. Fields within a field are named by both: `request.method`. [`columns`](super::columns) knows the names.
+//! Parses recorded traffic in JSON Lines, as Caddy, Traefik, nginx and other programs can write it. Nested
+//! fields get dotted names, such as `request.method`. [`columns`](super::columns) has the recognised names.
 
 use super::columns::Columns;
-use super::number::Marks;
-use super::{Entry, Refusal};
+use super::number::Notation;
+use super::{Entry, LineError};
 use serde_json::Value;
 use std::borrow::Cow;
 
-/// Fields that are looked at, and how deep they may lie.
+/// Maximum number of JSON fields examined, and their maximum nesting depth.
 const FIELDS_MAX: usize = 200;
 const DEPTH_MAX: usize = 3;
 
 pub(super) struct Lines {
-    /// Of every field, the names that lead to it.
+    /// The path of object keys that leads to each field.
     paths: Vec<Vec<String>>,
     columns: Columns,
 }
 
 impl Lines {
-    /// With the fields that the first lines have; the error says why they do not do.
+    /// Creates a parser from the fields found in the sample lines, or explains why they are insufficient.
     pub(super) fn learn(lines: &[Cow<str>], notes: &mut Vec<String>) -> Result<Lines, String> {
         let mut paths = Vec::new();
         let objects: Vec<Value> = lines.iter().filter_map(|line| serde_json::from_str(line).ok()).collect();
@@ -41,10 +41,10 @@ impl Lines {
         ))
     }
 
-    pub(super) fn read<'a>(&self, line: &str) -> Result<Entry<'a>, Refusal> {
+    pub(super) fn read<'a>(&self, line: &str) -> Result<Entry<'a>, LineError> {
         let object: Value = serde_json::from_str(line).map_err(|error| format!("is no JSON: {error}"))?;
         let field = |place: Option<usize>| text_at(&object, place.map_or(&[], |place| &self.paths[place]));
-        self.columns.entry(Marks::PLAIN, &field)
+        self.columns.entry(Notation::PLAIN, &field)
     }
 }
 

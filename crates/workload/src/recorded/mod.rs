@@ -1,6 +1,6 @@
-//! Recorded traffic: a file of real requests, to be replayed with its own timing.
+//! Recorded traffic: a file of real requests, replayed with its original timing.
 //!
-//! What most of the first lines can be read as is the file's format ([`manner`]):
+//! The file's format is the one that parses most of its first lines ([`line_parser`]):
 //!
 //! ```text
 //! CSV         time_ms, operation, key, bytes
@@ -10,24 +10,23 @@
 //! W3C log     #Fields: date time cs-method cs-uri-stem sc-bytes
 //! ```
 //!
-//! What becomes of the times:
+//! Timestamps are normalised:
 //!
-//! - The earliest operation is at 0, the others as long after it as recorded,
-//!   times the time scale (0.1 replays ten times as fast). Lines out of order are sorted;
-//!   operations of the same time keep their order.
-//! - Many logs know whole seconds only. The operations of one second are then
-//!   spread evenly over it, in their order: all at once would be a burst that nobody sent.
-//! - A gap of more than a day is not traffic but a hole in the recording, or a
-//!   wrong date: it is closed to [`CLOSED_GAP_MS`] and counted.
+//! - The earliest operation is at 0, and all offsets from it are multiplied by the time scale (0.1 replays
+//!   ten times as fast). Out-of-order lines are sorted stably.
+//! - Many logs have whole seconds only. The operations of each second are then spread evenly over it, in
+//!   order, to avoid artificial bursts.
+//! - A gap of more than a day is taken for a hole in the recording or a wrong date. It is shortened to
+//!   [`CLOSED_GAP_MS`] and counted.
 //!
-//! A line that cannot be read is skipped and counted by its reason, the first few are kept, and the rest is taken.
-//! Blank lines and a header count as nothing. Every bound is a constant below; what lies beyond one is skipped likewise.
-//! A recording that lost most of its lines, or every write, can still be looked at, but
-//! [`representative`](Recording::representative) refuses it: it would be the traffic of nobody.
+//! An invalid line is skipped and counted by reason, and the first few are kept as examples. Blank lines and
+//! headers are ignored. Every limit is a constant below, and lines beyond a limit are also skipped. A
+//! recording that lost most of its lines, or every write, can still be inspected, but
+//! [`representative`](Recording::representative) rejects it because it no longer resembles the real traffic.
 //!
-//! **To add a format of recorded traffic.** If it is a table or JSON, its names of columns in
-//! `crates/workload/src/recorded/columns.rs`, or its places in `LAYOUTS` of `csv.rs`; else a file there and its variant in
-//! `manner.rs`. Test: `crates/workload/tests/suite/recorded.rs`.
+//! **To add a format of recorded traffic.** For a table or JSON, add its column names to
+//! `crates/workload/src/recorded/columns.rs`, or its column indices to `LAYOUTS` in `csv.rs`. Otherwise add a
+//! parser file there and a variant in `line_parser.rs`. Test: `crates/workload/tests/suite/recorded.rs`.
 
 mod access_log;
 mod address;
@@ -37,41 +36,41 @@ mod csv;
 pub mod encoding;
 mod jmeter;
 mod json_lines;
-mod manner;
-mod moment;
+mod line_parser;
 mod number;
 mod proxy_log;
 mod reading;
+mod timestamp;
 
 pub use address::KeyParts;
 
 use encoding::Text;
-use number::{Marks, NoValue, number};
-use reading::Reading;
+use number::{Notation, NumberError, number};
+use reading::RecordingBuilder;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::fmt;
 use thiserror::Error;
 
-/// Bytes of a file that are read at most.
+/// Maximum number of bytes read from a recording file.
 pub const TEXT_BYTES_MAX: usize = 64 << 20;
-/// Operations that are taken at most.
+/// Maximum number of operations in a recording.
 pub const OPERATIONS_MAX: usize = 2_000_000;
-/// Different keys that are taken at most.
+/// Maximum number of distinct keys in a recording.
 pub const KEYS_MAX: usize = 1_000_000;
-/// Longest line.
+/// Maximum length of a line in a recording, in bytes.
 pub const LINE_BYTES_MAX: usize = 64 << 10;
-/// Largest size that an operation may have: one gibibyte.
+/// Maximum payload size of a recorded operation: one gibibyte.
 pub const SIZE_BYTES_MAX: u32 = 1 << 30;
-/// Skipped lines that are kept to be shown.
+/// Maximum number of skipped lines kept as examples for the user.
 pub const SKIPPED_SHOWN_MAX: usize = 10;
-/// Reasons for skipping lines that are counted apart.
+/// Maximum number of distinct reasons for skipped lines that are counted.
 pub const REASONS_MAX: usize = 10;
-/// Characters of a skipped line that are shown.
+/// Maximum number of characters shown of a skipped line.
 pub const EXCERPT_CHARS_MAX: usize = 120;
-/// Longest time between two operations that counts as recorded: a day.
+/// Longest gap between two recorded operations that is replayed unchanged: one day, in milliseconds.
 pub const GAP_MS_MAX: f64 = 86_400_000.0;
-/// What a longer gap is closed to, before scaling.
+/// The length in milliseconds, before time scaling, to which a gap of more than a day is shortened.
 pub const CLOSED_GAP_MS: f64 = 1_000.0;
 /// Smallest and largest factor that times may be multiplied by.
 pub const TIME_SCALE_MIN: f64 = 1e-6;
@@ -80,30 +79,30 @@ pub const TIME_SCALE_MAX: f64 = 1e6;
 /// A recording, ready to be replayed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Recording {
-    /// In order of time.
+    /// The recorded operations, sorted by time.
     pub operations: Vec<RecordedOperation>,
-    /// Every different key, in the order in which the lines name them.
+    /// The distinct key names, in order of first appearance.
     pub keys: Vec<String>,
-    /// Lines that became operations.
+    /// Number of lines that became operations.
     pub taken: u64,
-    /// Lines that could not be read, or lay beyond a bound.
+    /// Number of lines that were invalid or exceeded a limit.
     pub skipped: u64,
-    /// The first of those.
+    /// The first few skipped lines, as examples for the user.
     pub first_skipped: Vec<SkippedLine>,
-    /// Gaps of more than a day that were closed.
+    /// Number of gaps of more than a day that were shortened.
     pub gaps_closed: u64,
     pub format: Format,
     pub account: Account,
 }
 
-/// How a file was read.
+/// Diagnostics from parsing a recording: assumptions made and lines skipped.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Account {
-    /// What was taken to be so, and what is left out of keys, in sentences.
+    /// Sentences for the user about the parser's assumptions and the URL parts omitted from keys.
     pub notes: Vec<String>,
     /// Why lines were skipped, most frequent first.
     pub reasons: Vec<SkippedFor>,
-    /// What is wrong with the rest, if it is no picture of the traffic any more.
+    /// Why the parsed operations no longer represent the traffic; `None` if they do.
     pub lost: Option<String>,
 }
 
@@ -126,22 +125,22 @@ impl fmt::Display for SkippedFor {
 /// One operation of a recording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordedOperation {
-    /// Since the earliest operation, after scaling.
+    /// Nanoseconds since the earliest operation, after time scaling.
     pub at_ns: u64,
-    /// Its place in [`Recording::keys`].
+    /// Index of the operation's key in [`Recording::keys`].
     pub key: u32,
     pub is_write: bool,
-    /// As recorded. An access log gives the reply's size, for writes too.
+    /// The recorded payload size in bytes. An access log gives the response size, even for writes.
     pub bytes: u32,
 }
 
-/// A line that was not taken.
+/// A line of a recording that was skipped, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SkippedLine {
-    /// Counted from 1.
+    /// The line number, starting at 1.
     pub line: u64,
     pub reason: String,
-    /// Its beginning, without control characters.
+    /// The start of the line, with control characters replaced.
     pub excerpt: String,
 }
 
@@ -151,16 +150,16 @@ impl fmt::Display for SkippedLine {
     }
 }
 
-/// How a recording was written.
+/// The file format of a recording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Format {
     Csv,
-    /// A web server's, common or combined.
+    /// A web server access log, in common or combined format.
     AccessLog,
-    /// One object a line.
+    /// JSON Lines: one object per line.
     JsonLines,
-    /// The W3C's extended format, as of IIS and CloudFront.
+    /// The W3C extended log format, used by IIS and CloudFront.
     W3cLog,
 }
 
@@ -188,10 +187,10 @@ pub enum RecordingError {
     Empty,
     #[error("the recording is {0}")]
     NotText(&'static str),
-    /// Its format is known, but no operations can be read from it.
+    /// The file's format was recognised, but no operations can be read from it.
     #[error("the recording is {0}")]
     Refused(String),
-    /// It is known by name, and does not say all that a replay needs.
+    /// The file is of a well-known type that lacks information needed for a replay.
     #[error("the recording is {0}")]
     Known(&'static str),
     #[error(
@@ -218,21 +217,21 @@ pub fn parse(text: &str, time_scale: f64) -> Result<Recording, RecordingError> {
     parse_bytes(text.as_bytes(), time_scale)
 }
 
-/// Reads a recording in any encoding that is told by its bytes.
+/// Parses a recording from raw bytes, detecting the text encoding.
 pub fn parse_bytes(bytes: &[u8], time_scale: f64) -> Result<Recording, RecordingError> {
     parse_keyed(bytes, time_scale, KeyParts::default())
 }
 
-/// The same, with keys that are made of these parts of addresses.
+/// Parses a recording from raw bytes, building keys from the given URL parts.
 pub fn parse_keyed(bytes: &[u8], time_scale: f64, key: KeyParts) -> Result<Recording, RecordingError> {
     if !(TIME_SCALE_MIN..=TIME_SCALE_MAX).contains(&time_scale) {
         return Err(RecordingError::TimeScale(time_scale));
     }
     let text = Text::of(bytes)?;
-    Reading::of(&text, key)?.finish(time_scale, text.encoding)
+    RecordingBuilder::of(&text, key)?.finish(time_scale, text.encoding)
 }
 
-/// The text of a file, which [`parse`] reads as [`parse_bytes`] reads the file.
+/// Decodes a recording file to text, such that [`parse`] on the text equals [`parse_bytes`] on the file.
 pub fn text_of(bytes: &[u8]) -> Result<String, RecordingError> {
     let text = Text::of(bytes)?;
     let lines: Vec<Cow<str>> = text.lines().map(|line| text.decoded(line)).collect();
@@ -240,7 +239,7 @@ pub fn text_of(bytes: &[u8]) -> Result<String, RecordingError> {
 }
 
 impl Recording {
-    /// The recording, unless it lost most of its lines or all operations of a kind.
+    /// Returns the recording, or an error if most of its lines, reads or writes could not be parsed.
     pub fn representative(self) -> Result<Recording, RecordingError> {
         match self.account.lost {
             None => Ok(self),
@@ -248,65 +247,66 @@ impl Recording {
         }
     }
 
-    /// When the last operation is invoked, from the start of the run.
+    /// Returns the time of the last operation, in nanoseconds from the start of the run.
     pub fn end_ns(&self) -> u64 {
         self.operations.last().map_or(0, |operation| operation.at_ns)
     }
 
-    /// How many operations are invoked in a run that ends then; at its very end counts.
+    /// Returns the number of operations invoked at or before `end_ns`.
     pub fn count_until_ns(&self, end_ns: u64) -> usize {
         self.operations.partition_point(|operation| operation.at_ns <= end_ns)
     }
 }
 
-/// What one line says.
+/// One parsed line of a recording.
 struct Entry<'a> {
-    /// Of any epoch.
+    /// The timestamp in milliseconds since an arbitrary epoch.
     time_ms: f64,
-    /// Whether the time is known to the second only.
+    /// Whether the timestamp has only whole-second precision.
     is_to_second: bool,
-    /// The site that was asked, if the line names one.
+    /// The request's host name, if the line has one.
     host: Option<String>,
     key: Cow<'a, str>,
-    /// What follows `?` in an address; none where the key is no address.
+    /// The URL's query string; `None` if the key is not a URL.
     query: Option<Cow<'a, str>>,
     is_write: bool,
     bytes: u32,
 }
 
-/// Why a line cannot be read.
-struct Refusal {
+/// The reason why a line of a recording cannot be parsed.
+struct LineError {
     reason: String,
-    kind: Kind,
+    kind: LineKind,
 }
 
-/// What a line would have been.
+/// The type of operation that an unparsable line appears to have recorded.
 #[derive(Clone, Copy, PartialEq)]
-enum Kind {
+enum LineKind {
     Read,
     Write,
-    /// An operation whose name is not known.
+    /// An operation with an unrecognised name.
     Unknown,
-    /// No operation, or none that can be told.
+    /// Not an operation, or too malformed to tell.
     None,
-    /// A line that its format has beside requests, and that nobody misses.
+    /// A non-request line that is normal for the format, and is not counted as skipped.
     Aside,
 }
 
-impl Refusal {
-    /// A line that is no request. `what` names such lines for a note; it is empty where nobody would look for them.
-    fn aside(what: &str) -> Refusal {
-        Refusal { reason: what.to_string(), kind: Kind::Aside }
+impl LineError {
+    /// Marks a line as a harmless non-request. `what` describes such lines in a note for the user; if empty,
+    /// there is no note.
+    fn aside(what: &str) -> LineError {
+        LineError { reason: what.to_string(), kind: LineKind::Aside }
     }
 }
 
-impl From<String> for Refusal {
-    fn from(reason: String) -> Refusal {
-        Refusal { reason, kind: Kind::None }
+impl From<String> for LineError {
+    fn from(reason: String) -> LineError {
+        LineError { reason, kind: LineKind::None }
     }
 }
 
-/// What was found, as a reason quotes it.
+/// Quotes input text for an error message, truncating it and replacing control characters.
 fn quoted(text: &str) -> String {
     const QUOTED_CHARS_MAX: usize = 40;
     let visible = |c: char| if c.is_control() { '\u{b7}' } else { c };
@@ -317,8 +317,8 @@ fn quoted(text: &str) -> String {
     format!("\"{quoted}\"")
 }
 
-/// A size in bytes; `-`, nothing, and the words of programs for nothing are 0.
-fn size(text: &str, marks: Marks) -> Result<u32, String> {
+/// Parses a size in bytes. An empty field, `-`, and placeholders such as `null` or `NA` count as 0.
+fn size(text: &str, marks: Notation) -> Result<u32, String> {
     if matches!(text, "" | "-" | "NA" | "NaN" | "nan" | "null" | "NULL" | "None") {
         return Ok(0);
     }
@@ -328,7 +328,7 @@ fn size(text: &str, marks: Marks) -> Result<u32, String> {
         Ok(bytes) if (0.0..=f64::from(SIZE_BYTES_MAX)).contains(&bytes) && bytes.trunc() == bytes => {
             Ok(bytes as u32)
         }
-        Err(NoValue::TwoWays(one, other)) => Err(columns::two_ways("size", text, &one, &other)),
+        Err(NumberError::Ambiguous(one, other)) => Err(columns::two_ways("size", text, &one, &other)),
         _ => Err(format!(
             "the size is {}; it must be a whole number of bytes up to {SIZE_BYTES_MAX}, or -",
             quoted(text)

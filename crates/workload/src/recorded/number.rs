@@ -1,65 +1,66 @@
-//! Numbers as people, programs and spreadsheets write them: `882`, `882.0`, `8.82e2`, `1,200.5`, `1.200,5`, `1 200`.
+//! Parses numbers in local notations: `882`, `882.0`, `8.82e2`, `1,200.5`, `1.200,5`, `1 200`.
 //!
-//! `1.200` can be 1.2 or 1200. What a file's other numbers show, or else the separator of its columns, says which mark
-//! stands before a fraction: commas separate the columns of those who write 0.5, semicolons those of 0,5. Where
-//! neither tells, the number is not guessed at.
+//! `1.200` can mean 1.2 or 1200. The decimal mark is inferred from the file's other numbers, or else from its
+//! column separator: commas go with 0.5, and semicolons with 0,5. A number that stays ambiguous is rejected.
 
-/// What stands before a fraction.
+/// The decimal separator: a point or a comma.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Mark {
+pub(super) enum DecimalMark {
     Point,
     Comma,
 }
 
-/// How the numbers of a file are written.
+/// The number notation of a file.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Marks {
-    pub fraction: Mark,
-    /// Whether a number of the file shows it, such as `0,5`; else it is only usual beside such a separator.
+pub(super) struct Notation {
+    pub fraction: DecimalMark,
+    /// Whether a number in the file, such as `0,5`, confirms the decimal mark. Otherwise it is a guess from
+    /// the column separator.
     pub is_shown: bool,
 }
 
-impl Marks {
-    /// Of programs.
-    pub(super) const PLAIN: Marks = Marks { fraction: Mark::Point, is_shown: true };
+impl Notation {
+    /// The notation of machine-written files, with a decimal point.
+    pub(super) const PLAIN: Notation = Notation { fraction: DecimalMark::Point, is_shown: true };
 }
 
-/// Why a text has no value.
+/// The reason why a text cannot be parsed as a number.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum NoValue {
+pub(super) enum NumberError {
     NoNumber,
-    /// What it could be.
-    TwoWays(String, String),
+    /// The number is ambiguous; holds its two possible readings.
+    Ambiguous(String, String),
 }
 
-pub(super) fn number(text: &str, marks: Marks) -> Result<f64, NoValue> {
+pub(super) fn number(text: &str, marks: Notation) -> Result<f64, NumberError> {
     let text = text.strip_prefix('+').unwrap_or(text);
     let (sign, text) = text.strip_prefix('-').map_or(("", text), |rest| ("-", rest));
     let (mantissa, exponent) = text.split_at(text.find(['e', 'E']).unwrap_or(text.len()));
     let (expected, other) = match marks.fraction {
-        Mark::Point => ('.', ','),
-        Mark::Comma => (',', '.'),
+        DecimalMark::Point => ('.', ','),
+        DecimalMark::Comma => (',', '.'),
     };
     let digits = match (digits(mantissa, expected), digits(mantissa, other)) {
         (Some(one), Some(two)) if one != two && exponent.is_empty() => {
             if !mantissa.contains(expected) && !marks.is_shown {
-                return Err(NoValue::TwoWays(two, one));
+                return Err(NumberError::Ambiguous(two, one));
             }
             one
         }
-        // No thousands are counted before an exponent.
+        // A number with an exponent has no thousands separators.
         (Some(_), Some(two)) if mantissa.contains(other) => two,
         (Some(one), _) => one,
         (None, Some(two)) => two,
-        (None, None) => return Err(NoValue::NoNumber),
+        (None, None) => return Err(NumberError::NoNumber),
     };
-    // As JSON, so that a number is the same to its last bit in a table and in JSON lines.
-    serde_json::from_str(&format!("{sign}{digits}{exponent}")).map_err(|_| NoValue::NoNumber)
+    // Parse as JSON, so that tables and JSON Lines give bit-identical numbers.
+    serde_json::from_str(&format!("{sign}{digits}{exponent}")).map_err(|_| NumberError::NoNumber)
 }
 
-/// Whether a spreadsheet has rounded a long number, as in `1.71024E+12`: of thirteen digits six are left.
+/// Returns whether a spreadsheet has rounded a long number, as in `1.71024E+12`, which keeps six of thirteen
+/// digits.
 pub(super) fn is_shortened(text: &str) -> bool {
-    /// Spreadsheets write out shorter ones.
+    /// The smallest exponent at which spreadsheets switch to scientific notation.
     const DIGITS: usize = 11;
     let Some((mantissa, exponent)) = text.split_once(['E', 'e']) else { return false };
     let digits = mantissa.bytes().filter(u8::is_ascii_digit).count();
@@ -68,20 +69,21 @@ pub(super) fn is_shortened(text: &str) -> bool {
     is_number && digits > 0 && exponent.is_some_and(|tens| tens >= DIGITS && digits <= tens)
 }
 
-/// The mark before a fraction, where a text can be read with only one of them.
-pub(super) fn shows(text: &str) -> Option<Mark> {
+/// Returns the decimal mark of a number, if only one of point and comma gives a valid reading.
+pub(super) fn shows(text: &str) -> Option<DecimalMark> {
     let text = text.trim_start_matches(['+', '-']);
     if !text.contains(['.', ',']) {
         return None;
     }
     match (digits(text, '.'), digits(text, ',')) {
-        (Some(_), None) => Some(Mark::Point),
-        (None, Some(_)) => Some(Mark::Comma),
+        (Some(_), None) => Some(DecimalMark::Point),
+        (None, Some(_)) => Some(DecimalMark::Comma),
         _ => None,
     }
 }
 
-/// The digits of a number in JSON's way, if it can be read with this mark before its fraction.
+/// Rewrites a number in JSON notation, or returns `None` if it is invalid with `mark` as the decimal
+/// separator.
 fn digits(text: &str, mark: char) -> Option<String> {
     let all_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
     let (whole, fraction) = text.split_once(mark).unwrap_or((text, ""));
@@ -109,7 +111,8 @@ fn digits(text: &str, mark: char) -> Option<String> {
     Some(format!("{whole}{point}{fraction}"))
 }
 
-/// Points and commas, blanks that do not break a line, and the Swiss apostrophe.
+/// Returns whether a character can be a thousands separator: a point, a comma, a space or the Swiss
+/// apostrophe.
 fn is_between_thousands(character: char, mark: char) -> bool {
     const BETWEEN: [char; 8] = ['.', ',', ' ', '\u{a0}', '\u{2009}', '\u{202f}', '\'', '\u{2019}'];
     character != mark && BETWEEN.contains(&character)

@@ -1,4 +1,5 @@
-//! Logs of proxies and object stores: a request in quotes as in an access log, with time and size at places of their own.
+//! Parses the logs of proxies and object stores. They quote the request as an access log does, but put time
+//! and size elsewhere.
 //!
 //! ```text
 //! HAProxy  … client [06/Feb/2009:12:14:14.655] front back/server 10/0/30/69/109 200 2750 … "GET /path HTTP/1.1"
@@ -7,16 +8,17 @@
 //! Envoy    [2016-04-15T20:17:00.310Z] "POST /path HTTP/2" 204 - 154 0 226 100 "client" "agent" "id" "site" "upstream"
 //! ```
 //!
-//! AWS's classic load balancer writes the line of an ALB without its first field. Istio writes Envoy's with three more fields before
-//! the sizes. All but HAProxy know how much a write brought, which is then its size.
+//! AWS's classic load balancer writes an ALB line without the first field. Istio writes Envoy's line with
+//! three more fields before the sizes. All but HAProxy log the uploaded bytes, which become the size of a
+//! write.
 
 use super::access_log::{request, time};
 use super::address::address;
-use super::moment::moment;
-use super::number::Marks;
-use super::{Entry, Kind, Refusal, size};
+use super::number::Notation;
+use super::timestamp::timestamp;
+use super::{Entry, LineError, LineKind, size};
 
-/// Who wrote a log.
+/// The proxy or object store whose log format is being parsed.
 #[derive(Clone, Copy)]
 pub(super) enum Proxy {
     Haproxy,
@@ -37,10 +39,11 @@ impl Proxy {
         }
     }
 
-    /// What a line says, or why it cannot be read.
-    pub(super) fn read(self, line: &str) -> Result<Entry<'_>, Refusal> {
+    /// Parses one line of a proxy log, or returns why it is invalid.
+    pub(super) fn read(self, line: &str) -> Result<Entry<'_>, LineError> {
         let (before, ((is_write, target), after)) = request(line)?;
-        let refusal = |reason| Refusal { reason, kind: if is_write { Kind::Write } else { Kind::Read } };
+        let refusal =
+            |reason| LineError { reason, kind: if is_write { LineKind::Write } else { LineKind::Read } };
         let fields = self.time_size_and_host(before, after, is_write);
         let (time_ms, bytes, host) =
             fields.ok_or_else(|| refusal(format!("is no line of {}", self.name())))?;
@@ -52,11 +55,11 @@ impl Proxy {
             key: address.path.into(),
             query: Some(address.query.into()),
             is_write,
-            bytes: size(bytes.trim_start_matches('+'), Marks::PLAIN).map_err(refusal)?,
+            bytes: size(bytes.trim_start_matches('+'), Notation::PLAIN).map_err(refusal)?,
         })
     }
 
-    /// From what stands before and after the request.
+    /// Extracts the timestamp, size and host from the text before and after the quoted request.
     fn time_size_and_host<'a>(
         self,
         before: &'a str,
@@ -74,7 +77,7 @@ impl Proxy {
                 let [.., time, _, _, _, _, _, _, _, _, received, sent] = fields(before)[..] else {
                     return None;
                 };
-                Some((moment(time)?, if is_write { received } else { sent }, None))
+                Some((timestamp(time)?, if is_write { received } else { sent }, None))
             }
             Proxy::S3 => {
                 let (time_ms, first, rest) = time(before).ok()?;
@@ -86,7 +89,7 @@ impl Proxy {
             }
             Proxy::Envoy => {
                 let (time_ms, first, rest) = time(before).ok()?;
-                // Cut at quotes, fields without and with them stand by turns.
+                // Splitting at quotes alternates unquoted and quoted fields.
                 let pieces: Vec<&str> = after.split('"').collect();
                 let (numbers, later) = match fields(pieces[0])[..] {
                     [_status, _flags, _details, _termination] => (fields(pieces.get(2)?), &pieces[2..]),

@@ -1,62 +1,64 @@
-//! A recording while its lines are read: what is taken, what is skipped and why, and what becomes of times and keys.
+//! Builds a recording line by line: collects operations, counts skipped lines, and normalises times and keys.
 
 use super::encoding::{Encoding, Text};
-use super::manner::Manner;
+use super::line_parser::LineParser;
 use super::{
-    Account, CLOSED_GAP_MS, EXCERPT_CHARS_MAX, Entry, GAP_MS_MAX, KEYS_MAX, KeyParts, Kind, LINE_BYTES_MAX,
-    OPERATIONS_MAX, REASONS_MAX, RecordedOperation, Recording, RecordingError, SKIPPED_SHOWN_MAX, SkippedFor,
-    SkippedLine, TEXT_BYTES_MAX, access_log, address, csv,
+    Account, CLOSED_GAP_MS, EXCERPT_CHARS_MAX, Entry, GAP_MS_MAX, KEYS_MAX, KeyParts, LINE_BYTES_MAX,
+    LineKind, OPERATIONS_MAX, REASONS_MAX, RecordedOperation, Recording, RecordingError, SKIPPED_SHOWN_MAX,
+    SkippedFor, SkippedLine, TEXT_BYTES_MAX, access_log, address, csv,
 };
 use faultline_engine::order::{key_of, places_by};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// First lines by which a file's format is told.
+/// Number of leading lines used to detect a file's format.
 const FIRST_LINES: usize = 1_000;
 const SECOND_MS: f64 = 1_000.0;
 const NANOS_PER_MS: f64 = 1e6;
 
-/// An operation before its time is known to the others.
+/// A parsed operation whose timestamp is not yet normalised.
 #[derive(Clone, Copy)]
-struct Taken {
+struct RawOperation {
     time_ms: f64,
     key: u32,
     is_write: bool,
     bytes: u32,
 }
 
-/// Between a host and a path while it is not known whether there are several hosts. It stands for no character.
+/// Temporary separator between host and path, used until it is known whether a file has several hosts. A
+/// Unicode noncharacter.
 const AFTER_HOST: char = '\u{10ffff}';
 
-/// A recording while its lines are read.
+/// The state of a recording that is being parsed.
 #[derive(Default)]
-pub(super) struct Reading {
-    manner: Option<(Manner, Vec<String>)>,
-    operations: Vec<Taken>,
+pub(super) struct RecordingBuilder {
+    parser: Option<(LineParser, Vec<String>)>,
+    operations: Vec<RawOperation>,
     keys: Vec<String>,
-    /// Each key's place.
-    key_places: BTreeMap<String, u32>,
+    /// Maps each key name to its index in `keys`.
+    key_indices: BTreeMap<String, u32>,
     host: Option<String>,
     has_several_hosts: bool,
     is_finer_than_seconds: bool,
     key_parts: KeyParts,
     has_addresses: bool,
-    /// Lines whose query is left out of their key.
+    /// Number of lines whose query string was dropped from the key.
     with_query: u64,
     skipped: u64,
     first_skipped: Vec<SkippedLine>,
-    /// By their reason without what was found.
+    /// Skipped lines grouped by reason, ignoring the input that the reason quotes.
     reasons: Vec<(String, SkippedFor)>,
-    /// Lines that could not be read, by what they would have been: reads, writes, unknown operations, anything else.
+    /// Counts of unparsable lines by apparent type: reads, writes, unknown operations and other lines.
     unread: [u64; 4],
-    /// Lines that are no requests, by what they are.
+    /// Counts of harmless non-request lines, by description.
     aside: BTreeMap<String, u64>,
 }
 
-impl Reading {
-    pub(super) fn of(text: &Text, key_parts: KeyParts) -> Result<Reading, RecordingError> {
-        let mut reading = Reading { manner: manner_of(text)?, key_parts, ..Reading::default() };
-        if let Some((Manner::Table(table), _)) = &mut reading.manner
+impl RecordingBuilder {
+    pub(super) fn of(text: &Text, key_parts: KeyParts) -> Result<RecordingBuilder, RecordingError> {
+        let mut reading =
+            RecordingBuilder { parser: detect_format(text)?, key_parts, ..RecordingBuilder::default() };
+        if let Some((LineParser::Table(table), _)) = &mut reading.parser
             && table.looks_ahead()
         {
             let lines = text.lines().filter(|line| line.len() <= LINE_BYTES_MAX).take(2 * OPERATIONS_MAX);
@@ -81,9 +83,9 @@ impl Reading {
             return self.skip(number, bytes, text, format!("longer than {} KiB", LINE_BYTES_MAX >> 10));
         }
         let line = text.decoded(bytes);
-        let read = match &mut self.manner {
-            Some((manner, _)) => manner.read(&line),
-            // Nothing reads any line: say what is wrong by the format that it looks like.
+        let read = match &mut self.parser {
+            Some((parser, _)) => parser.read(&line),
+            // No parser reads any line, so report errors in the format that this line resembles.
             None if line.contains(['[', '"']) => access_log::Lines::default().read(&line).map(Some),
             None => csv::Lines::with_layout(',', &csv::LAYOUTS[0]).read(&line).map(Some),
         };
@@ -94,7 +96,7 @@ impl Reading {
                 }
             }
             Ok(None) => {}
-            Err(refusal) if refusal.kind == Kind::Aside => {
+            Err(refusal) if refusal.kind == LineKind::Aside => {
                 *self.aside.entry(refusal.reason).or_default() += 1
             }
             Err(refusal) => {
@@ -131,16 +133,16 @@ impl Reading {
                 key
             }
         };
-        let key = place_of(key, &mut self.keys, &mut self.key_places)?;
+        let key = index_of(key, &mut self.keys, &mut self.key_indices)?;
         self.is_finer_than_seconds |= !is_to_second;
 
-        self.operations.push(Taken { time_ms, key, is_write, bytes });
+        self.operations.push(RawOperation { time_ms, key, is_write, bytes });
         Ok(())
     }
 
     fn skip(&mut self, line: u64, bytes: &[u8], text: &Text, reason: String) {
         self.skipped += 1;
-        // What was found stands in quotes.
+        // Strip the quoted input from the reason.
         let without_found: String = reason.split('"').step_by(2).collect();
         let beginning = text.decoded(&bytes[..bytes.len().min(4 * EXCERPT_CHARS_MAX)]);
         let skipped = SkippedLine { line, reason, excerpt: excerpt(&beginning) };
@@ -157,8 +159,8 @@ impl Reading {
     }
 
     pub(super) fn finish(mut self, time_scale: f64, encoding: Encoding) -> Result<Recording, RecordingError> {
-        let (manner, mut notes) = match self.manner.take() {
-            Some(manner) if !self.operations.is_empty() => manner,
+        let (parser, mut notes) = match self.parser.take() {
+            Some(parser) if !self.operations.is_empty() => parser,
             _ if self.skipped == 0 => return Err(RecordingError::Empty),
             _ => {
                 let is_utf_16 = encoding == Encoding::Utf16;
@@ -208,12 +210,13 @@ impl Reading {
             skipped: self.skipped,
             first_skipped: self.first_skipped,
             gaps_closed,
-            format: manner.format(),
+            format: parser.format(),
             account: Account { notes, reasons, lost },
         })
     }
 
-    /// Leaves the host out of keys where all have the same, and says what is no part of them.
+    /// Finalises the key names, dropping the host if there is only one, and adds notes on the omitted URL
+    /// parts.
     fn name_keys(&mut self, notes: &mut Vec<String>) {
         let KeyParts { host, path, query } = self.key_parts;
         if self.has_addresses && self.key_parts != KeyParts::default() {
@@ -233,7 +236,7 @@ impl Reading {
                 for key in &self.keys {
                     let path = key.split_once(AFTER_HOST).map_or(key.as_str(), |(_, path)| path).to_string();
                     new_places.push(
-                        place_of(path, &mut keys, &mut places).expect("there are no more keys than before"),
+                        index_of(path, &mut keys, &mut places).expect("there are no more keys than before"),
                     );
                 }
                 self.operations.iter_mut().for_each(|taken| taken.key = new_places[taken.key as usize]);
@@ -246,7 +249,8 @@ impl Reading {
         }
     }
 
-    /// What is missing so that the rest is no picture of the traffic.
+    /// Describes what was lost, if so many lines were unparsable that the rest does not represent the
+    /// traffic.
     fn lost(&self) -> Option<String> {
         let writes = self.operations.iter().filter(|taken| taken.is_write).count() as u64;
         let taken = self.operations.len() as u64;
@@ -270,8 +274,8 @@ impl Reading {
     }
 }
 
-/// The place of a key, which is a new one if there is none.
-fn place_of(key: String, keys: &mut Vec<String>, places: &mut BTreeMap<String, u32>) -> Result<u32, String> {
+/// Returns the index of a key name, adding the name if it is new.
+fn index_of(key: String, keys: &mut Vec<String>, places: &mut BTreeMap<String, u32>) -> Result<u32, String> {
     if let Some(place) = places.get(&key) {
         return Ok(*place);
     }
@@ -284,8 +288,8 @@ fn place_of(key: String, keys: &mut Vec<String>, places: &mut BTreeMap<String, u
     Ok(place)
 }
 
-/// Gives the k operations of one second the times 0, 1/k, 2/k … of it.
-fn spread_over_seconds(operations: &mut [Taken]) {
+/// Spreads the k operations of each second evenly over it, at offsets 0, 1/k, 2/k and so on.
+fn spread_over_seconds(operations: &mut [RawOperation]) {
     for second in operations.chunk_by_mut(|a, b| a.time_ms == b.time_ms) {
         let count = second.len() as f64;
         for (place, operation) in second.iter_mut().enumerate() {
@@ -294,8 +298,8 @@ fn spread_over_seconds(operations: &mut [Taken]) {
     }
 }
 
-/// Counts times from the first operation and closes long gaps; how many there were.
-fn close_gaps(operations: &mut [Taken]) -> u64 {
+/// Makes times relative to the first operation and shortens long gaps. Returns the number of shortened gaps.
+fn close_gaps(operations: &mut [RawOperation]) -> u64 {
     let mut closed = 0;
     let Some(mut before_ms) = operations.first().map(|first| first.time_ms) else { return 0 };
     let mut left_out_ms = before_ms;
@@ -311,7 +315,7 @@ fn close_gaps(operations: &mut [Taken]) -> u64 {
     closed
 }
 
-/// The beginning of a line, safe to print.
+/// Returns the start of a line with control characters replaced, safe to print.
 fn excerpt(line: &str) -> String {
     let visible = |c: char| if c.is_control() { '\u{b7}' } else { c };
     let mut text: String = line.chars().take(EXCERPT_CHARS_MAX).map(visible).collect();
@@ -322,16 +326,16 @@ fn excerpt(line: &str) -> String {
     text
 }
 
-/// By the first lines of which any can be read.
-fn manner_of(text: &Text) -> Result<Option<(Manner, Vec<String>)>, RecordingError> {
+/// Detects a file's format from the first batch of lines in which any line can be parsed.
+fn detect_format(text: &Text) -> Result<Option<(LineParser, Vec<String>)>, RecordingError> {
     let is_looked_at =
         |line: &&[u8]| line.len() <= LINE_BYTES_MAX && !line.iter().all(u8::is_ascii_whitespace);
     let mut lines = text.lines().filter(is_looked_at).map(|line| text.decoded(line)).peekable();
     while lines.peek().is_some() {
         let first: Vec<Cow<str>> = lines.by_ref().take(FIRST_LINES).collect();
         let mut notes = Vec::new();
-        if let Some(manner) = Manner::of(&first, &mut notes)? {
-            return Ok(Some((manner, notes)));
+        if let Some(parser) = LineParser::of(&first, &mut notes)? {
+            return Ok(Some((parser, notes)));
         }
     }
     Ok(None)

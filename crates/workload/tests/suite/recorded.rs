@@ -1,4 +1,4 @@
-//! Recorded traffic: what of a file becomes operations, when, and what is said about the rest.
+//! Tests of recorded traffic: which lines become operations, their times, and how other lines are reported.
 
 use faultline_workload::recorded::{
     EXCERPT_CHARS_MAX, Format, LINE_BYTES_MAX, OPERATIONS_MAX, RecordedOperation, Recording, RecordingError,
@@ -12,7 +12,7 @@ fn read(text: &str) -> Recording {
     parse(text, 1.0).unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// Time in ms, whether it writes, key and size of every operation.
+/// Returns each recorded operation as (time in ms, is write, key, size).
 fn rows(recording: &Recording) -> Vec<(u64, bool, &str, u32)> {
     let row = |operation: &RecordedOperation| {
         (

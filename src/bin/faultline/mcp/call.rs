@@ -15,9 +15,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use std::{env, thread};
 
-/// The variable of the environment by which the server marks the processes that it starts.
+/// The environment variable that marks a process as the server's child for one tool call.
 const MARK: &str = "FAULTLINE_MCP_CALL";
-/// The stack of the thread that works: as large as that of a main thread.
+/// The stack size of the tool's thread, equal to that of a main thread.
 const STACK_BYTES: usize = 8 << 20;
 
 #[derive(Serialize, Deserialize)]
@@ -28,14 +28,14 @@ pub struct Call {
     pub time_limit_s: u64,
 }
 
-/// The answer of a tool, or a message that says how to mend the call.
+/// A tool's answer, or an error message that says how to correct the call.
 pub type Outcome = Result<Answer, Refusal>;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Answer {
-    /// The answer itself, then any notes on it.
+    /// The answer's text, followed by any notes.
     pub texts: Vec<String>,
-    /// The ids that the answer names, each with its link.
+    /// The scenario ids that the answer mentions, each with its link.
     pub ids: Vec<(String, String)>,
 }
 
@@ -44,15 +44,15 @@ pub struct Refusal(pub String);
 
 impl<Problem: std::fmt::Display> From<Problem> for Refusal {
     fn from(problem: Problem) -> Refusal {
-        // Messages of the command line name options, which tools know as arguments.
+        // The command line's messages name flags, which tools know as arguments.
         Refusal(
             problem.to_string().replace("--cluster", "`cluster`").replace("--defaults-of", "`defaults_of`"),
         )
     }
 }
 
-/// The surroundings of a tool while it works.
-pub struct Work {
+/// The context of a running tool call: its settings, and the ids, notes and partial result collected so far.
+pub struct CallContext {
     pub base_url: String,
     pub time_limit_s: u64,
     pub ids: Vec<(String, String)>,
@@ -60,18 +60,18 @@ pub struct Work {
     so_far: Arc<Mutex<Outcome>>,
 }
 
-impl Work {
+impl CallContext {
     pub fn answer(&self, text: impl ToString) -> Outcome {
         Ok(Answer { texts: [vec![text.to_string()], self.notes.clone()].concat(), ids: self.ids.clone() })
     }
 
-    /// Leaves the outcome that counts if the time is up before the tool is done.
+    /// Sets the outcome to return if the time limit expires before the tool finishes.
     pub fn if_time_is_up(&self, outcome: Outcome) {
         *self.so_far.lock().expect("nothing panics with the lock") = outcome;
     }
 }
 
-/// Has a call done by a new process. Dropping the future ends that process.
+/// Executes a tool call in a child process. Dropping the future terminates that process.
 pub async fn ask(program: &Path, call: &Call) -> Outcome {
     let started =
         Command::new(program).arg("mcp").env(MARK, "1").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
@@ -87,12 +87,12 @@ pub async fn ask(program: &Path, call: &Call) -> Outcome {
     })?
 }
 
-/// Whether the server started this process for a call.
+/// Returns whether this process is the server's child for one tool call.
 pub fn is_this_process() -> bool {
     env::var_os(MARK).is_some()
 }
 
-/// Does the call that stands on standard input.
+/// Reads one tool call from standard input, executes it, and writes the outcome to standard output.
 pub fn answer() -> io::Result<()> {
     let mut line = String::new();
     io::stdin().read_line(&mut line)?;
@@ -105,8 +105,13 @@ pub fn answer() -> io::Result<()> {
         "the time limit of {time_limit_s} s is up; lower workload.rate_per_s, workload.keys or duration_ms"
     );
     let so_far = Arc::new(Mutex::new(Err(Refusal(late))));
-    let mut work =
-        Work { base_url, time_limit_s, ids: Vec::new(), notes: Vec::new(), so_far: Arc::clone(&so_far) };
+    let mut work = CallContext {
+        base_url,
+        time_limit_s,
+        ids: Vec::new(),
+        notes: Vec::new(),
+        so_far: Arc::clone(&so_far),
+    };
     let (tell, done) = channel();
     thread::Builder::new()
         .stack_size(STACK_BYTES)

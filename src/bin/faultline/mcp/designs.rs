@@ -1,6 +1,7 @@
-//! Tools that list, read, make and link scenarios, and the ways in which an assistant names one.
+//! Tools that list, read, make and link scenarios, and the argument type by which an assistant names a
+//! scenario.
 
-use super::call::{Outcome, Refusal, Work};
+use super::call::{CallContext, Outcome, Refusal};
 use super::tools::Tool;
 use crate::command_line::{input, scenarios, systems};
 use faultline::engine::SimTime;
@@ -18,25 +19,25 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-/// Nodes of a design that an answer names.
+/// Maximum number of a design's node names in an answer.
 const NODES_NAMED_MAX: usize = 60;
-/// Fields that [`shortest`] tries to leave out; each try reads the whole scenario.
+/// Maximum number of fields that [`shortest`] tries to omit. Each try parses the whole scenario.
 const TRIES_MAX: usize = 1_500;
 
 /// An `id` from an earlier result, a name from list_scenarios, a Faultline link, or a scenario object (see describe_format).
 #[derive(Deserialize, JsonSchema)]
 #[schemars(extend("anyOf" = [{"type": "string"}, {"type": "object"}]))]
-pub struct Asked(Value);
+pub struct ScenarioArgument(Value);
 
-impl Asked {
-    /// The run that is meant. The server has replaced an id by its link.
-    pub fn open(self, work: &mut Work) -> Result<ShareLink, Refusal> {
+impl ScenarioArgument {
+    /// Resolves the argument to a run. The server has already replaced an id with its link.
+    pub fn open(self, work: &mut CallContext) -> Result<ShareLink, Refusal> {
         let run = self.read(work)?;
         work.notes.extend(input::note_on_draft(&run.scenario)?);
         Ok(ShareLink { scenario: run.scenario.without_draft(), ..run })
     }
 
-    fn read(self, work: &mut Work) -> Result<ShareLink, Refusal> {
+    fn read(self, work: &mut CallContext) -> Result<ShareLink, Refusal> {
         let scenario = match self.0 {
             Value::Object(fields) if fields.contains_key("parts") || fields.contains_key("design") => {
                 let whole = r#"{"workload": {"rate_per_s": 100}, "clusters": [{"design": {"parts": ..., "wires": ...}}]}"#;
@@ -54,7 +55,7 @@ impl Asked {
             Value::String(text) if text.trim_start().starts_with('{') => {
                 let tree = parse_tree(&text)
                     .map_err(|error| format!("scenario: it is not readable as JSON: {error}"))?;
-                return Asked(tree).read(work);
+                return ScenarioArgument(tree).read(work);
             }
             Value::String(text) => match text.trim().split_once('#') {
                 Some((_, link)) => {
@@ -82,13 +83,14 @@ pub fn run_of(scenario: Scenario) -> ShareLink {
     ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None }
 }
 
-/// Whether a text has the shape of the ids that [`named`] gives.
+/// Returns whether a text looks like an id that [`named`] generates.
 pub fn is_id(text: &str) -> bool {
     text.contains('@') && !text.contains(['#', '{'])
 }
 
-/// An object with the `id` and the `link` of a run, to which a tool adds its own fields.
-pub fn named(run: &ShareLink, work: &mut Work) -> Result<Value, Refusal> {
+/// Registers a run under a short id. Returns an object with its `id` and `link`, to which a tool adds its own
+/// fields.
+pub fn named(run: &ShareLink, work: &mut CallContext) -> Result<Value, Refusal> {
     run.validate()?;
     let mut content = json!(run);
     content["scenario"] = shortest(&run.scenario);
@@ -98,7 +100,8 @@ pub fn named(run: &ShareLink, work: &mut Work) -> Result<Value, Refusal> {
     Ok(json!({"id": id, "link": link}))
 }
 
-/// A scenario without the fields that only repeat a default. An assistant has to copy a link letter by letter, so it must be short.
+/// Returns a scenario's JSON without the fields that repeat a default. An assistant copies a link character
+/// by character, so it must be short.
 fn shortest(scenario: &Scenario) -> Value {
     let mut tree = tree_of(scenario);
     let (mut places, mut tries) = (vec![Vec::new()], 0);
@@ -142,7 +145,7 @@ pub struct List {
 }
 
 impl Tool for List {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let line = |entry: &Value| {
             let [name, title, question] =
                 ["name", "title", "question"].map(|field| entry[field].as_str().unwrap_or_default());
@@ -163,11 +166,11 @@ impl Tool for List {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Read {
-    scenario: Asked,
+    scenario: ScenarioArgument,
 }
 
 impl Tool for Read {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let ShareLink { mut scenario, commands, .. } = self.scenario.open(work)?;
         if !commands.is_empty() {
             work.notes
@@ -183,7 +186,7 @@ impl Tool for Read {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Make {
-    scenario: Asked,
+    scenario: ScenarioArgument,
     /// Real systems whose defaults replace the settings of all parts of their kind, such as ["Cassandra", "Kafka"].
     #[serde(default)]
     defaults_of: Vec<String>,
@@ -194,7 +197,7 @@ pub struct Make {
 }
 
 impl Tool for Make {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let ShareLink { mut scenario, commands, .. } = self.scenario.open(work)?;
         draw(&mut scenario);
         for system in &self.defaults_of {
@@ -246,7 +249,7 @@ pub struct Import {
 }
 
 impl Tool for Import {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let imported =
             faultline::compose::import(&self.compose).map_err(|error| format!("compose: {error}"))?;
         let mut answer = named(&run_of(from_tree(&imported.scenario, None)?), work)?;
@@ -260,13 +263,13 @@ impl Tool for Import {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Link {
-    scenario: Asked,
+    scenario: ScenarioArgument,
     /// The simulated moment at which the page opens; the start if left out.
     at_ms: Option<u32>,
 }
 
 impl Tool for Link {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let at = self.at_ms.map(|ms| SimTime::from_ms(ms.into()));
         let run = ShareLink { at, trace_hash: None, ..self.scenario.open(work)? };
         let mut answer = named(&run, work)?;

@@ -2,20 +2,20 @@
 //!
 //! The whole schema is too long for an assistant to read before its first design.
 
-use super::call::{Outcome, Work};
+use super::call::{CallContext, Outcome};
 use super::tools::Tool;
 use crate::command_line::{breaking, systems};
+use faultline::scenario::drawn_defaults::written_out;
 use faultline::scenario::error::UnknownName;
 use faultline::scenario::json_schema::json_schema;
 use faultline::scenario::kind::Kind;
-use faultline::scenario::simplest::written_out;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// Fields that are told when a word is looked up.
+/// Maximum number of fields returned for a keyword lookup.
 const FOUND_MAX: usize = 30;
-/// Topics that stand for types of the schema.
+/// Help topics, each with the schema types that it describes.
 const TOPICS: [(&str, &[&str]); 4] = [
     ("workload", &["WorkloadSection", "DataSection", "RequestSection"]),
     ("faults", &["ScheduledFault", "Selector", "FaultSpec"]),
@@ -33,14 +33,21 @@ pub struct Describe {
     topic: String,
 }
 
+/// Returns the manual's sections on wires and caches. The whole page is too long for one answer.
+fn manual_on_wires() -> &'static str {
+    let page = include_str!("../../../../docs/designs.md");
+    let start = |heading: &str| page.find(heading).expect("the page has this heading");
+    &page[start("## Wires")..start("## Logs and queues")]
+}
+
 impl Tool for Describe {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let schema = json_schema();
         let types = &schema["$defs"];
         let topic = self.topic.trim().to_ascii_lowercase();
         let text = match topic.as_str() {
             "" => Some(include_str!("guide.md").to_string()),
-            "wires" => Some(include_str!("../../../../docs/designs.md").to_string()),
+            "wires" => Some(manual_on_wires().to_string()),
             "script" | "scripts" => Some(include_str!("../../../../docs/scripts.md").to_string()),
             "promises" => Some(breaking::choices()),
             "scenario" => Some(definition("scenario", &schema)),
@@ -61,7 +68,8 @@ impl Tool for Describe {
     }
 }
 
-/// The settings of a kind of part, with the defaults that it has in a design: the schema has those of a finished cluster.
+/// Describes the settings of a kind of component. It shows the defaults of a user-drawn design, because the
+/// schema has those of a prebuilt cluster.
 fn part(types: &Value, kind: &str) -> Option<String> {
     let choice = choices(&types["PartSection"]).find(|choice| choice["required"][0] == kind)?;
     let mut section = types[notation(&choice["properties"][kind])].clone();
@@ -73,7 +81,7 @@ fn part(types: &Value, kind: &str) -> Option<String> {
     Some(definition(kind, &section) + "A capitalised type is a topic of its own.\n")
 }
 
-/// The kind of part that stands for a product, whatever version is named with it.
+/// Describes the kind of part that models a named product, ignoring any version number.
 fn product(types: &Value, topic: &str) -> Option<String> {
     let joined: String = topic.chars().filter(char::is_ascii_alphanumeric).collect();
     let is_meant = |name: &&str| {
@@ -100,14 +108,15 @@ fn system_line(system: &Value) -> String {
     format!("{}: a part of the kind {}{defaults}\n", words(&system["name"]), words(&system["kind"]))
 }
 
-/// What is modelled of a real system, and what is not.
+/// Describes what is and is not modelled of a real system.
 fn system(topic: &str) -> Option<String> {
     let mut found = systems::entries();
     found.retain(|system| words(&system["name"]).to_ascii_lowercase().contains(topic));
     (!found.is_empty()).then(|| json!(found).to_string())
 }
 
-/// The fields of this name, each with its type written out; or else the fields and choices that mention the word.
+/// Describes the fields with this exact name and their types, or else all fields and variants that mention
+/// the word.
 fn looked_up(schema: &Value, word: &str) -> Option<String> {
     let types = &schema["$defs"];
     let all = fields(types).map(|(name, one)| (name.as_str(), one)).chain([("scenario", schema)]);
@@ -137,7 +146,7 @@ fn definition(name: &str, schema: &Value) -> String {
     format!("{name} ({}) {head}:\n{lines}", words(&schema["description"]))
 }
 
-/// A line for each field of a section, or for each choice of a type that has several.
+/// Returns one line for each field of a schema type, or for each variant of an enum.
 fn members(schema: &Value) -> Vec<String> {
     let field = |(name, field): (&String, &Value)| {
         let default = match &field["default"] {
@@ -154,7 +163,7 @@ fn members(schema: &Value) -> Vec<String> {
     if lines.is_empty() { vec![notation(schema) + "\n"] } else { lines }
 }
 
-/// A type in few letters, much as TypeScript writes it.
+/// Formats a schema type tersely, in TypeScript-like notation.
 fn notation(schema: &Value) -> String {
     if let Some(name) = schema["$ref"].as_str() {
         return name.trim_start_matches("#/$defs/").to_string();

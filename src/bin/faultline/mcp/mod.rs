@@ -11,7 +11,7 @@ mod search;
 mod server;
 mod tools;
 
-use super::unusable::Unusable;
+use super::error::CommandError;
 use clap::{Args, value_parser};
 use std::process::ExitCode;
 
@@ -26,7 +26,7 @@ pub struct McpOptions {
     /// The address of the page that links lead to.
     #[arg(long, value_name = "URL", default_value = "http://127.0.0.1:8080/", value_parser = page_address)]
     base_url: String,
-    /// The longest that one call may work. It then answers with what it has.
+    /// The time limit of one tool call. After it, the call returns its partial result.
     #[arg(long, value_name = "SECONDS", default_value_t = 45, allow_negative_numbers = true, value_parser = value_parser!(u64).range(1..=3600))]
     time_limit: u64,
 }
@@ -42,7 +42,7 @@ fn page_address(text: &str) -> Result<String, String> {
     }
 }
 
-pub fn serve(options: McpOptions) -> Result<ExitCode, Unusable> {
+pub fn serve(options: McpOptions) -> Result<ExitCode, CommandError> {
     let served = if call::is_this_process() { call::answer() } else { server::serve(options) };
-    served.map(|()| ExitCode::SUCCESS).map_err(|error| Unusable::Assistant { problem: error.to_string() })
+    served.map(|()| ExitCode::SUCCESS).map_err(|error| CommandError::Assistant { problem: error.to_string() })
 }

@@ -1,7 +1,7 @@
-//! Tools that run a scenario once: for its figures, or to explain what went wrong.
+//! Tools that run a scenario once, to report its metrics or to explain what went wrong.
 
-use super::call::{Outcome, Refusal, Work};
-use super::designs::{Asked, named};
+use super::call::{CallContext, Outcome, Refusal};
+use super::designs::{ScenarioArgument, named};
 use super::tools::Tool;
 use crate::command_line::explain::Explanation;
 use crate::command_line::right_size::cluster_of;
@@ -17,15 +17,16 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// Lines of a story, violations, and steps of an explanation that an answer has.
+/// Maximum number of narration lines in an answer. The following constants limit violations, steps and script
+/// lines.
 pub const STORY_MAX: usize = 24;
 const VIOLATIONS_MAX: usize = 10;
 const STEPS_MAX: usize = 60;
 const SCRIPT_LINES_MAX: usize = 160;
-/// The simulated time between two notes of how far a run has come.
+/// The simulated time between two updates of a run's time-out message, in ms.
 const STRIDE_MS: u64 = 100;
 
-/// The figures of a design that every answer has: their names, and their places in its report.
+/// The metrics that every answer includes for a design, as (name, JSON pointer into its report).
 const FIGURES: [(&str, &str); 17] = [
     ("name", "/name"),
     ("operations", "/operations"),
@@ -52,7 +53,7 @@ const FIGURES: [(&str, &str); 17] = [
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Run {
-    scenario: Asked,
+    scenario: ScenarioArgument,
     /// The seed of the traffic, in place of the scenario's.
     seed: Option<u64>,
     /// Further sections of each design's report, such as forecast (10 and 100 times the load), cost, parts, ledger, sessions, staleness, effort.
@@ -61,7 +62,7 @@ pub struct Run {
 }
 
 impl Tool for Run {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let mut run = self.scenario.open(work)?;
         run.seed = self.seed.unwrap_or(run.seed);
         run.scenario.seed = run.seed;
@@ -97,14 +98,14 @@ impl Tool for Run {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PlayScript {
-    scenario: Asked,
-    /// Also tells every message.
+    scenario: ScenarioArgument,
+    /// Also lists every message.
     #[serde(default)]
     moments: bool,
 }
 
 impl Tool for PlayScript {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let run = self.scenario.open(work)?;
         if run.scenario.script.is_none() {
             return Err(script::MISSING.into());
@@ -128,19 +129,19 @@ impl Tool for PlayScript {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Explain {
-    scenario: Asked,
+    scenario: ScenarioArgument,
     /// Only the design of this name. With from_ms it is the first design if left out.
     cluster: Option<String>,
-    /// The number of the violation to tell; 1 if left out.
+    /// The number of the violation to explain; 1 if left out.
     number: Option<u32>,
-    /// Tells what went on from this simulated time on, in place of a violation.
+    /// Explains what happened from this simulated time on, in place of a violation.
     from_ms: Option<u64>,
-    /// The end of that time; 100 ms later if left out.
+    /// The end of the time range to explain; 100 ms after from_ms if left out.
     to_ms: Option<u64>,
 }
 
 impl Tool for Explain {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let run = self.scenario.open(work)?;
         let cluster = self.cluster.map(|name| cluster_of(&run.scenario, Some(&name))).transpose()?;
         let end_ms = run.scenario.duration_ms;
@@ -189,8 +190,9 @@ pub fn opened(run: &ShareLink) -> Result<Session, Refusal> {
     Ok(Session::open(run.scenario.clone(), Some(run.seed), run.commands.clone(), None)?)
 }
 
-/// Runs to the end, and keeps a message ready that says how long a run would fit into the time limit.
-fn finish(session: &mut Session, work: &Work) {
+/// Runs a session to its end. Keeps the time-out message up to date, so that it says what run duration would
+/// fit within the time limit.
+fn finish(session: &mut Session, work: &CallContext) {
     let mut ms = 0;
     while !session.is_over() {
         ms += STRIDE_MS;
@@ -203,7 +205,7 @@ fn finish(session: &mut Session, work: &Work) {
     }
 }
 
-/// The turning points of a run, as the page's log tells them.
+/// Returns a run's narration, abridged, as the page's log shows it.
 fn story(session: &Session, cluster: Option<usize>) -> Value {
     let designs = session.clusters();
     let lines = session.narration().filter_map(|line| {
@@ -221,7 +223,7 @@ pub fn timed(ms: f64, text: &str) -> Value {
     format!("{ms:.1} ms: {}", text.replace("**", "")).into()
 }
 
-/// The beginning and the end of a long list, with the number of entries that are left out between them.
+/// Shortens a long list by replacing its middle with a count of the omitted entries.
 pub fn abridged(mut entries: Vec<Value>, most: usize) -> Value {
     if entries.len() > most {
         let middle = most / 2..entries.len() - most / 2;
@@ -231,7 +233,7 @@ pub fn abridged(mut entries: Vec<Value>, most: usize) -> Value {
     entries.into()
 }
 
-/// Figures without nulls, and with fewer digits: two decimals, or three significant digits below 1.
+/// Removes null fields from JSON, and rounds numbers to two decimals, or to three significant digits below 1.
 pub fn compact(value: Value) -> Value {
     match value {
         Value::Object(fields) => fields

@@ -1,7 +1,7 @@
 //! The tool that looks for the fewest faults that break a promise.
 
-use super::call::{Outcome, Refusal, Work};
-use super::designs::{Asked, named, run_of};
+use super::call::{CallContext, Outcome, Refusal};
+use super::designs::{ScenarioArgument, named, run_of};
 use super::runs::{STORY_MAX, abridged, compact, timed};
 use super::tools::Tool;
 use crate::command_line::breaking::{limited, model_named, weigh};
@@ -10,13 +10,13 @@ use crate::command_line::sweep::jobs;
 use faultline::search::remedies::Weighed;
 use faultline::search::rig::{Done, Job};
 use faultline::search::threads::{self, Follower};
-use faultline::search::{Quest, SCHEDULES_MAX, Search, likely_promise};
+use faultline::search::{SCHEDULES_MAX, Search, SearchRequest, likely_promise};
 use faultline::session::link::ShareLink;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// Guesses after the pass over single faults, if the call sets no limit.
+/// The default number of fault schedules that are tried after all single faults.
 const SCHEDULES: u32 = 200;
 
 /// Searches for the fewest faults that break one promise of one design; the scenario's own faults are left out. The verdict is
@@ -25,7 +25,7 @@ const SCHEDULES: u32 = 200;
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FindBreak {
-    scenario: Asked,
+    scenario: ScenarioArgument,
     /// The name of the design; needed only if the scenario has several.
     cluster: Option<String>,
     /// One of no-acknowledged-write-lost, linearizable, never-older-than:1000ms, answered:95%, available:95%, p99-below:100ms,
@@ -47,12 +47,12 @@ pub struct FindBreak {
 }
 
 impl Tool for FindBreak {
-    fn call(self, work: &mut Work) -> Outcome {
+    fn call(self, work: &mut CallContext) -> Outcome {
         let wants_remedies = self.remedies;
         let mut search = Search::new(self.quest(work)?)?;
         threads::finish(&mut search, jobs(), work);
         let finding = search.finding();
-        let mut answer = told(&search);
+        let mut answer = search_status(&search);
         let Some(broken) = &finding.broken else { return work.answer(answer) };
         let mut names = named(&run_of(broken.scenario.clone()), work)?;
         answer["id"] = names["id"].take();
@@ -62,11 +62,11 @@ impl Tool for FindBreak {
             abridged(broken.story.iter().map(|(ms, text)| timed(*ms, text)).collect(), STORY_MAX);
         if wants_remedies {
             let mut remedies = Vec::new();
-            leave(work, answer.clone(), "no remedy was tried");
+            set_partial_answer(work, answer.clone(), "no remedy was tried");
             weigh(&search, broken, jobs(), |weighed| {
                 remedies.push(remedy(weighed, work));
                 answer["remedies"] = json!(remedies);
-                leave(work, answer.clone(), "not all remedies were tried");
+                set_partial_answer(work, answer.clone(), "not all remedies were tried");
             });
         }
         work.answer(answer)
@@ -74,7 +74,7 @@ impl Tool for FindBreak {
 }
 
 impl FindBreak {
-    fn quest(self, work: &mut Work) -> Result<Quest, Refusal> {
+    fn quest(self, work: &mut CallContext) -> Result<SearchRequest, Refusal> {
         let scenario = self.scenario.open(work)?.scenario;
         let cluster = cluster_of(&scenario, self.cluster.as_deref())?;
         let promise = match self.promise {
@@ -86,23 +86,23 @@ impl FindBreak {
         if self.schedules.is_some_and(|schedules| !(1..=SCHEDULES_MAX).contains(&schedules)) {
             return Err(format!("schedules: it must be from 1 to {SCHEDULES_MAX}").into());
         }
-        Ok(limited(Quest::new(scenario, cluster, promise, model), self.schedules, SCHEDULES))
+        Ok(limited(SearchRequest::new(scenario, cluster, promise, model), self.schedules, SCHEDULES))
     }
 }
 
-impl Follower for Work {
+impl Follower for CallContext {
     fn hear(&mut self, search: &Search, _: &Job, _: &Done) {
         let missing = if search.has_found() {
             "the fewest faults were not found"
         } else {
             "not all schedules were tried"
         };
-        leave(self, told(search), missing);
+        set_partial_answer(self, search_status(search), missing);
     }
 }
 
-/// Leaves an answer for the case that the time is up, with what it then lacks.
-fn leave(work: &Work, mut answer: Value, missing: &str) {
+/// Stores a partial answer to return if the time limit expires, with a note on what is `missing`.
+fn set_partial_answer(work: &CallContext, mut answer: Value, missing: &str) {
     let limit = work.time_limit_s;
     answer["stopped_early"] = format!(
         "The time limit of {limit} s is up: {missing}. Lower workload.rate_per_s, or run `faultline break` on the command line."
@@ -110,8 +110,8 @@ fn leave(work: &Work, mut answer: Value, missing: &str) {
     work.if_time_is_up(work.answer(answer));
 }
 
-/// The state of a search, also of one that is not over.
-fn told(search: &Search) -> Value {
+/// Returns the state of a fault search as JSON, whether or not it has finished.
+fn search_status(search: &Search) -> Value {
     let finding = search.finding();
     let verdict = match search.has_found() {
         true => "broken",
@@ -130,8 +130,8 @@ fn told(search: &Search) -> Value {
     }))
 }
 
-/// A remedy with an id in place of its long address.
-fn remedy(mut weighed: Weighed, work: &mut Work) -> Value {
+/// Converts a suggested design change to JSON, with a short id instead of its long URL.
+fn remedy(mut weighed: Weighed, work: &mut CallContext) -> Value {
     let run = weighed.address.take().and_then(|address| ShareLink::decode(&address).ok());
     let mut remedy = json!(weighed);
     remedy["id"] = run.and_then(|run| named(&run, work).ok()).unwrap_or_default()["id"].clone();

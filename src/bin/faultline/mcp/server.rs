@@ -1,4 +1,4 @@
-//! Speaks the protocol, and remembers scenarios so that an assistant need not write them out again.
+//! The MCP server. It caches scenarios under short ids, so that an assistant need not repeat them.
 
 use super::call::{self, Call, Refusal};
 use super::{McpOptions, designs, tools};
@@ -14,9 +14,9 @@ use std::io::{self, IsTerminal};
 use std::path::PathBuf;
 use tokio::sync::{Mutex, Semaphore};
 
-/// Calls that work at the same time; further ones wait.
+/// Maximum number of concurrent tool calls. Further calls wait.
 const CALLS_MAX: usize = 4;
-/// Ids that are remembered; the oldest is forgotten first.
+/// Maximum number of cached scenario ids. The oldest is evicted first.
 const IDS_MAX: usize = 1_000;
 
 const INSTRUCTIONS: &str = "\
@@ -30,7 +30,7 @@ struct Server {
     options: McpOptions,
     program: PathBuf,
     turns: Semaphore,
-    /// Ids with their links, the newest first.
+    /// The cached scenario ids with their links, newest first.
     ids: Mutex<VecDeque<(String, String)>>,
 }
 

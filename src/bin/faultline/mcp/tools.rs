@@ -1,9 +1,9 @@
-//! The table of tools. The arguments of each are a type, whose doc comments are what the assistant reads.
+//! The table of MCP tools. Each tool's arguments are a type, whose doc comments are what the assistant reads.
 //!
-//! **To add a tool for assistants.** A type of arguments that implements `Tool` in `src/bin/faultline/mcp`, its line in
-//! `tools.rs` there, its row in `docs/assistants.md`. Test: `tests/program/assistants.rs`.
+//! **To add a tool for assistants.** Add an argument type that implements `Tool` in `src/bin/faultline/mcp`,
+//! a line in `tools.rs` there, and a row in `docs/assistants.md`. Test: `tests/program/assistants.rs`.
 
-use super::call::{Outcome, Refusal, Work};
+use super::call::{CallContext, Outcome, Refusal};
 use super::{designs, format, runs, search};
 use faultline::scenario::error::UnknownName;
 use faultline::scenario::parse::read_file;
@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 pub trait Tool: DeserializeOwned + JsonSchema {
-    fn call(self, work: &mut Work) -> Outcome;
+    fn call(self, work: &mut CallContext) -> Outcome;
 }
 
 const TOOLS: &[Entry] = &[
@@ -33,7 +33,7 @@ const TOOLS: &[Entry] = &[
 struct Entry {
     name: &'static str,
     schema: fn() -> Schema,
-    call: fn(&Value, &mut Work) -> Outcome,
+    call: fn(&Value, &mut CallContext) -> Outcome,
 }
 
 const fn entry<T: Tool>(name: &'static str) -> Entry {
@@ -44,7 +44,7 @@ const fn entry<T: Tool>(name: &'static str) -> Entry {
             settings.into_generator().into_root_schema_for::<T>()
         },
         call: |arguments, work| {
-            // The assistant never saw this text, so its line number would tell nothing.
+            // The assistant never saw this serialised text, so a line number would not help.
             let read = read_file::<T>(&arguments.to_string(), |_| Vec::new());
             read.map_err(|error| format!("wrong arguments: {error}").replace(" (line 1)", ""))?.call(work)
         },
@@ -63,10 +63,10 @@ pub fn check_name(name: &str) -> Result<(), Refusal> {
     find(name).map(drop)
 }
 
-pub fn call(name: &str, mut arguments: Value, work: &mut Work) -> Outcome {
+pub fn call(name: &str, mut arguments: Value, work: &mut CallContext) -> Outcome {
     let tool = find(name)?;
     if let Some(arguments) = arguments.as_object_mut() {
-        // Some assistants send null for what they leave out, and every value as a text.
+        // Some assistants send null for omitted arguments, and every value as a string.
         arguments.retain(|_, value| !value.is_null());
         let schema = (tool.schema)().to_value();
         arguments.iter_mut().for_each(|(name, value)| unquote(value, &schema["properties"][name]["type"]));
@@ -74,7 +74,8 @@ pub fn call(name: &str, mut arguments: Value, work: &mut Work) -> Outcome {
     (tool.call)(&arguments, work)
 }
 
-/// Reads a text as JSON where that gives the type that is wanted, and that type is not text.
+/// Parses a string argument as JSON if the schema expects a non-string type and the string parses to that
+/// type.
 fn unquote(value: &mut Value, types: &Value) {
     let Some(Ok(read)) = value.as_str().map(serde_json::from_str::<Value>) else { return };
     let is_wanted = match types.get(0).unwrap_or(types).as_str() {
@@ -89,7 +90,7 @@ fn unquote(value: &mut Value, types: &Value) {
     }
 }
 
-/// The tools as the protocol lists them.
+/// Returns the tool descriptions for the protocol's `tools/list` response.
 pub fn described() -> Vec<model::Tool> {
     let described = |tool: &Entry| {
         let mut schema = std::mem::take((tool.schema)().ensure_object());

@@ -29,7 +29,8 @@ fn past<'c>(case: &'c Value, event: &'c str) -> BTreeSet<&'c str> {
     all
 }
 
-/// The length of the longest path to an event. The wrong rule lets a receive ignore the own clock.
+/// The length of the longest path to an event.
+/// With `errs`, it imitates a student who lets a receive ignore the own clock.
 fn depth(case: &Value, event: &str, errs: bool) -> i64 {
     let initial = case["initial"][usize::from(event.as_bytes()[0] - b'a')].as_i64().unwrap_or(0);
     match causes(case, event).map(|cause| cause.map(|cause| depth(case, cause, errs))) {
@@ -42,7 +43,8 @@ pub fn lamport_timestamps(case: &Value, errs: bool) -> Value {
     events(case).map(|event| (event, depth(case, event, errs))).collect()
 }
 
-/// Counts the events of each process in the past. The wrong rule does not count receives.
+/// Counts the events of each process in the past.
+/// With `errs`, it imitates a student who does not count receives.
 pub fn vector_timestamps(case: &Value, errs: bool) -> Value {
     let vector = |event| {
         let mut past = past(case, event);
@@ -55,7 +57,8 @@ pub fn vector_timestamps(case: &Value, errs: bool) -> Value {
     events(case).map(|event| (event, vector(event))).collect()
 }
 
-/// The wrong rule calls events concurrent if their Lamport timestamps are equal.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// calls events concurrent if their Lamport timestamps are equal.
 pub fn concurrent_events(case: &Value, errs: bool) -> Value {
     let chosen = text(&case["event"]);
     let is_concurrent = |event: &&str| match errs {
@@ -71,7 +74,8 @@ fn combine(vectors: impl Iterator<Item = Vec<i64>>, entry: fn(i64, i64) -> i64) 
         .unwrap()
 }
 
-/// The wrong rule adds the states.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// adds the states.
 pub fn merge_counters(case: &Value, errs: bool) -> Value {
     let [p, n] = ["p", "n"].map(|half| {
         combine(
@@ -82,7 +86,8 @@ pub fn merge_counters(case: &Value, errs: bool) -> Value {
     json!({"value": p.iter().sum::<i64>() - n.iter().sum::<i64>(), "p": p, "n": n})
 }
 
-/// The wrong rule keeps the versions with the largest sum.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// keeps the versions with the largest sum.
 pub fn merge_siblings(case: &Value, errs: bool) -> Value {
     let versions = items(&case["versions"]);
     let sum = |version: &Value| items(&version["vector"]).iter().map(int).sum::<i64>();

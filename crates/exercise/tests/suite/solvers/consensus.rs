@@ -16,7 +16,8 @@ pub fn votes_for(candidate: &[i64], voter: &[i64]) -> bool {
     }
 }
 
-/// The wrong rule compares only the lengths of logs.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// compares only the lengths of logs.
 pub fn raft_election(case: &Value, errs: bool) -> Value {
     let (logs, running) = (logs(case), items(&case["running"]).iter().map(text));
     let voters = |candidate: &str| -> Vec<&str> {
@@ -76,7 +77,8 @@ pub fn raft_commit(case: &Value, errs: bool) -> Value {
     json!({"commit-index": committed.to_string(), "can-be-lost": (1..=own.len()).filter(is_lost).map(|index| index.to_string()).collect::<Vec<_>>()})
 }
 
-/// The wrong rule takes the most frequent value, or with three acceptors the highest ballot of all, asked or not.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// takes the most frequent value, or with three acceptors the highest ballot of all, asked or not.
 pub fn paxos_value(case: &Value, errs: bool) -> Value {
     let acceptors = items(&case["acceptors"]);
     let promises: Vec<&Value> = acceptors

@@ -35,7 +35,8 @@ fn is_explained(case: &Value, precedes: fn(&Operation, &Operation) -> bool) -> b
     })
 }
 
-/// The wrong rule orders operations by their starts.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// orders operations by their starts.
 pub fn linearizability(case: &Value, errs: bool) -> Value {
     let is_valid = is_explained(
         case,
@@ -44,7 +45,8 @@ pub fn linearizability(case: &Value, errs: bool) -> Value {
     json!({"linearizable": yes_no(is_valid)})
 }
 
-/// The wrong rule keeps real time.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// keeps real time.
 pub fn sequential_consistency(case: &Value, errs: bool) -> Value {
     let is_valid = is_explained(
         case,
@@ -57,7 +59,8 @@ pub fn sequential_consistency(case: &Value, errs: bool) -> Value {
     json!({"consistent": yes_no(is_valid)})
 }
 
-/// Compares sets of writes, as Terry et al. do. The wrong rule blames "read your writes" for any stale read.
+/// Compares sets of writes, as Terry et al. do.
+/// With `errs`, it imitates a student who blames "read your writes" for any stale read.
 pub fn session_guarantees(case: &Value, errs: bool) -> Value {
     let steps = items(&case["steps"]);
     let writes = |step: &Value| -> BTreeSet<(String, i64)> {

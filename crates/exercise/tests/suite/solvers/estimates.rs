@@ -3,7 +3,8 @@
 use super::{int, items};
 use serde_json::{Value, json};
 
-/// The wrong rule takes milliseconds for seconds.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// takes milliseconds for seconds.
 pub fn littles_law(case: &Value, errs: bool) -> Value {
     let (get, second) =
         (|name: &str| case[name].as_f64().unwrap_or(f64::NAN), if errs { 1.0 } else { 1000.0 });
@@ -18,7 +19,8 @@ pub fn littles_law(case: &Value, errs: bool) -> Value {
     })
 }
 
-/// The wrong rule divides by 1,024.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// divides by 1,024.
 pub fn storage_bandwidth(case: &Value, errs: bool) -> Value {
     let (get, kilo) = (
         |name: &str, default: f64| case[name].as_f64().unwrap_or(default),
@@ -36,7 +38,8 @@ pub fn storage_bandwidth(case: &Value, errs: bool) -> Value {
     json!({"storage": storage * 100.0 / get("fill_percent", 100.0), "rate": uploads / 86_400.0, "bandwidth": bandwidth})
 }
 
-/// Adds up the probabilities of all states of a stage that work. The wrong rule takes the weakest stage.
+/// Adds up the probabilities of all states of a stage that work.
+/// With `errs`, it imitates a student who takes the weakest stage.
 pub fn availability(case: &Value, errs: bool) -> Value {
     let stages = items(&case["stages"]).iter().map(|stage| {
         let (up, machines) = (int(&stage["permille"]) as f64 / 1000.0, int(&stage["machines"]));

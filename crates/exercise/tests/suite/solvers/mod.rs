@@ -16,7 +16,7 @@ use serde_json::Value;
 
 type Solver = fn(case: &Value, errs: bool) -> Value;
 
-/// In the order of `KINDS`.
+/// The brute-force solver of each exercise kind, in the order of `KINDS`.
 const SOLVERS: [Solver; KINDS.len()] = [
     estimates::littles_law,
     estimates::storage_bandwidth,
@@ -76,7 +76,8 @@ fn has_order(count: usize, prefix: &mut Vec<usize>, fits: &dyn Fn(&[usize], usiz
         })
 }
 
-/// With `is_exact`, a number has to be right beyond the field's tolerance.
+/// Returns whether a solver's answer matches a field's. With `is_exact`, a number must match closely, not
+/// just within the field's tolerance.
 fn agrees(field: &Field, answer: &Value, is_exact: bool) -> bool {
     match &field.input {
         Input::Number { right, tolerance, .. } => answer

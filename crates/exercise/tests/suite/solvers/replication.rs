@@ -4,7 +4,8 @@ use super::{int, ints, items, text, yes_no};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// Visits the positions one by one. The wrong rule walks counter-clockwise.
+/// Visits the positions one by one.
+/// With `errs`, it imitates a student who walks counter-clockwise.
 fn owners<'c>(case: &'c Value, key: i64, without: &str, errs: bool) -> BTreeSet<&'c str> {
     let tokens: Vec<(i64, &str)> = items(&case["tokens"])
         .iter()
@@ -30,7 +31,8 @@ pub fn ring_moves(case: &Value, errs: bool) -> Value {
     json!({"keys": ints(&case["keys"]).into_iter().filter(moves).map(|key| key.to_string()).collect::<Vec<_>>()})
 }
 
-/// Tries every read quorum against one write quorum, since all write quorums are alike. The wrong rule demands that
+/// Tries every read quorum against one write quorum, since all write quorums are alike.
+/// With `errs`, it imitates a student who demands that
 /// R + W is at least N.
 pub fn quorum_sizes(case: &Value, errs: bool) -> Value {
     let [n, r, w] = ["n", "r", "w"].map(|name| int(&case[name]));

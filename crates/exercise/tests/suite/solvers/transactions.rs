@@ -41,7 +41,8 @@ fn counts(case: &Value) -> Vec<i64> {
     counts
 }
 
-/// Matches the textbook's patterns on the values that were read. The wrong rule sees a dirty read in every rollback, a lost
+/// Matches the textbook's patterns on the values that were read.
+/// With `errs`, it imitates a student who sees a dirty read in every rollback, a lost
 /// update in any two writers, and a phantom in every count.
 pub fn anomaly(case: &Value, errs: bool) -> Value {
     let steps = steps(case);
@@ -81,7 +82,8 @@ pub fn anomaly(case: &Value, errs: bool) -> Value {
     json!({"anomaly": found.first().unwrap_or(&"none")})
 }
 
-/// Keeps whole copies of the database. The wrong rule ignores the level, and reads what is committed.
+/// Keeps whole copies of the database.
+/// With `errs`, it imitates a student who ignores the level, and reads what is committed.
 pub fn isolation_read(case: &Value, errs: bool) -> Value {
     let (mut committed, mut snapshot) = (ints(&case["initial"]), None);
     let (mut open, mut answers) = (<[BTreeMap<usize, i64>; 3]>::default(), json!({}));
@@ -116,7 +118,8 @@ fn graph(edges: &BTreeSet<(usize, usize)>) -> (Vec<String>, bool) {
     (edges.iter().map(|(from, to)| format!("T{}-T{}", from + 1, to + 1)).collect(), is_acyclic)
 }
 
-/// The wrong rule lets two reads conflict.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// lets two reads conflict.
 pub fn precedence_graph(case: &Value, errs: bool) -> Value {
     let (steps, mut edges) = (steps(case), BTreeSet::new());
     for (index, later) in steps.iter().enumerate() {
@@ -131,7 +134,8 @@ pub fn precedence_graph(case: &Value, errs: bool) -> Value {
     json!({"edges": edges, "serializable": yes_no(is_acyclic)})
 }
 
-/// The wrong rule sees a deadlock as soon as two transactions wait.
+/// Solves the exercise by brute force. With `errs`, it imitates a student who
+/// sees a deadlock as soon as two transactions wait.
 pub fn deadlock(case: &Value, errs: bool) -> Value {
     let (mut locks, mut edges) = (Vec::<Step>::new(), BTreeSet::<(usize, usize)>::new());
     for step in steps(case) {
@@ -147,7 +151,8 @@ pub fn deadlock(case: &Value, errs: bool) -> Value {
     json!({"deadlock": yes_no(if errs { edges.len() >= 2 } else { !is_acyclic }), "edges": edges})
 }
 
-/// A participant is blocked if what it can learn fits both outcomes. The wrong rule blocks all that have no decision, and
+/// A participant is blocked if what it can learn fits both outcomes.
+/// With `errs`, it imitates a student who blocks all that have no decision, and
 /// commits whenever nobody has voted no.
 pub fn two_phase_commit(case: &Value, errs: bool) -> Value {
     let all = items(&case["participants"]);

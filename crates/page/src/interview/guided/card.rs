@@ -1,4 +1,4 @@
-//! The scorecard, on the page and on paper.
+//! The guided interview's scorecard, for screen and print.
 
 use super::state::{Interview, Message};
 use super::words::rich;
@@ -23,7 +23,7 @@ impl Interview {
             text!("interview.predicted", right = right(&card.predictions), all = card.predictions.len());
         let estimated =
             text!("interview.estimated", right = right(&card.estimates), all = card.estimates.len());
-        // Missing runs are being made, after a link was opened.
+        // After a link is opened, missing runs are still being executed.
         let is_whole = self.queue.is_idle();
         html! {
             <section class="scorecard" aria-labelledby="scorecard-title">
@@ -52,7 +52,7 @@ impl Interview {
     }
 }
 
-/// A text as an address, to be saved.
+/// Returns a `data:` URL for downloading Markdown text.
 fn document(text: &str) -> String {
     let text = js_sys::encode_uri_component(text).as_string().unwrap_or_default();
     format!("data:text/markdown;charset=utf-8,{text}")

@@ -1,15 +1,15 @@
-//! Small drawings beside figures: how long a bar is, and how something went over time.
+//! Small bar and line charts beside an experiment's metrics.
 
 use faultline_guided::evidence::Evidence;
 use faultline_quantity::Unit;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// In the drawing's own units.
+/// Width of a line chart, in SVG units.
 const WIDTH: f64 = 300.0;
 const HEIGHT: f64 = 84.0;
 
-/// A bar as long as its part of the largest.
+/// Renders a bar whose length is `value` as a share of `most`.
 pub fn bar(value: f64, most: f64) -> Html {
     let width = if most > 0.0 { (value / most * 100.0).clamp(0.0, 100.0) } else { 0.0 };
     html! {
@@ -17,7 +17,7 @@ pub fn bar(value: f64, most: f64) -> Html {
     }
 }
 
-/// One figure over time, a line for each cluster. The table beside it says the same in numbers.
+/// Renders one metric over time, with a line per cluster. The adjacent table gives the numbers.
 pub fn lines(name: &str, evidence: &Evidence) -> Html {
     let clusters: Vec<Vec<Option<f64>>> =
         (0..evidence.clusters.len()).map(|cluster| evidence.series(cluster, name)).collect();
@@ -40,7 +40,7 @@ pub fn lines(name: &str, evidence: &Evidence) -> Html {
     }
 }
 
-/// Its title, and what it is measured in.
+/// Returns a metric's chart title and unit.
 fn named(name: &str) -> (String, Unit) {
     match name {
         "throughput" => (text!("interview.chart.throughput").to_string(), Unit::PerSecond),
@@ -55,7 +55,7 @@ fn named(name: &str) -> (String, Unit) {
     }
 }
 
-/// With a gap where there was nothing.
+/// Returns the SVG path of a series, with gaps at missing values.
 fn path(series: &[Option<f64>], most: f64) -> String {
     let mut path = String::new();
     let mut is_down = false;

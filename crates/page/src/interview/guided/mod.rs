@@ -1,8 +1,8 @@
-//! An interview of format version 1 ([`guided`](faultline_guided)), for the files and links that people have.
+//! The guided interview (format version 1, [`guided`](faultline_guided)), kept for existing files and links.
 //!
-//! Runs are done by workers ([`queue`]). The address always holds the whole walk: reloading, Back and a copied link all reproduce it.
-//! [`page`] is the frame of a step, [`parts`] what is asked and decided, [`runs`] experiments and what came of them,
-//! [`card`] the scorecard.
+//! Workers execute the runs ([`queue`]). The URL always holds all answers, so a reload, Back and a copied
+//! link reproduce the session. [`page`] is a step's layout, [`parts`] has the questions and decisions,
+//! [`runs`] the experiments and their results, and [`card`] the scorecard.
 
 mod card;
 mod chart;
@@ -18,9 +18,9 @@ use yew::prelude::*;
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct Guided {
-    /// The question's file.
+    /// The contents of the interview question's file.
     pub text: AttrValue,
-    /// `question/step/answers`; the last two may be missing.
+    /// The URL path `question/step/answers`. The last two segments are optional.
     pub path: AttrValue,
 }
 

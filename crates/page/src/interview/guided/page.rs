@@ -1,11 +1,11 @@
-//! The frame of a step: where one is, what is fixed so far, what the interviewer says, and the way on.
+//! The layout of an interview step: progress, the agreed requirements, the interviewer's text and navigation.
 
 use super::state::{Interview, Message};
 use super::words::paragraphs;
 use crate::clipboard::ToCopy;
 use crate::route;
 use faultline_guided::scorecard::{phases, planned_until};
-use faultline_guided::walk::{Place, Walk};
+use faultline_guided::walk::{Position, Walk};
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -30,26 +30,27 @@ impl Interview {
         let question = walk.question();
         let step = &question.steps[self.step];
         let parts = step.parts.iter().enumerate();
-        let parts = parts.map(|(part, it)| (Place { step: self.step, part }, it));
+        let parts = parts.map(|(part, it)| (Position { step: self.step, part }, it));
         html! {
             <main class="interview">
                 { self.steps(walk) }
-                <article class="step" aria-labelledby="step-title">
-                    <p class="phase">{ text!("interview.phase", phase = step.phase, number = (self.step + 1), steps = question.steps.len()) }</p>
+                <article class="step" aria-labelledby="step-title" lang="en">
+                    <p class="phase" lang={faultline_texts::language()}>{ text!("interview.phase", phase = step.phase, number = (self.step + 1), steps = question.steps.len()) }</p>
                     <h1 id="step-title" tabindex="-1" ref={self.heading.clone()}>{ step.title.clone() }</h1>
+                    { crate::language::english_note() }
                     if !step.says.is_empty() {
                         <blockquote class="says"><span class="hidden">{ text!("interview.interviewer") }</span>{ paragraphs(&step.says) }</blockquote>
                     }
                     { self.failure() }
                     if !walk.has_step(self.step) { <p>{ text!("interview.nothing-here") }</p> }
                     { for parts.filter(|(place, part)| walk.has_part(*place, part)).map(|(_, part)| self.part(walk, part)) }
-                    { self.way_on(walk) }
+                    { self.nav_links(walk) }
                 </article>
             </main>
         }
     }
 
-    /// All steps, the clock, and what is fixed so far.
+    /// Renders the list of steps, the clock and the requirements agreed so far.
     fn steps(&self, walk: &Walk) -> Html {
         let question = walk.question();
         let step = |(number, step): (usize, &faultline_guided::question::Step)| {
@@ -90,7 +91,7 @@ impl Interview {
             return html! { <button class="clock-switch" {onclick}>{ label }</button> };
         }
         let spent: u32 = walk.answers().seconds.values().sum();
-        let until = planned_until(walk, Place::begin(self.step)) * 60;
+        let until = planned_until(walk, Position::begin(self.step)) * 60;
         let is_late = spent > until;
         let shown = |seconds: u32| format!("{}:{:02}", seconds / 60, seconds % 60);
         let words = if is_late { text!("interview.late") } else { text!("interview.until") };
@@ -108,8 +109,8 @@ impl Interview {
         format!("#/interview/{}/{}", walk.question().name, walk.question().steps[step].name)
     }
 
-    /// To the step before and the next, and out into the playground.
-    fn way_on(&self, walk: &Walk) -> Html {
+    /// Renders links to the previous step, the next step and the playground.
+    fn nav_links(&self, walk: &Walk) -> Html {
         let steps = &walk.question().steps;
         let design = if self.has_design() { self.design() } else { None };
         html! {

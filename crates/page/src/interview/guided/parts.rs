@@ -1,4 +1,4 @@
-//! What is asked, estimated and decided.
+//! Renders a step's clarifying questions, estimates and decisions.
 
 use super::state::{Interview, Message};
 use super::words::{paragraphs, rich};
@@ -32,8 +32,8 @@ impl Interview {
         }
     }
 
-    /// Opening it is asking it. That is heard when it is open: an answer to the press itself would come before the browser
-    /// opens it, and shut it again.
+    /// Renders a clarifying question, which is asked by expanding it. This listens for `toggle`: a click
+    /// handler would run before the browser opens the element, and close it again.
     fn inquiry(&self, walk: &Walk, inquiry: &Inquiry) -> Html {
         let is_asked = walk.answers().asked.contains(&inquiry.name);
         let name = inquiry.name.clone();
@@ -74,10 +74,10 @@ impl Interview {
         }
     }
 
-    /// A number that is asked for, with its label. `name` is that of its answer.
+    /// Renders a labelled number field for the answer called `name`.
     pub fn number(&self, name: &str, label: Html, field: Field, unit: &str, disabled: bool) -> Html {
         let given = self.walk.as_ref().and_then(|walk| walk.answers().estimated.get(name).copied());
-        // Spaces and slashes are no part of an id.
+        // An id cannot contain spaces or slashes.
         let id = format!("number-{}", name.replace('/', "-"));
         let name = name.to_string();
         let on_typed = self.send.reform(move |typed: Typed| Message::Estimate(name.clone(), typed.number()));
@@ -111,7 +111,7 @@ impl Interview {
     }
 }
 
-/// All of them, with those that nobody asked for.
+/// Renders a table of all requirements, marking those that the candidate did not ask about.
 fn requirements(walk: &Walk) -> Html {
     let row = |one: &faultline_guided::question::Requirement| {
         let was_asked = walk.is_fixed(&one.name);

@@ -1,4 +1,4 @@
-//! The runs that wait for a worker or are under way. Workers are started when a run needs one.
+//! The queue of pending and running experiments. Workers are started on demand.
 
 use super::state::Message;
 use crate::worker_pool::{WorkerId, WorkerPool, pool_size};
@@ -6,14 +6,14 @@ use faultline_session::protocol::ToWorker;
 use std::collections::VecDeque;
 use yew::Callback;
 
-/// Workers at most: a phone has memory for few runs at once.
+/// Maximum number of workers. A phone has memory for only a few concurrent runs.
 const WORKERS_MAX: usize = 4;
 
-/// A run for an experiment.
+/// A simulation job for one experiment.
 #[derive(Clone, PartialEq)]
 pub struct Job {
     pub experiment: String,
-    /// As JSON.
+    /// The scenario to run, as JSON.
     pub scenario: String,
 }
 
@@ -28,7 +28,7 @@ impl RunQueue {
         RunQueue { workers: WorkerPool::new(), waiting: VecDeque::new(), send }
     }
 
-    /// Takes a run on, unless it is under way already.
+    /// Queues a job, unless it is already queued or running.
     pub fn add(&mut self, job: Job) {
         if !self.jobs().any(|other| *other == job) {
             self.waiting.push_back(job);
@@ -36,7 +36,7 @@ impl RunQueue {
         }
     }
 
-    /// Whether an experiment is being run, or waits for it.
+    /// Returns whether an experiment is queued or running.
     pub fn has(&self, experiment: &str) -> bool {
         self.jobs().any(|job| job.experiment == experiment)
     }
@@ -45,28 +45,28 @@ impl RunQueue {
         self.jobs().next().is_none()
     }
 
-    /// A worker has done what it was asked for.
+    /// Marks a worker's job as finished and returns the job.
     pub fn done(&mut self, worker: WorkerId) -> Option<Job> {
         let job = self.workers.finish(worker);
         self.feed();
         job
     }
 
-    /// A worker is of no use any longer. What it worked at is left.
+    /// Stops a failed worker and returns its abandoned job.
     pub fn broke(&mut self, worker: WorkerId) -> Option<Job> {
         let job = self.workers.stop(worker);
         self.feed();
         job
     }
 
-    /// Ends what is done for an experiment, or waits to be.
+    /// Cancels an experiment's queued and running jobs.
     pub fn stop(&mut self, experiment: &str) {
         self.waiting.retain(|job| job.experiment != experiment);
         self.workers.stop_where(|job| job.is_some_and(|job| job.experiment == experiment));
         self.feed();
     }
 
-    /// Forgets what waits; what runs is not wanted when it comes.
+    /// Drops all queued jobs. Running jobs continue, and the caller discards their results.
     pub fn forget(&mut self) {
         self.waiting.clear();
     }
@@ -80,7 +80,7 @@ impl RunQueue {
             && let Some(job) = self.waiting.pop_front()
         {
             if !self.workers.has_idle()
-                && let Err(why) = self.workers.start(&self.send.reform(Message::Heard))
+                && let Err(why) = self.workers.start(&self.send.reform(Message::WorkerEvent))
             {
                 self.send.emit(Message::Failed(job.experiment, why));
                 continue;

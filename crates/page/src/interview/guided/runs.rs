@@ -1,4 +1,4 @@
-//! Experiments: what is predicted, the run, and what came of it.
+//! Renders experiments: the prediction, the run and its results.
 
 use super::chart::{bar, lines};
 use super::state::{Interview, Message};
@@ -14,7 +14,7 @@ use faultline_report::expression::Expression;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// Sentences of what went wrong first.
+/// Maximum number of narration lines shown about a run's first failures.
 const STORY_SHOWN: usize = 5;
 
 impl Interview {
@@ -35,14 +35,14 @@ impl Interview {
                     { self.stop_button(std::slice::from_ref(experiment)) }
                 </div>
                 { self.trouble(experiment) }
-                if let Some(evidence) = evidence { { came_of(experiment, evidence) } }
+                if let Some(evidence) = evidence { { results_view(experiment, evidence) } }
             </section>
         }
     }
 
-    /// Starts runs, once everything is predicted.
+    /// Renders the button that starts runs, enabled once all predictions are made.
     fn run_button(&self, walk: &Walk, experiments: &[Experiment], label: String) -> Html {
-        // What cannot be run says so in its place.
+        // An experiment that cannot run shows its own error.
         let experiments: Vec<&Experiment> =
             experiments.iter().filter(|one| matches!(self.plans.get(&one.name), Some(Ok(_)))).collect();
         if experiments.is_empty() {
@@ -53,7 +53,7 @@ impl Interview {
         let names: Vec<String> = experiments.iter().map(|one| one.name.clone()).collect();
         let onclick = self.send.reform(move |_| Message::Run(names.clone()));
         let onclick = (!is_done && !is_open).then_some(onclick);
-        // It stays where it is: whoever pressed it by keyboard keeps their place.
+        // Use `aria-disabled`, so that keyboard users keep their focus.
         html! {
             <>
                 <button class="primary" aria-disabled={(is_done || is_open).to_string()} {onclick}>{ label }</button>
@@ -62,7 +62,7 @@ impl Interview {
         }
     }
 
-    /// Ends runs that are under way: nobody has to wait for them.
+    /// Renders the button that cancels running experiments.
     fn stop_button(&self, experiments: &[Experiment]) -> Html {
         let running = experiments.iter().filter(|one| self.queue.has(&one.name));
         let names: Vec<String> = running.map(|one| one.name.clone()).collect();
@@ -73,7 +73,7 @@ impl Interview {
         html! { <button {onclick}>{ text!("interview.stop") }</button> }
     }
 
-    /// Why there is nothing to see of a run, and the way on.
+    /// Renders the error of an experiment that has no result, with a retry button if the run failed.
     fn trouble(&self, experiment: &Experiment) -> Html {
         if let Some(Err(why)) = self.plans.get(&experiment.name) {
             return html! {
@@ -150,7 +150,7 @@ impl Interview {
         }
     }
 
-    /// Runs as the rows of a table.
+    /// Renders a comparison table with one experiment per row.
     pub fn comparison(&self, walk: &Walk, comparison: &Comparison) -> Html {
         let names = comparison.rows.first().map_or_else(Vec::new, |row| walk.cluster_names(row));
         let running = comparison.rows.iter().filter(|row| self.queue.has(&row.name)).count();
@@ -221,8 +221,8 @@ pub fn verdict(judged: &Judged) -> Html {
     html! { <p class={classes!("judged", sign)}>{ icon(sign) }<span>{ rich(&words) }</span></p> }
 }
 
-/// Findings, figures, series, and what went wrong first.
-fn came_of(experiment: &Experiment, evidence: &Evidence) -> Html {
+/// Renders an experiment's findings, metrics, charts and first failures.
+fn results_view(experiment: &Experiment, evidence: &Evidence) -> Html {
     let told = shown(experiment, evidence);
     let heads = evidence.clusters.iter().enumerate().map(|(number, name)| {
         html! { <th scope="col" class={format!("k{number}")}><span class="of-cluster">{ name.clone() }</span></th> }

@@ -1,16 +1,16 @@
-//! What the page knows of a walk, and everything that can happen to it.
+//! The guided interview's state and messages.
 
 use super::Guided;
 use super::queue::{Job, RunQueue};
 use crate::gallery::set_title;
 use crate::route::Route;
-use crate::worker_pool::{Heard, WorkerId};
+use crate::worker_pool::{WorkerEvent, WorkerId};
 use crate::{clipboard, route};
 use faultline_guided::answers::Answers;
 use faultline_guided::evidence::Evidence;
 use faultline_guided::question::{Part, Question};
 use faultline_guided::scorecard::Runs;
-use faultline_guided::walk::{Place, Walk};
+use faultline_guided::walk::{Position, Walk};
 use faultline_scenario::Scenario;
 use faultline_session::link::ShareLink;
 use faultline_session::protocol::FromWorker;
@@ -21,21 +21,21 @@ use std::rc::Rc;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-/// The address is brought up to date so often while only time passes.
+/// Interval at which elapsed time is saved to the URL, in seconds.
 const REMEMBER_EVERY_S: u32 = 15;
 
-/// Everything that can happen here.
+/// A message for the guided interview's component.
 pub enum Message {
     Ask(String),
-    /// A decision, and the option taken.
+    /// Chooses an option for a decision. Holds both names.
     Choose(String, String),
-    /// An estimate or a predicted number; none if what was typed is none yet.
+    /// Sets an estimate or predicted number. `None` if the text is not yet a valid number.
     Estimate(String, Option<f64>),
     Predict(String, String),
     Run(Vec<String>),
-    /// Nobody wants to wait for these runs any longer.
+    /// Cancels the experiments with these names.
     Stop(Vec<String>),
-    Heard(Heard),
+    WorkerEvent(WorkerEvent),
     /// An experiment could not be run.
     Failed(String, String),
     SetTimed(bool),
@@ -45,7 +45,7 @@ pub enum Message {
     Print,
 }
 
-/// A run of the design as it stands.
+/// The scenario that an experiment would run with the current design.
 pub struct Plan {
     scenario: Scenario,
     json: String,
@@ -55,15 +55,15 @@ pub struct Interview {
     pub send: Callback<Message>,
     pub walk: Option<Walk>,
     pub step: usize,
-    /// Of the design as it stands.
+    /// The experiment results for the current design.
     pub runs: Runs,
-    /// By experiment: what is run for it, or why it cannot be run.
+    /// Each experiment's scenario, or the reason why it cannot run, by experiment name.
     pub plans: BTreeMap<String, Result<Plan, String>>,
-    /// Why runs did not come to their end.
+    /// The error of each failed run, by experiment name.
     pub failed: BTreeMap<String, String>,
     pub queue: RunQueue,
     pub failure: Option<String>,
-    /// Whether the link was copied, once somebody wanted it.
+    /// Whether copying the link succeeded, or `None` if it was not attempted.
     pub copied: Option<bool>,
     pub heading: NodeRef,
     has_moved: bool,
@@ -123,8 +123,8 @@ impl Component for Interview {
                     self.failed.insert(name, text!("interview.stopped").to_string());
                 }
             }
-            Message::Heard(Heard(worker, Ok(said))) => self.hear(worker, said),
-            Message::Heard(Heard(worker, Err(why))) => {
+            Message::WorkerEvent(WorkerEvent(worker, Ok(said))) => self.receive(worker, said),
+            Message::WorkerEvent(WorkerEvent(worker, Err(why))) => {
                 if let Some(job) = self.queue.broke(worker) {
                     self.failed.insert(job.experiment, why);
                 }
@@ -138,7 +138,7 @@ impl Component for Interview {
             Message::CopyLink => self.copy_link(),
             Message::Copied(done) => self.copied = Some(done),
             Message::Print => {
-                // Fails only where there is nothing to print with.
+                // Fails only if the browser cannot print.
                 let _ = web_sys::window().map(|window| window.print());
             }
         }
@@ -150,7 +150,7 @@ impl Component for Interview {
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        // Whoever went on by keyboard or hears the page goes on reading at the new step.
+        // Move keyboard and screen reader users to the new step's heading.
         if std::mem::take(&mut self.has_moved)
             && let Some(heading) = self.heading.cast::<HtmlElement>()
         {
@@ -160,12 +160,12 @@ impl Component for Interview {
 }
 
 impl Interview {
-    /// Goes where the address says.
+    /// Opens the step and answers that the URL names.
     fn go(&mut self, Guided { text, path }: &Guided) {
         self.failure = None;
         let mut parts = path.splitn(3, '/').skip(1);
         let (step, link) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
-        // Back and forth within a walk: what was answered meanwhile stays.
+        // Navigation within the same session keeps the current answers.
         if self.walk.is_some() && (link.is_empty() || route::is_kept()) {
             return self.go_to(step);
         }
@@ -202,8 +202,8 @@ impl Interview {
         }
     }
 
-    /// Puts the walk into the address, unless somebody is on the way to another step: the address says already where to, and
-    /// the page hears of it a little later. There it is remembered.
+    /// Saves the answers to the URL, unless the URL already points to another step. That step saves them when
+    /// it opens.
     fn remember_here(&self) {
         let Some(walk) = &self.walk else { return };
         let step = &walk.question().steps[self.step].name;
@@ -214,7 +214,7 @@ impl Interview {
         }
     }
 
-    /// Puts the walk into the address.
+    /// Saves the current step and answers to the URL.
     fn remember(&self) {
         let Some(walk) = &self.walk else { return };
         let step = &walk.question().steps[self.step].name;
@@ -223,7 +223,7 @@ impl Interview {
         }
     }
 
-    /// The runs that the design allows as it stands now. What was run of another one is forgotten.
+    /// Rebuilds each experiment's scenario from the current design, and discards results of earlier designs.
     fn plan(&mut self) {
         let Some(walk) = &self.walk else { return };
         let mut plans = BTreeMap::new();
@@ -246,7 +246,8 @@ impl Interview {
         self.run_what_is_missing();
     }
 
-    /// Runs what has been run in this walk and is not at hand: all of it, when a link was opened.
+    /// Queues the experiments that were started but have no result, which is all of them after opening a
+    /// link.
     fn run_what_is_missing(&mut self) {
         let Some(walk) = &self.walk else { return };
         let is_missing = |name: &&String| !self.runs.contains_key(*name) && !self.failed.contains_key(*name);
@@ -257,7 +258,7 @@ impl Interview {
         }
     }
 
-    fn hear(&mut self, worker: WorkerId, said: FromWorker) {
+    fn receive(&mut self, worker: WorkerId, said: FromWorker) {
         let Some(job) = self.queue.done(worker) else { return };
         let is_wanted =
             matches!(self.plans.get(&job.experiment), Some(Ok(plan)) if plan.json == job.scenario);
@@ -283,7 +284,7 @@ impl Interview {
         });
     }
 
-    /// Whole seconds that have passed, however seldom a hidden page is woken.
+    /// Advances the clock by the whole seconds elapsed, even if timers in a hidden tab fire rarely.
     fn tick(&mut self) {
         let passed = ((now_ms() - self.last_tick_ms) / 1_000.0) as u32;
         self.last_tick_ms += f64::from(passed) * 1_000.0;
@@ -302,17 +303,17 @@ impl Interview {
         });
     }
 
-    /// The address at which an experiment opens in the playground.
+    /// Returns the URL that opens an experiment in the playground.
     pub fn playground(&self, experiment: &str) -> Option<String> {
         link_of(self.plans.get(experiment)?.as_ref().ok()?.scenario.clone())
     }
 
-    /// The same for the design as it stands at the end of a step.
+    /// Returns the URL that opens the design, as of the end of the current step, in the playground.
     pub fn design(&self) -> Option<String> {
-        link_of(self.walk.as_ref()?.scenario(Place::begin(self.step + 1)).ok()?)
+        link_of(self.walk.as_ref()?.scenario(Position::begin(self.step + 1)).ok()?)
     }
 
-    /// Whether the design is being worked on in this step: it has decisions or runs.
+    /// Returns whether the current step has decisions or runs that involve the design.
     pub fn has_design(&self) -> bool {
         let step = self.walk.as_ref().map(|walk| &walk.question().steps[self.step]);
         step.is_some_and(|step| {
@@ -321,7 +322,7 @@ impl Interview {
     }
 }
 
-/// A question's file, with the answers of a link.
+/// Parses a question file and restores the answers encoded in a link.
 fn opened(text: &str, link: &str) -> Result<Walk, String> {
     let question = Question::parse(text).map_err(|error| error.to_string())?;
     let answers = match link {

@@ -1,8 +1,8 @@
-//! Texts of data files as the page shows them.
+//! Renders the inline markup of interview texts.
 
 use yew::prelude::*;
 
-/// A text in which `**` marks what stands out, and a backtick code.
+/// Renders text in which `**` marks bold and backticks mark code.
 pub fn rich(text: &str) -> Html {
     let marked = |(place, part): (usize, &str)| {
         if place % 2 == 1 {
@@ -25,7 +25,7 @@ fn code(text: &str) -> Html {
     text.split('`').enumerate().map(marked).collect()
 }
 
-/// Its paragraphs, which an empty line parts.
+/// Renders text as paragraphs, split at empty lines.
 pub fn paragraphs(text: &str) -> Html {
     text.split("\n\n").map(|paragraph| html! { <p>{ rich(paragraph) }</p> }).collect()
 }

@@ -1,4 +1,4 @@
-//! What the messages of a ring say.
+//! Describes ring messages to observers: their labels, operations and payloads.
 
 use crate::gossip_message::GossipMessage;
 use crate::message::RingMessage;
@@ -7,7 +7,7 @@ use crate::ring_node::holding::values_of;
 use crate::row::Row;
 use faultline_describe::DescribeMessage;
 use faultline_describe::message::{Ends, Label};
-use faultline_describe::payload::{Cargo, Purpose, Reading, Series};
+use faultline_describe::payload::{Purpose, Reading, RowPayload, Series};
 use faultline_describe::trace::{Tracer, WRITES_MAX};
 use faultline_engine::Ticket;
 use faultline_workload::operation::{KeyId, OperationId};
@@ -42,7 +42,7 @@ impl DescribeMessage for RingMessage {
         operations
     }
 
-    fn payload(&self, ends: Ends<RingNode>, reading: Reading) -> Option<Cargo> {
+    fn payload(&self, ends: Ends<RingNode>, reading: Reading) -> Option<RowPayload> {
         let values =
             |row: Option<&Row>| row.map_or_else(Vec::new, |row| values_of(row, reading.watch.is_tally));
         let ask = |purpose, key: KeyId, row: Option<&Row>| {
@@ -50,7 +50,7 @@ impl DescribeMessage for RingMessage {
             let known =
                 ticket.and_then(|(series, ticket)| reading.questions.ticket(ends.from, series, ticket)?.1);
             let operation = known.or_else(|| ends.sender?.operation_of(ticket?.1));
-            Some(Cargo {
+            Some(RowPayload {
                 purpose,
                 key: (reading.client_key)(key)?,
                 operation,
@@ -70,7 +70,8 @@ impl DescribeMessage for RingMessage {
                 watched.flat_map(|(key, row)| values(Some(row)).into_iter().map(move |value| (key, value))),
             )
         };
-        let in_ballot = |ballot: &u64, cargo: Option<Cargo>| Some(Cargo { ballot: Some(*ballot), ..cargo? });
+        let in_ballot =
+            |ballot: &u64, cargo: Option<RowPayload>| Some(RowPayload { ballot: Some(*ballot), ..cargo? });
         let settings = ends.receiver?.settings();
         match self {
             RingMessage::Write { key, row, owner, .. } => {
@@ -95,7 +96,7 @@ impl DescribeMessage for RingMessage {
             RingMessage::StoreBatch { batch } => reading.batch(batch, Purpose::StoreBatch),
             RingMessage::BatchStored { batch } => {
                 let (key, _) = reading.questions.ending(ends.to, *batch)?;
-                Some(Cargo {
+                Some(RowPayload {
                     purpose: Purpose::BatchStored,
                     key,
                     operation: Some(*batch),
@@ -143,7 +144,7 @@ impl DescribeMessage for RingMessage {
     }
 }
 
-/// The writes that a message of a ring carries.
+/// Returns the ids of the writes that a ring message carries.
 fn carried_writes(message: &RingMessage) -> Vec<OperationId> {
     let of_row = |row: &Row| -> Vec<OperationId> {
         match row {
@@ -167,7 +168,8 @@ fn carried_writes(message: &RingMessage) -> Vec<OperationId> {
     }
 }
 
-/// The coordinator's ticket that a message goes with, and whether it comes back to the coordinator.
+/// Returns the coordinator's id for the request that a message belongs to, and whether the message is a reply
+/// to the coordinator.
 fn coordinator_ticket(message: &RingMessage) -> Option<(Ticket, bool)> {
     Some(match message {
         RingMessage::Write { ticket, .. }

@@ -1,10 +1,10 @@
-//! How a ring node describes itself.
+//! Describes a ring node's state to observers.
 
 mod message;
 
 use super::RingNode;
-use crate::place::Move;
-use crate::rumour::Standing;
+use crate::ring_status::Move;
+use crate::rumour::Liveness;
 use crate::settings::Versions;
 use crate::storage::Store;
 use faultline_describe::Describe;
@@ -15,7 +15,7 @@ use faultline_describe::status::{Belief, Gauges, Profile, StorageStatus, Time, W
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::operation::KeyId;
 
-/// Maximum number of peers that the facts of a node list.
+/// Maximum number of peers listed in the details shown for a node.
 const PEERS_LISTED_MAX: usize = 64;
 
 impl Describe for RingNode {
@@ -184,7 +184,7 @@ fn add_gossip_facts(node: &RingNode, now: SimTime, facts: &mut Vec<Fact>) {
         facts.push(Fact::Peer(PeerBelief {
             node: peer(node, member),
             is_alive: belief.is_alive,
-            is_suspected: rumour.standing == Standing::Suspected,
+            is_suspected: rumour.standing == Liveness::Suspected,
             phi: gossip.swim().is_none().then(|| gossip.phi(member, now)),
             rumour: (!rumour.is_none()).then(|| Rumour {
                 version: rumour.version.into(),

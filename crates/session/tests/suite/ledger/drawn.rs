@@ -1,4 +1,4 @@
-//! Small designs, workloads and faults, drawn from a seed.
+//! Small random designs, workloads and faults, generated from a seed.
 
 use faultline_engine::{Purpose, Stream};
 use faultline_scenario::schema::Scenario;
@@ -7,7 +7,7 @@ use faultline_test_worlds::seeds::Dice;
 use serde_json::{Value, json};
 
 pub const DURATION_MS: u32 = 14_000;
-/// When the clients of a counting ring are cut off.
+/// The time at which the clients of a counting ring are cut off, in milliseconds.
 pub const QUIET_FROM_MS: u64 = 9_000;
 
 pub fn scenario(tree: &Value) -> Scenario {
@@ -67,7 +67,8 @@ fn workers(dice: &mut Dice) -> Value {
     json!({"workers": {"nodes": 1 + dice.below(2), "delivery": delivery, "attempts": 2 * dice.below(2), "start_ms": 200}})
 }
 
-/// A design without faults: users and a service, and a store with nothing, a log, a queue or a cache before it.
+/// Generates a design without faults: users, a service and a store, with an optional log, queue or cache in
+/// front of the store.
 pub fn design(seed: u64) -> Value {
     let dice = &mut Dice(Stream::named(seed, Purpose::Protocol, "ledger"));
     let store = store(dice);
@@ -109,7 +110,7 @@ pub fn design(seed: u64) -> Value {
     })
 }
 
-/// The same with up to three faults, which are over long before the run is.
+/// Generates a design with up to three faults, which end long before the run does.
 pub fn with_faults(seed: u64) -> Value {
     let (mut tree, dice) = (design(seed), &mut Dice(Stream::named(!seed, Purpose::Protocol, "ledger")));
     let session = open(&tree);
@@ -142,7 +143,8 @@ pub fn with_faults(seed: u64) -> Value {
     tree
 }
 
-/// The same with so many writes that the ledger forgets old ones while the faults last.
+/// Generates a design with faults and so many writes that the ledger forgets old writes while the faults
+/// last.
 pub fn busy(seed: u64) -> Value {
     let mut tree = with_faults(seed);
     tree["workload"]["rate_per_s"] = json!(400);
@@ -150,7 +152,8 @@ pub fn busy(seed: u64) -> Value {
     tree
 }
 
-/// Clients that count in one row of a ring by reading and writing it, with one fault. In the end they are cut off, and the ring settles.
+/// Generates a ring whose clients increment one row by read-modify-write, with one fault. At the end the
+/// clients are cut off, and the ring settles.
 pub fn counting_ring(seed: u64) -> Value {
     let dice = &mut Dice(Stream::named(seed, Purpose::Protocol, "counting"));
     let ring = json!({
@@ -175,7 +178,8 @@ pub fn counting_ring(seed: u64) -> Value {
     })
 }
 
-/// A design without faults, with a second service beside the first, and copies that one of them or the database feeds.
+/// Generates a design without faults that has a second service, and derived copies fed by a service or by the
+/// database.
 pub fn with_copies(seed: u64) -> Value {
     let (mut tree, dice) = (design(seed), &mut Dice(Stream::named(seed, Purpose::Protocol, "copies")));
     tree["workload"]["counts"] = json!(false);

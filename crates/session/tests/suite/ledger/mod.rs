@@ -1,4 +1,4 @@
-//! The write ledger: against an oracle, and by the properties that its verdicts have to have.
+//! Tests the write ledger against an oracle, and against properties that its verdicts must have.
 
 mod drawn;
 mod oracle;
@@ -140,7 +140,7 @@ fn the_ledger_counts_what_the_oracle_counts_also_when_it_forgets_old_writes() {
     agree_in((asked.start..asked.start + (asked.end - asked.start).div_ceil(10)).map(drawn::busy));
 }
 
-/// What the ledger says of a run up to a time, without names.
+/// Runs a scenario until a time, and returns its trace hash and the time, cause and size of each loss.
 fn verdict(tree: &Value, until: SimTime) -> (u64, Vec<(SimTime, LossCause, u64)>) {
     let mut session = open(tree);
     session.run_until(until);
@@ -225,7 +225,8 @@ fn lost_updates_of_a_ring_are_what_its_counter_lacks() {
     }
 }
 
-/// A counter includes exactly the additions that are not lost, and perhaps some whose outcome their clients never learned.
+/// Asserts that a counter includes exactly the additions that are not lost, and perhaps some with an unknown
+/// outcome.
 fn lost_updates_are_what_the_counter_lacks(seeds: impl IntoIterator<Item = u64>) {
     for seed in seeds {
         let session = run(&drawn::counting_ring(seed));

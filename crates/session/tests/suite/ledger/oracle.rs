@@ -1,8 +1,9 @@
-//! Works out which writes are lost by looking into every node after every event.
+//! An oracle that finds lost writes by inspecting every node after every event.
 //!
-//! It shares no logic with the ledger: it hears no reports, asks no `Holder`, and knows no messages. It keeps for each write the set
-//! of writes that it stands for. When a write appears in the source of truth, it takes over those that are alive at that moment. A
-//! write that nobody has at that moment is left out for good, unless it turns up again itself. What is not alive at the end is lost.
+//! It shares no logic with the ledger: it receives no reports, asks no `Holder`, and reads no messages. For
+//! each write it keeps the set of writes that this write supersedes. When a write appears in the source of
+//! truth, it supersedes the writes that are alive at that moment. A write that no node holds at that moment
+//! is excluded for good, unless it reappears itself. A write that is not alive at the end is lost.
 
 use faultline_check::history::Operation;
 use faultline_cluster::message::{Image, Record};
@@ -16,18 +17,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 type Writes = BTreeSet<u64>;
 
-/// What the nodes that count have of one row.
+/// A snapshot of what the relevant nodes hold of one row.
 #[derive(Clone, Default, PartialEq)]
 struct Sight {
     /// The states of the row that a store has, or would have after a failover.
     states: Vec<Versioned>,
-    /// Those of them that are only in a server's log, and may never be committed.
+    /// The states of the row that are only in a server's log, and may never be committed.
     unapplied: Vec<Versioned>,
-    /// Writes that a primary has applied since the last look, in order.
+    /// Writes that a primary has applied since the last snapshot, in order.
     applied: Vec<u64>,
-    /// What the nodes of a ring have appended to their commit logs last.
+    /// The versions that the nodes of a ring have most recently appended to their commit logs.
     logged: Vec<Versioned>,
-    /// Writes in logs, queues and workers, and the one in a cache that writes behind.
+    /// The writes in logs, queues and workers (`buffered`), and the write in a write-behind cache (`merged`).
     buffered: Vec<u64>,
     merged: Option<u64>,
     is_ring: bool,
@@ -56,12 +57,12 @@ struct Row {
 
 pub struct Oracle {
     rows: Vec<Row>,
-    /// The acknowledged writes of the whole run, which an earlier run of the same seed has told.
+    /// The acknowledged writes of the whole run, known from an earlier run with the same seed.
     acknowledged: BTreeMap<u64, Operation>,
-    /// Those whose acknowledgement is still to come, the next one last.
+    /// The writes that are yet to be acknowledged, in reverse order.
     coming: Vec<Operation>,
     are_additions: bool,
-    /// By shard or partition: the highest epoch that anybody has led in, and who that was.
+    /// For each shard or partition: the highest epoch that has had a leader, and that leader.
     leaders: BTreeMap<(&'static str, usize), (u64, NodeId)>,
     executed: BTreeMap<NodeId, u64>,
     /// Writes that were lost, although they may have turned up again.
@@ -106,7 +107,7 @@ impl Oracle {
         }
     }
 
-    /// The acknowledged writes that nothing stands for now.
+    /// Returns the acknowledged writes that are lost: no node holds them or a write that supersedes them.
     pub fn lost(&self) -> Vec<Operation> {
         let alive: Vec<Writes> = self.rows.iter().map(|row| row.alive(&row.last)).collect();
         self.acknowledged
@@ -118,8 +119,8 @@ impl Oracle {
             .collect()
     }
 
-    /// The acknowledged writes that a read of the stores would miss now, whatever else is known: they were sent after what is there
-    /// had been acknowledged.
+    /// Counts the acknowledged writes that a read of the stores would certainly miss now, because they were
+    /// sent after the stored value was acknowledged.
     pub fn missed_by_reads(&self) -> usize {
         let is_missed = |write: &&Operation| {
             let states = &self.rows[write.key as usize].last.states;
@@ -128,7 +129,8 @@ impl Oracle {
         self.acknowledged.values().filter(is_missed).count()
     }
 
-    /// Of nodes that lead in these epochs, the one that counts. None while the latest leader is out of office.
+    /// Returns the legitimate leader among the nodes that claim to lead, given their epochs. `None` while the
+    /// latest leader is out of office.
     fn leader(&mut self, group: (&'static str, usize), leading: &[(u64, NodeId)]) -> Option<NodeId> {
         let newest = leading.iter().max().copied()?;
         // Two nodes that take over at the same moment have not replaced each other.
@@ -345,7 +347,7 @@ impl Row {
         *self.rank.entry(write).or_insert(next)
     }
 
-    /// A ring has a write, which every state with a later timestamp stands for.
+    /// Records that a ring holds a write, which every state with a later timestamp supersedes.
     fn meet_in_ring(
         &mut self,
         write: Versioned,

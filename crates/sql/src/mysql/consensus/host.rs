@@ -36,7 +36,8 @@ impl<P: SqlHost> Host<Tables> for OnServer<'_, '_, P> {
         self.ctx.send_backlog(self.servers[to])
     }
 
-    /// The relay log is in the same file, so an entry is never applied on disk before Raft has it there.
+    /// Appends a Raft record to the relay log's file, so that no entry is applied on disk before Raft has
+    /// stored it.
     fn write(&mut self, record: Record<Tables>) {
         self.ctx.disk_append_to(BINLOG, on_disk(record));
     }

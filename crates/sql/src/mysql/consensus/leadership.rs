@@ -1,10 +1,11 @@
-//! A Raft leader as the primary of its shard: it takes office, tells its callers, obeys an operator, and resigns.
+//! A Raft leader as its shard's primary: taking over, announcing itself, operator commands, and stepping
+//! down.
 
 use crate::binlog::{Change, Entry};
 use crate::event::{Admin, SqlEvent, SqlHost};
 use crate::message::SqlMessage;
 use crate::mysql::commit::Pipeline;
-use crate::mysql::{MySql, Standing};
+use crate::mysql::{MySql, ReplicationRole};
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration};
 use faultline_raft::{Entry as _, Members};
@@ -12,15 +13,15 @@ use faultline_workload::operation::Cell;
 use faultline_workload::route::{Elected, Topology};
 use std::rc::Rc;
 
-/// How often a leader repeats that it leads, for callers that have missed it.
+/// Interval at which a Raft leader announces itself again, for callers that missed the announcement.
 const ANNOUNCE_EVERY: SimDuration = SimDuration::from_ms(500);
 
 impl MySql {
-    pub(super) fn take_office<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+    pub(super) fn become_primary<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let group = self.group();
         let (epoch, base) = (group.raft.term(), group.raft.term_start() - 1);
         group.announces_at = ctx.monotonic();
-        (self.standing, self.epoch) = (Standing::Primary, epoch);
+        (self.role, self.epoch) = (ReplicationRole::Primary, epoch);
         self.pipeline = Pipeline::starting_at(self.executed.sequence);
         self.report_leading(false, ctx);
         ctx.output(SqlEvent::Promoted { shard: self.shard as u8, node: ctx.id(), epoch, base });
@@ -28,9 +29,10 @@ impl MySql {
         self.announce_if_due(ctx);
     }
 
-    /// What it has proposed stays in its log, and the next leader's log decides whether it is committed.
+    /// Steps down as primary. Proposed entries stay in the Raft log, and the next leader's log decides
+    /// whether they commit.
     pub(super) fn resign<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        self.standing = Standing::Replica { source: None };
+        self.role = ReplicationRole::Replica { source: None };
         self.abandon_transactions(ctx);
         self.refuse_unconfirmed(ctx);
         ctx.report(Report::Resigns { shard: self.shard as u16 });
@@ -50,11 +52,12 @@ impl MySql {
         }
     }
 
-    /// Tells a proxy or a caller who leads, if it knows. Everybody knows the leader of the first term.
+    /// Tells a proxy or caller the Raft leader, if known. The first term's leader is common knowledge, and is
+    /// not announced.
     pub fn name_leader<P: SqlHost>(&self, to: NodeId, ctx: &mut Context<P>) {
         let known = self.raft().and_then(|raft| Some((raft.leader()?, raft.term())));
-        let Some((place, term @ 2..)) = known else { return };
-        let (nodes, leader) = (self.servers(), self.servers()[place]);
+        let Some((index, term @ 2..)) = known else { return };
+        let (nodes, leader) = (self.servers(), self.servers()[index]);
         if self.settings.proxies.contains(&to) {
             ctx.send(to, SqlMessage::Leader { leader, term });
         } else {
@@ -64,10 +67,10 @@ impl MySql {
     }
 
     pub(in crate::mysql) fn on_raft_admin<P: SqlHost>(&mut self, admin: Admin, ctx: &mut Context<P>) {
-        let place = |node: NodeId| self.servers().iter().position(|server| *server == node);
+        let index = |node: NodeId| self.servers().iter().position(|server| *server == node);
         let Some(raft) = self.raft() else { return };
         let successor = match admin {
-            Admin::HandOver { to, .. } => place(to),
+            Admin::HandOver { to, .. } => index(to),
             Admin::SwitchOver { .. } => raft
                 .voters()
                 .without(raft.id())
@@ -80,20 +83,20 @@ impl MySql {
         }
     }
 
-    /// An operator wants a server to vote, or not to.
+    /// Records an operator's request to add or remove a Raft voter.
     pub fn want_voter<P: SqlHost>(&mut self, server: NodeId, is_voter: bool, ctx: &mut Context<P>) {
-        let place = self.servers().iter().position(|own| *own == server);
-        if let Some((place, group)) = place.zip(self.group.as_mut()) {
-            group.wanted = if is_voter { group.wanted.with(place) } else { group.wanted.without(place) };
+        let index = self.servers().iter().position(|own| *own == server);
+        if let Some((index, group)) = index.zip(self.group.as_mut()) {
+            group.wanted = if is_voter { group.wanted.with(index) } else { group.wanted.without(index) };
             self.change_voters(ctx);
         }
     }
 
-    /// Proposes the next step towards the voters that an operator wants.
+    /// Proposes the next membership change towards the voter set that the operator requested.
     pub(super) fn change_voters<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let group = self.group();
         if let Some(Members(count)) = group.raft.next_voters(group.wanted).filter(|_| self.is_primary()) {
-            self.write_own(0, Change::Voters, Cell { count, ..Cell::default() }, ctx);
+            self.write_internal(0, Change::Voters, Cell { count, ..Cell::default() }, ctx);
         }
     }
 
@@ -105,8 +108,8 @@ impl MySql {
             raft.entries().between(0, entry.sequence() - 1).filter_map(|entry| entry.voters()).last();
         let before =
             earlier.or(raft.entries().snapshot().voters).unwrap_or(Members::all(self.servers().len()));
-        for place in Members(before.0 ^ after.0).iter() {
-            let (node, is_voter) = (self.servers()[place], after.contains(place));
+        for index in Members(before.0 ^ after.0).iter() {
+            let (node, is_voter) = (self.servers()[index], after.contains(index));
             ctx.output(SqlEvent::VotersChanged { node, is_voter, voters: after.count() as u8 });
         }
     }

@@ -22,7 +22,7 @@
 //! two-phase commit are entries too, so the next leader has them.
 //!
 //! Spanner, CockroachDB and TiDB also run transactions on many groups that agree by majority. Spanner uses Paxos, and all three
-//! read under leases by default. They give transactions time stamps, so that a transaction sees all shards as of one moment;
+//! read under leases by default. They give transactions timestamps, so that a transaction sees all shards as of one moment;
 //! here each shard is isolated by itself. MySQL Group Replication orders transactions by a kind of Paxos, and by default lets
 //! any member answer reads without asking the others.
 //!
@@ -39,7 +39,7 @@ mod leadership;
 mod reads;
 
 use super::replica::RELAY_ENTRIES_MAX;
-use super::{BINLOG, MySql, Standing};
+use super::{BINLOG, MySql, ReplicationRole};
 use crate::binlog::{BINLOG_ENTRIES_MAX, Entry, EpochStart, Position};
 use crate::event::{SqlEvent, SqlHost, SqlTimer};
 use crate::record::{MySqlDisk, MySqlRecord, SqlRecord};
@@ -52,21 +52,22 @@ pub(super) use reads::Answer;
 use reads::Unconfirmed;
 use std::rc::Rc;
 
-/// Committed entries that appliers are handed ahead. With as many again waiting, a follower takes no new ones.
+/// Maximum number of committed entries queued for the appliers. A follower that is twice as far behind
+/// accepts no new entries.
 const UNAPPLIED_MAX: u64 = RELAY_ENTRIES_MAX / 2;
 
-/// A server's part in its Raft group.
+/// A server's state as a member of its shard's Raft group.
 #[derive(Clone)]
 pub(super) struct Group {
     raft: Raft<Tables>,
     chosen: Consensus,
-    /// Who is to vote, as an operator wants it.
+    /// The set of voters that the operator has requested.
     wanted: Members,
-    /// When each server was last heard.
+    /// The time of the last message from each server of the Raft group.
     heard: Vec<SimTime>,
-    /// The last term in which it has stood.
+    /// The last term in which this server was a candidate.
     stood_in: u32,
-    /// Whether it was last told not to vote, for its lost disk.
+    /// Whether this server was last reported as abstaining from votes after losing its disk.
     abstains: bool,
     announces_at: SimTime,
     unconfirmed: Unconfirmed,
@@ -97,12 +98,12 @@ impl Group {
 }
 
 impl MySql {
-    /// None unless its shard replicates by Raft.
+    /// Returns the server's Raft state, or `None` if its shard does not use Raft.
     pub fn raft(&self) -> Option<&Raft<Tables>> {
         self.group.as_ref().map(|group| &group.raft)
     }
 
-    /// The servers of its shard, as Raft numbers them.
+    /// Returns the servers of this shard, indexed by Raft peer number.
     pub fn servers(&self) -> &[NodeId] {
         &self.settings.first_map.shards[self.shard].nodes
     }
@@ -123,7 +124,7 @@ impl MySql {
         )
     }
 
-    /// Lets Raft do something, and then brings the rows and the role into line with it.
+    /// Runs an action on Raft, and then updates the server's rows and role to match.
     fn drive<P: SqlHost>(
         &mut self,
         ctx: &mut Context<P>,
@@ -135,7 +136,7 @@ impl MySql {
         }
     }
 
-    /// When a run begins, the first server of each shard has been leading for a while.
+    /// Initializes Raft at the start of a run, with the shard's first server as the established leader.
     pub(super) fn bootstrap_raft<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let record = self.with_raft(ctx, |raft, host| raft.bootstrap(host));
         ctx.disk_preload(on_disk(record));
@@ -154,7 +155,7 @@ impl MySql {
         }
     }
 
-    /// Its recovery is over.
+    /// Rejoins the Raft group after crash recovery.
     pub(super) fn rejoin_raft<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.range = self.settings.first_map.shards[self.shard].range;
         self.knows_range = true;
@@ -180,11 +181,12 @@ impl MySql {
         self.arm_raft(ctx);
     }
 
-    /// A connection that a cut has stalled would wait for its next retransmission, which can be long after the cut.
+    /// Reconnects to silent Raft peers. A connection stalled by a partition would otherwise wait for its next
+    /// retransmission, possibly long after the partition heals.
     fn reconnect_silent<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let (now, patience) = (ctx.monotonic(), self.group().chosen.election_timeout.0);
-        for place in 0..self.servers().len() {
-            let (server, heard) = (self.servers()[place], &mut self.group().heard[place]);
+        for peer in 0..self.servers().len() {
+            let (server, heard) = (self.servers()[peer], &mut self.group().heard[peer]);
             if server != ctx.id() && now.since(*heard) >= patience {
                 *heard = now;
                 ctx.reconnect(server);
@@ -193,9 +195,9 @@ impl MySql {
     }
 
     pub fn on_raft<P: SqlHost>(&mut self, from: NodeId, mut message: Message<Tables>, ctx: &mut Context<P>) {
-        let place = self.servers().iter().position(|server| *server == from);
-        let Some((place, group)) = place.zip(self.group.as_mut()) else { return };
-        group.heard[place] = ctx.monotonic();
+        let peer = self.servers().iter().position(|server| *server == from);
+        let Some((peer, group)) = peer.zip(self.group.as_mut()) else { return };
+        group.heard[peer] = ctx.monotonic();
         if let Message::AppendEntries(append) = &mut message {
             if append.term >= group.raft.term() && self.executed.sequence >= append.leader_commit {
                 self.fresh_at = ctx.local_time();
@@ -204,7 +206,7 @@ impl MySql {
                 *append = Rc::new(AppendEntries { entries: Vec::new(), ..AppendEntries::clone(append) });
             }
         }
-        self.drive(ctx, |raft, host| raft.on_message(place, message, host));
+        self.drive(ctx, |raft, host| raft.on_message(peer, message, host));
     }
 
     pub(super) fn raft_synced<P: SqlHost>(&mut self, synced: Synced, ctx: &mut Context<P>) {
@@ -215,7 +217,7 @@ impl MySql {
         self.drive(ctx, |raft, host| raft.expire_election_timer(host));
     }
 
-    /// Appends a transaction of this primary to the log.
+    /// Proposes a transaction of this primary to the Raft log.
     pub(super) fn propose<P: SqlHost>(&mut self, entry: Entry, ctx: &mut Context<P>) {
         // A leader that has committed its own removal still answers what was committed before, which frees locks.
         if self.group().raft.is_leader() {
@@ -223,7 +225,7 @@ impl MySql {
         }
     }
 
-    /// Applies what is committed, and takes the role that Raft has.
+    /// Applies committed Raft entries, and makes the server primary or replica to match its Raft role.
     pub(super) fn follow_raft<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let (term, received) = (self.epoch, self.received());
         if self.is_primary() && self.group().raft.term() != term {
@@ -246,7 +248,7 @@ impl MySql {
         self.send_confirmed(ctx);
     }
 
-    /// Moves committed entries to the binlog, from where they are executed.
+    /// Copies committed Raft entries to the binlog for execution.
     fn take_committed<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let (executed, raft) = (self.executed.sequence, &self.group().raft);
         let upto = raft.commit_index().min(executed + UNAPPLIED_MAX);
@@ -259,7 +261,7 @@ impl MySql {
         }
     }
 
-    /// Its rows do not come from the log that it has now, so it begins with that log's snapshot.
+    /// Replaces the tables with the Raft log's snapshot, because the current rows do not stem from that log.
     fn restore_snapshot<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let snapshot = Rc::clone(self.group().raft.entries().snapshot());
         self.stop_appliers();
@@ -274,12 +276,13 @@ impl MySql {
         ctx.output(SqlEvent::SnapshotEnds { shard: self.shard as u8, node: ctx.id() });
     }
 
-    /// Follows the leader, or becomes the primary if it leads itself and has applied its whole log.
+    /// Follows the Raft leader, or becomes primary if this server is the leader and has applied its whole
+    /// log.
     fn take_role<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let (executed, group) = (self.executed, self.group());
         let (raft, term) = (&group.raft, group.raft.term());
         if raft.is_settled() && raft.entries().last_index() == executed.sequence {
-            return self.take_office(ctx);
+            return self.become_primary(ctx);
         }
         let stands = raft.is_candidate();
         let leader = raft.leader().filter(|_| !raft.is_leader());
@@ -295,6 +298,6 @@ impl MySql {
             ctx.output(SqlEvent::Stands { node: ctx.id(), term });
         }
         self.epoch = executed.epoch;
-        self.standing = Standing::Replica { source: leader.map(|place| self.servers()[place]) };
+        self.role = ReplicationRole::Replica { source: leader.map(|peer| self.servers()[peer]) };
     }
 }

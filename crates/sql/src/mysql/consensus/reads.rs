@@ -1,9 +1,9 @@
-//! Answers that no entry of the log stands behind. They tell of the leader's rows, so they leave only when it is known that this
-//! server still led after it had looked at those.
+//! Linearizable reads at a Raft leader. A reply that no log entry backs is held until a majority confirms
+//! that this server was still the leader after it read the rows.
 
 use crate::event::SqlHost;
 use crate::message::{Row, SqlMessage};
-use crate::mysql::query::Asked;
+use crate::mysql::query::PendingQuery;
 use crate::mysql::{MySql, SUSPENDED_MAX};
 use faultline_engine::{Context, NodeId, SimTime};
 use faultline_workload::operation::{Cause, OperationKind, Outcome, Request, Response};
@@ -13,11 +13,11 @@ use std::collections::VecDeque;
 #[derive(Clone)]
 pub(in crate::mysql) enum Answer {
     Query {
-        asked: Box<Asked>,
+        query: Box<PendingQuery>,
         response: Response,
         rows: Option<Vec<Row>>,
     },
-    /// To a shard that has prepared a transaction.
+    /// The outcome of a transaction, for a shard that has prepared it.
     Verdict {
         to: NodeId,
         transaction: TransactionId,
@@ -27,25 +27,27 @@ pub(in crate::mysql) enum Answer {
 
 #[derive(Clone, Default)]
 pub(super) struct Unconfirmed {
-    /// Each with the time at which it was true, by the server's clock.
+    /// Replies that await leadership confirmation, each with its read time on the server's clock.
     answers: VecDeque<(SimTime, Answer)>,
-    /// When the last round of confirmation began.
+    /// The start time of the last round of leadership confirmation.
     round: Option<SimTime>,
 }
 
 impl MySql {
-    /// Requests whose answers wait until a majority has confirmed this leader, each since a time of its clock.
+    /// Returns the requests whose replies await a majority's confirmation of this leader, each with its read
+    /// time.
     pub fn unconfirmed(&self) -> impl Iterator<Item = (SimTime, Request)> + '_ {
         self.group.iter().flat_map(|group| &group.unconfirmed.answers).filter_map(|(at, answer)| match answer
         {
-            Answer::Query { asked, .. } => Some((*at, asked.request)),
+            Answer::Query { query, .. } => Some((*at, query.request)),
             Answer::Verdict { .. } => None,
         })
     }
 
-    /// Whether only a Raft leader may give this answer. A write is confirmed by its own entry or by its transaction's commit.
-    pub(in crate::mysql) fn needs_confirmation(&self, asked: &Asked, response: &Response) -> bool {
-        let request = &asked.request;
+    /// Returns whether Raft leadership must be confirmed before this reply is sent. A write is confirmed by
+    /// its own entry or by its transaction's commit.
+    pub(in crate::mysql) fn needs_confirmation(&self, query: &PendingQuery, response: &Response) -> bool {
+        let request = &query.request;
         self.group.is_some()
             && (request.needs_primary() || self.settings.reads_through_leader())
             && match response.outcome {
@@ -70,7 +72,8 @@ impl MySql {
         }
     }
 
-    /// Sends the answers that are confirmed, and begins a round for the others unless one is under way.
+    /// Sends the replies for which leadership is confirmed, and starts a confirmation round for the rest
+    /// unless one is in flight.
     pub(super) fn send_confirmed<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         let (now, group) = (ctx.clock(), self.group());
         if group.unconfirmed.answers.is_empty() {
@@ -99,9 +102,9 @@ impl MySql {
 
     fn send_answer<P: SqlHost>(&mut self, answer: Answer, ctx: &mut Context<P>) {
         match answer {
-            Answer::Query { asked, response, rows: None } => self.send_reply(&asked, response, ctx),
-            Answer::Query { asked, response, rows: Some(rows) } => {
-                self.send_rows(&asked, response, rows, ctx)
+            Answer::Query { query, response, rows: None } => self.send_reply(&query, response, ctx),
+            Answer::Query { query, response, rows: Some(rows) } => {
+                self.send_rows(&query, response, rows, ctx)
             }
             Answer::Verdict { to, transaction, commits } => {
                 ctx.send(to, SqlMessage::Verdict { transaction, commits })
@@ -109,10 +112,11 @@ impl MySql {
         }
     }
 
-    /// A shard that gets no verdict asks again.
+    /// Refuses a query whose reply needs a confirmation of Raft leadership that it will not get. A
+    /// transaction outcome is dropped instead, because the inquiring shard asks again.
     fn withdraw<P: SqlHost>(&mut self, answer: Answer, cause: Cause, ctx: &mut Context<P>) {
-        if let Answer::Query { asked, .. } = answer {
-            self.refuse(&asked, cause, ctx);
+        if let Answer::Query { query, .. } = answer {
+            self.refuse(&query, cause, ctx);
         }
     }
 }

@@ -1,0 +1,79 @@
+//! A figure before its run begins.
+
+use crate::site::Site;
+use crate::svg;
+use faultline_learn::figure::Figure;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::parse::parse;
+use faultline_session::frame::{ClusterFrame, Layout};
+use faultline_session::frames::cluster_frame;
+use faultline_session::layout::layout;
+use faultline_session::run::Session;
+use maud::{Markup, html};
+
+/// The size of a picture on a phone, in CSS pixels. A picture grows downwards if it needs more room.
+const NARROW: (f32, f32) = (358.0, 270.0);
+/// The gap between two designs that stand side by side.
+const GAP: f32 = 20.0;
+
+/// The designs of a figure at time zero.
+#[derive(Clone)]
+pub struct Still {
+    pub layout: Layout,
+    /// The index and the state of each design that the figure shows. Never empty.
+    pub shown: Vec<(usize, ClusterFrame)>,
+}
+
+impl Still {
+    pub fn of(site: &Site, figure: &Figure) -> Result<Still, String> {
+        let find = |name: &str| {
+            parse(&site.text(&format!("static/scenarios/{name}.json"))?).map_err(|error| error.to_string())
+        };
+        let scenario = figure.applied_to(&figure.base(find)?).map_err(|error| error.to_string())?;
+        let session =
+            Session::open(scenario, figure.seed, Vec::new(), None).map_err(|error| error.to_string())?;
+        let mut layout = layout(&session);
+        // A script is about single nodes, so its lesson names them.
+        for part in layout
+            .clusters
+            .iter_mut()
+            .flat_map(|design| &mut design.parts)
+            .filter(|_| figure.script.is_some())
+        {
+            part.is_open |= part.nodes.len() > 1 && Kind::of(&part.kind) != Some(Kind::Users);
+        }
+        let is_shown = |index: &usize| {
+            figure.clusters.is_empty() || figure.clusters.contains(&layout.clusters[*index].name)
+        };
+        let state = |index: usize| (index, cluster_frame(&session, &session.clusters()[index], 0, None));
+        let shown: Vec<(usize, ClusterFrame)> =
+            (0..layout.clusters.len()).filter(is_shown).map(state).collect();
+        if shown.is_empty() {
+            return Err("the figure shows none of its scenario's designs".to_string());
+        }
+        Ok(Still { layout, shown })
+    }
+
+    /// Draws the designs with their names, two in a row of this size.
+    pub fn designs(&self, (width, height): (f32, f32)) -> Markup {
+        let width = if self.shown.len() > 1 { (width - GAP) / 2.0 } else { width };
+        html! {
+            div.live-clusters {
+                @for (number, (index, _)) in self.shown.iter().enumerate() {
+                    @let design = &self.layout.clusters[*index];
+                    div class={ "cluster k" (index % 4) } {
+                        div.cluster-head { p.name { (faultline_texts::name(&design.name)) } p { (design.summary) } }
+                        (self.picture(number, (width, height)))
+                    }
+                }
+            }
+        }
+    }
+
+    /// Draws one of the shown designs twice, because text in a picture keeps its size: the style sheet picks the wide or the narrow one.
+    pub fn picture(&self, number: usize, wide: (f32, f32)) -> Markup {
+        let (index, frame) = &self.shown[number];
+        let draw = |class: &str, size: (f32, f32)| svg::picture(class, &self.layout, *index, frame, size);
+        html! { div.picture.still.uncut { (draw("for-wide", wide)) (draw("for-narrow", NARROW)) } }
+    }
+}

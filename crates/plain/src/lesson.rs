@@ -1,0 +1,144 @@
+//! The page of a lesson.
+//!
+//! The live lesson hides the text that gives away a prediction or a task. This page marks the same text with the class
+//! `without-scripts`, so that it is shown only where the live lesson will never come.
+
+use crate::figure::Still;
+use crate::page::{Content, Page, Subject};
+use crate::prose::Prose;
+use crate::site::{Entry, Site};
+use faultline_exercise::Kind;
+use faultline_learn::lesson::{Block, Example, Lesson, LiveFigure};
+use faultline_learn::plan::duration;
+use faultline_learn::prediction::Ask;
+use faultline_learn::text::Inline;
+use faultline_texts::text;
+use maud::{Markup, html};
+
+/// The size of a figure's picture on a laptop, in CSS pixels.
+const SIZE: (f32, f32) = (860.0, 270.0);
+
+pub fn render(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Content, String> {
+    let (lesson, prose) = (site.lesson("lessons", name)?, Prose { page, all });
+    let still = |live: &LiveFigure| {
+        Still::of(site, &live.figure).map_err(|why| format!("figure `{}`: {why}", live.id))
+    };
+    let stills = lesson.figures().map(still).collect::<Result<Vec<Still>, String>>()?;
+    let entries = site.index("lessons");
+    let index = entries.iter().position(|entry| entry.name == name);
+    let link = |name: &str| page.link(all, Subject::Lesson(name.to_string()));
+    let heading = |name: &String| entries.iter().find(|entry| entry.name == *name).map(Entry::heading);
+    let neighbour = |class: &str, words: &str, index: Option<usize>| {
+        html! {
+            @if let Some(entry) = index.and_then(|index| entries.get(index)) {
+                a class=(class) href=(link(&entry.name)) { small { (words) } b { (entry.heading()) } span { (entry.about) } }
+            }
+        }
+    };
+    let main = html! {
+        main.lesson {
+            div.lesson-head {
+                p.where {
+                    a href=(page.link(all, Subject::Lessons)) { (text!("learn.all")) }
+                    @if let Some(entry) = index.map(|index| &entries[index]).filter(|entry| !entry.chapter.is_empty()) { span { (entry.chapter) } }
+                    span { (duration(lesson.minutes)) }
+                    span.with-scripts { a href=(page.live(&format!("#/learn/{name}/worksheet"))) { (text!("print.as_worksheet")) } }
+                }
+                h1 { (lesson.heading()) }
+                p.about { @if !lesson.topic.is_empty() { b { (lesson.title) } } (lesson.about) }
+                @if !lesson.builds_on.is_empty() {
+                    p.builds-on {
+                        (text!("learn.builds-on"))
+                        @for name in &lesson.builds_on { a href=(link(name)) { (heading(name).unwrap_or(name)) } }
+                    }
+                }
+                @if !page.is_original() { p.translated { (text!("language.translated")) } }
+            }
+            (blocks(&lesson, &stills, &prose))
+            nav.neighbours.wide aria-label=(text!("learn.lessons")) {
+                (neighbour("before", text!("learn.before"), index.and_then(|index| index.checked_sub(1))))
+                (neighbour("after", text!("learn.after"), index.map(|index| index + 1)))
+            }
+        }
+    };
+    let (title, description) = (lesson.heading().to_string(), lesson.about.clone());
+    Ok(Content {
+        title,
+        description,
+        language: lesson.language.clone(),
+        main,
+        still: stills.into_iter().max_by_key(|still| still.shown[0].1.nodes.len()),
+    })
+}
+
+fn blocks(lesson: &Lesson, stills: &[Still], prose: &Prose) -> Markup {
+    let asked = |class: &str, kind: &str, question: &[Inline], rest: Markup| {
+        html! { div.block { section class=(class) { p.kind { (kind) } p.goal { (prose.line(question)) } (rest) } } }
+    };
+    let (mut follows_prediction, mut solution) = (false, 0..0);
+    let mut stills = stills.iter().zip(1..);
+    let mut block = |index: usize, block: &Block| {
+        let is_spoiler = follows_prediction || solution.contains(&index);
+        follows_prediction &= matches!(block, Block::Text(_));
+        match block {
+            Block::Text(text) if is_spoiler => html! { div.without-scripts { (prose.block(text)) } },
+            Block::Text(text) => prose.block(text),
+            Block::Figure(live) => {
+                follows_prediction = lesson.predictions().any(|prediction| prediction.figure == live.id);
+                let (still, number) = stills.next().expect("every figure has a still");
+                figure(live, still, number, prose)
+            }
+            Block::Predict(prediction) => {
+                let choices = html! {
+                    @if let Ask::Choice(choices) = &prediction.ask {
+                        ul.guesses { @for choice in choices { li.guess { span { (prose.line(&choice.text)) } } } }
+                    }
+                };
+                asked("expectation", text!("learn.predict"), &prediction.question, choices)
+            }
+            Block::Task(task) => {
+                solution = lesson.answer_to(index);
+                let kind = if task.is_practice { text!("learn.practice") } else { text!("learn.task") };
+                asked("task", kind, &task.goal, html! {})
+            }
+            Block::Question(question) => {
+                asked("expectation", text!("learn.own_words"), &question.question, html! {})
+            }
+            Block::Hint(texts) => {
+                html! { div.block { details.to-think { summary { (text!("learn.hint")) } (prose.blocks(texts)) } } }
+            }
+            Block::Example(example) => worked_example(example),
+        }
+    };
+    html! { @for (index, one) in lesson.blocks.iter().enumerate() { (block(index, one)) } }
+}
+
+fn figure(live: &LiveFigure, still: &Still, number: u32, prose: &Prose) -> Markup {
+    html! {
+        div.block.wide {
+            figure.live {
+                (still.designs(SIZE))
+                p.hint.with-scripts { (text!("plain.loading")) }
+                figcaption {
+                    @if !live.figure.caption.is_empty() { p { (live.figure.caption) } }
+                    p.assumes { b { (text!("learn.assumes", number)) } " " (prose.line(&live.assumes)) }
+                }
+            }
+        }
+    }
+}
+
+fn worked_example(Example { kind, level, seed }: &Example) -> Markup {
+    html! {
+        @if let Some(exercise) = Kind::find(kind).map(|kind| kind.draw(*level, *seed)) {
+            div.block {
+                section.expectation {
+                    p.kind { (text!("exercises.example")) }
+                    @for paragraph in exercise.question.lines() { p { (paragraph) } }
+                    @if let Some(diagram) = &exercise.diagram { pre { (diagram.text.join("\n")) } }
+                    @for paragraph in &exercise.explanation { p { (paragraph) } }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! Plain HTML pages for a site: they can be read before the program has loaded, printed without JavaScript, and indexed.
+//!
+//! The pages are a function of the site's own files, so a teacher's lessons get pages too. Each page uses the markup and the
+//! style sheets of the live page. `static/plain.js` replaces it with the live page once that has been drawn.
+//!
+//! | file | content |
+//! |---|---|
+//! | `index.html` | the built page, with the first minute's heading and picture added |
+//! | `learn/index.html`, `learn/NAME.html`, `learn/glossary.html` | the lessons and the glossary |
+//! | `walkthrough/NAME.html`, `plan/NAME.html` | walkthroughs and plans |
+//! | `de/…` | the same in another language, as far as it is translated |
+//! | `manual/NAME.html` | the manual, which the program carries |
+//! | `previews/…` | the picture that a chat shows for a link |
+//! | [`LIST`], `sitemap.xml` | the names of all pages |
+
+mod figure;
+mod front;
+mod layout;
+mod lesson;
+mod lists;
+mod manual;
+mod page;
+mod preview;
+mod prose;
+mod site;
+mod svg;
+mod walkthrough;
+
+use maud::html;
+use page::{Page, Subject};
+pub use site::Site;
+use std::collections::BTreeMap;
+
+/// The file that lists all generated pages and pictures, as a JSON array.
+pub const LIST: &str = "static/pages.json";
+const SITEMAP: &str = "sitemap.xml";
+
+/// The generated files of a site.
+#[derive(Debug, Default)]
+pub struct Generated {
+    /// The content of each file, by its name in a URL.
+    pub files: BTreeMap<String, Vec<u8>>,
+    /// One message for each page that could not be written. The other pages are not affected.
+    pub problems: Vec<String>,
+}
+
+impl Site<'_> {
+    /// Generates every page, with its preview picture.
+    pub fn generate(&self) -> Generated {
+        let mut generated = Generated::default();
+        let pages = self.pages();
+        let mut written = Vec::new();
+        for page in &pages {
+            match self.render(page, &pages) {
+                Ok((html, preview)) => {
+                    generated.files.insert(page.file(), html.into_bytes());
+                    if page.has_own_preview {
+                        generated.files.insert(page.preview_file(), preview.png());
+                    }
+                    written.push(page.clone());
+                }
+                Err(problem) => generated.problems.push(format!("{}: {problem}", page.file())),
+            }
+        }
+        generated.files.extend(self.sitemap(&written).map(|sitemap| (SITEMAP.to_string(), sitemap)));
+        generated.files.insert(LIST.to_string(), self.list(&written));
+        generated
+    }
+
+    /// Generates one file. Returns `None` if no generated file has this name, or if its source has a mistake.
+    pub fn generate_file(&self, name: &str) -> Option<Vec<u8>> {
+        if !(name.ends_with(".html") || name.starts_with("previews/") || name == LIST) {
+            return None;
+        }
+        let pages = self.pages();
+        if name == LIST {
+            return Some(self.list(&pages));
+        }
+        let is_named = |page: &&Page| page.file() == name || page.preview_file() == name;
+        let page = pages.iter().find(is_named)?;
+        let (html, preview) = self.render(page, &pages).ok()?;
+        Some(if page.file() == name { html.into_bytes() } else { preview.png() })
+    }
+
+    /// Returns the files that an earlier [`Site::generate`] added to this site.
+    pub fn generated_before(&self) -> Vec<String> {
+        let listed = self.text(LIST).ok().and_then(|list| serde_json::from_str::<Vec<String>>(&list).ok());
+        let is_ours = |name: &String| {
+            let is_inside = name.split('/').all(site::is_file_name);
+            let is_page = name.contains('/') && (name.ends_with(".html") || name.starts_with("previews/"));
+            is_inside && (is_page || name == LIST || name == SITEMAP)
+        };
+        listed.into_iter().flatten().filter(is_ours).collect()
+    }
+
+    fn render(&self, page: &Page, all: &[Page]) -> Result<(String, preview::Preview), String> {
+        self.in_language(&self.language_of(page), || {
+            let content = match &page.subject {
+                Subject::Front => front::render(self),
+                Subject::Lessons => Ok(lists::lessons(self, page, all)),
+                Subject::Glossary => lists::glossary(self, page, all),
+                Subject::Plan(name) => lists::plan(self, page, all, name),
+                Subject::Lesson(name) => lesson::render(self, page, all, name),
+                Subject::Walkthrough(name) => walkthrough::render(self, page, all, name),
+                Subject::Manual(name) => Ok(manual::render(name)),
+            }?;
+            let html = layout::document(self, page, all, &content)?;
+            Ok((html, preview::Preview { title: content.title, still: content.still }))
+        })
+    }
+
+    fn list(&self, pages: &[Page]) -> Vec<u8> {
+        let previews = pages.iter().filter(|page| page.has_own_preview).map(Page::preview_file);
+        let own = [LIST].into_iter().chain(self.address().map(|_| SITEMAP)).map(str::to_string);
+        let names: Vec<String> = pages.iter().map(Page::file).chain(previews).chain(own).collect();
+        serde_json::to_vec(&names).expect("a list of strings is JSON")
+    }
+
+    fn sitemap(&self, pages: &[Page]) -> Option<Vec<u8>> {
+        let address = self.address()?;
+        let urls = html! {
+            urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9" {
+                @for page in pages { url { loc { (address) (page.canonical_path()) } } "\n" }
+            }
+        };
+        Some(format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n{}\n", urls.into_string()).into_bytes())
+    }
+}

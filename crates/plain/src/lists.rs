@@ -1,0 +1,142 @@
+//! The pages that are lists: all lessons, a plan, and the glossary.
+
+use crate::figure::Still;
+use crate::page::{Content, Page, Subject};
+use crate::site::{Entry, Site};
+use faultline_exercise::Kind;
+use faultline_learn::glossary::Glossary;
+use faultline_learn::plan::{Item, Plan, Work, duration};
+use faultline_texts::text;
+use maud::{Markup, html};
+
+fn content(title: &str, description: &str, back: Option<(&str, String)>, body: Markup) -> Content {
+    let main = html! {
+        main.gallery.learn {
+            div.gallery-head {
+                @if let Some((words, href)) = back { p.where { a href=(href) { (words) } } }
+                h1 { (title) }
+                p { (description) }
+            }
+            (body)
+        }
+    };
+    Content {
+        title: title.to_string(),
+        description: description.to_string(),
+        language: None,
+        main,
+        still: None,
+    }
+}
+
+fn row(href: &str, title: &str, second_line: &str, minutes: Option<u32>) -> Markup {
+    html! {
+        li.stop {
+            span.mark {}
+            h3 { a href=(href) { (title) } }
+            p { (second_line) }
+            span.state { (minutes.map(duration).unwrap_or_default()) }
+        }
+    }
+}
+
+/// Lists the lessons by chapter. It also links to all plans and walkthroughs, so that a crawler finds every page.
+pub fn lessons(site: &Site, page: &Page, all: &[Page]) -> Content {
+    let entries = site.index("lessons");
+    let links = |folder: &str, subject: fn(String) -> Subject| {
+        html! { ul.ways-out { @for entry in site.index(folder) { li { a href=(page.link(all, subject(entry.name.clone()))) { (entry.title) } } } } }
+    };
+    let lesson = |entry: &Entry| {
+        let second_line = if entry.topic.is_empty() { &entry.about } else { &entry.title };
+        row(&page.link(all, Subject::Lesson(entry.name.clone())), entry.heading(), second_line, entry.minutes)
+    };
+    let body = html! {
+        div.way {
+            aside.walked {
+                h2 { (text!("plan.came-for")) } (links("plans", Subject::Plan))
+            }
+            div.chapters {
+                @for (index, chapter) in entries.chunk_by(|one, next| one.chapter == next.chapter).enumerate() {
+                    section.chapter {
+                        h2 { span { (index + 1) } (chapter[0].chapter) }
+                        ol.stops { @for entry in chapter { (lesson(entry)) } }
+                    }
+                }
+            }
+        }
+        section.group {
+            h2 { (text!("walk.title")) }
+            @if !page.is_original() { p.hint { (text!("language.in-english")) } }
+            div lang="en" { (links("walkthroughs", Subject::Walkthrough)) }
+        }
+    };
+    content(text!("learn.title"), text!("learn.about"), None, body)
+}
+
+pub fn glossary(site: &Site, page: &Page, all: &[Page]) -> Result<Content, String> {
+    let glossary = Glossary::parse(&site.text("static/glossary.json")?)?;
+    let body = html! {
+        dl.glossary {
+            @for entry in &glossary.entries {
+                div {
+                    dt { (entry.term) @if let Some(english) = entry.english_term() { " " small lang="en" { "(" (english) ")" } } }
+                    dd {
+                        p { (entry.means) }
+                        @if !entry.products.is_empty() {
+                            ul.products { @for (product, name) in &entry.products { li { b { (product) } " " (name) } } }
+                        }
+                    }
+                }
+            }
+        }
+    };
+    let back = (text!("learn.all"), page.link(all, Subject::Lessons));
+    Ok(content(text!("learn.glossary"), text!("learn.glossary_about"), Some(back), body))
+}
+
+pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Content, String> {
+    let plan =
+        Plan::parse(&site.text(&format!("static/plans/{name}.json"))?).map_err(|error| error.to_string())?;
+    let listed =
+        ["lessons", "walkthroughs", "challenges", "interviews"].map(|folder| (folder, site.index(folder)));
+    let entry = |work: &Work| {
+        let (folder, name) = work.file()?;
+        listed.iter().find(|(own, _)| *own == folder)?.1.iter().find(|entry| entry.name == name)
+    };
+    let minutes = |item: &Item| item.minutes(entry(&item.work).and_then(|entry| entry.minutes));
+    let item = |item: &Item| {
+        let href = match &item.work {
+            Work::Lesson(name) => page.link(all, Subject::Lesson(name.clone())),
+            Work::Walkthrough(name) => page.link(all, Subject::Walkthrough(name.clone())),
+            Work::Challenge(name) => page.live(&format!("#/challenge/{name}")),
+            Work::Interview(name) => page.live(&format!("#/interview/{name}")),
+            Work::Exercises { kind, .. } => page.live(&format!("#/exercise/{kind}")),
+            Work::MockExam(_) => page.live(&format!("#/plan/{name}/exam")),
+        };
+        let title = match &item.work {
+            Work::Exercises { kind, .. } => Kind::find(kind).map(|kind| (kind.title)()),
+            Work::MockExam(_) => Some(text!("plan.exam")),
+            work => entry(work).map(Entry::heading).or(work.file().map(|(_, name)| name)),
+        };
+        row(&href, title.unwrap_or_default(), &item.work.label(), Some(minutes(item)))
+    };
+    let body = html! {
+        div.way {
+            aside.walked.with-scripts { p.hint { (text!("plain.loading")) } }
+            div.plan-sections {
+                @for section in plan.sections.iter().filter(|section| !section.items.is_empty()) {
+                    section.chapter {
+                        @if !section.heading.is_empty() {
+                            h2 { bdi { (section.heading) } small { (duration(section.items.iter().map(minutes).sum())) } }
+                        }
+                        ol.stops { @for one in &section.items { (item(one)) } }
+                    }
+                }
+            }
+        }
+    };
+    let first_lesson = plan.lessons().first().and_then(|name| site.lesson("lessons", name).ok());
+    let still = first_lesson.and_then(|lesson| Still::of(site, &lesson.figures().next()?.figure).ok());
+    let back = (text!("learn.all"), page.link(all, Subject::Lessons));
+    Ok(Content { still, ..content(&plan.title, &plan.about, Some(back), body) })
+}

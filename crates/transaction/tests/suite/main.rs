@@ -1,0 +1,6 @@
+//! The tests of this crate, in one binary.
+
+mod commit;
+mod isolation;
+mod locks;
+mod script;

@@ -1,0 +1,135 @@
+// Replaces a plain page (crates/plain) with the live page.
+//
+// The program draws the live page invisibly behind the plain one. When its figures in sight are ready, the two change places, and
+// the paragraph that the reader is at stays where it is on the screen.
+
+/** The time between two looks at the live page, in ms. */
+const POLL_MS = 50;
+/** The longest wait for figures once the live text is there, in ms. */
+const FIGURES_MS_MAX = 5_000;
+/** The elements by which the two pages are aligned. */
+const LANDMARKS = "main :is(h1, h2, h3, p, li, dt):not(figure *)";
+
+const root = document.documentElement;
+const plain = document.getElementById("plain");
+const app = document.getElementById("app");
+
+if (plain && !app) {
+  // The manual loads no program, which would set the theme.
+  const theme = stored("faultline-theme");
+  if (theme) root.dataset.theme = theme;
+} else if (plain && app) {
+  if (isForAnotherPage(plain)) {
+    plain.remove();
+  } else {
+    root.dataset.plain = "";
+    // boot.js calls this just before it starts the program.
+    Object.assign(globalThis, { faultline_starting: () => handOver(plain, app) });
+  }
+}
+
+/**
+ * @param {string} key
+ * @returns {string | null} Null also where the browser blocks storage.
+ */
+function stored(key) {
+  try {
+    return localStorage.getItem(key);
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * The site's own address also serves every route, and shows the first minute only to newcomers.
+ * @param {HTMLElement} plain
+ * @returns {boolean}
+ */
+function isForAnotherPage(plain) {
+  const isSiteAddress = plain.dataset.root === "./";
+  return isSiteAddress && location.hash !== "#/first" && (location.hash.length > 1 || stored("faultline-visited") !== null);
+}
+
+/**
+ * @param {HTMLElement} plain
+ * @param {HTMLElement} app
+ */
+function handOver(plain, app) {
+  // The program expects the site's own address. Links must not follow it there.
+  for (const link of plain.querySelectorAll("a[href]")) {
+    if (link instanceof HTMLAnchorElement) link.setAttribute("href", link.href);
+  }
+  const text = [...plain.querySelectorAll(".walk-text")].find((element) => element.getClientRects().length > 0);
+  history.replaceState(history.state, "", liveAddress(plain));
+  const hash = location.hash;
+  let textSince = Infinity;
+  const timer = setInterval(() => {
+    if (app.querySelector("main:not(.waiting, .first)")) textSince = Math.min(textSince, performance.now());
+    const offset = offsetOfLive(plain, app);
+    app.style.top = `${-offset}px`;
+    const isReady = textSince < Infinity && (!hasGapInSight(app) || performance.now() - textSince > FIGURES_MS_MAX);
+    if (!isReady && location.hash === hash) return;
+    clearInterval(timer);
+    const [y, textY] = [scrollY + offset, text?.scrollTop ?? 0];
+    plain.remove();
+    delete root.dataset.plain;
+    app.style.top = "";
+    scrollTo({ top: location.hash === hash ? y : 0, behavior: "instant" });
+    app.querySelector(".walk-text")?.scrollTo(0, textY);
+  }, POLL_MS);
+}
+
+/**
+ * @param {HTMLElement} plain
+ * @returns {URL} The address at which the program shows the same as this page.
+ */
+function liveAddress(plain) {
+  const { root: folder = "./", route = "", language } = plain.dataset;
+  if (folder === "./") return new URL(location.href);
+  const address = new URL(folder + location.search, location.href);
+  const step = plain.querySelector(".walk:target")?.id;
+  address.hash = step ? `${route}/${step}` : route;
+  const usual = (stored("faultline-language") ?? navigator.language).split("-")[0];
+  if (language && language !== usual) address.searchParams.set("lang", language);
+  return address;
+}
+
+/**
+ * @param {HTMLElement} app
+ * @returns {boolean} Whether a part of the live page that the reader would see is still loading.
+ */
+function hasGapInSight(app) {
+  const gaps = app.querySelectorAll(".live-waiting, .hand-waiting, .loads, .loading, .minute:not(:has(.picture svg))");
+  return [...gaps].map((gap) => gap.getBoundingClientRect()).some(({ top, bottom }) => bottom > 0 && top < innerHeight);
+}
+
+/**
+ * @param {HTMLElement} plain
+ * @param {HTMLElement} app
+ * @returns {number} How much lower the reader's paragraph stands in the live page than in the plain one, in px.
+ */
+function offsetOfLive(plain, app) {
+  if (scrollY === 0) return 0;
+  const live = landmarks(app);
+  const shared = [...landmarks(plain)].filter(([key]) => live.has(key));
+  const [key, box] = shared.find(([, { bottom }]) => bottom > 0) ?? shared.at(-1) ?? [];
+  const liveBox = key === undefined ? undefined : live.get(key);
+  if (!box || !liveBox) return 0;
+  return liveBox.top - app.getBoundingClientRect().top - (box.top - plain.getBoundingClientRect().top);
+}
+
+/**
+ * @param {HTMLElement} page
+ * @returns {Map<string, DOMRect>} The box of each displayed paragraph, by the start of its text. Repeated texts are left out.
+ */
+function landmarks(page) {
+  const [boxes, repeated] = [new Map(), new Set()];
+  for (const element of page.querySelectorAll(LANDMARKS)) {
+    const key = element.textContent.slice(0, 30);
+    if (element.getClientRects().length === 0) continue;
+    if (boxes.has(key)) repeated.add(key);
+    boxes.set(key, element.getBoundingClientRect());
+  }
+  for (const key of repeated) boxes.delete(key);
+  return boxes;
+}

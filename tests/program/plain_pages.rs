@@ -1,0 +1,143 @@
+//! The plain pages that `faultline site` writes.
+
+use crate::checkout::root;
+use crate::command_line::{Scratch, error, faultline, refused};
+use faultline_plain::Site;
+use std::fs;
+
+const HOSTILE: &str = r#"+++
+title = "<script>alert(1)</script> & \"more\""
+about = "\"><img src=x onerror=alert(1)> <!-- /Plain page -->"
+minutes = 3
++++
+Text with `<b>code</b>` and $a < b$.
+
+```figure
+id = "one"
+scenario = "one-server"
+assumes = "One server."
+caption = "<i>caption</i>"
+```
+"#;
+
+/// A site whose only content is a teacher's lesson.
+fn teachers_site(name: &str) -> Scratch {
+    let site = Scratch::new(name);
+    for folder in ["static/lessons", "static/scenarios"] {
+        fs::create_dir_all(site.0.join(folder)).unwrap();
+    }
+    let data = ["glossary", "first-minute", "scenarios/first-minute", "scenarios/one-server"];
+    for file in
+        data.map(|name| format!("static/{name}.json")).iter().map(String::as_str).chain(["index.html"])
+    {
+        site.file(file, fs::read(root().join(file)).unwrap());
+    }
+    site.file("version.txt", "1");
+    site.file("static/lessons/mine.md", HOSTILE);
+    site.file(
+        "static/lessons/index.json",
+        r#"[{"file": "mine.md", "title": "<Mine>"}, {"file": "../../up.md"}]"#,
+    );
+    site
+}
+
+fn page(name: &str) -> Option<String> {
+    let file = Site::new(&|name| fs::read(root().join(name)).ok()).generate_file(name)?;
+    Some(String::from_utf8(file).unwrap())
+}
+
+#[test]
+fn a_teachers_lesson_gets_a_page_on_which_its_text_stays_text() {
+    let site = teachers_site("plain-teacher");
+    let read = |name: &str| fs::read_to_string(site.0.join(name)).expect(name);
+    let refresh = |more: &[&str]| faultline(&[&["site", &site.path(""), "--refresh"], more].concat());
+    let output = refresh(&["--address", "https://example.org/db"]);
+    assert_eq!(output.status.code(), Some(0), "{}", error(&output));
+
+    let lesson = read("learn/mine.html");
+    assert!(
+        lesson.contains("<h1>&lt;script&gt;alert(1)&lt;/script&gt; &amp; &quot;more&quot;</h1>"),
+        "{lesson}"
+    );
+    for markup in ["<script>alert", "<img", "<b>code", "<i>caption", "<Mine>"] {
+        assert!(
+            !lesson.contains(markup) && !read("learn/index.html").contains(markup),
+            "{markup} became markup"
+        );
+    }
+    for part in [
+        "<svg class=\"for-wide\"",
+        "<math",
+        "<link rel=\"canonical\" href=\"https://example.org/db/learn/mine.html\">",
+        "content=\"https://example.org/db/previews/learn-mine.png\"",
+    ] {
+        assert!(lesson.contains(part), "{part} is missing");
+    }
+    assert!(fs::read(site.0.join("previews/learn-mine.png")).unwrap().starts_with(b"\x89PNG"));
+    assert!(read("sitemap.xml").contains("<loc>https://example.org/db/learn/mine.html</loc>"));
+    assert!(!read("sitemap.xml").contains("up.html"), "a name that leaves its folder got a page");
+
+    // A lesson with a mistake is named, its former page goes, and the other pages are written.
+    site.file("static/lessons/mine.md", HOSTILE.replace("one-server", "no-such"));
+    let output = refresh(&[]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(
+        error(&output).contains("learn/mine.html: figure `one`: static/scenarios/no-such.json is missing")
+    );
+    assert!(!site.0.join("learn/mine.html").exists() && !site.0.join("sitemap.xml").exists());
+    assert_eq!(read("index.html").matches("id=\"plain\"").count(), 1, "a refresh adds to the front page");
+}
+
+#[test]
+fn a_lesson_written_in_german_has_german_labels() {
+    let site = teachers_site("plain-german");
+    site.file("static/lessons/mine.md", HOSTILE.replace("minutes = 3", "minutes = 3\nlanguage = \"de-CH\""));
+    let read = |name: &str| fs::read(site.0.join(name)).or_else(|_| fs::read(root().join(name))).ok();
+    let html = String::from_utf8(Site::new(&read).generate_file("learn/mine.html").unwrap()).unwrap();
+    assert!(html.contains("<html lang=\"de-CH\"") && html.contains("3 Minuten"), "{html}");
+}
+
+#[test]
+fn a_wrong_address_or_folder_is_refused() {
+    let (site, empty) = (teachers_site("plain-refused"), Scratch::new("plain-empty"));
+    refused(&["site", &site.path(""), "--refresh", "--address", "example.org"], &["--address", "https://"]);
+    refused(&["site", &empty.path(""), "--refresh"], &["has no site"]);
+    refused(&["site", &site.path("")], &["is not empty", "--refresh"]);
+}
+
+#[test]
+fn a_page_exists_in_each_language_that_has_its_text() {
+    let german = page("de/learn/latency-and-queues.html").unwrap();
+    for part in [
+        "<html lang=\"de\"",
+        "hreflang=\"zh\"",
+        "href=\"../../styles.css\"",
+        "Sprachmodell",
+        "previews/de-learn-",
+    ] {
+        assert!(german.contains(part), "{part} is missing");
+    }
+    assert!(page("walkthrough/chat.html").is_some_and(|html| html.contains("id=\"requirements\"")));
+    assert_eq!(page("de/walkthrough/chat.html"), None);
+}
+
+#[test]
+fn the_manual_links_to_its_own_pages_and_loads_no_program() {
+    let contents = page("manual/index.html").unwrap();
+    assert!(contents.contains("href=\"authoring/lessons.html\"") && !contents.contains(".md\""));
+    assert!(!contents.contains("src=\"../afterwards.js") && !contents.contains("id=\"app\""));
+    assert!(page("manual/hosting.html").unwrap().contains("<h2 id=\"offline-use\">"));
+}
+
+#[test]
+fn pages_without_scripts_have_the_colours_of_the_light_theme() {
+    let rules = |file: &str, selector: &str| -> Vec<String> {
+        let css = fs::read_to_string(root().join("static").join(file)).unwrap();
+        let block = css.split_once(selector).unwrap().1.split('}').next().unwrap();
+        block.split(';').map(|rule| rule.trim().to_string()).collect()
+    };
+    assert_eq!(
+        rules("plain.css", ":root:not([data-theme]) {"),
+        rules("styles.css", "[data-theme=\"light\"] {")
+    );
+}
