@@ -18,7 +18,7 @@ impl Drawing {
             return Err(text!("board.one-counting-service").to_string());
         }
         if let Some(part) = self.parts().into_iter().find(|part| part.kind.is_counting()) {
-            return Err(text!("board.counting-brings-all", part = self.name(part.key)));
+            return Err(text!("board.counting-brings-all", part = self.shown_name(part.key)));
         }
         if self.parts().len() + Kind::COUNTING.len() > PARTS_MAX {
             return Err(text!("board.too-many-parts", most = PARTS_MAX));
@@ -97,7 +97,7 @@ impl Drawing {
             });
             self.push_wire(new, there);
             if callers.is_empty() && kind == Kind::Service && self.callers(there, |_| true).len() > 1 {
-                return Err(text!("board.second-service", service = self.name(new)));
+                return Err(text!("board.second-service", service = self.shown_name(new)));
             }
             callers.iter().for_each(|caller| self.insert(new, (caller, there)));
             return Ok(());
@@ -116,7 +116,7 @@ impl Drawing {
         });
         if callers.is_empty() {
             if keeps(kind) && keeps(other) {
-                return Err(text!("board.second-store", store = self.name(new)));
+                return Err(text!("board.second-store", store = self.shown_name(new)));
             }
             let why = why_not(self, there, new).filter(|_| !is_pair);
             return Err(why.unwrap_or_else(|| text!("board.cache-alone").to_string()));
@@ -157,7 +157,7 @@ impl Drawing {
         let caller = beside
             .or_else(|| self.callers(there, is_caller).into_iter().next())
             .or_else(|| first(Kind::Service));
-        let caller = caller.ok_or_else(|| text!("board.no-caller", part = self.name(new)))?;
+        let caller = caller.ok_or_else(|| text!("board.no-caller", part = self.shown_name(new)))?;
         // Workers without a source read it, so somebody else has to fill it.
         if self.kind(new).is_some_and(Kind::is_channel)
             && self.kind(&caller) == Some(Kind::Workers)
@@ -234,9 +234,9 @@ impl Drawing {
         } else {
             return Err(text!(
                 "board.second-entry",
-                users = self.name(users),
-                asked = self.name(asked),
-                part = self.name(new)
+                users = self.shown_name(users),
+                asked = self.shown_name(asked),
+                part = self.shown_name(new)
             ));
         }
         Ok(())

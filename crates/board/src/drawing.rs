@@ -87,6 +87,11 @@ impl Drawing {
         part.kind.name_of(key, given.unwrap_or_default())
     }
 
+    /// Returns a part's [`name`](Self::name) in the current language. Text fields and files keep the name itself.
+    pub fn shown_name(&self, key: &str) -> String {
+        faultline_texts::name(&self.name(key)).to_string()
+    }
+
     /// Returns the drawing's wires as pairs of part keys (from, to), in file order.
     pub fn wires(&self) -> Vec<(&str, &str)> {
         let wires = self.design["wires"].as_array().map_or(&[][..], Vec::as_slice);
@@ -203,7 +208,7 @@ impl Drawing {
     pub fn count_by(&mut self, key: &str, step: i64) -> Result<(), String> {
         let (number, least, most) = self.count(key).ok_or_else(|| text!("board.no-count").to_string())?;
         let wanted = number.saturating_add_signed(step);
-        let part = self.name(key);
+        let part = self.shown_name(key);
         if wanted > most {
             return Err(text!("board.at-most", part, most));
         }

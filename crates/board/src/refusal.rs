@@ -7,6 +7,7 @@ use super::drawing::Drawing;
 use super::kind::Kind;
 use faultline_scenario::meaning::{Meaning, meanings};
 use faultline_scenario::parse::from_tree;
+use faultline_texts::{language, text};
 use serde_json::Value;
 
 /// Maximum number of fixes offered for one error.
@@ -43,9 +44,40 @@ pub fn in_words(problem: &str, drawing: &Drawing, mut label: impl FnMut(&str) ->
                 .collect::<String>();
         }
         let unknown = || piece.rsplit('.').next().unwrap_or(piece).replace('_', " ");
-        format!("“{}”", label(piece).unwrap_or_else(unknown))
+        let on_board = || board_label(piece).map(str::to_string);
+        format!("“{}”", label(piece).or_else(on_board).unwrap_or_else(unknown))
     };
     problem.split('`').enumerate().map(piece).collect()
+}
+
+/// Returns the board's label for a wire's meaning, or for a field that is not a setting. `None` in English.
+fn board_label(name: &str) -> Option<&'static str> {
+    match name {
+        _ if language() == "en" => None,
+        "data" | "workload.data" => Some(text!("board.data")),
+        "requests" | "workload.requests" => Some(text!("board.steps")),
+        _ => Some(serde_json::from_value::<Meaning>(name.into()).ok()?.words().0),
+    }
+}
+
+/// Replaces the names that choices have in files, such as `last_write_wins`, with the labels that `label`
+/// returns for them. English messages are unchanged, because there the names read as words.
+pub fn with_choices(problem: &str, mut label: impl FnMut(&str) -> Option<String>) -> String {
+    if language() == "en" {
+        return problem.to_string();
+    }
+    let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || "_`-".contains(letter);
+    let mut said = String::new();
+    for piece in problem.split_inclusive(|letter| !is_of_name(letter)) {
+        let word = piece.trim_end_matches(|letter| !is_of_name(letter));
+        let name = word.strip_prefix('`').and_then(|word| word.strip_suffix('`')).unwrap_or(word);
+        let of_wire = || board_label(name).filter(|_| name.contains('_')).map(str::to_string);
+        match label(name).or_else(of_wire) {
+            Some(label) => said.extend([&text!("refusal.choice", label), &piece[word.len()..]]),
+            None => said.push_str(piece),
+        }
+    }
+    said
 }
 
 fn with_names(text: &str, drawing: &Drawing) -> String {
@@ -55,7 +87,7 @@ fn with_names(text: &str, drawing: &Drawing) -> String {
         let is_key =
             drawing.kind(bare).is_some() && !ARTICLES.contains(&std::mem::replace(&mut before, word));
         before = word;
-        if is_key { drawing.name(bare) + &word[bare.len()..] } else { word.replace('_', " ") }
+        if is_key { drawing.shown_name(bare) + &word[bare.len()..] } else { word.replace('_', " ") }
     });
     words.collect::<Vec<String>>().join(" ")
 }

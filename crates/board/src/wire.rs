@@ -24,7 +24,7 @@ pub fn why_not(drawing: &Drawing, from: &str, to: &str) -> Option<String> {
     let (Some(caller), Some(called)) = (drawing.kind(from), drawing.kind(to)) else {
         return Some(text!("board.no-such-part").to_string());
     };
-    let (caller_name, called_name) = (drawing.name(from), drawing.name(to));
+    let (caller_name, called_name) = (drawing.shown_name(from), drawing.shown_name(to));
     if from == to {
         return Some(text!("board.no-wire-to-itself").to_string());
     }

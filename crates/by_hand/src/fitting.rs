@@ -38,7 +38,9 @@ impl Node {
     /// Splits a node's title into its name within its part, and the part's name. The second is empty if the
     /// title has only one piece.
     pub fn names(&self) -> (&str, &str) {
-        self.title.split_once(", ").map_or((&self.title, ""), |(part, own)| (own, part))
+        self.title
+            .split_once(faultline_texts::separator())
+            .map_or((&self.title, ""), |(part, own)| (own, part))
     }
 }
 

@@ -13,7 +13,7 @@ use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::names::NodeRole;
 use faultline_scenario::script::{Action, Label, Verb};
 use faultline_session::titles::Titles;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use faultline_workload::operation::{Cause, KeyId, Number, OperationId, OperationKind, Outcome};
 
 /// The cluster whose script is being displayed, together with the display names of its nodes.
@@ -285,7 +285,11 @@ impl<'a> Subject<'a> {
         if answer.done.kind == OperationKind::Range {
             let rows = rows_of(self.runner, answer);
             let rows: Vec<String> = rows.iter().map(|(key, value)| format!("{key} = {value}")).collect();
-            return if rows.is_empty() { text!("hand.value.no-rows").to_string() } else { rows.join(", ") };
+            return if rows.is_empty() {
+                text!("hand.value.no-rows").to_string()
+            } else {
+                rows.join(separator())
+            };
         }
         let mut numbers: Vec<_> = answer.returned.iter().map(|(_, number)| *number).collect();
         numbers.sort();
@@ -312,7 +316,9 @@ pub(crate) fn value_text(value: &Value) -> String {
 pub(crate) fn list(entries: impl IntoIterator<Item = String>) -> String {
     let mut entries: Vec<String> = entries.into_iter().collect();
     match entries.pop() {
-        Some(last) if !entries.is_empty() => text!("said.fault.list", nodes = entries.join(", "), last),
+        Some(last) if !entries.is_empty() => {
+            text!("said.fault.list", nodes = entries.join(separator()), last)
+        }
         last => last.unwrap_or_default(),
     }
 }

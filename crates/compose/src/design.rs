@@ -12,7 +12,7 @@ use faultline_scenario::design::Design;
 use faultline_scenario::limits::{PART_CHARS_MAX, PARTS_MAX, WIRES_MAX};
 use faultline_scenario::meaning::Meaning;
 use faultline_scenario::parse::from_tree;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use serde_json::{Value, json};
 
 const RATE_PER_S: u32 = 200;
@@ -44,7 +44,11 @@ pub fn scenario(
     let users = drawing.parts().into_iter().filter(|part| part.kind == Kind::Users);
     let entries: Vec<String> =
         users.flat_map(|users| drawing.called(users.key)).map(|key| drawing.name(key)).collect();
-    notes.guessed.push(text!("import.users", entries = entries.join(", "), is_one = entries.len() == 1));
+    notes.guessed.push(text!(
+        "import.users",
+        entries = entries.join(separator()),
+        is_one = entries.len() == 1
+    ));
     notes.guessed.push(text!("import.traffic", rate = RATE_PER_S, reads = READS_PERCENT));
     Ok(scenario)
 }
@@ -60,7 +64,11 @@ fn explain_wires(design: &Design, drawing: &Drawing, notes: &mut Notes) {
         }
     }
     for (meaning, wires) in groups {
-        notes.guessed.push(text!("import.meaning", meaning = meaning.words().0, wires = wires.join(", ")));
+        notes.guessed.push(text!(
+            "import.meaning",
+            meaning = meaning.words().0,
+            wires = wires.join(separator())
+        ));
     }
 }
 
@@ -216,7 +224,9 @@ fn leave_out_refused(scenario: &mut Value, notes: &mut Notes) -> Result<Design, 
             remove_wire_or_part(scenario, part, None);
         }
     };
-    notes.guessed.extend((!given.is_empty()).then(|| text!("import.no-store", services = given.join(", "))));
+    notes
+        .guessed
+        .extend((!given.is_empty()).then(|| text!("import.no-store", services = given.join(separator()))));
     Ok(design)
 }
 

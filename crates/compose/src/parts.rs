@@ -7,7 +7,7 @@ use crate::references::Reference;
 use crate::roles::{Evidence, is_named_replica, is_named_worker, role};
 use crate::{Notes, capture, profiles, store_proxies};
 use faultline_board::Kind;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 #[derive(Clone, Debug)]
 pub struct Part {
@@ -170,13 +170,13 @@ fn explain_roles(containers: &[Container], roles: &[Role], evidence: &[Evidence]
         }
     }
     if !by_image.is_empty() {
-        notes.guessed.push(text!("import.by-image", services = by_image.join(", ")));
+        notes.guessed.push(text!("import.by-image", services = by_image.join(separator())));
     }
     if !unknown.is_empty() {
-        notes.guessed.push(text!("import.applications", services = unknown.join(", ")));
+        notes.guessed.push(text!("import.applications", services = unknown.join(separator())));
     }
     if !omitted.is_empty() {
-        notes.guessed.push(text!("import.omitted-by-name", services = omitted.join(", ")));
+        notes.guessed.push(text!("import.omitted-by-name", services = omitted.join(separator())));
     }
 }
 

@@ -6,7 +6,7 @@ use crate::Notes;
 use crate::container::Container;
 use crate::images::Role;
 use faultline_board::Kind;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Activates Compose profiles, by clearing the profiles of the containers that are assumed to start.
 ///
@@ -41,6 +41,6 @@ pub fn activate(containers: &mut [Container], roles: &[Role], notes: &mut Notes)
         }
     }
     if !names.is_empty() {
-        notes.guessed.push(text!("import.profile", services = names.join(", ")));
+        notes.guessed.push(text!("import.profile", services = names.join(separator())));
     }
 }

@@ -6,7 +6,7 @@ use crate::interpolation::interpolate;
 use crate::node::Node;
 use crate::yaml::EXPANDED_BYTES_MAX;
 use crate::{ImportError, Notes, SERVICES_MAX, merge};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use std::rc::Rc;
 
 /// Maximum length of a chain of `extends`.
@@ -42,13 +42,13 @@ pub fn load(documents: &[Node], notes: &mut Notes) -> Result<Project, ImportErro
         notes.guessed.push(text!("import.documents", count = documents.len()));
     }
     if !project.with_variables.is_empty() {
-        notes.guessed.push(text!("import.variables", services = project.with_variables.join(", ")));
+        notes.guessed.push(text!("import.variables", services = project.with_variables.join(separator())));
     }
     if has("include") {
         notes.left_out.push(text!("import.includes").to_string());
     }
     if !project.incomplete.is_empty() {
-        notes.left_out.push(text!("import.extends", services = project.incomplete.join(", ")));
+        notes.left_out.push(text!("import.extends", services = project.incomplete.join(separator())));
     }
     Ok(project)
 }

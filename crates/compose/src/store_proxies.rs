@@ -8,7 +8,7 @@ use crate::images::{Role, has_word};
 use crate::references::Reference;
 use crate::roles::program;
 use faultline_board::Kind;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Assigns [`Role::Proxy`] to containers that only forward queries to a database. A proxy that references no
 /// store is linked to the databases that no application references.
@@ -51,7 +51,7 @@ pub fn resolve(containers: &mut [Container], roles: &mut [Role], notes: &mut Not
             notes.guessed.push(text!(
                 "import.backends",
                 service = containers[place].name,
-                backends = names.join(", ")
+                backends = names.join(separator())
             ));
             containers[place].references.extend(stores.iter().copied().map(Reference::to));
         }

@@ -8,7 +8,7 @@ use crate::workers::{connect_workers, find_workers, give_workers_a_store, read_c
 use faultline_board::Kind;
 use faultline_board::wire::may_call;
 use faultline_scenario::meaning::Meaning;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of services that are guessed to call a store which no service references.
@@ -66,7 +66,7 @@ pub fn is_called(parts: &[Part], place: usize, by: impl Fn(Kind) -> bool) -> boo
 }
 
 fn names(parts: &[Part], places: &[usize]) -> String {
-    places.iter().map(|place| parts[*place].name.as_str()).collect::<Vec<&str>>().join(", ")
+    places.iter().map(|place| parts[*place].name.as_str()).collect::<Vec<&str>>().join(separator())
 }
 
 /// Puts a service that depends on a reverse proxy behind that proxy, unless the proxy leads only to other

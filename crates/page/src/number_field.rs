@@ -7,7 +7,7 @@
 //! a line in `MEASURES` there. Test: `crates/board/tests/suite/typed_numbers.rs`.
 
 use faultline_quantity::typed::{Field, Reading, Typed, Wrong};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -207,7 +207,7 @@ impl NumberField {
             Reading::Wrong(wrong) if self.is_left => match wrong {
                 Wrong::NoNumber => text!("typed.no-number", typed),
                 Wrong::Unit(unit) if field.units().is_empty() => text!("typed.no-unit", unit),
-                Wrong::Unit(unit) => text!("typed.unit", unit, units = field.units().join(", ")),
+                Wrong::Unit(unit) => text!("typed.unit", unit, units = field.units().join(separator())),
                 Wrong::Range(number) => {
                     let (least, most) = field.range();
                     let (read, least) = (field.written(*number), field.written(least));

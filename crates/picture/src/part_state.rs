@@ -6,7 +6,7 @@ use faultline_measure::written::whole;
 use faultline_scenario::kind::Kind;
 use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, PartFrame, PartLayout};
 use faultline_session::titles::part_title;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Finds a part's state in a snapshot of the run. Returns a "not running" state if the run does not have the
 /// part yet.
@@ -37,7 +37,7 @@ pub fn describe_part(part: &PartLayout, frames: &[PartFrame]) -> String {
     let now = frame_of(part, frames);
     let cause = now.is_cause.then(|| text!("part.cause").to_string());
     let clauses = [Some(part_title(part)), count(part), Some(now.words.clone()), waiting(&now), cause];
-    Vec::from_iter(clauses.into_iter().flatten()).join(", ")
+    Vec::from_iter(clauses.into_iter().flatten()).join(separator())
 }
 
 impl CardState {
@@ -64,7 +64,7 @@ impl CardState {
             ([only], Condition::Down | Condition::CutOff) if part.nodes.len() > 1 => {
                 let state =
                     if now.condition == Condition::Down { text!("part.down") } else { text!("part.cut-off") };
-                format!("{} {state}", cluster.nodes[usize::from(**only)].caption.replace(", ", " "))
+                format!("{} {state}", cluster.nodes[usize::from(**only)].caption.replace(separator(), " "))
                     .trim()
                     .to_string()
             }
@@ -74,7 +74,7 @@ impl CardState {
         let regions = regions.map(|(name, _)| faultline_texts::name(name).to_string());
         let words =
             Vec::from_iter([words].into_iter().chain(waiting(&now)).chain(count(part)).chain(regions))
-                .join(", ");
+                .join(separator());
         CardState {
             tone: match now.condition {
                 Condition::Calm => Tone::Calm,

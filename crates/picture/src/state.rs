@@ -5,7 +5,7 @@ use crate::{Card, TEXT_INSET, TEXT_SIZE};
 use faultline_scenario::names::{CLIENT, CONFIG, MYSQL, RING_NODE};
 use faultline_session::answers::percent;
 use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, NodeLayout};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Number of steps of a utilization bar. Rounding to steps means that a card is redrawn only when it looks
 /// different.
@@ -134,7 +134,7 @@ fn of_several(nodes: &[Node], worst: &Node, shows_primaries: bool) -> String {
         (counted().filter(|node| node.condition == worst.condition).count(), counted().count());
     let trouble = trouble(worst).map(|state| match alike {
         1 if !worst.fixed.caption.is_empty() && worst.condition != Condition::Waiting => {
-            format!("{} {state}", worst.fixed.caption.replace(", ", " "))
+            format!("{} {state}", worst.fixed.caption.replace(separator(), " "))
         }
         _ if alike == all => state.to_string(),
         some => text!("part.some", some, nodes = all, state),
@@ -156,7 +156,7 @@ fn of_several(nodes: &[Node], worst: &Node, shows_primaries: bool) -> String {
     }
     let believers = nodes.iter().filter(|node| node.now.up && !node.now.believes_dead.is_empty()).count();
     clauses.extend((believers > 0).then(|| text!("picture.believers", count = believers)));
-    clauses.join(", ")
+    clauses.join(separator())
 }
 
 fn of_users(nodes: &[Node]) -> (Tone, Condition, String) {
@@ -207,7 +207,7 @@ fn of_node(node: &Node) -> String {
     if has_cores && now.bottleneck.is_none() && (clauses.is_empty() || now.load >= LOAD_NAMED_FROM) {
         clauses.push(busy(&[*node]));
     }
-    node.with_range(clauses.join(", "))
+    node.with_range(clauses.join(separator()))
 }
 
 fn load(nodes: &[Node]) -> f32 {
@@ -226,7 +226,7 @@ pub(crate) fn fitted(words: &str, card: &Card) -> Vec<String> {
     }
     let width = (card.rect.width - 2.0 * TEXT_INSET) / REGULAR;
     let fits = |line: &str| width_of(line, TEXT_SIZE) <= width;
-    let mut clauses = words.split(", ");
+    let mut clauses = words.split(separator());
     let mut lines = wrapped(clauses.next().unwrap_or_default(), width, TEXT_SIZE);
     if lines.len() > card.lines {
         let rest = lines.split_off(card.lines - 1).join(" ");
@@ -236,7 +236,12 @@ pub(crate) fn fitted(words: &str, card: &Card) -> Vec<String> {
     for clause in clauses {
         let has_room = lines.len() < card.lines;
         match lines.last_mut() {
-            Some(last) if fits(&format!("{last}, {clause}")) => *last = format!("{last}, {clause}"),
+            Some(last)
+                if let longer = [last.as_str(), clause].join(separator())
+                    && fits(&longer) =>
+            {
+                *last = longer
+            }
             _ if has_room && fits(clause) => lines.push(clause.to_string()),
             _ => break,
         }

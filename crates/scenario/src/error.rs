@@ -2,11 +2,11 @@
 //!
 //! No error leaves any state changed, because a rejected scenario is never used.
 
-use super::limits::TEXT_BYTES_MAX;
+use super::limits::{EVEN_NODES, TEXT_BYTES_MAX};
 use super::schema::SCENARIO_VERSION;
 use faultline_setting::OutOfRange;
 pub use faultline_setting::shortened;
-use faultline_texts::text;
+use faultline_texts::{in_english, separator, text};
 use std::fmt;
 use thiserror::Error;
 
@@ -57,28 +57,51 @@ impl UnknownName {
         let nearest = nearest(name, possible.iter().map(String::as_str)).map(str::to_string);
         UnknownName { what, name: shortened(name), nearest, possible }
     }
+
+    fn message(&self, what: &str) -> String {
+        let problem = match &self.nearest {
+            Some(nearest) => text!("refusal.unknown-near", what, name = self.name, nearest),
+            None => text!("refusal.unknown", what, name = self.name),
+        };
+        let shown = &self.possible[..self.possible.len().min(POSSIBLE_SHOWN_MAX)];
+        let names = shown.join(separator());
+        match self.possible.len() - shown.len() {
+            _ if shown.is_empty() => text!("refusal.none-possible", problem),
+            0 => text!("refusal.possible", problem, names),
+            more => {
+                let names = text!("said.and_more", names, more);
+                text!("refusal.possible", problem, names)
+            }
+        }
+    }
 }
 
 impl fmt::Display for UnknownName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "there is no {} `{}`", self.what, self.name)?;
-        if let Some(nearest) = &self.nearest {
-            write!(f, "; did you mean `{nearest}`?")?;
-        } else {
-            write!(f, ".")?;
-        }
-        match self.possible.len() {
-            0 => write!(f, " There are none here"),
-            count => {
-                let shown = &self.possible[..count.min(POSSIBLE_SHOWN_MAX)];
-                write!(f, " Possible: {}", shown.join(", "))?;
-                match count - shown.len() {
-                    0 => Ok(()),
-                    more => write!(f, " and {more} more"),
-                }
-            }
-        }
+        f.write_str(&match translated_item(self.what) {
+            Some(what) => self.message(what),
+            None => in_english(|| self.message(self.what)),
+        })
     }
+}
+
+/// Translates a kind of item that the page lets users name. Returns `None` for those that only files name.
+fn translated_item(what: &str) -> Option<&'static str> {
+    Some(match what {
+        "key" => text!("refusal.unknown.key"),
+        "kind of data" => text!("refusal.unknown.kind-of-data"),
+        "kind of request" => text!("refusal.unknown.kind-of-request"),
+        "MySQL server" => text!("refusal.unknown.mysql-server"),
+        "node" => text!("refusal.unknown.node"),
+        "node or client" => text!("refusal.unknown.node-or-client"),
+        "node that users call" => text!("refusal.unknown.node-that-users-call"),
+        "part" => text!("refusal.unknown.part"),
+        "region" => text!("refusal.unknown.region"),
+        "ring node" => text!("refusal.unknown.ring-node"),
+        "role" => text!("refusal.unknown.role"),
+        "zone" => text!("refusal.unknown.zone"),
+        _ => return None,
+    })
 }
 
 impl ScenarioError {
@@ -119,22 +142,72 @@ impl ScenarioError {
 
 impl From<OutOfRange> for ScenarioError {
     fn from(OutOfRange { field, problem }: OutOfRange) -> ScenarioError {
-        ScenarioError::WrongField {
-            field,
-            problem: translated_range(&problem).unwrap_or(problem),
-            line: None,
-        }
+        ScenarioError::WrongField { field, problem: translated(problem), line: None }
     }
 }
 
-/// Translates the message of a number's range check, or returns `None` for any other message.
-/// `faultline-setting` words it in English, because protocols use that crate and must not depend on texts.
+/// Translates the message of a range check, and returns any other message unchanged. `faultline-setting` and
+/// the engine word these in English, because protocols use those crates and must not depend on texts.
+pub(crate) fn translated(problem: String) -> String {
+    translated_text(&problem)
+        .or_else(|| translated_length(&problem))
+        .or_else(|| translated_range(&problem))
+        .or_else(|| translated_parameter(&problem))
+        .unwrap_or(problem)
+}
+
+/// Translates the message about a blank string, or one with control characters.
+fn translated_text(problem: &str) -> Option<String> {
+    if problem == "is blank; it must say something" {
+        return Some(text!("refusal.blank").to_string());
+    }
+    let value =
+        problem.strip_prefix("is \"")?.strip_suffix("\"; it must be one line without control characters")?;
+    Some(text!("refusal.one-line", value))
+}
+
+/// Translates the message about the length of a string or a list.
+fn translated_length(problem: &str) -> Option<String> {
+    let (found, range) = problem.strip_prefix("has ")?.split_once("; it must have ")?;
+    let ((count, what), (least, most)) = (found.split_once(' ')?, range.split_once(" to ")?);
+    let what = match what {
+        "characters" => text!("refusal.counted.characters"),
+        "clusters" => text!("refusal.counted.clusters"),
+        "entries" => text!("refusal.counted.entries"),
+        "faults" => text!("refusal.counted.faults"),
+        "groups" => text!("refusal.counted.groups"),
+        "names" => text!("refusal.counted.names"),
+        "notes" => text!("refusal.counted.notes"),
+        "parts" => text!("refusal.counted.parts"),
+        "prices" => text!("refusal.counted.prices"),
+        "ranges" => text!("refusal.counted.ranges"),
+        "regions" => text!("refusal.counted.regions"),
+        "steps" => text!("refusal.counted.steps"),
+        "wires" => text!("refusal.counted.wires"),
+        _ => return None,
+    };
+    Some(text!("refusal.length", count, what, least, most))
+}
+
+/// Translates the message about a distribution's parameter, which begins with the parameter's name.
+fn translated_parameter(problem: &str) -> Option<String> {
+    let (name, rest) = problem.split_once(' ')?;
+    let time = rest.strip_suffix(" (milliseconds)");
+    let problem = match rest.strip_suffix("; it must be a number greater than 0") {
+        Some(found) => text!("refusal.positive", value = found.strip_prefix("is ")?),
+        None => translated_range(time.unwrap_or(rest))?,
+    };
+    Some(text!("refusal.parameter", name, problem, is_time = time.is_some()))
+}
+
+/// Translates the message about a number.
 fn translated_range(problem: &str) -> Option<String> {
     let (value, rule) = problem.strip_prefix("is ")?.split_once("; it must be ")?;
     let whole = rule.contains("a whole number ");
     let Some((before, range)) = rule.split_once(if whole { "a whole number " } else { "a number " }) else {
         let (least, rest) = rule.strip_prefix("0, ")?.split_once(" or ")?;
         let (most, because) = rest.split_once(": ")?;
+        let because = if because == EVEN_NODES { text!("refusal.even-nodes") } else { because };
         return Some(text!("refusal.range-only", value, least, most, because));
     };
     if let Some(range) = range.strip_prefix("greater than ").filter(|_| before.is_empty()) {

@@ -7,7 +7,7 @@ use super::limits::*;
 use super::names::ring_node_number;
 use faultline_engine::Distribution;
 use faultline_setting::{Settings, above_zero, entries};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use serde::{Deserialize, Serialize};
 
 /// Selects nodes: every node that matches any of the fields.
@@ -67,7 +67,11 @@ impl Selector {
             return text!("said.fault.everything").to_string();
         }
         let mut parts: Vec<String> = self.zones.iter().map(|zone| text!("said.fault.zone", zone)).collect();
-        parts.extend(self.regions.iter().map(|region| text!("said.fault.region", region)));
+        parts.extend(
+            self.regions
+                .iter()
+                .map(|region| text!("said.fault.region", region = faultline_texts::name(region))),
+        );
         parts.extend(self.roles.iter().map(|role| text!("said.fault.every", role)));
         parts.extend(self.parts.iter().cloned());
         parts.extend(self.nodes.iter().cloned());
@@ -80,7 +84,7 @@ impl Selector {
             1 => parts.remove(0),
             _ => {
                 let last = parts.pop().expect("two parts or more");
-                text!("said.fault.list", nodes = parts.join(", "), last)
+                text!("said.fault.list", nodes = parts.join(separator()), last)
             }
         }
     }

@@ -25,7 +25,7 @@ use super::error::UnknownName;
 use super::fault::FaultSpec;
 use super::kind::Kind as PartKind;
 use super::names;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -173,7 +173,7 @@ impl FaultModel {
         }
         for (name, number) in [("at_a_time", self.at_a_time), ("in_all", self.in_all)] {
             if !(1..=FAULTS_MAX).contains(&number) {
-                return Err(format!("`{name}` is {number}; it must be from 1 to {FAULTS_MAX}"));
+                return Err(text!("refusal.model-range", name, value = number, most = FAULTS_MAX));
             }
         }
         let spans = [
@@ -182,7 +182,7 @@ impl FaultModel {
         ];
         for (name, ms, most) in spans {
             if !(1.0..=most).contains(&ms) {
-                return Err(format!("`{name}` is {ms}; it must be from 1 to {most}"));
+                return Err(text!("refusal.model-range", name, value = ms, most));
             }
         }
         Ok(())
@@ -193,7 +193,7 @@ impl FaultModel {
         let kinds: Vec<&str> = self.kinds.iter().map(|kind| kind.describe()).collect();
         let mut said = vec![text!(
             "model.allows",
-            kinds = kinds.join(", "),
+            kinds = kinds.join(separator()),
             at_a_time = self.at_a_time.min(self.in_all),
             in_all = self.in_all,
             least = self.shortest_ms / 1e3,
@@ -215,7 +215,7 @@ fn in_words(list: &[String]) -> String {
         let kind = PartKind::ALL.into_iter().find(|kind| kind.spec().role == name);
         kind.filter(|_| !untitled.contains(&name)).map(PartKind::title)
     };
-    list.iter().map(|name| title(name).unwrap_or(name)).collect::<Vec<&str>>().join(", ")
+    list.iter().map(|name| title(name).unwrap_or(name)).collect::<Vec<&str>>().join(separator())
 }
 
 impl Serialize for FaultModel {

@@ -79,6 +79,9 @@ pub const RANGE_END_CHARS_MAX: usize = 4;
 #[cfg(not(target_arch = "wasm32"))]
 pub const RANGE_END: &str = "^[A-Z][A-Z0-9]{0,3}$";
 
+/// Why a configuration service cannot have two nodes. The text `refusal.even-nodes` has the same wording.
+pub(crate) const EVEN_NODES: &str = "an even number of nodes survives no more failures than one less";
+
 /// Maximum number of nodes in a ring, spares included.
 pub const RING_NODES_MAX: u32 = 1_000;
 /// Maximum number of replicas of one key.

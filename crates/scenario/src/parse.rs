@@ -12,12 +12,13 @@
 
 use super::document::{EXACT_MAX, ReadError, Step, at, line_of, parse_tree, read, read_closed};
 use super::drawn_defaults::written_out;
-use super::error::{ScenarioError, UnknownName, shortened};
+use super::error::{ScenarioError, UnknownName, shortened, translated};
 use super::limits::TEXT_BYTES_MAX;
 use super::migration::migrate_moved_fields;
 use super::schema::{SCENARIO_VERSION, Scenario};
 use super::script;
 use super::validate::validate;
+use faultline_texts::text;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -196,9 +197,13 @@ fn reworded_with(
     match text.rsplit_once(", expected ") {
         // The float is too large to identify one integer.
         Some((_, expected @ ("u64" | "i64"))) if found.and_then(Value::as_f64).is_some_and(is_inexact) => {
-            wrong(field, format!("is {is}; it must be {}, in digits alone", right(expected)))
+            let problem = translated(format!("is {is}; it must be {}", right(expected)));
+            wrong(field, text!("refusal.digits-alone", problem))
         }
-        Some((_, expected)) => wrong(field, format!("is {is}; it must be {}", right(expected))),
+        Some((_, "f64")) if let Some(Value::String(typed)) = found => {
+            wrong(field, text!("refusal.not-a-number", text = shortened(typed)))
+        }
+        Some((_, expected)) => wrong(field, translated(format!("is {is}; it must be {}", right(expected)))),
         None => wrong(field, text.to_string()),
     }
 }

@@ -163,7 +163,7 @@ pub struct SqlSection {
     /// survives the loss of one. With 0 nodes, an operator has to promote a replica by hand.
     #[setting(
         default = 1,
-        range = zero_or_one_of(1.0, 3.0, "an even number of nodes survives no more failures than one less"),
+        range = zero_or_one_of(1.0, 3.0, super::limits::EVEN_NODES),
         label = "Configuration service", choices(super::choices::config_nodes())
     )]
     pub config_nodes: u32,

@@ -15,7 +15,7 @@ use faultline_scenario::fault_model::Kind::{self, *};
 use faultline_scenario::kind::Kind as PartKind;
 use faultline_scenario::names::NodeRole;
 use faultline_scenario::promise::Promise;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -207,7 +207,7 @@ impl SingleFaults {
     pub(super) fn after(&self, setup: &SearchSetup, schedules: u32, is_at_limit: bool) -> SingleFaults {
         let (planned, tried) = (self.planned, schedules.min(self.planned));
         let is_cut_short = is_at_limit && tried < planned;
-        let kinds = Vec::from_iter(self.kinds.iter().map(|kind| kind.describe())).join(", ");
+        let kinds = Vec::from_iter(self.kinds.iter().map(|kind| kind.describe())).join(separator());
         let parts =
             (0..setup.design.parts.len()).filter(|part| setup.design.kind_of(*part) != PartKind::Users);
         let has_all_parts = parts.count() == self.parts.len()

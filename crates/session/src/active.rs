@@ -10,7 +10,7 @@ use faultline_measure::recorder::Counts;
 use faultline_measure::written::whole;
 use faultline_scenario::fault::{AdminOperation, FaultSpec};
 use faultline_scenario::names::NodeRole;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Minimum factor by which p99 latency must rise during a fault for the slowdown to be reported.
 const SLOWER_MIN: f32 = 2.0;
@@ -230,5 +230,5 @@ pub fn describe(touch: &FaultTouch) -> String {
     ];
     let parts: Vec<String> =
         parts.into_iter().filter(|(count, _)| *count > 0).map(|(_, part)| part).collect();
-    if parts.is_empty() { text!("said.touched.nothing").to_string() } else { parts.join(", ") }
+    if parts.is_empty() { text!("said.touched.nothing").to_string() } else { parts.join(separator()) }
 }

@@ -4,7 +4,7 @@ use super::sql_words::raft_words;
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::activity::{Activity, BrokenShards, Membership};
 use faultline_engine::NodeId;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Returns a node's one-line status, or `None` if the node reports no activity.
 pub(super) fn of_node(run: &ClusterRun, node: NodeId) -> Option<String> {
@@ -28,7 +28,7 @@ pub(super) fn of_node(run: &ClusterRun, node: NodeId) -> Option<String> {
             let keeps = (buffered > 0).then(|| text!("said.state.keeps_back", kept = buffered));
             let breaker =
                 broken.map(|broken| text!("said.state.breaker_open", shards = broken_shards(broken)));
-            keeps.into_iter().chain(breaker).collect::<Vec<_>>().join(", ")
+            keeps.into_iter().chain(breaker).collect::<Vec<_>>().join(separator())
         }
         Activity::ConnectionsExhausted { waiting, .. } => text!("said.state.connections", waiting),
         Activity::Moving { state, done: None } => membership(state).to_string(),

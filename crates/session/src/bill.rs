@@ -17,7 +17,7 @@ use faultline_measure::written::{decimals, whole};
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::prices::Provenance;
 use faultline_service::settings::Stored;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Returns a cluster's bill for the page. `None` if the cluster is not simulated locally.
 pub fn bill(session: &Session, cluster: u8) -> Option<Bill> {
@@ -291,7 +291,7 @@ fn busiest(hottest: &Hottest) -> String {
 
 fn effort_table(effort: &Effort) -> BillTable {
     let (processes, kinds) = (effort.processes, effort.parts.len());
-    let technologies = format!("{}: {}", effort.technologies.len(), effort.technologies.join(", "));
+    let technologies = format!("{}: {}", effort.technologies.len(), effort.technologies.join(separator()));
     let mut rows = vec![
         vec![text!("bill.parts").to_string(), text!("bill.parts.count", processes, kinds)],
         vec![text!("bill.technologies").to_string(), technologies],

@@ -262,7 +262,11 @@ fn belief_words(run: &ClusterRun, belief: PeerBelief) -> String {
 
 fn list(names: impl Iterator<Item = String>) -> String {
     let names: Vec<String> = names.collect();
-    if names.is_empty() { text!("inspector.nobody").to_string() } else { names.join(", ") }
+    if names.is_empty() {
+        text!("inspector.nobody").to_string()
+    } else {
+        names.join(faultline_texts::separator())
+    }
 }
 
 fn percent(share: f64) -> String {

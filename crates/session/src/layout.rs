@@ -18,7 +18,7 @@ use faultline_scenario::schema::{
     FencingMode, GossipPeers, LevelName, ReadFrom, RegionSection, ReplicationMode, WorkloadSection,
 };
 use faultline_sql::shard_map::ShardMap;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Largest ring size for which the picture draws all gossip links of a full mesh.
 const ALL_LINKED_MAX: u16 = 12;
@@ -70,7 +70,7 @@ pub fn layout(session: &Session) -> Layout {
 pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
     let parts = drawing.parts();
     let place = |key: &str| parts.iter().position(|part| part.key == key).map(|place| place as u8);
-    let wire = |(from, to)| Some(((place(from)?, place(to)?), drawing.data_of((from, to)).join(", ")));
+    let wire = |(from, to)| Some(((place(from)?, place(to)?), drawing.data_of((from, to)).join(separator())));
     let wires = drawing.wires().into_iter().filter_map(wire);
     let ran = |(from, to): (&str, &str)| {
         let key = |place: u8| cluster.parts[usize::from(place)].key.as_str();
@@ -119,7 +119,7 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
         wire_data: design
             .wires
             .iter()
-            .map(|wire| if design.has_own_kinds() { String::new() } else { wire.data().join(", ") })
+            .map(|wire| if design.has_own_kinds() { String::new() } else { wire.data().join(separator()) })
             .collect(),
         wire_meanings: design
             .wires
@@ -149,7 +149,7 @@ fn scope(wire: &Wire) -> String {
     let operations = wire.on.filter(|on| !is_usual(on)).map(|on| on.words().to_string());
     let share = wire.sampled_share();
     let percent = (share < 1.0).then(|| format!("{} %", (share * 1e4).round() / 1e2));
-    Vec::from_iter(operations.into_iter().chain(percent)).join(", ")
+    Vec::from_iter(operations.into_iter().chain(percent)).join(separator())
 }
 
 impl ClusterLayout {
@@ -277,7 +277,7 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
     let (idle, callers) = design.passed_by(workload);
     let callers =
         Vec::from_iter(callers.iter().map(|caller| faultline_texts::name(design.parts[*caller].name())))
-            .join(", ");
+            .join(separator());
     let (seats, board) = (&run.blueprint().directory.seats, design.board());
     let assists = |seat: &NodeSlot| {
         matches!(
@@ -308,7 +308,7 @@ fn summary(design: &Design) -> String {
         let title = |part: &Part| {
             faultline_texts::name(&part.content.kind().name_of(&part.key, part.name())).to_string()
         };
-        return Vec::from_iter(design.parts.iter().map(title)).join(", ");
+        return Vec::from_iter(design.parts.iter().map(title)).join(separator());
     }
     let mut parts = Vec::new();
     match (design.ring(), design.sql()) {
@@ -366,7 +366,7 @@ fn summary(design: &Design) -> String {
         }
         (None, None) => {}
     }
-    parts.join(", ")
+    parts.join(separator())
 }
 
 fn links(blueprint: &Blueprint) -> Vec<LinkLayout> {

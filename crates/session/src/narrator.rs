@@ -368,7 +368,7 @@ impl Narrator {
         let named: Vec<String> =
             nodes.iter().take(NAMED_MAX).map(|node| format!("**{}**", name(run, *node))).collect();
         let (one, more) = (nodes.len() == 1, nodes.len() - named.len());
-        let names = named.join(", ");
+        let names = named.join(faultline_texts::separator());
         Some((if more > 0 { text!("said.and_more", names, more) } else { names }, one))
     }
 
@@ -573,7 +573,10 @@ fn narrate_overlay(run: &ClusterRun, parts: u16, part_of: &[Option<u16>]) -> (Se
     let names: Vec<String> =
         members.take(NAMED_MAX).map(|(node, _)| format!("**{}**", name(run, NodeId(node as u16)))).collect();
     let are_more = size(smallest) > NAMED_MAX;
-    (Severity::Warning, text!("said.overlay_in_parts", parts, nodes = names.join(", "), are_more))
+    (
+        Severity::Warning,
+        text!("said.overlay_in_parts", parts, nodes = names.join(faultline_texts::separator()), are_more),
+    )
 }
 
 pub(super) fn name(run: &ClusterRun, node: NodeId) -> &str {

@@ -2,7 +2,7 @@
 
 use faultline_scenario::Scenario;
 use faultline_scenario::fault::FaultSpec;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use faultline_workload::recorded::{self, Recording};
 
 /// Reads a file of recorded traffic. A file that is not representative of its traffic is refused.
@@ -24,5 +24,5 @@ pub fn note_on_idle_faults(scenario: &Scenario) -> Option<String> {
         |fault: &&FaultSpec| matches!(fault, FaultSpec::LoadSpike { .. } | FaultSpec::HotKey { .. });
     let faults = scenario.faults.iter().map(|scheduled| &scheduled.fault);
     let idle: Vec<String> = faults.filter(is_idle).map(FaultSpec::describe).collect();
-    (!idle.is_empty()).then(|| text!("traffic.idle-faults", faults = idle.join(", ")))
+    (!idle.is_empty()).then(|| text!("traffic.idle-faults", faults = idle.join(separator())))
 }

@@ -13,7 +13,7 @@ use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::WorkloadSection;
 use faultline_scenario::script::Action;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use std::collections::BTreeSet;
 
 /// Returns warnings about unknown node names in faults (with the nearest known name), faults that cannot
@@ -83,7 +83,7 @@ pub fn warnings(session: &Session) -> Vec<String> {
             let is_shared = |queue: usize| design.readers(queue).count() > 1;
             let competes = design.parts_of(Kind::Queue).any(is_shared);
             let takers: Vec<&str> = takers.iter().map(|part| design.parts[*part].key.as_str()).collect();
-            let (copy, takers) = (&design.parts[copy].key, takers.join(", "));
+            let (copy, takers) = (&design.parts[copy].key, takers.join(separator()));
             warnings.push(match competes && !is_complete {
                 true => {
                     text!("said.bypassed.queue", design = faultline_texts::name(&design.name), copy, takers)
@@ -113,7 +113,7 @@ fn not_passed_on(design: &Design) -> Vec<String> {
         let behind = design
             .called_by(made.to)
             .filter(|wire| wire.meaning != Meaning::Invalidates && !is_fed_too(wire.to));
-        let parts = Vec::from_iter(behind.map(|wire| key(wire.to))).join(", ");
+        let parts = Vec::from_iter(behind.map(|wire| key(wire.to))).join(separator());
         (!parts.is_empty()).then(|| {
             text!(
                 "said.not-passed-on",
@@ -158,7 +158,7 @@ fn unreached(design: &Design) -> Option<String> {
     let idle = (0..design.parts.len()).filter(|part| !reached.contains(part)).filter(is_wired);
     let parts: Vec<&str> = idle.map(|part| design.parts[part].key.as_str()).collect();
     (!parts.is_empty()).then(|| {
-        text!("said.unreached", design = faultline_texts::name(&design.name), parts = parts.join(", "))
+        text!("said.unreached", design = faultline_texts::name(&design.name), parts = parts.join(separator()))
     })
 }
 
@@ -166,7 +166,7 @@ fn unreached(design: &Design) -> Option<String> {
 fn passed_by(design: &Design, workload: &WorkloadSection) -> Option<String> {
     let (idle, callers) = design.passed_by(workload);
     let keys = |parts: &BTreeSet<usize>| {
-        Vec::from_iter(parts.iter().map(|part| design.parts[*part].key.as_str())).join(", ")
+        Vec::from_iter(parts.iter().map(|part| design.parts[*part].key.as_str())).join(separator())
     };
     let has_connector = callers.iter().any(|caller| design.has_connector(*caller));
     (!callers.is_empty()).then(|| match has_connector {
@@ -201,7 +201,7 @@ fn unwritten(design: &Design, workload: &WorkloadSection) -> Option<String> {
     let only_read =
         design.wires.iter().any(|wire| wire.on.is_some()).then(|| &passed(false) - &passed(true))?;
     let stores = only_read.into_iter().filter(|part| design.is_store(*part) && !is_filled(*part));
-    let parts = Vec::from_iter(stores.map(|part| design.parts[part].key.as_str())).join(", ");
+    let parts = Vec::from_iter(stores.map(|part| design.parts[part].key.as_str())).join(separator());
     (!parts.is_empty()).then(|| text!("said.unwritten", design = faultline_texts::name(&design.name), parts))
 }
 

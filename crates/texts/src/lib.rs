@@ -12,16 +12,19 @@
 //! `docs/authoring/translating.md` explains how to make one. A text that is missing, or was translated from an older
 //! English wording, falls back to English.
 //!
-//! Never translated: errors in user-written files and links (the command line shows the same messages),
-//! output of the command line alone, and the identifiers of nodes, roles and checks. Names of designs and parts are
-//! translated only for display ([`name`]).
+//! Refusals that a user can cause on the page are translated. Never translated: errors that only a hand-written file
+//! or a link can cause, output of the command line alone, the keywords of typed steps, and identifiers: field paths,
+//! row keys, nodes, roles and checks. Names of designs and parts are translated only for display ([`name`]). Displayed
+//! lists are joined with [`separator`].
 
 mod numbers;
 mod translation;
 
 pub use numbers::localised;
 use std::fmt::Display;
-pub use translation::{MARKS, TAG, Translation, content, language, name, plain, stamp, translate};
+pub use translation::{
+    MARKS, TAG, Translation, choice, content, in_english, language, name, plain, separator, stamp, translate,
+};
 
 include!(concat!(env!("OUT_DIR"), "/english.rs"));
 

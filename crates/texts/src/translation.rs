@@ -64,6 +64,29 @@ pub fn language() -> &'static str {
     ACTIVE.get().tag.unwrap_or("en")
 }
 
+/// Runs `say` with English active, for a message that would otherwise be translated only in part.
+pub fn in_english(say: impl FnOnce() -> String) -> String {
+    let active = ACTIVE.take();
+    let said = say();
+    ACTIVE.set(active);
+    said
+}
+
+/// Returns the current language's separator between the items of a displayed list. Text fields and files
+/// always use `", "`, because they are parsed.
+pub fn separator() -> &'static str {
+    match language().split('-').next() {
+        Some("zh" | "ja") => "、",
+        _ => ", ",
+    }
+}
+
+/// Returns how a message refers to a choice. English messages also serve authors of files, so they use its
+/// `name` in files. Other languages use its `label` on the page.
+pub fn choice<'t>(name: &'t str, label: &'t str) -> &'t str {
+    if language() == "en" { name } else { label }
+}
+
 /// Hashes an English text, so that outdated translations can be detected. Carriage returns are ignored.
 pub fn stamp(english: &str) -> u32 {
     number(&english.replace('\r', ""))

@@ -1,6 +1,6 @@
 //! Checks that validation errors are reworded for the board, and come with fixes that help.
 
-use faultline_board::refusal::{Fix, fixes, in_words};
+use faultline_board::refusal::{Fix, fixes, in_words, with_choices};
 use faultline_board::{Drawing, Kind};
 use serde_json::{Value, json};
 
@@ -74,15 +74,24 @@ fn a_queue_that_cannot_hold_conditional_writes_is_offered_to_only_tell_of_them()
     assert_eq!(fixes(&drawn, 0, "queue")[0], Fix::Mean { from: "app".into(), to: "queue".into(), meaning });
 }
 
+/// Activates a bundled translation on this thread.
+fn speak(tag: &str, file: &str) {
+    let texts: Value = serde_json::from_str(file).expect("it is JSON");
+    let texts = texts.as_object().expect("it is an object").iter();
+    let texts = texts.filter_map(|(key, text)| Some((key.as_str(), text.as_str()?)));
+    faultline_texts::translate(texts.chain([(faultline_texts::TAG, tag)]));
+}
+
+fn reason(parts: Value, wires: Value) -> String {
+    let refused = faultline_scenario::parse::from_tree(&scenario(&parts, &wires), None);
+    refused.map_or_else(|error| error.to_string(), |_| String::new())
+}
+
 #[test]
 fn reasons_are_german_when_german_is_spoken() {
-    let german: Value =
-        serde_json::from_str(include_str!("../../../../static/texts/de.json")).expect("it is JSON");
-    let texts = german.as_object().expect("it is an object").iter();
-    faultline_texts::translate(texts.filter_map(|(key, text)| Some((key.as_str(), text.as_str()?))));
-    let reason = |parts: Value, wires: Value| {
-        let refused = faultline_scenario::parse::from_tree(&scenario(&parts, &wires), None);
-        refused.map_or_else(|error| error.to_string(), |_| String::new())
+    speak("de", include_str!("../../../../static/texts/de.json"));
+    let of_database = |settings: Value| {
+        reason(json!({"users": {"users": {}}, "db": {"database": settings}}), json!([["users", "db"]]))
     };
     let reasons = [
         (reason(json!({"users": {"users": {}}}), json!([])), "erreichen nichts: Ziehe"),
@@ -97,9 +106,32 @@ fn reasons_are_german_when_german_is_spoken() {
             ),
             "erlaubt ist eine ganze Zahl von",
         ),
+        (of_database(json!({"config_nodes": 2})), "Eine gerade Zahl von Knoten"),
+        (of_database(json!({"shards": [{"from": "B", "to": "Z"}]})), "muss mit A beginnen"),
+        (of_database(json!({"shards": []})), "hat 0 Bereiche"),
+        (reason(json!({"Users": {"users": {}}}), json!([])), "hat einen Baustein namens"),
+        // Only a file can have an unknown field.
+        (of_database(json!({"colour": 1})), "there is no field `colour`"),
     ];
     faultline_texts::Translation::default().speak();
     for (said, expected) in reasons {
         assert!(said.contains(expected), "{said:?} lacks {expected:?}");
     }
+}
+
+#[test]
+fn chinese_reasons_have_translated_names_and_choices_and_the_chinese_separator() {
+    let problem = "把 db 设为 last_write_wins";
+    let label = |name: &str| (name == "last_write_wins").then(|| "后写胜出".to_string());
+    assert_eq!(with_choices(problem, label), problem, "English keeps the names of choices");
+
+    speak("zh", include_str!("../../../../static/texts/zh.json"));
+    let unknown = reason(json!({"users": {"users": {}}, "db": {"database": {}}}), json!([["users", "gone"]]));
+    let drawing = Drawing::new(json!({"parts": {"db": {"ring": {"name": "Posts"}}}}));
+    let said = in_words(&with_choices(problem, label), &drawing, |_| None);
+    let posts = faultline_texts::name("Posts");
+    faultline_texts::Translation::default().speak();
+    assert!(unknown.contains("不存在") && unknown.contains('、'), "{unknown}");
+    assert_ne!(posts, "Posts", "a bundled name has no translation");
+    assert_eq!(said, format!("把 {posts} 设为 “后写胜出”"));
 }

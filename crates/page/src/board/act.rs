@@ -176,7 +176,7 @@ impl Editor {
             Act::Count(key, step) => self.count(props, &key, step),
             Act::Rename(key, name) => self.draw(props, &key, |drawing| {
                 drawing.rename(&key, &name);
-                Ok(text!("board.renamed", part = drawing.name(&key)))
+                Ok(text!("board.renamed", part = drawing.shown_name(&key)))
             }),
             Act::AddNoteAt(event) => self.add_note(props, Some(self.point(&event))),
             Act::ChangeNote(number, text) => self.change_note(props, number, |note| note.text = text),

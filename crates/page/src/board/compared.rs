@@ -5,7 +5,7 @@ use crate::design::SwitchId;
 use crate::number;
 use faultline_board::refusal::Fix;
 use faultline_session::frame::Figures;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Minimum number of invoked operations for metrics to be meaningful.
 const ASKED_MIN: u64 = 40;
@@ -139,7 +139,7 @@ impl Baseline {
             let usd_more = number::dollars(usd.abs());
             parts.push(text!("board.dollars", is_more = usd > 0.0, usd = usd_more));
         }
-        Some(Toast::change(self.cluster, format!("{}: {}", self.what, parts.join(", "))))
+        Some(Toast::change(self.cluster, format!("{}: {}", self.what, parts.join(separator()))))
     }
 }
 

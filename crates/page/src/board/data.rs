@@ -8,7 +8,7 @@ use crate::name_field::{NameField, name_field};
 use faultline_board::Drawing;
 use faultline_board::Kind;
 use faultline_board::data::{data_as_typed, data_of, name_data, name_derived};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use yew::prelude::*;
 
 impl Editor {
@@ -59,14 +59,14 @@ impl Editor {
             let is_other = is_split && !drawing.kind(to).is_some_and(is_copy);
             let field = NameField {
                 class: "",
-                label: drawing.name(to),
+                label: drawing.shown_name(to),
                 hint: if is_other { text!("board.data-others") } else { text!("board.data-all") },
                 text: data_as_typed(&self.design.draft, usize::from(props.cluster), (from, to)),
                 done: self.act.reform(move |typed| Act::NameData(caller.clone(), called.clone(), typed)),
             };
             html! {
                 <label class="board-data" key={to.to_string()}>
-                    <span>{ faultline_texts::name(&drawing.name(to)).to_string() }</span>
+                    <span>{ drawing.shown_name(to) }</span>
                     { name_field(format!("data-{from}-{to}"), field) }
                 </label>
             }
@@ -76,7 +76,7 @@ impl Editor {
             <fieldset class="board-kinds">
                 <legend>{ text!("board.data") }</legend>
                 <p>{ about }</p>
-                if kinds.len() > 1 { <p>{ text!("board.data-kinds", kinds = kinds.join(", ")) }</p> }
+                if kinds.len() > 1 { <p>{ text!("board.data-kinds", kinds = kinds.join(separator())) }</p> }
                 { for asked.iter().map(row) }
             </fieldset>
         }
@@ -85,14 +85,14 @@ impl Editor {
     pub(super) fn name_derived(&mut self, props: &BoardEditor, (from, to): (&str, &str), typed: &str) {
         let mut draft = (*self.design.draft).clone();
         name_derived(&mut draft, usize::from(props.cluster), (from, to), typed);
-        let to = self.drawing(props).name(to);
+        let to = self.drawing(props).shown_name(to);
         self.apply(props, draft, text!("board.data-named", part = to));
     }
 
     pub(super) fn name_data(&mut self, props: &BoardEditor, (from, to): (&str, &str), typed: &str) {
         let mut draft = (*self.design.draft).clone();
         name_data(&mut draft, usize::from(props.cluster), (from, to), typed);
-        let to = self.drawing(props).name(to);
+        let to = self.drawing(props).shown_name(to);
         self.apply(props, draft, text!("board.data-named", part = to));
     }
 }

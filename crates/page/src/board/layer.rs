@@ -12,7 +12,7 @@ use faultline_board::layout::{Pair, Placed};
 use faultline_board::{Drawing, NAME_CHARS_MAX};
 use faultline_picture::{CARD_HEIGHT, Label, Wire, describe_part};
 use faultline_session::frame::{ClusterLayout, PartLayout};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use yew::prelude::*;
 
 /// Size of the placeholder box shown while a part is dragged from the palette.
@@ -116,7 +116,7 @@ impl<'l> Layer<'l> {
         );
         html! {
             <path {class} d={Curve::through(wire.path.iter().copied()).path()} onclick={self.act.reform(move |_| Act::Select(selected.clone()))}>
-                <title>{ Vec::from_iter(Label::words(cluster, number)).join(", ") }</title>
+                <title>{ Vec::from_iter(Label::words(cluster, number)).join(separator()) }</title>
             </path>
         }
     }

@@ -21,7 +21,7 @@ impl Editor {
         let (cluster, key) = part_of(field).unwrap_or((self.touched, ""));
         let drawing = self.drawing(&all.one(cluster));
         let mut named = None;
-        let problem = in_words(problem, &drawing, |path| {
+        let problem = in_words(&self.design.with_choices(field, problem), &drawing, |path| {
             let switch = self.setting_called(path, cluster, key)?;
             named = named.or(Some(switch.place));
             Some(switch.text("label").to_string())
@@ -29,7 +29,7 @@ impl Editor {
         self.before = None;
         self.set(all, Change::Refused { field: field.clone(), problem: problem.clone() });
         let blamed = self.design.refusal.as_ref().and_then(|refusal| self.design.switch_at(refusal.place?));
-        let (part, place) = (drawing.name(key), blamed.as_ref().map(|switch| switch.place));
+        let (part, place) = (drawing.shown_name(key), blamed.as_ref().map(|switch| switch.place));
         let has_figures = designs(&self.design.running).get(usize::from(cluster)).is_some_and(has_users);
         let (wire, rest_runs) = (wire_of(field, &drawing), all.running.rest_runs);
         let earlier = self.toast.take().filter(|toast| toast.tone == Tone::Refused);
@@ -124,7 +124,7 @@ pub fn in_board_words(error: &str, scenario: &str) -> String {
     let drawing = Drawing::new(
         parse_tree(scenario).unwrap_or_default()["clusters"][usize::from(cluster)]["design"].clone(),
     );
-    let (part, problem) = (drawing.name(key), in_words(problem, &drawing, |_| None));
+    let (part, problem) = (drawing.shown_name(key), in_words(problem, &drawing, |_| None));
     // The setting's path follows a prefix such as `clusters[0].design.parts.db.database`.
     match field.splitn(6, '.').nth(5).map(|path| path.replace(['_', '.'], " ")) {
         Some(setting) => text!("board.setting-refused", setting, part, problem),

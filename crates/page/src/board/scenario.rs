@@ -153,8 +153,11 @@ impl ScenarioSettings {
     fn link_to_setting(&self, switch: &Switch) -> Html {
         let place = switch.place;
         let lead = self.act.reform(move |_: MouseEvent| Act::LeadTo(place));
-        let cluster =
-            self.layout.clusters.get(switch.scope.number).map_or("", |cluster| cluster.name.as_str());
+        let cluster = self
+            .layout
+            .clusters
+            .get(switch.scope.number)
+            .map_or("", |cluster| faultline_texts::name(&cluster.name));
         let mut stands_in = vec![cluster, switch.scope.name.as_str(), switch.text("part")];
         stands_in.dedup();
         html! {

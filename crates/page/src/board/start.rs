@@ -131,7 +131,7 @@ impl Editor {
                 if !listed.is_empty() {
                     <select aria-label={words} {onchange}>
                         <option value="" selected=true disabled=true>{ words }</option>
-                        { for listed.iter().map(|listed| html! { <option value={listed.name.clone()}>{ listed.name.replace('-', " ") }</option> }) }
+                        { for listed.iter().map(|listed| html! { <option lang="en" value={listed.name.clone()}>{ listed.name.replace('-', " ") }</option> }) }
                     </select>
                 }
             }

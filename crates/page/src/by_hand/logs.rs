@@ -3,7 +3,7 @@
 
 use super::picture::hue;
 use faultline_by_hand::playback::{Group, LogEntry, ServerLog};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use yew::prelude::*;
 
 /// Renders the Raft logs. `expire` is called with a server's name to force its election timeout.
@@ -35,7 +35,7 @@ pub fn logs(groups: &[Group], expire: Option<&Callback<String>>) -> Html {
 fn server(server: &ServerLog, expire: Option<&Callback<String>>) -> Html {
     let name = server.name.clone();
     let onclick = expire.map(|expire| expire.reform(move |_: MouseEvent| name.clone()));
-    let title = server.title.split_once(", ").map_or(server.title.as_str(), |(_, own)| own);
+    let title = server.title.split_once(separator()).map_or(server.title.as_str(), |(_, own)| own);
     let timer = |(left, longest): (u32, u32)| {
         let label = text!("hand.raft.expire", node = server.title, ms = left);
         html! {

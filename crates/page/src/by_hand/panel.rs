@@ -8,7 +8,7 @@ use faultline_by_hand::edit::{self, FAULTS};
 use faultline_by_hand::playback::{Exchange, Message, MessageState, Played, Target, Tone};
 use faultline_learn::figure::Figure;
 use faultline_scenario::script::{Action, Label, Lifted, Request, Script, Verb};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use faultline_workload::operation::Number;
 use std::collections::BTreeMap;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
@@ -244,7 +244,7 @@ impl ByHand {
                 let values: Vec<&str> = message.chips.iter().map(|chip| chip.text.as_str()).collect();
                 let has_other_keys = all.iter().any(|other| other.key != message.key);
                 let label = if has_other_keys { format!("{} {}", message.label, message.key) } else { message.label.clone() };
-                let (before, what) = if values.is_empty() { (String::new(), label) } else { (label + " ", values.join(", ")) };
+                let (before, what) = if values.is_empty() { (String::new(), label) } else { (label + " ", values.join(separator())) };
                 let way = text!("hand.way", from = design.nodes[message.from].title, to = design.nodes[message.to].title);
                 let subject = if is_several { format!("{before}{what} {way} ({})", faultline_texts::name(&design.name)) } else { format!("{before}{what} {way}") };
                 let named = || edit::selector(design, all, index);

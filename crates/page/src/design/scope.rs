@@ -11,6 +11,7 @@ const NOT_OF_COUNTING_SERVICE: [&str; 4] = ["task", "attempts", "one_thread", "t
 const NOT_OF_AGGREGATORS: [&str; 4] = ["attempts", "one_thread", "hot_windows", "enrichment"];
 
 pub struct Scope {
+    /// The heading of these settings, in the current language.
     pub name: String,
     /// The `cluster` value under which `switches.json` lists this group of settings. Empty for settings
     /// shared by all clusters.
@@ -57,7 +58,7 @@ impl Scope {
 
     /// Returns the groups of settings of a prebuilt cluster and of the counting service in front of it.
     fn finished(kind: &str, section: &Value, number: usize) -> [Scope; 2] {
-        let name = section["name"].as_str().unwrap_or_default();
+        let name = faultline_texts::name(section["name"].as_str().unwrap_or_default());
         let scope = |name: String, kind: &str, path: &[&str]| Scope {
             name,
             kind: kind.to_string(),
@@ -81,7 +82,7 @@ impl Scope {
             let given = section["name"].as_str().unwrap_or_default();
             let kind = Kind::of(kind)?;
             let (of, stem) = switches_of(kind);
-            let name = kind.name_of(key, given);
+            let name = faultline_texts::name(&kind.name_of(key, given)).to_string();
             let without = match kind {
                 Kind::Workers if counts_views => &NOT_OF_COUNTING_SERVICE[..],
                 Kind::Workers if section_adds_up(section) => &NOT_OF_AGGREGATORS[..],

@@ -162,6 +162,7 @@ impl Design {
             }
         });
         let place = blamed.map(|(_, place)| place);
+        let problem = self.with_choices(field, problem);
         let words = match place {
             Some(_) if problem.starts_with("there ") => format!("{problem}."),
             Some(_) => text!("design.refused", problem),
@@ -169,6 +170,28 @@ impl Design {
         };
         let name = field.rsplit('.').next().unwrap_or(field);
         self.refusal = Some(Refusal { place, words, named: format!("`{name}` {problem}.") });
+    }
+
+    /// Replaces the names of choices in an error about `field` with their translated labels.
+    pub fn with_choices(&self, field: &str, problem: &str) -> String {
+        let mut labels = Vec::new();
+        self.each(|switch| {
+            let is_blamed = switch.field() == field;
+            for choice in switch.choices() {
+                // A plain word such as `events` may be the user's own name for something else.
+                let name = choice["value"].as_str().or(choice["has"].as_str());
+                let name = name.filter(|name| is_blamed || name.contains('_'));
+                if let Some((name, label)) = name.zip(choice["label"].as_str()) {
+                    labels.insert(
+                        if is_blamed { 0 } else { labels.len() },
+                        (name.to_string(), label.to_string()),
+                    );
+                }
+            }
+        });
+        faultline_board::refusal::with_choices(problem, |name| {
+            labels.iter().find(|(known, _)| known == name).map(|(_, label)| label.clone())
+        })
     }
 
     /// Describes each setting that applying a real system's defaults would change.

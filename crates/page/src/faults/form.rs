@@ -9,7 +9,7 @@ use crate::number;
 use crate::shared::Shared;
 use crate::view::{View, draw};
 use faultline_session::frame::Layout;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use web_sys::SubmitEvent;
 use yew::prelude::*;
 
@@ -214,7 +214,7 @@ fn sides(
         html! { <label class="chip-choice"><input type="checkbox" {checked} {onchange} /><span>{ titles.put_into(name) }</span></label> }
     };
     let cluster = |(clusters, names): (Vec<&str>, Vec<String>)| {
-        html! { <><h3>{ Vec::from_iter(clusters.into_iter().map(faultline_texts::name)).join(", ") }</h3><div class="chips">{ for names.iter().map(node) }</div></> }
+        html! { <><h3>{ Vec::from_iter(clusters.into_iter().map(faultline_texts::name)).join(separator()) }</h3><div class="chips">{ for names.iter().map(node) }</div></> }
     };
     html! {
         <>

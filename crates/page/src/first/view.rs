@@ -8,7 +8,7 @@ use faultline_learn::first_minute::Step;
 use faultline_scenario::names::CONFIG;
 use faultline_session::frame::Line;
 use faultline_session::frame::{NodeFrame, NodeLayout};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use std::collections::VecDeque;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -82,7 +82,9 @@ impl First {
         // Hide epochs and shard map versions from newcomers.
         let plain = |(node, now): (&NodeLayout, &NodeFrame)| match () {
             () if node.role == CONFIG => NodeFrame { state: String::new(), ..now.clone() },
-            () if now.primary => NodeFrame { state: now.state.split(',').take(1).collect(), ..now.clone() },
+            () if now.primary => {
+                NodeFrame { state: now.state.split(separator()).take(1).collect(), ..now.clone() }
+            }
             () => now.clone(),
         };
         let states = Rc::new(nodes.iter().zip(run.clusters[cluster].nodes.iter()).map(plain).collect());

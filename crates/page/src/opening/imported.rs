@@ -5,7 +5,7 @@ use crate::dialog::Dialog;
 use faultline_board::Drawing;
 use faultline_compose::{Imported, import};
 use faultline_scenario::parse::from_tree;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use yew::prelude::*;
 
 /// Imports a Compose file and builds the dialog that summarises it. The error is a message for the user.
@@ -35,7 +35,7 @@ pub fn panel(file: &str, compose: &str, send: &Callback<Message>) -> Result<Html
             <p>{ text!("import.private") }</p>
             <p><button class="primary" {onclick}>{ text!("import.open") }</button></p>
             <h3>{ text!("import.parts") }</h3>
-            <p>{ parts.join(", ") }</p>
+            <p>{ parts.join(separator()) }</p>
             { list(text!("import.guessed"), guessed) }
             { list(text!("import.left-out"), left_out) }
         </Dialog>

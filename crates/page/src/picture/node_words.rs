@@ -5,7 +5,7 @@ use faultline_picture::{Card, CardState};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::RING_NODE;
 use faultline_session::frame::{ArcKind, ClusterLayout, Condition, NodeFrame, NodeLayout};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 pub fn describe(
     card: &Card,
@@ -25,7 +25,8 @@ pub fn describe(
         (1, None) => (fixed.title.clone(), Vec::new()),
         _ => (card.title.join(" "), vec![state.words.clone()]),
     };
-    Vec::from_iter([name].into_iter().chain(zone).chain(words).filter(|clause| !clause.is_empty())).join(", ")
+    Vec::from_iter([name].into_iter().chain(zone).chain(words).filter(|clause| !clause.is_empty()))
+        .join(separator())
 }
 
 fn of_node(fixed: &NodeLayout, now: &NodeFrame) -> Vec<String> {

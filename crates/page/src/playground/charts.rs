@@ -11,7 +11,7 @@ use crate::theme::Colours;
 use crate::view::View;
 use faultline_report::chart::{self, Chart, ChartCluster, Look, Measure};
 use faultline_session::frame::SeriesPoint;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use gloo::timers::callback::Timeout;
 use plotters::drawing::IntoDrawingArea;
 use plotters_canvas::CanvasBackend;
@@ -339,5 +339,5 @@ fn describe(measure: Measure, data: &ChartData) -> String {
     let clusters = data.series.iter().zip(data.names.iter()).enumerate();
     let shown = clusters.filter(|(index, _)| !data.hidden.contains(&(*index as u8)));
     let words: Vec<String> = shown.map(|(_, (points, name))| format!("{name} {}", value(points))).collect();
-    format!("{}: {}", measure.title(), words.join(", "))
+    format!("{}: {}", measure.title(), words.join(separator()))
 }

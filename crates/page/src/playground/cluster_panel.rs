@@ -11,7 +11,7 @@ use crate::shared::Shared;
 use crate::view::View;
 use faultline_picture::shows_nodes;
 use faultline_session::frame::Layout;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -67,7 +67,7 @@ impl View for ClusterPanel {
                 <div class="cluster-head">
                     <h2>{ faultline_texts::name(&layout.name).to_string() }</h2>
                     <p class={classes!((is_open || layout.kind == "design").then_some("hidden"))} title={layout.summary.clone()}>
-                        { for layout.summary.split(", ").enumerate().map(|(index, clause)| html! { <span>{ if index > 0 { ", " } else { "" } }{ clause.to_string() }</span> }) }
+                        { for layout.summary.split(separator()).enumerate().map(|(index, clause)| html! { <span>{ if index > 0 { separator() } else { "" } }{ clause.to_string() }</span> }) }
                     </p>
                     { self.view_buttons(is_open, has_stepped_back) }
                     <button class="plain to-design" aria-haspopup="dialog" aria-label={text!("cluster.menu", design = faultline_texts::name(&layout.name))}

@@ -8,7 +8,7 @@ use crate::number;
 use crate::view::View;
 use faultline_session::copy_figures::CopyFigures;
 use faultline_session::frame::{Figures, ServiceFigures, TransactionFigures};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -122,7 +122,7 @@ fn figures(figures: &Figures) -> Vec<Metric> {
         "failed / unknown",
         text!("cluster.failed"),
         format!("{} / {}", number::count(figures.failed - figures.rejected), number::count(figures.unknown)),
-        if causes.is_empty() { text!("cluster.failed-about").to_string() } else { causes.join(", ") },
+        if causes.is_empty() { text!("cluster.failed-about").to_string() } else { causes.join(separator()) },
         tone(broken > 0, broken_share > 0.01),
     );
     let an_hour = number::dollars(figures.usd_per_hour);

@@ -9,7 +9,7 @@ use faultline_sweep::frontier::{figures_of, frontier};
 use faultline_sweep::plan::Plan;
 use faultline_sweep::right_size::{Job, Search};
 use faultline_sweep::target::{Miss, Target};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 /// Maximum number of runs in a sweep in the browser. The command line allows more.
 pub const SWEEP_RUNS_MAX: u64 = 400;
@@ -182,7 +182,7 @@ fn rows_of_sweep(
 
 fn words(misses: &[Miss]) -> String {
     let names: Vec<&str> = misses.iter().map(|miss| miss.limit).collect();
-    names.join(", ")
+    names.join(separator())
 }
 
 fn as_json(scenario: &Scenario) -> String {

@@ -4,6 +4,7 @@ use super::statement::{Expression, LOCK_LABEL, RowName, Statement, Term};
 use super::{kind_of, step_path};
 use crate::ScenarioError;
 use crate::schema::WorkloadSection;
+use faultline_texts::text;
 use faultline_workload::program::{Choice, Instruction, Program, Row, Sum, Verb};
 use faultline_workload::steps::Act;
 
@@ -45,10 +46,10 @@ pub(super) fn compile(
     }
     let problem = match () {
         () if statements.contains(&Statement::Begin) && !statements.contains(&Statement::Commit) => {
-            "begin a transaction and do not end it; add the step \"commit\""
+            text!("refusal.steps-no-commit")
         }
         () if statements.iter().all(|statement| statement.row().is_none()) => {
-            "read and write nothing; add a step such as \"read seats\""
+            text!("refusal.steps-idle")
         }
         () => return Ok(compiler.program),
     };
@@ -69,36 +70,36 @@ fn misplaced(statement: &Statement, before: &[Statement]) -> Option<&'static str
     };
     Some(match statement {
         Statement::Lock(..) | Statement::Unlock(_) if is_saga || has_begun && !has_committed => {
-            "stands in a saga or a transaction, where the database's own locks hold; put it before \"begin\" or after \"commit\""
+            text!("refusal.step-lock-inside")
         }
         Statement::Lock(row, ..) if ["new", "partner"].contains(&row.label.as_str()) => {
-            "locks a row that only this request has, or a partner; lock the request's own row"
+            text!("refusal.step-lock-row")
         }
         Statement::Lock(row, lock, _) if row.data == lock.data => {
-            "keeps the locks among the rows that they protect; name another kind of data for them"
+            text!("refusal.step-lock-data")
         }
-        Statement::Lock(row, ..) if holds(row) => "takes a lock that the request has already",
+        Statement::Lock(row, ..) if holds(row) => text!("refusal.step-lock-twice"),
         Statement::Unlock(row) if !holds(row) => {
-            "gives back a lock that the request does not have; a step such as \"lock totals in locks for 500 ms\" must come first"
+            text!("refusal.step-unlock")
         }
         Statement::Fenced(step) if !step.row().is_some_and(holds) => {
-            "needs the token of its row's lock; a step such as \"lock totals in locks for 500 ms\" must come first"
+            text!("refusal.step-token")
         }
-        Statement::Saga if !before.is_empty() => "is \"saga\", which must be the first step",
+        Statement::Saga if !before.is_empty() => text!("refusal.step-saga"),
         Statement::Begin if is_saga => {
-            "begins a transaction in a saga, where each write commits by itself; leave one of the two out"
+            text!("refusal.step-begin-in-saga")
         }
-        Statement::Begin if has_begun => "begins a second transaction; a request has at most one",
+        Statement::Begin if has_begun => text!("refusal.step-begin-twice"),
         Statement::Commit if !has_begun || has_committed => {
-            "is \"commit\", and no transaction is open; put \"begin\" before it"
+            text!("refusal.step-commit")
         }
         Statement::ReadForUpdate(..) if !has_begun || has_committed => {
-            "locks a row until the transaction ends, and none is open; put it between \"begin\" and \"commit\""
+            text!("refusal.step-for-update")
         }
         Statement::Compensate(_) if !is_saga => {
-            "takes a write back, which only a saga does; make \"saga\" the first step"
+            text!("refusal.step-compensate")
         }
-        Statement::Compensate(_) if !follows_write => "must stand right after the write that it takes back",
+        Statement::Compensate(_) if !follows_write => text!("refusal.step-compensate-place"),
         _ => return None,
     })
 }
@@ -175,7 +176,7 @@ impl Compiler<'_> {
             one.verb != Verb::Unlock && one.row.is_some_and(guards)
         };
         let found = self.program.instructions.iter().rposition(is_it);
-        found.ok_or_else(|| ScenarioError::wrong(&self.path, "needs a lock that no step before it takes"))
+        found.ok_or_else(|| ScenarioError::wrong(&self.path, text!("refusal.step-no-lock")))
     }
 
     fn row(&self, name: &RowName) -> Result<Row, ScenarioError> {
@@ -200,12 +201,12 @@ impl Compiler<'_> {
         found.ok_or_else(|| {
             let read = format!("read {name}");
             let is_known = |other: &&&RowName| other.data == name.data && **other != name;
-            let other = self.drawn.iter().find(is_known).map(|other| format!(", unless you mean {other}"));
-            let (read, other) = (read.trim_end(), other.unwrap_or_default());
-            ScenarioError::wrong(
-                &self.path,
-                format!("does not know what was there; a step before it must be \"{read}\"{other}"),
-            )
+            let problem = text!("refusal.not-read", read = read.trim_end());
+            let problem = match self.drawn.iter().find(is_known) {
+                Some(other) => text!("refusal.unless-other", problem, other),
+                None => problem,
+            };
+            ScenarioError::wrong(&self.path, problem)
         })
     }
 

@@ -9,6 +9,7 @@ pub mod statement;
 use super::ScenarioError;
 use super::schema::{RequestSection, WorkloadSection};
 use faultline_setting::shortened;
+use faultline_texts::text;
 use faultline_workload::data::Kinds;
 use faultline_workload::program::{Program, RowsByKind};
 use faultline_workload::steps::{Act, RequestKinds, Step};
@@ -97,17 +98,15 @@ fn kind_of(
     match workload.kinds_of_data().position(|kind| kind == data) {
         Some(data) => Ok(data),
         None if workload.data.is_empty() => {
-            let problem = format!(
-                "names {0}, and `workload.data` has no kinds of data; name them there: {{\"{0}\": {{}}}}, or write \"{what}\" alone",
-                shortened(data)
-            );
+            let data = shortened(data);
+            let example = format!("{{\"{data}\": {{}}}}");
+            let problem = text!("refusal.step-no-kinds", data, example, what);
             Err(ScenarioError::wrong(path, problem))
         }
         None if data.is_empty() => {
             let (words, first) =
                 (shortened(words.trim()), workload.kinds_of_data().next().unwrap_or_default());
-            let problem =
-                format!("is \"{words}\"; it must say to which kind of data, such as \"{words} {first}\"");
+            let problem = text!("refusal.step-which-data", words, first);
             Err(ScenarioError::wrong(path, problem))
         }
         None => {

@@ -1,6 +1,7 @@
 //! The grammar of one step of a request, such as `subtract 10 from accounts[from]`, and the SQL that it stands for.
 
 use faultline_setting::shortened;
+use faultline_texts::{separator, text};
 use faultline_workload::operation::Number;
 use faultline_workload::steps::Act;
 use std::cmp::Ordering;
@@ -92,15 +93,11 @@ impl Statement {
         let words = words.trim();
         let (verb, rest) = words.split_once(' ').map_or((words, ""), |(verb, rest)| (verb, rest.trim()));
         let Some((_, example)) = FORMS.iter().find(|(name, _)| *name == verb) else {
-            let verbs = FORMS.map(|(name, _)| name).join(", ");
-            return Err(format!(
-                "is \"{}\"; it must begin with one of {verbs}, such as \"read seats\"",
-                shortened(words)
-            ));
+            let verbs = FORMS.map(|(name, _)| name).join(separator());
+            return Err(text!("refusal.step-verb", words = shortened(words), verbs));
         };
-        Statement::of(verb, rest).ok_or_else(|| {
-            format!("is \"{}\", which is not understood; write it like \"{example}\"", shortened(words))
-        })
+        Statement::of(verb, rest)
+            .ok_or_else(|| text!("refusal.step-malformed", words = shortened(words), example))
     }
 
     fn of(verb: &str, rest: &str) -> Option<Statement> {

@@ -16,10 +16,7 @@ pub(super) fn check(scenario: &Scenario, prices: &PriceSheet) -> Checked {
         let path = format!("clusters[{index}].{}", cluster.kind());
         let before = &scenario.clusters[..index];
         if let Some(earlier) = before.iter().position(|other| other.name() == cluster.name()) {
-            let problem = format!(
-                "is \"{}\" like clusters[{earlier}]; every cluster needs a name of its own",
-                cluster.name()
-            );
+            let problem = text!("refusal.same-design-name", name = cluster.name(), earlier);
             return Err(ScenarioError::wrong(format!("{path}.name"), problem));
         }
         match cluster {

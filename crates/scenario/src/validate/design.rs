@@ -12,18 +12,18 @@ use crate::kind::may_call;
 use crate::limits::{DATA_MAX, PART_CHARS_MAX, PARTS_MAX};
 use crate::prices::PriceSheet;
 use crate::schema::{Caching, DesignSection, PartSection, ReadFrom, Scenario, SqlSection, VersionsMode};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use faultline_workload::steps::Act;
 use std::collections::BTreeSet;
 
 /// Validates a design's parts and wires individually. `path` locates the design in the file.
 pub(super) fn check(path: &str, scenario: &Scenario, design: &DesignSection, prices: &PriceSheet) -> Checked {
     if design.parts.len() > PARTS_MAX {
-        let problem = format!("has {} parts; at most {PARTS_MAX} are allowed", design.parts.len());
+        let problem = text!("refusal.many-parts", count = design.parts.len(), most = PARTS_MAX);
         return Err(ScenarioError::wrong(format!("{path}.parts"), problem));
     }
     for (key, part) in &design.parts {
-        name(&format!("{path}.parts"), "a part", "db-2", key)?;
+        name(&format!("{path}.parts"), text!("refusal.a-part"), "db-2", key)?;
         let at = format!("{path}.parts.{key}.{}", part.kind());
         match part {
             PartSection::Database(sql) => database(&at, sql, prices)?,
@@ -55,11 +55,8 @@ pub(super) fn name(path: &str, what: &str, such_as: &str, key: &str) -> Checked 
     if begins && key.len() <= PART_CHARS_MAX && key.bytes().all(is_right) && !key.ends_with('-') {
         return Ok(());
     }
-    let problem = format!(
-        "has {what} called \"{}\"; its name must be lower-case letters, digits and hyphens, a letter first, at most \
-         {PART_CHARS_MAX} characters, such as {such_as}",
-        shortened(key)
-    );
+    let problem =
+        text!("refusal.malformed-name", what, name = shortened(key), most = PART_CHARS_MAX, such_as);
     Err(ScenarioError::wrong(path, problem))
 }
 
@@ -83,13 +80,14 @@ fn database(at: &str, sql: &SqlSection, prices: &PriceSheet) -> Checked {
 fn counting(path: &str, design: &DesignSection) -> Checked {
     let mut kinds = Vec::new();
     let is_there = |kind: Kind| design.parts.values().any(|part| part.kind() == kind);
+    let kind_name = |kind: Kind| faultline_texts::choice(kind.name(), kind.title());
     // Without these, the others are parts on their own.
     if !is_there(Kind::Collectors) && !is_there(Kind::Readers) {
         return Ok(());
     }
     for (key, part) in design.parts.iter().filter(|(_, part)| part.kind().is_counting()) {
         if kinds.contains(&part.kind()) {
-            let problem = text!("refusal.counting-twice", kind = part.kind());
+            let problem = text!("refusal.counting-twice", kind = kind_name(part.kind()));
             return Err(ScenarioError::wrong(format!("{path}.parts.{key}"), problem));
         }
         kinds.push(part.kind());
@@ -98,8 +96,8 @@ fn counting(path: &str, design: &DesignSection) -> Checked {
         return Ok(());
     }
     let missing = Kind::COUNTING.into_iter().filter(|kind| !kinds.contains(kind));
-    let missing: Vec<&str> = missing.map(Kind::name).collect();
-    let problem = text!("refusal.counting-incomplete", missing = missing.join(", "));
+    let missing: Vec<&str> = missing.map(kind_name).collect();
+    let problem = text!("refusal.counting-incomplete", missing = missing.join(separator()));
     Err(ScenarioError::wrong(format!("{path}.parts"), problem))
 }
 
@@ -128,11 +126,9 @@ fn wires(path: &str, scenario: &Scenario, design: &DesignSection) -> Checked {
         let data = &scenario.workload.data;
         if let Some(kind) = wire.data.iter().find(|kind| !data.contains_key(*kind)) {
             if data.is_empty() {
-                return wrong(format!(
-                    "is for {}, and `workload.data` has no kinds of data; name them there: {{\"{}\": {{}}, \"others\": {{}}}}",
-                    shortened(kind),
-                    shortened(kind)
-                ));
+                let kind = shortened(kind);
+                let example = format!("{{\"{kind}\": {{}}, \"others\": {{}}}}");
+                return wrong(text!("refusal.wire-no-kinds", kind, example));
             }
             let possible = data.keys().cloned().collect();
             return Err(ScenarioError::unknown(format!("{at}.data"), "kind of data", kind, possible));
@@ -472,10 +468,10 @@ pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenar
 pub(super) fn data(scenario: &Scenario) -> Checked {
     let kinds = &scenario.workload.data;
     if kinds.len() > DATA_MAX {
-        let problem = format!("has {} kinds; at most {DATA_MAX} are allowed", kinds.len());
+        let problem = text!("refusal.many-kinds", count = kinds.len(), most = DATA_MAX);
         return Err(ScenarioError::wrong("workload.data", problem));
     }
-    kinds.keys().try_for_each(|kind| name("workload.data", "a kind of data", "photos", kind))
+    kinds.keys().try_for_each(|kind| name("workload.data", text!("refusal.a-kind-of-data"), "photos", kind))
 }
 
 /// Checks that a database has query proxies for cross-shard queries, and shard proxies for reads that depend

@@ -25,7 +25,7 @@ pub(super) fn check_schedule(scenario: &Scenario) -> Checked {
         let path = format!("faults[{index}]");
         let within_run = between(0.0, scenario.duration_ms);
         if !within_run.contains(scheduled.at_ms) {
-            let problem = within_run.problem(scheduled.at_ms, false);
+            let problem = crate::error::translated(within_run.problem(scheduled.at_ms, false));
             return Err(OutOfRange { field: format!("{path}.at_ms"), problem }.into());
         }
         fault(&known, &format!("{path}.do.{}", scheduled.fault.name()), &scheduled.fault)?;
@@ -160,8 +160,7 @@ impl FaultTargets<'_> {
 
     fn check(&self, path: &str, selector: &Selector) -> Checked {
         if selector.is_empty() {
-            let right = "give `nodes`, `zones` or `roles`, or \"all\": true";
-            return Err(ScenarioError::wrong(path, format!("names nothing; {right}")));
+            return Err(ScenarioError::wrong(path, text!("refusal.selects-nothing")));
         }
         each(
             path,

@@ -22,7 +22,7 @@ mod transactions;
 mod wires;
 
 use super::design::{Content, Design};
-use super::error::ScenarioError;
+use super::error::{ScenarioError, translated};
 use super::fault::FaultSpec;
 use super::limits::*;
 use super::promise::Promise;
@@ -262,5 +262,7 @@ fn probes(workload: &WorkloadSection) -> Checked {
 
 /// Checks that a string has 1 to `most` characters.
 fn text(field: &str, text: &str, most: usize) -> Checked {
-    characters(1, most).problem(text).map_or(Ok(()), |problem| Err(ScenarioError::wrong(field, problem)))
+    characters(1, most)
+        .problem(text)
+        .map_or(Ok(()), |problem| Err(ScenarioError::wrong(field, translated(problem))))
 }

@@ -24,7 +24,7 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
     }
     let wrong = |path: &str, problem: String| Err(ScenarioError::wrong(path, problem));
     if workload.requests.len() > REQUESTS_MAX {
-        let problem = format!("has {} kinds; at most {REQUESTS_MAX} are allowed", workload.requests.len());
+        let problem = text!("refusal.many-kinds", count = workload.requests.len(), most = REQUESTS_MAX);
         return wrong("workload.requests", problem);
     }
     let others = [
@@ -41,7 +41,7 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
     let names: Vec<&str> = workload.kinds_of_data().collect();
     let mut every: Vec<Vec<Step>> = Vec::new();
     for (name, request) in &workload.requests {
-        design::name("workload.requests", "a kind of request", "book-a-seat", name)?;
+        design::name("workload.requests", text!("refusal.a-kind-of-request"), "book-a-seat", name)?;
         let path = format!("workload.requests.{name}");
         let mut steps = steps(&path, request, workload)?;
         let is_program = program(&path, request, workload)?.is_some();
@@ -50,8 +50,7 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
             if step.act == Act::WriteIfUnchanged && !steps[..place].iter().any(has_read) {
                 let data = names[step.data];
                 let read = format!("read {data}");
-                let problem =
-                    format!("does not know what was there; a step before it must be \"{}\"", read.trim_end());
+                let problem = text!("refusal.not-read", read = read.trim_end());
                 return wrong(&format!("{path}.steps[{place}]"), problem);
             }
         }

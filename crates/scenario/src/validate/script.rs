@@ -2,7 +2,7 @@
 
 use super::{Checked, faults, rings};
 use crate::design::{Content, Design};
-use crate::error::ScenarioError;
+use crate::error::{ScenarioError, translated};
 use crate::kind::Kind;
 use crate::limits::{DURATION_MS_MAX, SENTENCE_CHARS_MAX};
 use crate::names::{NodeRole, seats};
@@ -13,6 +13,7 @@ use crate::script::{
 };
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
 use faultline_setting::{above_zero, between, characters};
+use faultline_texts::text;
 use serde_json::Value;
 
 /// The fields that a step's `expect` may name: those of an answer, and the checker's verdict `stale`.
@@ -26,9 +27,7 @@ pub(super) fn check(scenario: &Scenario, script: &Script) -> Checked {
         |key: &Label| known.designs.iter().all(|design| design.aggregator_of(known.data_of(key)).is_some());
     if let Some(index) = script.rows.iter().position(|(key, _)| is_summed(key)) {
         let key = &script.rows[index].0;
-        let problem = format!(
-            "gives {key} a first value, but workers count its events from zero; name it in `watch` instead"
-        );
+        let problem = text!("refusal.script-first-value", key);
         return Err(ScenarioError::wrong(format!("script.rows[{index}]"), problem));
     }
     for (index, step) in script.steps.iter().enumerate() {
@@ -45,17 +44,14 @@ pub(super) fn check(scenario: &Scenario, script: &Script) -> Checked {
 fn limits(scenario: &Scenario, script: &Script) -> Checked {
     let faults = script.steps.iter().filter(|step| matches!(step.action, Action::Do { .. })).count();
     for (what, count, most) in [
-        ("steps", script.steps.len(), STEPS_MAX),
-        ("rows", script.rows.len(), KEYS_MAX),
-        ("keys", script.all_keys().len(), KEYS_MAX),
-        ("clients", script.all_clients().len(), CLIENTS_MAX),
-        ("faults", faults, ACTIVE_FAULTS_MAX.saturating_sub(scenario.faults.len())),
+        (text!("refusal.counted.steps"), script.steps.len(), STEPS_MAX),
+        (text!("refusal.rows"), script.rows.len(), KEYS_MAX),
+        (text!("refusal.counted.keys"), script.all_keys().len(), KEYS_MAX),
+        (text!("refusal.counted.clients"), script.all_clients().len(), CLIENTS_MAX),
+        (text!("refusal.counted.faults"), faults, ACTIVE_FAULTS_MAX.saturating_sub(scenario.faults.len())),
     ] {
         if count > most {
-            return Err(ScenarioError::wrong(
-                "script",
-                format!("has too many {what}; at most {most} are allowed"),
-            ));
+            return Err(ScenarioError::wrong("script", text!("refusal.too-many", what, most)));
         }
     }
     let start = between(0.0, DURATION_MS_MAX);
@@ -63,14 +59,11 @@ fn limits(scenario: &Scenario, script: &Script) -> Checked {
         return Err(ScenarioError::wrong("script.start_ms", start.problem(script.start_ms, false)));
     }
     if script.waits_ms() > WAIT_MS_MAX {
-        return Err(ScenarioError::wrong(
-            "script",
-            format!("waits too long; all `wait_ms` together must be at most {WAIT_MS_MAX}"),
-        ));
+        return Err(ScenarioError::wrong("script", text!("refusal.script-waits", most = WAIT_MS_MAX)));
     }
     let (clients, nodes) = (script.all_clients().len(), scenario.workload.clients);
     if clients > nodes as usize {
-        let problem = format!("is {nodes}, and the script has {clients} clients; each of them needs one");
+        let problem = text!("refusal.script-clients", nodes, clients);
         return Err(ScenarioError::wrong("workload.clients", problem));
     }
     for (index, (key, _)) in script.rows.iter().enumerate() {
@@ -87,10 +80,7 @@ fn limits(scenario: &Scenario, script: &Script) -> Checked {
 /// Checks that a script for a counting service has no initial rows, and uses only video numbers as keys.
 fn videos(scenario: &Scenario, script: &Script) -> Checked {
     if !script.rows.is_empty() {
-        return Err(ScenarioError::wrong(
-            "script.rows",
-            "must be empty: a counting service starts without views",
-        ));
+        return Err(ScenarioError::wrong("script.rows", text!("refusal.script-no-rows")));
     }
     let videos = i64::from(scenario.workload.keys);
     match script
@@ -99,10 +89,7 @@ fn videos(scenario: &Scenario, script: &Script) -> Checked {
         .find(|key| !matches!(key, Label::Number(video) if (0..videos).contains(video)))
     {
         Some(key) => {
-            let problem = format!(
-                "has the key {key}; a counting service knows its videos by number, from 0 to {}",
-                videos - 1
-            );
+            let problem = text!("refusal.script-video", key, last = videos - 1);
             Err(ScenarioError::wrong("script", problem))
         }
         None => Ok(()),
@@ -189,7 +176,7 @@ impl ScriptChecker<'_> {
         let problem = match action {
             Action::Send(request) => return self.request(path, request),
             Action::Do { for_ms: Some(ms), .. } if !above_zero(DURATION_MS_MAX).contains(*ms) => {
-                ("for_ms", above_zero(DURATION_MS_MAX).problem(*ms, false))
+                ("for_ms", translated(above_zero(DURATION_MS_MAX).problem(*ms, false)))
             }
             Action::Do { fault, .. } => return faults::check_at(self.scenario, &at("do"), fault),
             Action::Lift(Lifted::Step(step))
@@ -204,7 +191,7 @@ impl ScriptChecker<'_> {
             }
             Action::Wait { ms } if *ms < 0.0 => ("wait_ms", between(0.0, WAIT_MS_MAX).problem(*ms, false)),
             Action::Next(_) if before.last().is_none_or(|step| matches!(step.action, Action::Next(_))) => {
-                ("next", "must follow a step that it can interrupt, such as a request".to_string())
+                ("next", text!("refusal.script-next").to_string())
             }
             Action::Hold(messages) => return self.messages(&at("hold"), messages),
             Action::Deliver(messages) => return self.messages(&at("deliver"), messages),
@@ -236,20 +223,15 @@ impl ScriptChecker<'_> {
         }
         let problem = match (&request.verb, &self.counters) {
             (Verb::Read | Verb::Add(1), _) => return Ok(()),
-            _ if self.scenario.counts_views() => {
-                "cannot be sent to a counting service, which takes only `add KEY 1` (one view) and `read`"
-                    .to_string()
-            }
+            _ if self.scenario.counts_views() => text!("refusal.script-counting").to_string(),
             (Verb::Begin | Verb::Commit | Verb::Abort, _) if self.script.all_keys().is_empty() => {
-                "is about a transaction, and the script has no row; add one to `rows`".to_string()
+                text!("refusal.script-needs-row").to_string()
             }
             (Verb::Add(amount), Some((ring, true))) if *amount < 0 => {
-                format!(
-                    "takes something away, and the counters of {ring} only grow; with pn_counter they can go down"
-                )
+                text!("refusal.script-subtracts", ring)
             }
             (Verb::Write(_) | Verb::Insert(_) | Verb::Delete, Some((ring, _))) => {
-                format!("cannot {} a counter of {ring}; a counter changes only by `add`", request.verb.name())
+                text!("refusal.script-sets-counter", verb = request.verb.name(), ring)
             }
             (Verb::Range(_), _)
                 if self
@@ -257,7 +239,7 @@ impl ScriptChecker<'_> {
                     .iter()
                     .any(|design| request.key.iter().any(|key| self.is_in_objects(design, key))) =>
             {
-                "asks an object store for a range; it reads one key at a time".to_string()
+                text!("refusal.script-object-range").to_string()
             }
             _ => return Ok(()),
         };
@@ -274,7 +256,7 @@ impl ScriptChecker<'_> {
             let only_publishes = design.called_by(users).all(|wire| design.kind_of(wire.to).is_channel());
             return (only_publishes && !matches!(request.verb, Verb::Write(_))).then(|| {
                 let (verb, part) = (request.verb.name(), &design.parts[users].key);
-                format!("cannot {verb} {key}: {part} only send to a log or a queue, and can read nothing; use `write`")
+                text!("refusal.script-only-sends", verb, key, part)
             });
         };
         let is_write = match request.verb {
@@ -282,21 +264,18 @@ impl ScriptChecker<'_> {
             Verb::Add(1) => true,
             _ => {
                 let workers = &design.parts[workers].key;
-                return Some(format!(
-                    "cannot be sent: {workers} count the events of {key}, so it takes only `add KEY 1` (one event) and `read`"
-                ));
+                return Some(text!("refusal.script-only-events", workers, key));
             }
         };
         let ends = if is_write { vec![workers] } else { design.sum_stores(workers) };
         let can =
             |users: &usize| design.passed([*users], data, is_write).iter().any(|part| ends.contains(part));
-        let what = if is_write { "send events to the workers that count them" } else { "read the sums" };
         (!can(&users)).then(|| {
             let advice = match design.parts_of(Kind::Users).find(can) {
-                Some(other) => format!("a client named {} can", design.parts[other].key),
-                None => "draw a wire that leads there".to_string(),
+                Some(other) => text!("refusal.script-other-client", client = design.parts[other].key),
+                None => text!("refusal.script-draw-wire").to_string(),
             };
-            format!("is sent by one of {}, who have no way to {what}; {advice}", design.parts[users].key)
+            text!("refusal.script-no-way", users = design.parts[users].key, is_write, advice)
         })
     }
 

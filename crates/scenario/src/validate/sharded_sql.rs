@@ -63,7 +63,7 @@ fn replication(field: &str, sql: &SqlSection) -> Checked {
 /// Checks that the shards' key ranges are in order and cover A to Z exactly once.
 fn shards(path: &str, shards: &[ShardRange]) -> Checked {
     if let Some(problem) = entries(1, SHARDS_MAX as usize, "ranges").problem(shards.len()) {
-        return Err(ScenarioError::wrong(path, problem));
+        return Err(ScenarioError::wrong(path, crate::error::translated(problem)));
     }
     let mut next = name_point("A", 0);
     for (index, shard) in shards.iter().enumerate() {
@@ -71,39 +71,32 @@ fn shards(path: &str, shards: &[ShardRange]) -> Checked {
         let from = name_point(range_end(&from_field, &shard.from)?, 0);
         let to = name_point(range_end(&to_field, &shard.to)?, u8::MAX);
         if index == 0 && from != next {
-            let problem = format!("is {}; the first range must begin with A", shard.from);
+            let problem = text!("refusal.shard-first", from = shard.from);
             return Err(ScenarioError::wrong(from_field, problem));
         }
         if from < next {
             let before = &shards[index - 1].to;
-            let right = format!("the range before it ends with {before}; it must begin right after that");
-            let problem = format!("is {}, which another shard has already: {right}", shard.from);
+            let problem = text!("refusal.shard-overlap", from = shard.from, before);
             return Err(ScenarioError::wrong(from_field, problem));
         }
         if from > next {
             let before = &shards[index - 1].to;
-            let problem = format!(
-                "is {}, which leaves names between {before} and {} without a shard; it must begin right after {before}",
-                shard.from, shard.from
-            );
+            let problem = text!("refusal.shard-gap", from = shard.from, before);
             return Err(ScenarioError::wrong(from_field, problem));
         }
         if to < from {
             let ShardRange { from, to } = shard;
-            let problem = format!("is {to}, before its from, {from}; it must be {from} or later");
+            let problem = text!("refusal.shard-reversed", to, from);
             return Err(ScenarioError::wrong(to_field, problem));
         }
         let is_last = index + 1 == shards.len();
         let ends_with_z = shard.to == "Z";
         if is_last && !ends_with_z {
-            let problem = format!(
-                "is {}, which leaves names after it without a shard; the last range must end with Z",
-                shard.to
-            );
+            let problem = text!("refusal.shard-last", to = shard.to);
             return Err(ScenarioError::wrong(to_field, problem));
         }
         if !is_last && ends_with_z {
-            let problem = "comes after Z, where the ranges end; shards must cover A to Z once".to_string();
+            let problem = text!("refusal.shard-after-end").to_string();
             return Err(ScenarioError::wrong(format!("{path}[{}]", index + 1), problem));
         }
         next = to.saturating_add(1);

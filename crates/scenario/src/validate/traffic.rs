@@ -14,7 +14,7 @@ pub(super) fn groups(workload: &WorkloadSection) -> Checked {
         return Err(ScenarioError::wrong("workload.groups", problem));
     }
     for (name, group) in &workload.groups {
-        design::name("workload.groups", "a group", "visitors", name)?;
+        design::name("workload.groups", text!("refusal.a-group"), "visitors", name)?;
         if let Some(unknown) = group.requests.iter().find(|request| !workload.requests.contains_key(*request))
         {
             let (field, possible) =
@@ -53,10 +53,7 @@ pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Check
             ));
         }
         if design.regions[..place].iter().any(|other| other.name == frame.name) {
-            return Err(ScenarioError::wrong(
-                format!("{field}.name"),
-                "is that of another region; name all its parts in one place",
-            ));
+            return Err(ScenarioError::wrong(format!("{field}.name"), text!("refusal.same-region")));
         }
     }
     for (part, content) in design.parts.iter().map(|part| &part.content).enumerate() {

@@ -20,7 +20,7 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
     let has_total = workload.data.values().any(|data| data.keeps_total)
         || scenario.script.as_ref().is_some_and(|script| script.keeps_total);
     if !has_total && scenario.checks.promised().any(|promise| promise == Promise::TotalUnchanged) {
-        let problem = "has total-unchanged, and no rows are to be added up; set `keeps_total` for a kind of `workload.data`, or for the `script`";
+        let problem = text!("refusal.no-total");
         return Err(ScenarioError::wrong("checks.promises", problem));
     }
     if !scenario.has_transactions()
@@ -67,8 +67,7 @@ fn check_tokens(scenario: &Scenario) -> Checked {
         steps().filter(|(.., step)| is_fenced(step)).filter_map(|(.., step)| data_of(&step)).collect();
     for (name, index, step) in steps().filter(|(.., step)| step.is_write() && !is_fenced(step)) {
         if let Some(data) = data_of(&step).filter(|data| fenced.contains(data)) {
-            let problem =
-                format!("writes {data} without the token that other steps pass; end it with \"with token\"");
+            let problem = text!("refusal.unfenced-write", data);
             return Err(ScenarioError::wrong(format!("workload.requests.{name}.steps[{index}]"), problem));
         }
     }
@@ -94,7 +93,7 @@ pub(super) fn check_script(scenario: &Scenario, script: &Script) -> Checked {
         let data: Vec<&str> = keys.iter().map(|key| names[scenario.workload.kind_of(key)]).collect();
         for (cluster, design) in scenario.clusters.iter().map(Design::of).enumerate() {
             let stores =
-                StoreChecker { cluster, design: &design, subject: format!("step {begin} of the script") };
+                StoreChecker { cluster, design: &design, subject: text!("refusal.script-step", begin) };
             stores.transaction(&data, keys.windows(2).any(|pair| pair[0] != pair[1]))?;
         }
     }

@@ -8,7 +8,7 @@ use crate::kind::{Kind, is_basic};
 use crate::meaning::{Meaning, meanings};
 use crate::requests::rows_by_kind;
 use crate::schema::{Scenario, VersionsMode};
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 
 pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Checked {
     for (place, wire) in design.wires.iter().enumerate() {
@@ -82,11 +82,12 @@ fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<Strin
             text!("refusal.wire-own-rows")
         }
         meaning if !possible.contains(&meaning) => {
-            let names: Vec<&str> = possible.iter().map(|meaning| meaning.name()).collect();
+            let name = |meaning: &Meaning| faultline_texts::choice(meaning.name(), meaning.words().0);
+            let names: Vec<&str> = possible.iter().map(name).collect();
             return Some(text!(
                 "refusal.wire-meaning",
-                meaning = meaning.name(),
-                possible = names.join(", ")
+                meaning = name(&meaning),
+                possible = names.join(separator())
             ));
         }
         _ if let Some(problem) = super::aggregation::wrong_wire(design, wire) => problem,
