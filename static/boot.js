@@ -90,7 +90,15 @@ function beginWorker() {
 async function askForFirstScenario() {
   const asked = (globalThis.faultline_asked = {});
   const ask = (name) => (asked[name] = fetch(siteUrl(name), { cache: "no-cache" }));
-  if (location.hash.length > 1) return;
+  const [, named] = location.hash.match(/^#\/s\/([\w-]+)$/) ?? [];
+  if (named) return ask(`static/scenarios/${named}.json`);
+  // plain.js has removed the front page if this visit does not begin with the first minute.
+  const plain = document.getElementById("plain");
+  if (plain?.dataset.root === "./") {
+    const { scenario } = await (await ask("static/first-minute.json")).clone().json();
+    return ask(`static/scenarios/${scenario}.json`);
+  }
+  if (plain || location.hash.length > 1) return;
   const index = await ask("static/scenarios/index.json");
   const [first] = await index.clone().json();
   await ask(`static/scenarios/${first.file}`);

@@ -20,7 +20,7 @@ const median = (values) => values.toSorted((left, right) => left - right)[values
 /** @type {(within: import("playwright-core").Page | import("playwright-core").Locator, name: string | RegExp) => import("playwright-core").Locator} */
 const button = (within, name) => within.getByRole("button", { name, exact: true });
 
-for (const measure of [largeDesign, firstRun, stepsByHand]) {
+for (const measure of [largeDesign, firstRun, stepsByHand, stepsUnderLoad]) {
   const rows = [];
   for (let round = 0; round < rounds; round++) {
     // A new browser has compiled nothing.
@@ -95,6 +95,34 @@ async function stepsByHand(browser) {
     }
     rows[`${lesson}: the slowest Next, ms`] = Math.max(...times.filter((_, place) => presses[place] === "Next"));
     rows[`${lesson}: the first step of the reader's own, ms`] = times[presses.findIndex((name) => name !== "Next")];
+    await page.context().close();
+  }
+  return rows;
+}
+
+/** @type {(browser: import("playwright-core").Browser) => Promise<Record<string, number>>} */
+async function stepsUnderLoad(browser) {
+  const rows = {};
+  for (const [scenario, write] of [["shards-under-load", "Write"], ["count-views", "Add"]]) {
+    const json = JSON.parse(await readFile(new URL(`../../static/scenarios/${scenario}.json`, import.meta.url), "utf8"));
+    Object.assign(json, { clusters: json.clusters.slice(-1), workload: { ...json.workload, rate_per_s: 20_000 } });
+    const answers = { [`${scenario}.json`]: (route) => route.fulfill({ json }) };
+    const { page } = await openPage(browser, { url: `${site.url}#/s/${scenario}`, answers, reducedMotion: "no-preference" });
+    await button(page, "Pause").waitFor();
+    await page.waitForTimeout(3_000);
+    await button(page, "Send a request by hand").click();
+    const hand = page.locator("figure.hand");
+    for (const traffic of ["alone", "beside other traffic"]) {
+      if (traffic !== "alone") await page.getByRole("switch", { name: "Other traffic goes on" }).click();
+      const times = [];
+      for (const name of [`${write}: Ada`, "Read: Bob", `${write}: Ada`]) {
+        await page.locator('figure.hand:not([aria-busy="true"]) .hand-pictures').waitFor({ timeout: 120_000 });
+        await button(hand, "Go to the end of this step").dispatchEvent("click");
+        await page.waitForTimeout(500);
+        times.push(await button(hand, name).evaluate(untilPainted));
+      }
+      rows[`${scenario} at 20,000 a second: the slowest step ${traffic}, ms`] = Math.max(...times);
+    }
     await page.context().close();
   }
   return rows;

@@ -86,7 +86,6 @@ const STYLED: &[&str] = &[
     "breaking",
     "by_hand",
     "finder",
-    "first",
     "guided",
     "interview",
     "learn",

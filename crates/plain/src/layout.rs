@@ -73,8 +73,6 @@ fn head(site: &Site, page: &Page, translations: &[&Page], content: &Content, ver
     let root = page.root();
     let base = site.address().unwrap_or(&root);
     let is_front = page.subject == Subject::Front;
-    // The program finds its style sheet by this id, and does not load it again.
-    let sheet = if is_front { "first.css" } else { "learn.css" };
     html! {
         title { (content.title) @if !is_front { " · Faultline" } }
         meta name="description" content=(content.description);
@@ -91,7 +89,10 @@ fn head(site: &Site, page: &Page, translations: &[&Page], content: &Content, ver
         @for other in translations.iter().filter(|_| translations.len() > 1) {
             link rel="alternate" hreflang=(other.language) href={ (base) (other.canonical_path()) };
         }
-        link id=(sheet) rel="stylesheet" href={ (root) (sheet) (version) };
+        @if !is_front {
+            // The program finds its style sheet by this id, and does not load it again.
+            link id="learn.css" rel="stylesheet" href={ (root) "learn.css" (version) };
+        }
         link rel="stylesheet" href={ (root) "plain.css" (version) };
     }
 }

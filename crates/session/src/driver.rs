@@ -44,6 +44,9 @@ pub const SPEED_MAX: f64 = 100.0;
 /// A wall clock in milliseconds.
 pub type Clock<'a> = &'a mut dyn FnMut() -> f64;
 
+/// A parser of recorded traffic, with the signature of [`read_traffic`].
+pub type TrafficReader = fn(&str, f64, KeyParts) -> Result<Recording, String>;
+
 /// Tracks what has already been sent to the page, so that updates carry only changes.
 #[derive(Default)]
 struct SentToPage {
@@ -74,6 +77,7 @@ pub struct Driver {
     recording: Option<Rc<Recording>>,
     /// The file from which the recorded traffic was read.
     recorded_in: RecordedIn,
+    read_traffic: TrafficReader,
     /// The simulated time at which this driver waits for the [parallel workers](super::lanes) to catch up.
     pub(super) horizon: SimTime,
     /// Wall time before which a fast-forward sends no frame, in milliseconds.
@@ -127,7 +131,14 @@ impl Default for Driver {
 
 impl Driver {
     pub fn new() -> Driver {
+        Driver::with_traffic_reader(read_traffic)
+    }
+
+    /// Creates a driver with another parser of recorded traffic. The page starts without the real parser,
+    /// and [sets](Self::set_traffic_reader) it when a message [needs](Self::needs_traffic_reader) it.
+    pub fn with_traffic_reader(read_traffic: TrafficReader) -> Driver {
         Driver {
+            read_traffic,
             session: None,
             as_opened: None,
             recording: None,
@@ -148,6 +159,19 @@ impl Driver {
             speed_meter: SpeedMeter::default(),
             sent: SentToPage::default(),
             steps: None,
+        }
+    }
+
+    pub fn set_traffic_reader(&mut self, read_traffic: TrafficReader) {
+        self.read_traffic = read_traffic;
+    }
+
+    /// Whether a message contains recorded traffic.
+    pub fn needs_traffic_reader(message: &ToWorker) -> bool {
+        match message {
+            ToWorker::Record { .. } | ToWorker::MeasureUnder { .. } => true,
+            ToWorker::Follow(order) => lane_support::has_recorded_traffic(order),
+            _ => false,
         }
     }
 
@@ -221,7 +245,7 @@ impl Driver {
                 return self.record(&file_name, &text, time_scale, key);
             }
             ToWorker::MeasureUnder { text, key } => {
-                self.recording = Some(Rc::new(read_traffic(&text, 1.0, key)?));
+                self.recording = Some(Rc::new((self.read_traffic)(&text, 1.0, key)?));
                 return Ok(Vec::new());
             }
             ToWorker::Measure { scenario, seed, cluster } => {
@@ -401,7 +425,7 @@ impl Driver {
     ) -> Result<Vec<FromWorker>, String> {
         let session = self.session.as_ref().ok_or_else(|| text!("said.refused.no_run"))?;
         let recording =
-            read_traffic(text, time_scale, key).map_err(|error| format!("{file_name}: {error}"))?;
+            (self.read_traffic)(text, time_scale, key).map_err(|error| format!("{file_name}: {error}"))?;
         let idle = note_on_idle_faults(session.scenario());
         let said = FromWorker::Recorded {
             taken: recording.taken,

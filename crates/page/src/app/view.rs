@@ -35,7 +35,7 @@ impl App {
                     (Page::Sizing, _) => self.sizing(),
                     (Page::OnCall, _) => later!(on_call, OnCallPage { path: self.on_call.clone(), send: self.send.clone() }),
                     (Page::Interview, _) => self.interview(),
-                    (Page::First, _) => later!(first, FirstPage {}),
+                    (Page::First, _) => draw(FirstPage {}),
                     (Page::Learn, _) => later!(learn, LearnPage { path: self.learn.clone(), files: self.files }),
                     (Page::Study, _) => crate::study::page(self.study.0.clone(), self.study.1),
                     (Page::Walkthrough, _) => later!(learn, WalkthroughPage { path: self.walkthrough.clone() }),

@@ -7,7 +7,8 @@
 mod lane_pool;
 mod reports;
 
-use faultline_session::driver::Driver;
+use crate::in_later_part;
+use faultline_session::driver::{Driver, TrafficReader};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use js_sys::Function;
@@ -18,6 +19,7 @@ use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
+use wasm_split_helpers::SplitLoaderError;
 use web_sys::{DedicatedWorkerGlobalScope, MessageChannel, MessageEvent};
 
 /// The worker's state: the session driver and its message channels.
@@ -30,11 +32,13 @@ struct Worker {
     on_slice: Function,
     /// Whether the next time slice is already scheduled, by message or by timer.
     slice_is_due: bool,
-    /// Incoming encoded messages, queued while helper workers are busy or the report code is loading.
+    /// Incoming encoded messages, queued while helper workers are busy or code is loading.
     waiting: VecDeque<Vec<u8>>,
     /// The handler for report requests, or `None` until its code has loaded.
     reports: Option<Reports>,
     is_loading: bool,
+    /// Whether the first queued message has already waited for the parser of recorded traffic.
+    has_awaited_reader: bool,
     search: Option<Search>,
     /// The helper workers that simulate the run. Only the playground's worker has them.
     lane_pool: Option<LanePool>,
@@ -54,13 +58,14 @@ pub fn start() {
         });
         RefCell::new(Worker {
             scope,
-            driver: Driver::new(),
+            driver: Driver::with_traffic_reader(|_, _, _| Err(text!("worker.part-not-loaded").to_string())),
             to_itself,
             on_slice: on_slice.into_js_value().unchecked_into(),
             slice_is_due: false,
             waiting: VecDeque::new(),
             reports: None,
             is_loading: false,
+            has_awaited_reader: false,
             search: None,
             lane_pool,
         })
@@ -81,14 +86,20 @@ pub fn start() {
     post(&worker.scope, &FromWorker::Ready);
 }
 
-/// Handles queued messages until one has to wait for helper workers or for the report code.
+/// Handles queued messages until one has to wait for helper workers or for lazily loaded code.
 fn resume(owner: &Rc<RefCell<Worker>>) {
     let mut worker = owner.borrow_mut();
     while !worker.is_loading
         && !worker.waits_for_lanes()
         && let Some(bytes) = worker.waiting.pop_front()
     {
+        let has_awaited_reader = std::mem::take(&mut worker.has_awaited_reader);
         match postcard::from_bytes(&bytes) {
+            Ok(message) if !has_awaited_reader && Driver::needs_traffic_reader(&message) => {
+                worker.waiting.push_front(bytes);
+                worker.is_loading = true;
+                wasm_bindgen_futures::spawn_local(load_traffic_reader(owner.clone()));
+            }
             Ok(message) if worker.reports.is_none() && is_for_reports(&message) => {
                 worker.waiting.push_front(bytes);
                 worker.is_loading = true;
@@ -109,6 +120,25 @@ async fn load_reports(owner: Rc<RefCell<Worker>>) {
         worker.waiting.pop_front();
         worker.refuse(text!("worker.part-not-loaded"));
     }
+    drop(worker);
+    resume(&owner);
+}
+
+/// Loads the parser of recorded traffic. On failure, the driver rejects the waiting message and the next one
+/// retries.
+async fn load_traffic_reader(owner: Rc<RefCell<Worker>>) {
+    in_later_part! {
+        traffic,
+        fn traffic_reader() -> Result<TrafficReader, SplitLoaderError> {
+            Ok(faultline_session::replay::read_traffic)
+        }
+    }
+    let reader = traffic_reader().await;
+    let mut worker = owner.borrow_mut();
+    if let Ok(reader) = reader {
+        worker.driver.set_traffic_reader(reader);
+    }
+    (worker.is_loading, worker.has_awaited_reader) = (false, true);
     drop(worker);
     resume(&owner);
 }

@@ -5,10 +5,15 @@ use crate::Session;
 use crate::bill::by_role;
 use crate::lanes::order::{Opening, Order, Progress, Watched};
 use crate::protocol::FromWorker;
-use crate::replay::read_traffic;
 use faultline_engine::SimTime;
 use faultline_scenario::parse;
 use std::rc::Rc;
+
+/// Whether a serialized instruction opens a run that replays recorded traffic.
+pub(super) fn has_recorded_traffic(order: &[u8]) -> bool {
+    let opening = postcard::from_bytes(order).ok().and_then(|order: Order| order.opening);
+    opening.is_some_and(|opening| opening.recorded.is_some())
+}
 
 impl Driver {
     /// Returns the session for modification, and schedules an update of the page.
@@ -90,7 +95,7 @@ impl Driver {
     fn open_lane(&mut self, scenario: &str, opening: Opening) -> Option<()> {
         (self.session, self.recording, self.sent) = (None, None, SentToPage::default());
         if let Some((file_name, text, time_scale, key)) = opening.recorded {
-            self.recording = Some(Rc::new(read_traffic(&text, time_scale, key).ok()?));
+            self.recording = Some(Rc::new((self.read_traffic)(&text, time_scale, key).ok()?));
             self.recorded_in = RecordedIn { file_name, text, time_scale, key };
         }
         let session =
