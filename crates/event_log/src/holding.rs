@@ -7,9 +7,9 @@ use crate::entries::{Entries, Offsets};
 use crate::message::LogMessage;
 use crate::record::LogDisk;
 use faultline_workload::holding::{
-    Carrier, Custody, Held, Holder, Inspection, Medium, Reader, StorageState, Value, Visit,
+    Bookmark, Carrier, Custody, Held, Holder, Inspection, Medium, Reader, StorageState, Value, Visit,
 };
-use faultline_workload::operation::Request;
+use faultline_workload::operation::{KeyId, Request};
 use std::ops::Range;
 
 /// Returns a log's events in a range of offsets.
@@ -73,6 +73,39 @@ impl Holder for Broker {
         }
         false
     }
+
+    fn is_unchanged(&self, keys: &[KeyId], bookmarks: &mut Vec<Bookmark>) -> bool {
+        bookmarks.resize_with(usize::from(self.settings().partitions), Bookmark::default);
+        let advanced = (0..).zip(bookmarks).map(|(partition, mark)| advance(self, partition, keys, mark));
+        advanced.filter(|has_changed| *has_changed).count() == 0
+    }
+}
+
+/// Moves a bookmark to the end of a partition, and returns whether an event of `keys` may have been appended,
+/// committed, consumed or deleted since.
+fn advance(broker: &Broker, partition: u16, keys: &[KeyId], mark: &mut Bookmark) -> bool {
+    let Some(replica) = broker.replica(partition) else { return !std::mem::take(mark).found.is_empty() };
+    let entries = replica.entries();
+    // Two logs that have the same term at one index agree up to that index.
+    let is_rewritten = entries.term(mark.end) != Some(mark.term);
+    if is_rewritten {
+        *mark = Bookmark::default();
+    }
+    let known = mark.found.len();
+    for entry in entries.range(mark.end, entries.end()) {
+        let events = (entry.stored.base..).zip(entry.stored.batch.events.iter());
+        mark.found.extend(events.filter(|(_, event)| keys.contains(&event.key)).map(|(offset, _)| offset));
+    }
+    (mark.end, mark.term) = (entries.end(), entries.last_term());
+    let has_new_events = is_rewritten || mark.found.len() > known;
+    let committed = entries.first()..replica.committed();
+    if mark.found.is_empty() || std::mem::replace(&mut mark.committed, committed.clone()) == committed {
+        return has_new_events;
+    }
+    let readable = broker.done_offset(partition).max(entries.first_offset())..replica.committed_offset();
+    let before = std::mem::replace(&mut mark.readable, readable.clone());
+    let found_below = |offset: u64| mark.found.partition_point(|found| *found < offset);
+    has_new_events || readable.start != before.start || found_below(readable.end) != found_below(before.end)
 }
 
 impl Carrier for LogMessage {

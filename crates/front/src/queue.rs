@@ -31,7 +31,7 @@ use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, Distribution, NodeId, SimDuration, SimTime, Stream, Ticket};
 use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::holding::{
-    Custody, Holder, Inspection, Medium, StorageState, Value, Visit, visit_writes,
+    Bookmark, Custody, Holder, Inspection, Medium, StorageState, Value, Visit, visit_writes,
 };
 use faultline_workload::operation::{Cause, KeyId, Request, Response, ServedBy, Versioned};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -457,5 +457,18 @@ impl Holder for Queue {
             at.push(value, StorageState::Logged { is_committed: true });
         }
         false
+    }
+
+    fn is_unchanged(&self, keys: &[KeyId], bookmarks: &mut Vec<Bookmark>) -> bool {
+        bookmarks.resize_with(1, Bookmark::default);
+        let Bookmark { end, found, .. } = &mut bookmarks[0];
+        let known = found.len();
+        found.retain(|number| self.messages.contains_key(number));
+        let kept = found.len();
+        for (number, message) in self.messages.range(*end..) {
+            *end = number + 1;
+            found.extend(keys.contains(&message.event.key).then_some(*number));
+        }
+        known == kept && kept == found.len()
     }
 }

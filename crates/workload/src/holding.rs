@@ -7,7 +7,7 @@ mod inspection;
 
 #[doc(hidden)]
 pub use inspection::Keeping;
-pub use inspection::{Holding, Inspection, StorageState, Value, Version};
+pub use inspection::{Bookmark, Holding, Inspection, StorageState, Value, Version};
 
 use crate::operation::{KeyId, Operand, OperationKind, Request, Versioned};
 use crate::tally::Tally;
@@ -152,6 +152,12 @@ pub trait Holder {
     /// Lists the node's values of one row for display. Returns whether the row belongs on this node, so that
     /// its absence is worth showing.
     fn show(&self, _at: &mut Inspection) -> bool {
+        false
+    }
+
+    /// Whether [`show`](Self::show) certainly lists the same values of `keys` as at the last call with these
+    /// `bookmarks`. A script asks after every event, so a log or queue searches only what it has appended since.
+    fn is_unchanged(&self, _keys: &[KeyId], _bookmarks: &mut Vec<Bookmark>) -> bool {
         false
     }
 

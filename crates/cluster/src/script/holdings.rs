@@ -25,3 +25,22 @@ pub(super) fn of_node(view: ClusterView, node: NodeId, key: KeyId) -> Vec<Holdin
     }
     at.holdings
 }
+
+/// A node's values, sorted so that one can be found in a log's backlog of thousands.
+pub(super) struct SortedHoldings<'a>(Vec<&'a Holding>);
+
+impl<'a> SortedHoldings<'a> {
+    pub fn of(holdings: &'a [Holding]) -> SortedHoldings<'a> {
+        let mut sorted = Vec::from_iter(holdings);
+        sorted.sort_by_key(|holding| holding.value.write);
+        SortedHoldings(sorted)
+    }
+
+    /// Returns the storage states in which the node has the same value of the same row.
+    pub fn states_of(&self, wanted: &Holding) -> impl Iterator<Item = StorageState> {
+        let first = self.0.partition_point(|holding| holding.value.write < wanted.value.write);
+        let of_write = self.0[first..].iter().take_while(|holding| holding.value.write == wanted.value.write);
+        let same = of_write.filter(|holding| (holding.key, holding.value) == (wanted.key, wanted.value));
+        same.map(|holding| holding.keeping)
+    }
+}

@@ -9,7 +9,7 @@ use super::Focus;
 use super::cargo::Purpose;
 use super::consensus::{self, Election, RaftSummary, Turn};
 use super::gate::{Gate, Read};
-use super::holdings::{self, Holding, StorageState};
+use super::holdings::{self, Holding, SortedHoldings, StorageState};
 use super::moment::{Answer, Moment, NodeState, Passage, ProcessState, ScriptEvent, UnderWay};
 use super::payload::PayloadReader;
 use crate::building::view::ClusterView;
@@ -20,6 +20,7 @@ use faultline_engine::{NodeId, SimDuration, World};
 use faultline_front::message::FrontEvent;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::ClientEvent;
+use faultline_workload::holding::{Bookmark, Holder};
 use faultline_workload::operation::{KeyId, Number, OperationId};
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
@@ -35,6 +36,8 @@ pub(super) struct Observer {
     /// The events that were observed since the last snapshot.
     pub happenings: Vec<ScriptEvent>,
     nodes: Vec<Rc<NodeState>>,
+    /// For each node, how far its log or queue has been searched for the watched rows.
+    bookmarks: Vec<Vec<Bookmark>>,
     /// Messages that were stopped or held at the last snapshot. Their retransmissions are not reported.
     stuck: Vec<UnderWay>,
     heard: Vec<UnderWay>,
@@ -61,6 +64,7 @@ impl Observer {
             gate: Gate::default(),
             happenings: Vec::new(),
             nodes: Vec::new(),
+            bookmarks: Vec::new(),
             stuck: Vec::new(),
             heard: Vec::new(),
             reported_raft: Vec::new(),
@@ -77,8 +81,12 @@ impl Observer {
     pub fn begin(&mut self, simulation: &mut Simulation) {
         simulation.record_sends(true);
         self.lost = simulation.recorder().counts.lost_writes;
-        self.nodes =
-            simulation.world().node_ids().map(|node| Rc::new(self.state_of(simulation, node))).collect();
+        self.bookmarks = vec![Vec::new(); simulation.world().node_count()];
+        for node in simulation.world().node_ids() {
+            self.advance_bookmarks(simulation, node);
+            let holdings = self.holdings_of(simulation, node);
+            self.nodes.push(Rc::new(NodeState { holdings, ..self.state_without_holdings(simulation, node) }));
+        }
     }
 
     /// Records an event if checkers have found more lost writes since the last call.
@@ -295,7 +303,26 @@ impl Observer {
         })
     }
 
-    fn state_of(&self, simulation: &Simulation, node: NodeId) -> NodeState {
+    /// Searches what a node's log or queue has appended. Returns whether the node's values are certainly unchanged.
+    fn advance_bookmarks(&mut self, simulation: &Simulation, node: NodeId) -> bool {
+        let (world, bookmarks) = (simulation.world(), &mut self.bookmarks[node.index()]);
+        if world.body(node).is_down() {
+            bookmarks.clear();
+            return false;
+        }
+        world.process(node).is_unchanged(&self.reader.focus.keys, bookmarks)
+    }
+
+    fn holdings_of(&self, simulation: &Simulation, node: NodeId) -> Vec<Holding> {
+        self.reader
+            .focus
+            .keys
+            .iter()
+            .flat_map(|key| holdings::of_node(simulation.view(), node, *key))
+            .collect()
+    }
+
+    fn state_without_holdings(&self, simulation: &Simulation, node: NodeId) -> NodeState {
         let body = simulation.world().body(node);
         let standing = match () {
             () if body.is_machine_dead() => ProcessState::Crashed,
@@ -309,7 +336,7 @@ impl Observer {
         NodeState {
             standing,
             is_primary: running.and_then(|node| node.server()).map(|server| server.is_primary),
-            holdings: focus.keys.iter().flat_map(|key| holdings::of_node(view, node, *key)).collect(),
+            holdings: Vec::new(),
             locks: running.map(|node| node.locks(&focus.keys)).unwrap_or_default(),
             raft: consensus::server(view, node, focus),
             ballots: focus
@@ -322,8 +349,16 @@ impl Observer {
 
     /// Compares a node with its previous state, and records the changes as events.
     fn inspect_node(&mut self, simulation: &Simulation, node: NodeId) {
-        let now = self.state_of(simulation, node);
-        if now == *self.nodes[node.index()] {
+        let mut now = self.state_without_holdings(simulation, node);
+        let has_same_holdings = self.advance_bookmarks(simulation, node);
+        let NodeState { standing, is_primary, holdings, locks, raft, ballots } = &*self.nodes[node.index()];
+        let is_otherwise_same = (standing, is_primary, locks, raft, ballots)
+            == (&now.standing, &now.is_primary, &now.locks, &now.raft, &now.ballots);
+        if is_otherwise_same && has_same_holdings {
+            return;
+        }
+        now.holdings = self.holdings_of(simulation, node);
+        if is_otherwise_same && now.holdings == *holdings {
             return;
         }
         let before = std::mem::replace(&mut self.nodes[node.index()], Rc::new(now.clone()));
@@ -340,27 +375,26 @@ impl Observer {
         let is_watched = |holding: &&Holding| {
             holding.keeping != StorageState::Absent && focus.has_operation(holding.value.write)
         };
-        let is_in = |holding: &Holding, state: &NodeState| {
-            state.holdings.iter().any(|other| is_kept_alike(holding, other))
+        let (held_before, held_now) =
+            (SortedHoldings::of(&before.holdings), SortedHoldings::of(&now.holdings));
+        let is_in = |holding: &Holding, held: &SortedHoldings| {
+            held.states_of(holding).any(|other| is_kept_alike(holding.keeping, other))
         };
         let is_running =
             |state: &NodeState| matches!(state.standing, ProcessState::Up | ProcessState::Paused);
         let new: Vec<&Holding> = now
             .holdings
             .iter()
-            .filter(|holding| !is_in(holding, &before) && is_running(&now) && is_running(&before))
+            .filter(|holding| !is_in(holding, &held_before) && is_running(&now) && is_running(&before))
             .collect();
         for holding in before.holdings.iter().filter(is_watched) {
-            let is_still_there = now.holdings.iter().any(|other| {
-                (other.key, other.value) == (holding.key, holding.value)
-                    && other.keeping != StorageState::Absent
-            });
+            let is_still_there = held_now.states_of(holding).any(|state| state != StorageState::Absent);
             // A dropped Raft entry is reported even if another entry replaces it.
             let is_entry = now.raft.is_some() && holding.keeping == StorageState::Uncommitted;
             let is_replaced = !is_entry
                 && new.iter().any(|other| other.key == holding.key && other.keeping != StorageState::Absent);
             let is_handed_over = matches!(holding.keeping, StorageState::HintFor(_))
-                && !is_in(holding, &now)
+                && !is_in(holding, &held_now)
                 && is_running(&now);
             if (!is_still_there || is_handed_over)
                 && !is_replaced
@@ -443,15 +477,14 @@ fn is_same(one: &UnderWay, other: &UnderWay) -> bool {
     (one.from, one.to, &one.cargo) == (other.from, other.to, &other.cargo)
 }
 
-/// Whether two values at a node differ too little to warrant a new snapshot, as after a sync to disk or the
+/// Whether two storage states of a value differ too little to warrant a new snapshot, as after a sync to disk or the
 /// commit of a log event.
-fn is_kept_alike(one: &Holding, other: &Holding) -> bool {
-    let is_alike = match (one.keeping, other.keeping) {
+fn is_kept_alike(one: StorageState, other: StorageState) -> bool {
+    match (one, other) {
         (StorageState::Durable | StorageState::InMemory, StorageState::Durable | StorageState::InMemory) => {
             true
         }
         (StorageState::Logged { .. }, StorageState::Logged { .. }) => true,
         (one, other) => one == other,
-    };
-    is_alike && (one.key, one.value) == (other.key, other.value)
+    }
 }

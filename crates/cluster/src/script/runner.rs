@@ -80,6 +80,9 @@ enum Phase {
     Waiting,
     Lead,
     Playing,
+    /// All steps are complete, and generated traffic has used up the snapshots. The run goes on unobserved until
+    /// this time.
+    Unobserved(SimTime),
     Settled(SimTime),
 }
 
@@ -215,6 +218,7 @@ impl Runner {
         loop {
             if self.phase == Phase::Playing {
                 self.react(simulation);
+                self.stop_observing_traffic(simulation);
             }
             let due =
                 self.next_due().map(|due| due.max(simulation.world().now())).filter(|due| *due <= until);
@@ -228,6 +232,17 @@ impl Runner {
                 Some(now) => self.on_due(simulation, now),
                 None => return,
             }
+        }
+    }
+
+    /// Stops observing once only generated traffic touches the watched rows, and no snapshot can be stored.
+    fn stop_observing_traffic(&mut self, simulation: &mut Simulation) {
+        if let Some(over) = self.turn.filter(|_| self.script.traffic && self.is_cut_short())
+            && self.open.is_empty()
+            && self.next_step().is_none()
+        {
+            self.phase = Phase::Unobserved(over + SETTLING_MAX);
+            simulation.record_sends(!self.observer.gate.is_idle());
         }
     }
 
@@ -277,6 +292,7 @@ impl Runner {
                     .flatten()
                     .min()
             }
+            Phase::Unobserved(until) => Some(until),
             Phase::Settled(_) => None,
         };
         lifts.chain(own).min()
@@ -308,7 +324,7 @@ impl Runner {
             Phase::Loading => self.load(simulation),
             Phase::Waiting => self.stop_traffic(simulation),
             Phase::Lead => self.begin(simulation),
-            Phase::Playing | Phase::Settled(_) => {
+            Phase::Playing | Phase::Unobserved(_) | Phase::Settled(_) => {
                 if let Some(fault) =
                     self.faults.iter().position(|(.., ends)| ends.is_some_and(|ends| ends <= now))
                 {

@@ -4,7 +4,7 @@ use super::{Role, any_server};
 use crate::message::{Image, Message};
 use faultline_engine::NodeId;
 use faultline_workload::holding::{
-    Carrier, Custody, Holder, Inspection, Medium, Reader, Span, Visit, visit_writes,
+    Bookmark, Carrier, Custody, Holder, Inspection, Medium, Reader, Span, Visit, visit_writes,
 };
 use faultline_workload::operation::{KeyId, Put, Versioned};
 
@@ -96,6 +96,10 @@ impl Holder for Role {
 
     fn show(&self, at: &mut Inspection) -> bool {
         ask!(self, RUNNING, |holder, own| Holder::show(only(holder, own), at))
+    }
+
+    fn is_unchanged(&self, keys: &[KeyId], bookmarks: &mut Vec<Bookmark>) -> bool {
+        ask!(self, RUNNING, |holder, own| Holder::is_unchanged(only(holder, own), keys, bookmarks))
     }
 
     fn shard(&self) -> Option<u16> {

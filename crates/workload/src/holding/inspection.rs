@@ -4,6 +4,7 @@ use crate::operation::{DERIVED, KeyId, Number, Operand, OperationId, OperationKi
 use crate::tally::Tally;
 use faultline_engine::{NodeId, SimTime};
 use std::any::Any;
+use std::ops::Range;
 
 /// A row value for display, with the write that produced it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -107,6 +108,22 @@ pub enum Version {
     Sibling { own: (NodeId, i64), seen: Vec<(NodeId, i64)> },
     /// Each node's contribution to a counter; the entry without a node is the initial value.
     Shares(Vec<(Option<NodeId>, i64)>),
+}
+
+/// How far a queue, or one partition of a log, has been searched for the watched rows. See
+/// [`Holder::is_unchanged`](super::Holder::is_unchanged).
+#[derive(Clone, Debug, Default)]
+pub struct Bookmark {
+    /// The number of the first entry or message that has not been searched.
+    pub end: u64,
+    /// The offsets or message numbers at which the rows were found.
+    pub found: Vec<u64>,
+    /// For a log, the term of the last entry that was searched.
+    pub term: u32,
+    /// For a log, the numbers of the retained entries that were committed.
+    pub committed: Range<u64>,
+    /// For a log, the range of offsets that were committed and not yet consumed.
+    pub readable: Range<u64>,
 }
 
 /// A query about one row for [`Holder::show`](super::Holder::show), and the values collected so far.
