@@ -174,3 +174,19 @@ fn a_released_translation_is_still_understood() {
     );
     assert_eq!(lesson_file("first", "A lesson.").as_deref(), Some("static/texts/de/first.md"));
 }
+
+#[test]
+fn chinese_adds_search_synonyms_and_keeps_the_words_of_products() {
+    let texts: BTreeMap<String, String> =
+        serde_json::from_str(&read(&format!("{FOLDER}/zh.json")).unwrap()).unwrap();
+    translate(texts.iter().map(|(key, text)| (key.as_str(), text.as_str())));
+    let local = |path: &str| localise(path, read(path).unwrap());
+    let topics = local("static/topics.json");
+    for term in ["二阶段提交", "写倾斜", "仲裁", "Two-phase commit", "2PC"] {
+        assert!(topics.contains(&format!("\"{term}\"")), "no topic has the term {term}");
+    }
+    let glossary = Glossary::parse(&local("static/glossary.json")).unwrap();
+    for (term, expected) in [("shard", ("Kafka", "partition")), ("event log", ("DynamoDB", "Streams"))] {
+        assert!(glossary.find(term).unwrap().product_names().any(|name| name == expected), "{term}");
+    }
+}

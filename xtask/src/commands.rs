@@ -65,6 +65,8 @@ fn bench() -> Result<()> {
     plain_pages::write(&checkout::dist())?;
     process::run(&mut cargo(&["build", "--release", "--package", "faultline"]))?;
     process::run(&mut browser_tests::script("bench-response.mjs", "release")?)?;
+    // These tests print the times on a slow connection.
+    browser_tests::run(&["hosting"], "release", &[("FAULTLINE_LONG", "yes".into())])?;
     process::run(&mut browser_tests::script("bench.mjs", "release")?)
 }
 

@@ -39,7 +39,7 @@ impl Node {
     /// title has only one piece.
     pub fn names(&self) -> (&str, &str) {
         self.title
-            .split_once(faultline_texts::separator())
+            .split_once(faultline_texts::title_separator())
             .map_or((&self.title, ""), |(part, own)| (own, part))
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::notation::{list, number, vector};
 use faultline_quantity::typed::{self, Reading};
-use faultline_texts::text;
+use faultline_texts::{localised, text};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -80,6 +80,29 @@ impl Field {
                 )),
             },
         }
+    }
+
+    /// Rewrites an ambiguous number so that it has only the reading of the current language: in German, `1.760`
+    /// becomes `1760` and `133,333` becomes `133,3330`. The page stores the result, so a grade does not depend
+    /// on the grader's language. Any other answer is returned unchanged.
+    pub fn normalised(&self, typed: &str) -> String {
+        let rewritten = || {
+            let Input::Number { unit, .. } = &self.input else { return None };
+            read_number(typed, unit).err()?;
+            let at = typed.find(['.', ','])?;
+            let mut answer = typed.to_string();
+            typed.get(at + 1..at + 4).filter(|digits| digits.bytes().all(|byte| byte.is_ascii_digit()))?;
+            if typed[at..].starts_with(&localised(".".into())) {
+                answer.insert(at + 4, '0');
+            } else if typed[at..].starts_with(&localised(",".into()))
+                && typed.matches(['.', ',']).count() == 1
+            {
+                answer.remove(at);
+            }
+            let is_three = !typed[at + 4..].starts_with(|next: char| next.is_ascii_digit());
+            (is_three && read_number(&answer, unit).is_ok()).then_some(answer)
+        };
+        rewritten().unwrap_or_else(|| typed.to_string())
     }
 
     /// Returns the field's correct answer, encoded as in [`Answers`].
@@ -205,13 +228,13 @@ fn ids(options: &[Choice]) -> String {
 }
 
 fn split(answer: &str) -> impl Iterator<Item = &str> {
-    answer.split(',').map(str::trim).filter(|id| !id.is_empty())
+    answer.split([',', '，', '、']).map(str::trim).filter(|id| !id.is_empty())
 }
 
 /// Parses a typed number in `unit`. The result does not depend on the reader's language, so neither does a
 /// grade.
 fn read_number(answer: &str, unit: &str) -> Result<f64, String> {
-    let mut reading = typed::Field::called(unit).whole(false).read(answer);
+    let mut reading = typed::Field::called(unit).whole(false).read(&with_english_unit(&half_width(answer)));
     if let (Reading::Either(values), "%") = (&reading, unit) {
         // 99.975% is never meant as 99,975%.
         if let [value] = values.iter().copied().filter(|value| *value < 1000.0).collect::<Vec<_>>()[..] {
@@ -226,9 +249,51 @@ fn read_number(answer: &str, unit: &str) -> Result<f64, String> {
     }
 }
 
+/// Replaces the full-width characters and brackets that Chinese keyboards type with their ASCII forms.
+fn half_width(answer: &str) -> String {
+    let narrow = |letter: char| match letter {
+        '【' | '〔' | '〈' | '《' => '[',
+        '】' | '〕' | '〉' | '》' => ']',
+        '、' => ',',
+        // Unicode's full-width forms repeat ASCII at a fixed offset.
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(letter) - 0xfee0).unwrap_or(letter),
+        _ => letter,
+    };
+    answer.chars().map(narrow).collect()
+}
+
+/// Replaces a German or Chinese unit after a number with its English symbol, whatever the reader's language.
+fn with_english_unit(answer: &str) -> String {
+    const UNITS: &[(&str, &[&str])] = &[
+        ("ns", &["纳秒", "Nanosekunde", "Nanosekunden"]),
+        ("us", &["微秒", "Mikrosekunde", "Mikrosekunden"]),
+        ("ms", &["毫秒", "Millisekunde", "Millisekunden"]),
+        ("s", &["秒", "秒钟", "Sek", "Sekunde", "Sekunden"]),
+        ("min", &["分", "分钟", "Minuten"]),
+        ("h", &["小时", "个小时", "Std", "Stunde", "Stunden"]),
+        ("d", &["天", "Tag", "Tage"]),
+        ("bytes", &["字节", "个字节"]),
+        ("/s", &["/秒", "每秒", "次/秒", "个/秒", "次每秒", "个每秒", "pro Sekunde"]),
+        ("/min", &["/分钟", "每分钟", "次/分钟", "个/分钟", "pro Minute"]),
+        ("/h", &["/小时", "每小时", "次/小时", "个/小时", "pro Stunde"]),
+        ("/day", &["/天", "每天", "次/天", "个/天", "pro Tag"]),
+        ("MB/s", &["MB/秒", "MB每秒", "MB pro Sekunde"]),
+        ("GB/s", &["GB/秒", "GB每秒", "GB pro Sekunde"]),
+        ("%", &["Prozent"]),
+        ("USD", &["美元"]),
+        ("cents", &["美分"]),
+        ("times", &["倍", "mal"]),
+    ];
+    let number = answer.trim_end_matches(|letter: char| !letter.is_ascii_digit());
+    let unit = answer[number.len()..].trim().trim_end_matches(['.', '。']);
+    let found = UNITS.iter().find(|(_, words)| words.iter().any(|word| word.eq_ignore_ascii_case(unit)));
+    found.map_or_else(|| answer.to_string(), |(symbol, _)| format!("{number} {symbol}"))
+}
+
 fn read_vector(answer: &str) -> Option<Vec<i64>> {
-    let inner = answer.trim_start_matches(['[', '(', '<', '（']).trim_end_matches([']', ')', '>', '）']);
-    let entries = inner.split(|letter: char| letter.is_whitespace() || [',', ';', '，'].contains(&letter));
+    let answer = half_width(answer);
+    let inner = answer.trim_start_matches(['[', '(', '<']).trim_end_matches([']', ')', '>']);
+    let entries = inner.split(|letter: char| letter.is_whitespace() || [',', ';'].contains(&letter));
     let entries: Vec<i64> =
         entries.filter(|entry| !entry.is_empty()).map(|entry| entry.parse().ok()).collect::<Option<_>>()?;
     (!entries.is_empty()).then_some(entries)

@@ -34,6 +34,15 @@ impl Entry {
         (*first != self.term && faultline_texts::content("glossary", first) == self.term)
             .then_some(first.as_str())
     }
+
+    /// Returns each product with its name for the concept, which is never translated. A name loses a leading
+    /// repetition of the product, because the two are shown side by side: `DynamoDB`, `Streams`.
+    pub fn product_names(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.products.iter().map(|(product, name)| {
+            let rest = name.strip_prefix(product.as_str()).and_then(|rest| rest.strip_prefix(' '));
+            (product.as_str(), rest.unwrap_or(name.as_str()))
+        })
+    }
 }
 
 impl Glossary {

@@ -20,6 +20,8 @@ const NAMES: &str = "names";
 const GLOSSARY: &str = "glossary";
 const FIRST_MINUTE: &str = "first-minute";
 const OF_SETTINGS: &str = "static/switches.json";
+const TOPICS: &str = "topics";
+const OF_TOPICS: &str = "static/topics.json";
 const OF_GLOSSARY: &str = "static/glossary.json";
 const OF_FIRST_MINUTE: &str = "static/scenarios/first-minute.json";
 
@@ -28,12 +30,12 @@ const OF_FIRST_MINUTE: &str = "static/scenarios/first-minute.json";
 /// where they are shown.
 const FILES: [(&str, &str, &[&str]); 8] = [
     (OF_SETTINGS, SETTINGS, &["label", "help", "part"]),
-    (OF_GLOSSARY, GLOSSARY, &["term", "means", "products"]),
+    (OF_GLOSSARY, GLOSSARY, &["term", "means"]),
     ("static/first-minute.json", FIRST_MINUTE, &["say", "ask", "press", "meanwhile", "note", "design"]),
     ("static/scenarios/", SCENARIOS, &["title", "question", "try", "group", "level"]),
     ("static/lessons/index.json", "lessons", &["title", "about", "topic", "chapter"]),
     ("static/plans/", "plans", &["title", "about", "heading"]),
-    ("static/topics.json", "topics", &["title", "about"]),
+    (OF_TOPICS, TOPICS, &["title", "about"]),
     ("static/remedies.json", "remedies", &["label"]),
 ];
 
@@ -132,7 +134,22 @@ pub fn localise(path: &str, text: String) -> String {
         }
         entries.sort_by_key(|entry| entry["term"].as_str().map(str::to_ascii_lowercase));
     }
+    if let (Value::Array(topics), Value::Array(before), true) = (&mut file, &english, path == OF_TOPICS) {
+        for (topic, before) in topics.iter_mut().zip(before).filter(|(topic, _)| topic.is_object()) {
+            // The English terms stay, because lectures in any language use them.
+            let terms = search_terms(before);
+            let translated = content(TOPICS, &terms).split([',', '，', '、']).map(str::trim);
+            let all: BTreeSet<&str> = terms.split(", ").chain(translated).collect();
+            topic["also"] = all.into_iter().filter(|term| !term.is_empty()).collect();
+        }
+    }
     file.to_string()
+}
+
+/// Returns a topic's title and synonyms as one text, so that each language can have its own number of synonyms.
+fn search_terms(topic: &Value) -> String {
+    let terms = [&topic["title"]].into_iter().chain(topic["also"].as_array().into_iter().flatten());
+    terms.filter_map(Value::as_str).collect::<Vec<&str>>().join(", ")
 }
 
 /// Collects the names of designs, parts, nodes and regions in `value`, which is the value of `field`.
@@ -188,6 +205,9 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
         FILES.iter().map(|(path, ..)| path.to_string()).filter(|path| !path.ends_with('/')).chain(in_folders)
     {
         each_text(&path, &mut tree(&path), &mut |area, text| all.push(Source::new(area, area, text)));
+    }
+    for topic in tree(OF_TOPICS).as_array().into_iter().flatten() {
+        all.push(Source::new(TOPICS, TOPICS, &search_terms(topic)));
     }
     // A unit stays English in its file, since typed numbers are read by it. It is translated where it is shown.
     let switches = tree(OF_SETTINGS);

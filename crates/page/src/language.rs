@@ -140,6 +140,19 @@ pub fn choose(tag: &str) {
     };
 }
 
+/// Returns the full URL of the route `hash` for other people, which opens in the current language.
+pub fn link_to(hash: &str) -> String {
+    let address = super::route::address();
+    let page = address.split('#').next().unwrap_or_default();
+    if language() == ENGLISH {
+        return format!("{page}{hash}");
+    }
+    let (path, search) = page.split_once('?').unwrap_or((page, ""));
+    let own = format!("{PARAMETER}{}", language());
+    let others = search.split('&').filter(|pair| !pair.is_empty() && !pair.starts_with(PARAMETER));
+    format!("{path}?{}{hash}", Vec::from_iter(others.chain([own.as_str()])).join("&"))
+}
+
 /// Returns the decimal separator of the browser's locale: a point or a comma.
 pub fn decimal_mark() -> char {
     let half = JsValue::from(0.5).unchecked_into::<js_sys::Object>().to_locale_string();

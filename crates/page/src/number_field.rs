@@ -6,8 +6,9 @@
 //! the unit and range. Nothing is graded, locked or run until the text has exactly one reading. A new unit is
 //! a line in `MEASURES` there. Test: `crates/board/tests/suite/typed_numbers.rs`.
 
+use faultline_learn::translation::SETTINGS;
 use faultline_quantity::typed::{Field, Reading, Typed, Wrong};
-use faultline_texts::{separator, text};
+use faultline_texts::{content, separator, text};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -150,12 +151,21 @@ impl Component for NumberField {
                     if self.is_left || props.is_live {
                         <span class="chips">{ for readings.iter().map(|number| {
                             let number = *number;
-                            html! { <button type="button" onclick={link.callback(move |_| Act::Choose(number))}>{ props.field.written(number) }</button> }
+                            html! { <button type="button" onclick={link.callback(move |_| Act::Choose(number))}>{ written(&props.field, number) }</button> }
                         }) }</span>
                     }
                 }
             </div>
         }
+    }
+}
+
+/// Formats a number with the field's unit, translated. The field keeps the English unit, because it parses by it.
+fn written(field: &Field, number: f64) -> String {
+    let english = field.written(number);
+    match english.split_once(' ') {
+        Some((digits, unit)) => format!("{digits} {}", content(SETTINGS, unit)),
+        None => english,
     }
 }
 
@@ -201,7 +211,7 @@ impl NumberField {
         let typed = self.text.trim();
         match reading {
             Reading::Number(number) if props.is_answer || number.to_string() != typed => {
-                field.written(*number)
+                written(field, *number)
             }
             Reading::Either(_) if self.is_left || props.is_live => text!("typed.which", typed),
             Reading::Wrong(wrong) if self.is_left => match wrong {
@@ -210,9 +220,9 @@ impl NumberField {
                 Wrong::Unit(unit) => text!("typed.unit", unit, units = field.units().join(separator())),
                 Wrong::Range(number) => {
                     let (least, most) = field.range();
-                    let (read, least) = (field.written(*number), field.written(least));
+                    let (read, least) = (written(field, *number), written(field, least));
                     if most.is_finite() {
-                        text!("typed.range", read, least, most = field.written(most))
+                        text!("typed.range", read, least, most = written(field, most))
                     } else {
                         text!("typed.at-least", read, least)
                     }

@@ -9,9 +9,10 @@ use web_sys::Url;
 const PAGES: &str = "static/pages.json";
 
 /// Returns the URL of the current route's static HTML page, for which chat apps show a preview. Without one,
-/// returns the current URL.
+/// returns the current URL, with the language.
 pub async fn address() -> String {
-    let (address, hash) = (route::address(), route::hash());
+    let hash = route::hash();
+    let address = crate::language::link_to(&hash);
     plain_page(&hash)
         .await
         .and_then(|page| Url::new_with_base(&page, &address).ok())

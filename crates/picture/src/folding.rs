@@ -109,7 +109,10 @@ fn group(cluster: &ClusterLayout, (part, depth, lane): (usize, usize, usize), id
     let are = |roles: &[&str]| nodes.iter().all(|node| roles.contains(&node.role.as_str()));
     let first = nodes[0];
     // The title of a node is the name of its part, and then its caption.
-    let part_name = first.title.strip_suffix(&first.caption).map(|name| name.trim_end_matches(", "));
+    let part_name = first
+        .title
+        .strip_suffix(&first.caption)
+        .map(|name| name.trim_end_matches(faultline_texts::title_separator()));
     let part_name = part_name
         .filter(|name| !name.is_empty())
         .map_or_else(|| part_title(&cluster.parts[part]), String::from);

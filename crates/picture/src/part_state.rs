@@ -6,7 +6,7 @@ use faultline_measure::written::whole;
 use faultline_scenario::kind::Kind;
 use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, PartFrame, PartLayout};
 use faultline_session::titles::part_title;
-use faultline_texts::{separator, text};
+use faultline_texts::{separator, text, title_separator};
 
 /// Finds a part's state in a snapshot of the run. Returns a "not running" state if the run does not have the
 /// part yet.
@@ -64,9 +64,12 @@ impl CardState {
             ([only], Condition::Down | Condition::CutOff) if part.nodes.len() > 1 => {
                 let state =
                     if now.condition == Condition::Down { text!("part.down") } else { text!("part.cut-off") };
-                format!("{} {state}", cluster.nodes[usize::from(**only)].caption.replace(separator(), " "))
-                    .trim()
-                    .to_string()
+                format!(
+                    "{} {state}",
+                    cluster.nodes[usize::from(**only)].caption.replace(title_separator(), " ")
+                )
+                .trim()
+                .to_string()
             }
             _ => now.words.clone(),
         };

@@ -5,7 +5,7 @@ use crate::{Card, TEXT_INSET, TEXT_SIZE};
 use faultline_scenario::names::{CLIENT, CONFIG, MYSQL, RING_NODE};
 use faultline_session::answers::percent;
 use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, NodeLayout};
-use faultline_texts::{separator, text};
+use faultline_texts::{separator, text, title_separator};
 
 /// Number of steps of a utilization bar. Rounding to steps means that a card is redrawn only when it looks
 /// different.
@@ -134,7 +134,7 @@ fn of_several(nodes: &[Node], worst: &Node, shows_primaries: bool) -> String {
         (counted().filter(|node| node.condition == worst.condition).count(), counted().count());
     let trouble = trouble(worst).map(|state| match alike {
         1 if !worst.fixed.caption.is_empty() && worst.condition != Condition::Waiting => {
-            format!("{} {state}", worst.fixed.caption.replace(separator(), " "))
+            format!("{} {state}", worst.fixed.caption.replace(title_separator(), " "))
         }
         _ if alike == all => state.to_string(),
         some => text!("part.some", some, nodes = all, state),

@@ -3,6 +3,7 @@
 use crate::site::Site;
 use crate::svg;
 use faultline_learn::figure::Figure;
+use faultline_scenario::Scenario;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::parse::parse;
 use faultline_session::frame::{ClusterFrame, Layout};
@@ -16,6 +17,14 @@ const NARROW: (f32, f32) = (358.0, 270.0);
 /// The gap between two designs that stand side by side.
 const GAP: f32 = 20.0;
 
+/// Returns the scenario that a figure runs.
+pub fn scenario_of(site: &Site, figure: &Figure) -> Result<Scenario, String> {
+    let find = |name: &str| {
+        parse(&site.text(&format!("static/scenarios/{name}.json"))?).map_err(|error| error.to_string())
+    };
+    figure.applied_to(&figure.base(find)?).map_err(|error| error.to_string())
+}
+
 /// The designs of a figure at time zero.
 #[derive(Clone)]
 pub struct Still {
@@ -26,10 +35,7 @@ pub struct Still {
 
 impl Still {
     pub fn of(site: &Site, figure: &Figure) -> Result<Still, String> {
-        let find = |name: &str| {
-            parse(&site.text(&format!("static/scenarios/{name}.json"))?).map_err(|error| error.to_string())
-        };
-        let scenario = figure.applied_to(&figure.base(find)?).map_err(|error| error.to_string())?;
+        let scenario = scenario_of(site, figure)?;
         let session =
             Session::open(scenario, figure.seed, Vec::new(), None).map_err(|error| error.to_string())?;
         let mut layout = layout(&session);

@@ -93,6 +93,9 @@ fn head(site: &Site, page: &Page, translations: &[&Page], content: &Content, ver
             // The program finds its style sheet by this id, and does not load it again.
             link id="learn.css" rel="stylesheet" href={ (root) "learn.css" (version) };
         }
+        @if matches!(page.subject, Subject::Lesson(_)) {
+            link id="by_hand.css" rel="stylesheet" href={ (root) "by_hand.css" (version) };
+        }
         link rel="stylesheet" href={ (root) "plain.css" (version) };
     }
 }

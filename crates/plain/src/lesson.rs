@@ -6,6 +6,7 @@
 use crate::figure::Still;
 use crate::page::{Content, Page, Subject};
 use crate::prose::Prose;
+use crate::scene::Scenes;
 use crate::site::{Entry, Site};
 use faultline_exercise::Kind;
 use faultline_learn::lesson::{Block, Example, Lesson, LiveFigure};
@@ -24,6 +25,11 @@ pub fn render(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Cont
         Still::of(site, &live.figure).map_err(|why| format!("figure `{}`: {why}", live.id))
     };
     let stills = lesson.figures().map(still).collect::<Result<Vec<Still>, String>>()?;
+    let scenes = |live: &LiveFigure| {
+        let scenes = live.figure.script.as_ref().map(|_| Scenes::of(site, &live.figure));
+        scenes.transpose().map_err(|why| format!("figure `{}`: {why}", live.id))
+    };
+    let scenes = lesson.figures().map(scenes).collect::<Result<Vec<Option<Scenes>>, String>>()?;
     let entries = site.index("lessons");
     let index = entries.iter().position(|entry| entry.name == name);
     let link = |name: &str| page.link(all, Subject::Lesson(name.to_string()));
@@ -54,7 +60,7 @@ pub fn render(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Cont
                 }
                 @if !page.is_original() { p.translated { (text!("language.translated")) } }
             }
-            (blocks(&lesson, &stills, &prose))
+            (blocks(&lesson, &stills, &scenes, &prose))
             nav.neighbours.wide aria-label=(text!("learn.lessons")) {
                 (neighbour("before", text!("learn.before"), index.and_then(|index| index.checked_sub(1))))
                 (neighbour("after", text!("learn.after"), index.map(|index| index + 1)))
@@ -71,12 +77,12 @@ pub fn render(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Cont
     })
 }
 
-fn blocks(lesson: &Lesson, stills: &[Still], prose: &Prose) -> Markup {
+fn blocks(lesson: &Lesson, stills: &[Still], scenes: &[Option<Scenes>], prose: &Prose) -> Markup {
     let asked = |class: &str, kind: &str, question: &[Inline], rest: Markup| {
         html! { div.block { section class=(class) { p.kind { (kind) } p.goal { (prose.line(question)) } (rest) } } }
     };
     let (mut follows_prediction, mut solution) = (false, 0..0);
-    let mut stills = stills.iter().zip(1..);
+    let mut stills = stills.iter().zip(scenes).zip(1..);
     let mut block = |index: usize, block: &Block| {
         let is_spoiler = follows_prediction || solution.contains(&index);
         follows_prediction &= matches!(block, Block::Text(_));
@@ -85,8 +91,8 @@ fn blocks(lesson: &Lesson, stills: &[Still], prose: &Prose) -> Markup {
             Block::Text(text) => prose.block(text),
             Block::Figure(live) => {
                 follows_prediction = lesson.predictions().any(|prediction| prediction.figure == live.id);
-                let (still, number) = stills.next().expect("every figure has a still");
-                figure(live, still, number, prose)
+                let ((still, scenes), number) = stills.next().expect("every figure has a still");
+                figure(live, still, scenes.as_ref(), number, prose)
             }
             Block::Predict(prediction) => {
                 let choices = html! {
@@ -113,16 +119,19 @@ fn blocks(lesson: &Lesson, stills: &[Still], prose: &Prose) -> Markup {
     html! { @for (index, one) in lesson.blocks.iter().enumerate() { (block(index, one)) } }
 }
 
-fn figure(live: &LiveFigure, still: &Still, number: u32, prose: &Prose) -> Markup {
+fn figure(live: &LiveFigure, still: &Still, scenes: Option<&Scenes>, number: u32, prose: &Prose) -> Markup {
+    let below = html! {
+        p.hint.with-scripts { (text!("plain.loading")) }
+        figcaption {
+            @if !live.figure.caption.is_empty() { p { (live.figure.caption) } }
+            p.assumes { b { (text!("learn.assumes", number)) } " " (prose.line(&live.assumes)) }
+        }
+    };
     html! {
         div.block.wide {
-            figure.live {
-                (still.designs(SIZE))
-                p.hint.with-scripts { (text!("plain.loading")) }
-                figcaption {
-                    @if !live.figure.caption.is_empty() { p { (live.figure.caption) } }
-                    p.assumes { b { (text!("learn.assumes", number)) } " " (prose.line(&live.assumes)) }
-                }
+            @match scenes {
+                Some(scenes) => div.hand-around { figure.hand { (scenes.pictures()) (scenes.captions()) (below) } },
+                None => figure.live { (still.designs(SIZE)) (below) },
             }
         }
     }

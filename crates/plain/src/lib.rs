@@ -22,6 +22,7 @@ mod manual;
 mod page;
 mod preview;
 mod prose;
+mod scene;
 mod site;
 mod svg;
 mod walkthrough;
@@ -51,12 +52,10 @@ impl Site<'_> {
         let pages = self.pages();
         let mut written = Vec::new();
         for page in &pages {
-            match self.render(page, &pages) {
+            match self.render(page, &pages, page.has_own_preview) {
                 Ok((html, preview)) => {
                     generated.files.insert(page.file(), html.into_bytes());
-                    if page.has_own_preview {
-                        generated.files.insert(page.preview_file(), preview.png());
-                    }
+                    generated.files.extend(preview.map(|preview| (page.preview_file(), preview)));
                     written.push(page.clone());
                 }
                 Err(problem) => generated.problems.push(format!("{}: {problem}", page.file())),
@@ -78,8 +77,8 @@ impl Site<'_> {
         }
         let is_named = |page: &&Page| page.file() == name || page.preview_file() == name;
         let page = pages.iter().find(is_named)?;
-        let (html, preview) = self.render(page, &pages).ok()?;
-        Some(if page.file() == name { html.into_bytes() } else { preview.png() })
+        let (html, preview) = self.render(page, &pages, page.file() != name).ok()?;
+        Some(preview.unwrap_or_else(|| html.into_bytes()))
     }
 
     /// Returns the files that an earlier [`Site::generate`] added to this site.
@@ -93,7 +92,13 @@ impl Site<'_> {
         listed.into_iter().flatten().filter(is_ours).collect()
     }
 
-    fn render(&self, page: &Page, all: &[Page]) -> Result<(String, preview::Preview), String> {
+    /// Returns a page's HTML and, if wanted, its preview as a PNG. Both are in the page's language.
+    fn render(
+        &self,
+        page: &Page,
+        all: &[Page],
+        wants_preview: bool,
+    ) -> Result<(String, Option<Vec<u8>>), String> {
         self.in_language(&self.language_of(page), || {
             let content = match &page.subject {
                 Subject::Front => front::render(self),
@@ -105,7 +110,8 @@ impl Site<'_> {
                 Subject::Manual(name) => Ok(manual::render(name)),
             }?;
             let html = layout::document(self, page, all, &content)?;
-            Ok((html, preview::Preview { title: content.title, still: content.still }))
+            let preview = preview::Preview { title: content.title, still: content.still };
+            Ok((html, wants_preview.then(|| preview.png())))
         })
     }
 

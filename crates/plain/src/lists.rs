@@ -83,7 +83,7 @@ pub fn glossary(site: &Site, page: &Page, all: &[Page]) -> Result<Content, Strin
                     dd {
                         p { (entry.means) }
                         @if !entry.products.is_empty() {
-                            ul.products { @for (product, name) in &entry.products { li { b { (product) } " " (name) } } }
+                            ul.products { @for (product, name) in entry.product_names() { li lang="en" { b { (product) } " " (name) } } }
                         }
                     }
                 }

@@ -2,7 +2,7 @@
 
 use crate::figure::Still;
 use crate::svg::{arrow, state};
-use faultline_picture::lettering::wrapped;
+use faultline_picture::lettering::{width_of, wrapped};
 use faultline_picture::{Cards, Form, LINE_HEIGHT, Rect, TEXT_INSET, TEXT_SIZE, TITLE_BASELINE, TRACK_WIDTH};
 use tiny_skia::{Color, FillRule, Paint, Path, PathBuilder, Pixmap, Stroke, Transform};
 use ttf_parser::{Face, OutlineBuilder};
@@ -93,6 +93,9 @@ impl Canvas {
                 FAINT_INK,
             );
         }
+        for card in cards.cards.iter().filter(|card| card.form == Form::OpenPart) {
+            self.panel(card.rect, 8.0, EDGE);
+        }
         for ring in &cards.rings {
             for range in &ring.ranges {
                 for (start, length) in &range.owned {
@@ -116,9 +119,15 @@ impl Canvas {
                     width / 2.0,
                     card.colour.map_or(EDGE, |colour| OWNERS[colour % OWNERS.len()]),
                 );
+                for number in &card.title {
+                    let left = x + (width - width_of(number, TEXT_SIZE)) / 2.0;
+                    self.text(number, (left, y + width / 2.0 + 4.0), TEXT_SIZE, Weight::Bold, INK);
+                }
                 continue;
             }
-            self.panel(card.rect, 8.0, EDGE);
+            if card.form != Form::OpenPart {
+                self.panel(card.rect, 8.0, EDGE);
+            }
             let state = state(card, design, frame);
             let titles = card.title.iter().map(|words| (words, Weight::Bold, INK));
             let lines = titles.chain(state.lines.iter().map(|words| (words, Weight::Regular, FAINT_INK)));

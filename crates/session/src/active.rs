@@ -165,7 +165,7 @@ impl BegunFault {
         };
         let what = fault.fault.describe();
         if let FaultSpec::Restart { .. } = fault.fault {
-            return vec![told(None, Severity::Warning, format!("**{what}**."))];
+            return vec![told(None, Severity::Warning, text!("said.fault.sentence", fault = what))];
         }
         let mut all = vec![told(None, Severity::Good, text!("said.lifted", fault = what))];
         all.extend(self.touched(clusters).iter().enumerate().map(|(cluster, touch)| {

@@ -129,7 +129,7 @@ impl State {
                 if !self.has_target(&fault.fault) {
                     self.announce(text!("said.no_target", fault = fault.fault.describe()));
                 } else if !matches!(fault.fault, FaultSpec::Restart { .. }) {
-                    self.announce(format!("**{}**.", fault.fault.describe()));
+                    self.announce(text!("said.fault.sentence", fault = fault.fault.describe()));
                 }
             }
             Act::Lift { number } => {

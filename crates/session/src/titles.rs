@@ -6,7 +6,7 @@
 use super::frame::{ClusterLayout, Layout, NodeLayout, PartLayout};
 use faultline_board::Kind;
 use faultline_scenario::names;
-use faultline_texts::{separator, text};
+use faultline_texts::{text, title_separator};
 use std::collections::BTreeMap;
 
 /// Returns a part's display name: the name that the user gave it, or else the name of its kind.
@@ -36,7 +36,7 @@ pub(super) fn assign_titles(cluster: &mut ClusterLayout, given: &[(&str, &str)])
                     (title.to_string(), title.to_string())
                 }
                 None if caption.is_empty() => (name.clone(), caption),
-                None => (format!("{name}{}{caption}", separator()), caption),
+                None => (format!("{name}{}{caption}", title_separator()), caption),
             };
         }
     }
@@ -70,7 +70,7 @@ fn caption(node: &NodeLayout, all: &[&NodeLayout]) -> String {
         _ => Some(text!("title.node")),
     };
     let pieces = [shard, post.map(|post| format!("{post}{number}"))];
-    pieces.into_iter().flatten().collect::<Vec<_>>().join(separator())
+    pieces.into_iter().flatten().collect::<Vec<_>>().join(title_separator())
 }
 
 /// Returns the display name of a role. `None` if the page uses the role's own name.
@@ -119,7 +119,7 @@ impl Titles {
             for ordinal in node.ordinal + 1..=node.ordinal + ADDED_MAX {
                 let added = NodeLayout { ordinal, ..node.clone() };
                 titles.entry(format!("{stem}{}", ordinal + 1)).or_insert_with(|| {
-                    [part_title(part), caption(&added, &[node, &added])].join(separator())
+                    [part_title(part), caption(&added, &[node, &added])].join(title_separator())
                 });
             }
         }
@@ -152,7 +152,7 @@ impl Titles {
         let brief = |word| {
             let Some(title) = self.0.get(word) else { return word };
             let before = std::mem::replace(&mut previous, title);
-            let ends = title.match_indices(separator()).map(|(at, comma)| at + comma.len());
+            let ends = title.match_indices(title_separator()).map(|(at, mark)| at + mark.len());
             let shared = ends.take_while(|end| before.starts_with(&title[..*end])).last();
             &title[shared.unwrap_or(0)..]
         };

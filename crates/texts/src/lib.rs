@@ -23,7 +23,8 @@ mod translation;
 pub use numbers::localised;
 use std::fmt::Display;
 pub use translation::{
-    MARKS, TAG, Translation, choice, content, in_english, language, name, plain, separator, stamp, translate,
+    MARKS, TAG, Translation, choice, content, in_english, language, name, plain, separator, stamp,
+    title_separator, translate,
 };
 
 include!(concat!(env!("OUT_DIR"), "/english.rs"));

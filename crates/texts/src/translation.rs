@@ -81,6 +81,15 @@ pub fn separator() -> &'static str {
     }
 }
 
+/// Returns the current language's separator between the pieces of a node's title, as in `Ring, node 6`. Code that
+/// splits or trims a title must use it too. In Chinese, the list [`separator`] would make one node read as two.
+pub fn title_separator() -> &'static str {
+    match language().split('-').next() {
+        Some("zh" | "ja") => "·",
+        _ => ", ",
+    }
+}
+
 /// Returns how a message refers to a choice. English messages also serve authors of files, so they use its
 /// `name` in files. Other languages use its `label` on the page.
 pub fn choice<'t>(name: &'t str, label: &'t str) -> &'t str {

@@ -309,3 +309,16 @@ fn by_hand_each_part_of_users_is_offered_what_its_wires_take_and_hears_its_total
     let told = faultline_by_hand::table::text(&session.clusters()[0], true);
     assert!(!told.contains("no such row") && told.contains("sums-broker"), "{told}");
 }
+
+#[test]
+fn traffic_that_never_leaves_the_watched_row_alone_is_simulated_for_thirty_seconds() {
+    let scenario = faultline_test_runs::scenario(&json!({
+        "version": 1, "name": "hot", "title": "Hot", "clusters": [{"gossip_ring": {"service": {}}}],
+        "workload": {"rate_per_s": 200, "reads": 0, "keys": 1},
+        "script": {"steps": [["ada", "add", 0, 1]]},
+    }));
+    let playback = faultline_by_hand::play(&mut Default::default(), scenario).unwrap();
+    assert!(playback.designs[0].is_cut_short);
+    assert!(playback.designs[0].scenes.last().unwrap().at_ns < 10_000_000_000);
+    assert_eq!(playback.end_ns, 30_100_000_000);
+}

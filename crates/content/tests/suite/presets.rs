@@ -39,6 +39,10 @@ fn names_are_unique_and_the_index_beside_the_files_lists_them_in_order() {
         PRESETS.iter().map(|preset| (format!("{}.json", preset.name), preset.name)).collect();
     let expected: Vec<(&str, &str)> = expected.iter().map(|(file, name)| (file.as_str(), *name)).collect();
     assert_eq!(listed, expected);
+    for (entry, preset) in index.iter().zip(PRESETS.iter()) {
+        let title = preset.scenario().expect("valid").title;
+        assert_eq!(entry["title"], title.as_str(), "the index has another title for {}", preset.name);
+    }
 }
 
 #[test]

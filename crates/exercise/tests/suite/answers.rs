@@ -72,3 +72,27 @@ fn unreadable_answers_are_errors() {
         }
     }
 }
+
+#[test]
+fn full_width_characters_and_translated_units_are_read() {
+    for answer in ["【2，1】", "（２、１）", "［2；1］"] {
+        assert_eq!(judge(&Input::Vector { right: vec![2, 1] }, answer), Some(true), "{answer}");
+    }
+    let time = Input::Number { right: 500.0, tolerance: 0.0, unit: "ms".into() };
+    for answer in ["500毫秒", "５００ｍｓ", "0.5 秒", "0,5 Sekunden"] {
+        assert_eq!(judge(&time, answer), Some(true), "{answer}");
+    }
+    assert_eq!(judge(&time, "500秒"), Some(false), "the unit was ignored");
+    assert_eq!(judge(&time, "500字节"), None, "a size was read as a time");
+}
+
+#[test]
+fn an_ambiguous_number_is_stored_in_the_reading_of_the_page_language() {
+    let input = Input::Number { right: 1760.0, tolerance: 0.0, unit: String::new() };
+    let field = Field { id: "field".into(), label: String::new(), input };
+    assert_eq!(field.normalised("1,760"), "1760");
+    faultline_texts::translate([(faultline_texts::TAG, "de"), (faultline_texts::MARKS, ",.")]);
+    let stored = ["1.760", "133,333", "25.5", "1.760,5", "x"].map(|typed| field.normalised(typed));
+    faultline_texts::translate([]);
+    assert_eq!(stored, ["1760", "133,3330", "25.5", "1.760,5", "x"]);
+}

@@ -6,6 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of other submissions named in one submission's plagiarism warnings.
 const COPIES_NAMED_MAX: usize = 5;
+/// The ending of the note on a file that could not be graded.
+const NOT_GRADED: &str = " was not graded";
 
 /// The grades of a course.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,6 +29,13 @@ pub struct Student {
     /// The student's total over all lessons. A lesson without a grade counts as zero points.
     pub scores: Scores,
     pub notes: Vec<String>,
+}
+
+impl Student {
+    /// Returns the number of the student's files that could not be graded.
+    pub fn ungraded(&self) -> usize {
+        self.notes.iter().filter(|note| note.ends_with(NOT_GRADED)).count()
+    }
 }
 
 impl Book {
@@ -201,7 +210,7 @@ fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>
         .collect();
     for (_, sheet) in own() {
         if !sheet.is_graded() {
-            notes.push(format!("{} was not graded", sheet.file));
+            notes.push(format!("{}{NOT_GRADED}", sheet.file));
         } else if !sheet.notes.is_empty() {
             notes.push(format!("see the note on {}", sheet.file));
         }

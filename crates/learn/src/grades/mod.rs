@@ -15,6 +15,7 @@
 pub mod book;
 pub mod catalog;
 pub mod job;
+pub mod notes;
 mod plan_sheet;
 pub mod sheet;
 pub mod tables;

@@ -181,3 +181,16 @@ fn a_long_answer_that_two_have_written_and_a_renamed_file_say_whose_they_are() {
     assert!(book.sheets[3].notes.is_empty());
     assert_eq!(book.sheets[4].notes, ["has the seed of Cy (weights-cy.json)"]);
 }
+
+#[test]
+fn common_notes_are_recognised_for_translation() {
+    use faultline_learn::grades::notes::translated;
+    let changed = HandInError::Changed.to_string();
+    let book = Book::new(vec![Sheet::refused("eve.json", r#"{"student": "Eve"}"#, &changed)]);
+    let best = "2 files for quorums, of which the best counts (a (1).json)";
+    for note in [&changed, &format!("lesson quorums: {changed}"), &book.students[0].notes[0], best] {
+        assert!(translated(note).is_some_and(|said| note.ends_with(&said)), "not recognised: {note}");
+    }
+    assert_eq!(book.students[0].ungraded(), 1);
+    assert_eq!(translated("it is not a submission: line 1"), None);
+}

@@ -127,7 +127,7 @@ impl App {
     pub(super) fn change_refused(&mut self, field: String, problem: String) -> bool {
         // The bill dialog has no board on which to show the error.
         if matches!(self.popup, Some((Popup::Bill(_), _))) {
-            self.show_notice(format!("{field} {problem}."), true);
+            self.show_notice(text!("board.refused", part = field, problem), true);
             return true;
         }
         let running = (*self.running).clone();

@@ -47,7 +47,7 @@ impl Editor {
             _ if key.is_empty() => text!("board.cannot-run", problem),
             _ if rest_runs => text!("board.part-idle", part, problem),
             _ if has_figures => text!("board.part-refused", part, problem),
-            _ => format!("{part} {problem}."),
+            _ => text!("board.refused", part, problem),
         };
         let fixes = if place.is_none() && !key.is_empty() {
             fixes(&self.design.draft, usize::from(cluster), key)
@@ -129,6 +129,6 @@ pub fn in_board_words(error: &str, scenario: &str) -> String {
     match field.splitn(6, '.').nth(5).map(|path| path.replace(['_', '.'], " ")) {
         Some(setting) => text!("board.setting-refused", setting, part, problem),
         None if key.is_empty() => text!("board.cannot-run", problem),
-        None => format!("{part} {problem}."),
+        None => text!("board.refused", part, problem),
     }
 }

@@ -95,6 +95,13 @@ pub fn empty(name: &str) -> String {
     scenario.to_string()
 }
 
+/// Renders a scenario's title as an option, or its file name if the index has no title.
+fn scenario_option(listed: &gallery::Listed) -> Html {
+    let is_untitled = listed.title.is_empty();
+    let title = if is_untitled { listed.name.replace('-', " ") } else { listed.title.clone() };
+    html! { <option lang={is_untitled.then_some("en")} value={listed.name.clone()}>{ title }</option> }
+}
+
 impl Editor {
     /// Applies a scenario change proposed from elsewhere in the UI, and clears the proposal.
     pub(super) fn take_proposal(&self, all: &super::BoardEditors) {
@@ -131,7 +138,7 @@ impl Editor {
                 if !listed.is_empty() {
                     <select aria-label={words} {onchange}>
                         <option value="" selected=true disabled=true>{ words }</option>
-                        { for listed.iter().map(|listed| html! { <option lang="en" value={listed.name.clone()}>{ listed.name.replace('-', " ") }</option> }) }
+                        { for listed.iter().map(|listed| scenario_option(listed)) }
                     </select>
                 }
             }

@@ -2,8 +2,9 @@
 //! prefix.
 
 use super::picture::hue;
+use crate::number::milliseconds;
 use faultline_by_hand::playback::{Group, LogEntry, ServerLog};
-use faultline_texts::{separator, text};
+use faultline_texts::{text, title_separator};
 use yew::prelude::*;
 
 /// Renders the Raft logs. `expire` is called with a server's name to force its election timeout.
@@ -35,15 +36,16 @@ pub fn logs(groups: &[Group], expire: Option<&Callback<String>>) -> Html {
 fn server(server: &ServerLog, expire: Option<&Callback<String>>) -> Html {
     let name = server.name.clone();
     let onclick = expire.map(|expire| expire.reform(move |_: MouseEvent| name.clone()));
-    let title = server.title.split_once(separator()).map_or(server.title.as_str(), |(_, own)| own);
+    let title = server.title.split_once(title_separator()).map_or(server.title.as_str(), |(_, own)| own);
     let timer = |(left, longest): (u32, u32)| {
-        let label = text!("hand.raft.expire", node = server.title, ms = left);
+        let time = milliseconds(f64::from(left));
+        let label = text!("hand.raft.expire", node = server.title, time);
         html! {
             <button disabled={onclick.is_none()} onclick={onclick.clone()} title={label.clone()} aria-label={label}>
                 <svg viewBox="-10 -10 20 20" aria-hidden="true">
                     <circle r="7" /><circle class="left" r="7" pathLength={longest.to_string()} stroke-dasharray={format!("{left} {longest}")} />
                 </svg>
-                { text!("hand.raft.left", ms = left) }
+                { time }
             </button>
         }
     };

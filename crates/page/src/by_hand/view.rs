@@ -8,7 +8,7 @@ use crate::design_tabs::DesignTabs;
 use crate::icon::icon;
 use faultline_by_hand::playback::{Played, ScriptPosition};
 use faultline_scenario::fault::{FaultSpec, Selector};
-use faultline_scenario::script::{Action, Step};
+use faultline_scenario::script::{Action, Lifted, Step};
 use faultline_session::titles::Titles;
 use faultline_texts::text;
 use yew::prelude::*;
@@ -160,7 +160,7 @@ impl ByHand {
             let words = if index < open.place.steps_sent && !step.say.is_empty() {
                 captioned(&step.say, open.playback.designs.first()?)
             } else if step.action != Action::Nothing {
-                Html::from(titles.put_into(&step.action.describe()))
+                described(&step.action, &titles)
             } else {
                 return None;
             };
@@ -169,6 +169,21 @@ impl ByHand {
         let lines: Vec<Html> = steps.iter().enumerate().filter_map(line).collect();
         html! { if !lines.is_empty() { <ol class="hand-story">{ for lines }</ol> } }
     }
+}
+
+/// Renders a step without a caption. Requests and steps on messages keep the English syntax in which they are
+/// typed.
+fn described(action: &Action, titles: &Titles) -> Html {
+    let words = match action {
+        Action::Ask { client, node: Some(node) } => text!("hand.story.asks", client, node),
+        Action::Ask { client, node: None } => text!("hand.story.asks-any", client),
+        Action::Wait { ms } => text!("hand.story.wait", ms),
+        Action::Lift(Lifted::All) => text!("hand.story.lift-all").to_string(),
+        Action::Lift(Lifted::Step(step)) => text!("hand.story.lift", step),
+        Action::Do { .. } => action.describe(),
+        _ => return html! { <span lang="en">{ titles.put_into(&action.describe()) }</span> },
+    };
+    Html::from(titles.put_into(&words))
 }
 
 /// Returns the display names that the pictures use for nodes and clients.

@@ -164,12 +164,12 @@ impl Design {
         let place = blamed.map(|(_, place)| place);
         let problem = self.with_choices(field, problem);
         let words = match place {
-            Some(_) if problem.starts_with("there ") => format!("{problem}."),
+            Some(_) if problem.starts_with("there ") => text!("design.refused-whole", problem),
             Some(_) => text!("design.refused", problem),
-            None => format!("{field} {problem}."),
+            None => text!("board.refused", part = field, problem),
         };
-        let name = field.rsplit('.').next().unwrap_or(field);
-        self.refusal = Some(Refusal { place, words, named: format!("`{name}` {problem}.") });
+        let part = format!("`{}`", field.rsplit('.').next().unwrap_or(field));
+        self.refusal = Some(Refusal { place, words, named: text!("board.refused", part, problem) });
     }
 
     /// Replaces the names of choices in an error about `field` with their translated labels.

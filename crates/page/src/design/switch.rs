@@ -18,7 +18,7 @@ use super::scope::Scope;
 use faultline_learn::translation::SETTINGS;
 use faultline_quantity::typed::Typed;
 use faultline_scenario::document::fits;
-use faultline_texts::{content, text};
+use faultline_texts::{content, localised, text};
 use serde_json::Value;
 
 /// Identifies a setting by the index of its group (a cluster, a component or the whole scenario) and of its
@@ -107,8 +107,10 @@ impl<'a> Switch<'a> {
                 choice.unwrap_or(text!("design.other")).to_string()
             }
             // A unit such as `0 to 1` is a range hint, so do not append it.
-            _ if self.text("unit").starts_with(|first: char| first.is_ascii_digit()) => number(value),
-            _ => format!("{} {}", number(value), self.unit()),
+            _ if self.text("unit").starts_with(|first: char| first.is_ascii_digit()) => {
+                localised(number(value))
+            }
+            _ => format!("{} {}", localised(number(value)), self.unit()),
         }
     }
 

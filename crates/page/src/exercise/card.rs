@@ -61,11 +61,17 @@ pub fn Card(props: &Props) -> Html {
     let is_final = *mode == Mode::Solved || response.is_right.is_some();
     let solution: Answers =
         exercise.fields.iter().map(|field| (field.id.clone(), field.solution())).collect();
+    let typed = use_mut_ref(Answers::new);
     let on_answer = {
+        let (exercise, typed) = (exercise.clone(), typed.clone());
         let (response, problem) = (response.clone(), problem.setter());
-        props.on_change.reform(move |(field, answer)| {
+        props.on_change.reform(move |(id, answer): (String, String)| {
             let mut response = response.clone();
-            response.answers.insert(field, answer);
+            let field = exercise.fields.iter().find(|field| field.id == id);
+            response
+                .answers
+                .insert(id.clone(), field.map_or(answer.clone(), |field| field.normalised(&answer)));
+            typed.borrow_mut().insert(id, answer);
             problem.set(None);
             response
         })
@@ -89,7 +95,8 @@ pub fn Card(props: &Props) -> Html {
         }
     };
     let answers = if *mode == Mode::Solved { &solution } else { &response.answers };
-    let form = Form { exercise: &exercise, answers, is_final, id, on_answer };
+    let typed = typed.borrow().clone();
+    let form = Form { exercise: &exercise, answers, typed: &typed, is_final, id, on_answer };
     let picture = exercise.solved.as_ref().filter(|_| is_final).or(exercise.diagram.as_ref());
     html! {
         <form class="exercise-card" lang={language()} aria-label={props.place.clone()} {onsubmit}>

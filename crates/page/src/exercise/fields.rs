@@ -15,6 +15,8 @@ const TYPED_CHARS_MAX: &str = "40";
 pub struct Form<'a> {
     pub exercise: &'a Exercise,
     pub answers: &'a Answers,
+    /// The answers as they were typed, before [`Field::normalised`].
+    pub typed: &'a Answers,
     /// Whether the right answers are shown.
     pub is_final: bool,
     /// A unique number that separates this card's radio buttons from those of other cards.
@@ -26,6 +28,15 @@ pub struct Form<'a> {
 impl Form<'_> {
     fn answer(&self, field: &str) -> &str {
         self.answers.get(field).map_or("", String::as_str)
+    }
+
+    /// Returns an answer as it was typed, so that normalising does not change the text under the cursor.
+    fn as_typed(&self, field: &Field) -> &str {
+        let stored = self.answer(&field.id);
+        self.typed
+            .get(&field.id)
+            .filter(|typed| field.normalised(typed) == stored)
+            .map_or(stored, String::as_str)
     }
 
     fn field(&self, id: &str) -> Option<&Field> {
@@ -66,7 +77,7 @@ impl Form<'_> {
             self.is_final.then(|| if field.judge(self.answers) == Ok(true) { "true" } else { "untrue" });
         html! {
             <input type="text" {class} {inputmode} autocomplete="off" spellcheck="false" maxlength={TYPED_CHARS_MAX} aria-label={label}
-                readonly={self.is_final} value={self.answer(&field.id).to_string()} {oninput} />
+                readonly={self.is_final} value={self.as_typed(field).to_string()} {oninput} />
         }
     }
 
@@ -98,7 +109,7 @@ impl Form<'_> {
         if !self.is_final || field.judge(self.answers) == Ok(true) {
             return Html::default();
         }
-        let (right, given) = (field.describe(&field.solution()), self.answer(&field.id).trim());
+        let (right, given) = (field.describe(&field.solution()), self.as_typed(field).trim());
         let label = if self.is_in_picture(field) { format!("{}: ", field.label) } else { String::new() };
         let words = if given.is_empty() {
             text!("exercises.right-is", right)

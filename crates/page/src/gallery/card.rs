@@ -106,17 +106,24 @@ impl Card {
 #[derive(Clone, Default, PartialEq, Debug)]
 pub struct Listed {
     pub name: String,
+    /// A copy of the scenario's title, for lists that do not fetch the files. Empty if the index has none.
+    pub title: String,
     pub group: String,
     pub level: String,
 }
 
 /// Parses `index.json`, whose entries look like `{"file": "name.json", "name": "name", "group": "When
-/// machines die", "level": "easy"}`. Group and level are optional.
+/// machines die", "level": "easy"}`. Group, level and `title` are optional.
 pub fn parse_index(text: &str) -> Vec<Listed> {
     let list: Array = JSON::parse(text).ok().and_then(|value| value.dyn_into().ok()).unwrap_or_default();
     let listed = |entry: JsValue| {
         let name = string(&entry, "file").strip_suffix(".json")?.to_string();
-        Some(Listed { name, group: string(&entry, "group"), level: string(&entry, "level") })
+        Some(Listed {
+            name,
+            title: string(&entry, "title"),
+            group: string(&entry, "group"),
+            level: string(&entry, "level"),
+        })
     };
     list.iter().filter_map(listed).collect()
 }

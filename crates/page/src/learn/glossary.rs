@@ -35,14 +35,14 @@ fn entry(entry: &Entry) -> Html {
 
 /// Renders a term's definition and its names in real products.
 pub fn meaning(entry: &Entry) -> Html {
-    let product = |(product, called): (&String, &String)| {
-        html! { <li><b>{ product.clone() }</b>{ format!(" {called}") }</li> }
+    let product = |(product, called): (&str, &str)| {
+        html! { <li lang="en"><b>{ product.to_string() }</b>{ format!(" {called}") }</li> }
     };
     html! {
         <>
             <p>{ entry.means.clone() }</p>
             if !entry.products.is_empty() {
-                <ul class="products" aria-label={text!("learn.products")}>{ for entry.products.iter().map(product) }</ul>
+                <ul class="products" aria-label={text!("learn.products")}>{ for entry.product_names().map(product) }</ul>
             }
         </>
     }

@@ -6,8 +6,8 @@ use super::answers::{solution, truth};
 use super::words::{line, measured, part};
 use crate::design::{Change, Design, read_switches};
 use crate::figure::{FigureOutcome, LiveFigure};
+use crate::language;
 use crate::paper::Paper;
-use crate::route;
 use crate::view::View;
 use faultline_learn::figure::{Figure, Part};
 use faultline_learn::lesson::{Block, Lesson, LiveFigure as Written};
@@ -110,7 +110,7 @@ impl Component for Printed {
         let (done, figures) = (self.runs.len(), lesson.figures().count());
         let waits = (done < figures).then(|| text!("print.drawing", number = (done + 1), figures));
         let hash = format!("#/learn/{name}");
-        let address = format!("{}{hash}", route::address().split('#').next().unwrap_or_default());
+        let address = language::link_to(&hash);
         let toolbar = html! {
             <>
                 <a href={hash}>{ text!("print.to_lesson") }</a>

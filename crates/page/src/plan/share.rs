@@ -3,7 +3,7 @@
 use crate::download::download;
 use crate::icon::icon;
 use crate::teach::package::save_plan;
-use crate::{clipboard, route};
+use crate::{clipboard, language};
 use faultline_learn::plan::Plan;
 use faultline_learn::scorm;
 use faultline_texts::text;
@@ -33,7 +33,7 @@ pub fn Share(Props { plan, on_share }: &Props) -> Html {
             return html! { <section class="plan-share"><h2>{ text!("editor.share") }</h2><p>{ why }</p></section> };
         }
     };
-    let address = format!("{}{hash}", route::address().split('#').next().unwrap_or_default());
+    let address = language::link_to(&hash);
     let copy = {
         let (address, said) = (address.clone(), said.setter());
         move |_| {

@@ -2,12 +2,14 @@
 
 use super::state::{Message, Teach};
 use super::tables::notes;
+use super::wording::Wording;
 use crate::dialog::Dialog;
 use crate::icon::icon;
 use faultline_learn::grades::book::Book;
+use faultline_learn::grades::notes::translated;
 use faultline_learn::grades::sheet::Sheet;
-use faultline_learn::grading::{Part, PartKind};
-use faultline_texts::text;
+use faultline_learn::grading::{Given, Part, PartKind};
+use faultline_texts::{language, localised, text};
 use yew::prelude::*;
 
 impl Teach {
@@ -17,19 +19,39 @@ impl Teach {
         else {
             return Html::default();
         };
+        let wording = &self.materials.wording;
+        let group = |parts: &[Part]| {
+            let heading = match lesson_of(&parts[0]) {
+                Some(lesson) => Some(self.materials.heading(lesson)),
+                None => (parts[0].kind == PartKind::Exercise).then_some(text!("exercises.title")),
+            };
+            html! {
+                <>
+                    if let Some(heading) = heading { <h3>{ heading.to_string() }</h3> }
+                    <ul class="handed-in">{ for parts.iter().map(|one| part(one, wording, self.mark_field(place, sheet, one))) }</ul>
+                </>
+            }
+        };
+        let lesson = translated(&sheet.graded_by).unwrap_or_else(|| sheet.graded_by.clone());
         html! {
             <Dialog title={text!("hand-in.title", student = sheet.student)} on_close={self.send.reform(|()| Message::Look(None))}>
-                <p class="hint">{ text!("teach.graded-by", file = sheet.file, lesson = sheet.graded_by) }</p>
+                <p class="hint">{ text!("teach.graded-by", file = sheet.file, lesson) }</p>
+                if language() != "en" { <p class="in-english">{ text!("teach.answers-in-english") }</p> }
                 { notes(&sheet.notes) }
-                <ul class="handed-in">{ for sheet.parts.iter().map(|one| part(one, self.mark_field(place, sheet, one))) }</ul>
+                { for sheet.parts.chunk_by(|one, next| lesson_of(one) == lesson_of(next)).map(group) }
             </Dialog>
         }
     }
 }
 
+/// Returns the name of the lesson that a part of a plan's sheet belongs to.
+fn lesson_of(part: &Part) -> Option<&str> {
+    part.id.split_once('/').map(|(lesson, _)| lesson)
+}
+
 /// Renders one graded answer of a submission. `mark_field`, the input for the teacher's points, is shown for
 /// a free-text answer.
-fn part(part: &Part, mark_field: Html) -> Html {
+fn part(part: &Part, wording: &Wording, mark_field: Html) -> Html {
     let most = part.weight;
     let verdict = match part.is_right {
         Some(is_right) => html! {
@@ -46,9 +68,9 @@ fn part(part: &Part, mark_field: Html) -> Html {
     let is_only_tried = part.kind == PartKind::Task && part.answer.is_some() && part.is_right == Some(false);
     html! {
         <li>
-            <b>{ part.asked.clone() }</b>
-            { answer(part) }
-            { expected(part) }
+            { question_of(part, wording) }
+            { answer(part, wording) }
+            { expected(part, wording) }
             if is_only_tried { <p>{ text!("teach.tried") }</p> }
             { verdict }
             if let Some(link) = &part.link { <a class="button" href={link.clone()}>{ icon("play") }{ if part.kind == PartKind::Exercise { text!("teach.open-exercise") } else { text!("hand-in.open-run") } }</a> }
@@ -56,21 +78,55 @@ fn part(part: &Part, mark_field: Html) -> Html {
     }
 }
 
-fn answer(part: &Part) -> Html {
+/// Returns a text that `part` quotes, in the reader's language if possible, with its language tag.
+fn quoted(part: &Part, text: &str, wording: &Wording) -> (String, String) {
+    match part.kind {
+        // Exercises are generated in the reader's language.
+        PartKind::Exercise => (text.to_string(), language().to_string()),
+        _ => wording.of(&part.asked, text),
+    }
+}
+
+fn shown(part: &Part, given: &Given, wording: &Wording) -> (String, String) {
+    match given {
+        Given::Text(text) => quoted(part, text, wording),
+        Given::Number(_) => {
+            let (number, (unit, lang)) = (localised(given.with_unit("")), quoted(part, &part.unit, wording));
+            (format!("{number} {unit}").trim_end().to_string(), lang)
+        }
+    }
+}
+
+fn question_of(part: &Part, wording: &Wording) -> Html {
+    let (question, lang) = quoted(part, &part.asked, wording);
+    html! { <b {lang}>{ question }</b> }
+}
+
+fn answer(part: &Part, wording: &Wording) -> Html {
     match &part.answer {
-        Some(given) => html! { <blockquote dir="auto">{ given.with_unit(&part.unit) }</blockquote> },
+        Some(Given::Text(own)) if part.kind == PartKind::Question => {
+            html! { <blockquote dir="auto">{ own.clone() }</blockquote> }
+        }
+        Some(given) => {
+            let (answer, lang) = shown(part, given, wording);
+            html! { <blockquote dir="auto" {lang}>{ answer }</blockquote> }
+        }
         None => html! { <p>{ text!("hand-in.not-predicted") }</p> },
     }
 }
 
-fn expected(part: &Part) -> Option<Html> {
-    let answer = part.expected.as_ref().filter(|_| part.expected != part.answer)?.with_unit(&part.unit);
+fn expected(part: &Part, wording: &Wording) -> Option<Html> {
+    let (answer, lang) =
+        shown(part, part.expected.as_ref().filter(|_| part.expected != part.answer)?, wording);
     let said = if part.kind == PartKind::Question {
         text!("teach.model", answer)
     } else {
         text!("teach.truth", answer)
     };
-    Some(html! { <p class="hint">{ said }</p> })
+    let (before, after) = said.rsplit_once(&answer).unwrap_or_default();
+    Some(
+        html! { <p class="hint">{ before.to_string() }<span {lang}>{ answer.clone() }</span>{ after.to_string() }</p> },
+    )
 }
 
 /// Renders each free-text question with all students' answers, for marking in one pass.
@@ -87,15 +143,16 @@ pub fn written(page: &Teach, book: &Book) -> Html {
             }
         }
     }
+    let wording = &page.materials.wording;
     let question = |answers: &Vec<(usize, &Sheet, &Part)>| {
         let (_, sheet, asked) = answers[0];
         html! {
             <details>
-                <summary><b>{ asked.asked.clone() }</b>{ " " }{ text!("teach.answers", lesson = sheet.lesson, answers = answers.len()) }</summary>
-                { expected(asked) }
+                <summary>{ question_of(asked, wording) }{ " " }{ text!("teach.answers", lesson = sheet.lesson, answers = answers.len()) }</summary>
+                { expected(asked, wording) }
                 <p class="hint">{ text!("teach.yours-to-judge", most = asked.weight) }</p>
                 <ul class="handed-in">{ for answers.iter().map(|(place, sheet, part)| html! {
-                    <li><p><b><bdi>{ sheet.student.clone() }</bdi></b>{ " " }{ sheet.student_id.clone() }</p>{ answer(part) }{ page.mark_field(*place, sheet, part) }</li>
+                    <li><p><b><bdi>{ sheet.student.clone() }</bdi></b>{ " " }{ sheet.student_id.clone() }</p>{ answer(part, wording) }{ page.mark_field(*place, sheet, part) }</li>
                 }) }</ul>
             </details>
         }

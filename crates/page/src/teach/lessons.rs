@@ -161,7 +161,8 @@ impl Teach {
         html! {
             <>
                 <p class="verdict">{ icon("warning") }<b>{ verdict }</b></p>
-                <ul class="mistakes">{ for remarks.iter().map(|remark| html! { <li>{ remark.to_string() }</li> }) }</ul>
+                { crate::language::english_note() }
+                <ul class="mistakes" lang="en">{ for remarks.iter().map(|remark| html! { <li>{ remark.to_string() }</li> }) }</ul>
                 if mended.is_some() {
                     <p class="in-a-row">
                         <button class="primary" onclick={save}>{ icon("save") }{ text!("teach.save-mended") }</button>

@@ -2,6 +2,7 @@
 //! submissions refer to.
 
 use super::inbox::{INBOX, InboxFile};
+use super::wording::Wording;
 use crate::learn::{Entry, read_entries};
 use crate::opening::LESSONS;
 use crate::{gallery, site};
@@ -13,6 +14,7 @@ use faultline_learn::lesson::Lesson;
 use faultline_learn::plan::Plan;
 use faultline_learn::plan::submission::{Submission, is_submission};
 use faultline_learn::scorm::{self, Files};
+use faultline_learn::translation::lesson_file;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -25,8 +27,9 @@ pub struct Materials {
     pub used: BTreeSet<String>,
     /// The lessons that the site lists.
     pub listed: Vec<Entry>,
-    /// The text of the site's glossary, loaded only if there is a lesson to check.
+    /// The text of the site's untranslated glossary, loaded only if there is a lesson to check.
     pub glossary: Option<String>,
+    pub wording: Wording,
 }
 
 impl Materials {
@@ -53,7 +56,9 @@ impl Materials {
         let mut materials =
             Materials { plans, listed: read_entries().await.unwrap_or_default(), ..Materials::default() };
         if !given.is_empty() {
-            materials.glossary = site::read("static/glossary.json").await.ok();
+            // `site::read` would translate it, and the check would accept terms that the command line rejects.
+            let glossary = site::bytes("static/glossary.json").await.ok().flatten();
+            materials.glossary = glossary.and_then(|bytes| String::from_utf8(bytes).ok());
         }
         let mut readable = Vec::new();
         for (file, text) in given {
@@ -103,6 +108,11 @@ impl Materials {
         files
     }
 
+    /// Returns the heading of a lesson that the site lists, or else its name.
+    pub fn heading<'a>(&'a self, name: &'a str) -> &'a str {
+        self.listed.iter().find(|entry| entry.name() == name).map_or(name, |entry| entry.heading())
+    }
+
     fn is_listed(&self, name: &str) -> bool {
         self.listed.iter().any(|entry| entry.name() == name)
     }
@@ -123,6 +133,13 @@ impl Materials {
             if let Some(text) = text.or_else(|| self.scenario(&name, &|_| true)) {
                 source.scenarios.insert(name, Ok(text));
             }
+        }
+        if let Some(lesson) = &lesson {
+            let translated = match lesson_file(&source.name, &source.text) {
+                Some(file) => site::read(&file).await.ok().and_then(|text| Lesson::parse(&text).ok()),
+                None => None,
+            };
+            self.wording.add(lesson, translated.as_ref().unwrap_or(lesson));
         }
         self.lessons.push(source);
         lesson.is_some()

@@ -16,6 +16,7 @@ pub mod package;
 mod state;
 mod tables;
 mod view;
+mod wording;
 
 use super::view::View;
 use yew::prelude::*;

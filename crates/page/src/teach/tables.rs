@@ -4,11 +4,12 @@ use super::answers::written;
 use super::state::{Message, Teach};
 use crate::icon::icon;
 use faultline_learn::grades::book::{Book, Student};
+use faultline_learn::grades::notes::translated;
 use faultline_learn::grades::sheet::{Marks, Scores, Sheet};
 use faultline_learn::grades::tables::or_unknown;
 use faultline_learn::score::Score;
 use faultline_report::csv::Style;
-use faultline_texts::text;
+use faultline_texts::{language, text};
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
@@ -70,13 +71,17 @@ impl Teach {
             Some(place) => html! { <td>{ self.look(place, points(book.sheets[place].scores())) }</td> },
             None => html! { <td>{ "–" }</td> },
         };
+        let ungraded = student.ungraded();
         let section = |section| {
             let score = book.score_in(student, section);
             html! { <td>{ score.map_or("–".to_string(), |score| text!("teach.of", some = score.points, all = score.points_max)) }</td> }
         };
         html! {
             <tr>
-                <th scope="row"><bdi>{ student.name.clone() }</bdi></th>
+                <th scope="row">
+                    <bdi>{ student.name.clone() }</bdi>
+                    if ungraded > 0 { <p class="refusal">{ text!("teach.ungraded", files = ungraded) }</p> }
+                </th>
                 <td>{ student.id.clone() }</td>
                 { counts(student.scores, has_exercises) }
                 if book.has_marks() { { marks(book.marks_of(student), student.scores) } }
@@ -100,7 +105,7 @@ impl Teach {
                     <td class="path">{ sheet.file.clone() }</td>
                 }
                 <td class="noted">
-                    if let Some(problem) = &sheet.problem { <p class="refusal">{ problem.clone() }</p> }
+                    if let Some(problem) = &sheet.problem { <p class="refusal">{ note(problem) }</p> }
                     { notes(&sheet.notes) }
                 </td>
             </tr>
@@ -160,5 +165,16 @@ fn points(scores: Scores) -> String {
 }
 
 pub fn notes(notes: &[String]) -> Html {
-    notes.iter().map(|note| html! { <p>{ note.clone() }</p> }).collect()
+    notes.iter().map(|one| html! { <p>{ note(one) }</p> }).collect()
+}
+
+/// Renders a grading note in the page's language, or else marked as English.
+fn note(english: &str) -> Html {
+    match translated(english) {
+        _ if language() == "en" => Html::from(english.to_string()),
+        Some(note) => Html::from(note),
+        None => {
+            html! { <>{ text!("teach.note.in-english") }{ " " }<span lang="en">{ english.to_string() }</span></> }
+        }
+    }
 }
