@@ -23,9 +23,15 @@ async function goToFault({ page }, name) {
   const fault = scenario.faults?.[0] ?? { at_ms: 0 };
   const ms = fault.at_ms + Math.min(3_000, 0.7 * (fault.for_ms ?? Infinity));
   await page.locator(".to-playback").click();
-  for (let step = 0; step < 2; step += 1) await page.locator(".speed input").press("ArrowRight");
+  const reach = (ms) => page.waitForFunction((ms) => document.querySelector(".slider[role=slider]").ariaValueNow >= ms, ms, { timeout: 120_000 });
+  // The slider's value is a power of ten. One scenario's fault comes after two hours.
+  if (ms > 60_000) {
+    await page.locator(".speed input").fill("2");
+    await reach(ms - 60_000);
+  }
+  await page.locator(".speed input").fill("0.5");
   await page.keyboard.press("Escape");
-  await page.waitForFunction((ms) => document.querySelector(".slider[role=slider]").ariaValueNow >= ms, ms, { timeout: 120_000 });
+  await reach(ms);
   await page.locator(".transport .play").click();
 }
 

@@ -37,6 +37,7 @@ test("in an outage of the database the partitions fill, and drain when it is ove
   // A run that ends in the middle of the outage, which lasts from second 15 to second 45.
   const cutShort = async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), duration_ms: 30_000 } });
   const during = await open("database-down", { answers: { "database-down.json": cutShort } });
+  await during.page.locator(".partitions .room").first().waitFor({ state: "attached" });
   assert.equal(await during.page.locator(".partitions .room").count(), 8);
   await runToTheEnd(during);
   await until("views wait in the log", async () => (await fullest(during)) > 25);

@@ -143,6 +143,7 @@ test("every page has the same navigation, and axe finds nothing on it", long, as
   for (const hash of ["#/", "#/first", "#/learn", "#/learn/quorums", "#/practise", "#/challenges", "#/challenge/one-is-too-small", "#/on-call", "#/interview", "#/build", "#/s/one-server"]) {
     await page.goto(settings.url + hash);
     await page.reload();
+    await page.locator("#plain").waitFor({ state: "detached" });
     await page.locator(".app h1").first().waitFor();
     const ways = await page.getByRole("banner").locator("nav a, .header-tools button").allInnerTexts();
     assert.deepEqual(ways, ["Learn", "Scenarios", "Build", "Practise", "Search", "Share", "Menu"], hash);

@@ -81,4 +81,7 @@ test("trunk build --release gives a site that plays at any path", async (context
   const host = await serve({ folder: folder("trunk-release"), at: "/some/path/" });
   context.after(() => host.stop());
   await (await plays(host.url)).close();
+  const { page } = await openPage(browser, { url: `${host.url}learn/quorums.html`, keepsFiles: true });
+  await page.waitForURL("**/some/path/#/learn/quorums");
+  await seeRun(page);
 });

@@ -118,10 +118,10 @@ fn answer(part: &Part, wording: &Wording) -> Html {
 fn expected(part: &Part, wording: &Wording) -> Option<Html> {
     let (answer, lang) =
         shown(part, part.expected.as_ref().filter(|_| part.expected != part.answer)?, wording);
-    let said = if part.kind == PartKind::Question {
-        text!("teach.model", answer)
-    } else {
-        text!("teach.truth", answer)
+    let said = match part.kind {
+        PartKind::Question => text!("teach.model", answer),
+        PartKind::Exercise => text!("exercises.right-is", right = answer),
+        _ => text!("teach.truth", answer),
     };
     let (before, after) = said.rsplit_once(&answer).unwrap_or_default();
     Some(
