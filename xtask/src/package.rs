@@ -54,15 +54,15 @@ pub fn write(folder: &Path) -> Result<PathBuf> {
 /// Copies the program into `folder`, with its documentation, manual pages and shell completions.
 fn lay_out(built: &Path, folder: &Path) -> Result<()> {
     let root = checkout::root();
-    for below in ["docs", "completions"] {
-        fs::create_dir_all(folder.join(below))?;
-    }
+    fs::create_dir_all(folder.join("completions"))?;
     fs::copy(built, folder.join(program()))?;
     for file in files_below(&root.join("docs"))?
         .into_iter()
         .chain(["README.md", "LICENSE"].map(|name| root.join(name)))
     {
-        fs::copy(&file, folder.join(file.strip_prefix(root)?))?;
+        let copy = folder.join(file.strip_prefix(root)?);
+        fs::create_dir_all(copy.parent().unwrap_or(folder))?;
+        fs::copy(&file, &copy).with_context(|| format!("copying {}", file.display()))?;
     }
     for (shell, name) in COMPLETIONS {
         let file = File::create(folder.join("completions").join(name))?;
