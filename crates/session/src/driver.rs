@@ -4,25 +4,27 @@
 //! frame was drawn, so a slow page gets fewer frames instead of a longer queue. The clock is passed in, so
 //! that tests run the same driver.
 
+mod frame_updates;
 mod lane_support;
+mod recorded_traffic;
 mod undo;
 
-use super::bill::bill;
-use super::frame::{Frame, Line, MarkFrame};
-use super::frames::{branch_frames, cluster_frame, fault_frames};
-use super::inspector::inspect;
+pub use recorded_traffic::TrafficReader;
+
 use super::layout::layout;
 use super::measured::measure_replay;
 use super::protocol::{FromWorker, Steps, ToWorker};
 use super::redraw::{Redrawn, describe, field_and_problem, keep, redraw};
-use super::replay::{note_on_idle_faults, read_traffic};
+use super::replay::read_traffic;
 use super::run::Session;
 use super::sharing;
 use faultline_board::History;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_scenario::{self as scenario, Scenario, ScenarioError, document, parse};
 use faultline_texts::{text, translate};
-use faultline_workload::recorded::{KeyParts, Recording};
+use faultline_workload::recorded::Recording;
+use frame_updates::SentToPage;
+use recorded_traffic::RecordedIn;
 use std::rc::Rc;
 
 /// Wall time budget of one slice of simulation, in milliseconds.
@@ -43,20 +45,6 @@ pub const SPEED_MAX: f64 = 100.0;
 
 /// A wall clock in milliseconds.
 pub type Clock<'a> = &'a mut dyn FnMut() -> f64;
-
-/// A parser of recorded traffic, with the signature of [`read_traffic`].
-pub type TrafficReader = fn(&str, f64, KeyParts) -> Result<Recording, String>;
-
-/// Tracks what has already been sent to the page, so that updates carry only changes.
-#[derive(Default)]
-struct SentToPage {
-    leaps: Option<u64>,
-    lines: u64,
-    marks: usize,
-    buckets: usize,
-    /// For each cluster, the version of the shard map whose node labels the page has.
-    labelled: Vec<Option<u32>>,
-}
 
 /// The target of a fast-forward, which runs at full speed instead of the playback speed.
 #[derive(Clone, Copy, PartialEq)]
@@ -106,15 +94,6 @@ pub struct Driver {
     steps: Option<Steps>,
 }
 
-/// A file of recorded traffic, with the options used to read it.
-#[derive(Default)]
-struct RecordedIn {
-    file_name: String,
-    text: String,
-    time_scale: f64,
-    key: KeyParts,
-}
-
 /// Measures the playback speed that was actually achieved.
 #[derive(Default)]
 struct SpeedMeter {
@@ -162,29 +141,9 @@ impl Driver {
         }
     }
 
-    pub fn set_traffic_reader(&mut self, read_traffic: TrafficReader) {
-        self.read_traffic = read_traffic;
-    }
-
-    /// Whether a message contains recorded traffic.
-    pub fn needs_traffic_reader(message: &ToWorker) -> bool {
-        match message {
-            ToWorker::Record { .. } | ToWorker::MeasureUnder { .. } => true,
-            ToWorker::Follow(order) => lane_support::has_recorded_traffic(order),
-            _ => false,
-        }
-    }
-
     /// Returns the open session. `None` if there is none, or the page has [retired](ToWorker::Rest) it.
     pub fn session(&self) -> Option<&Session> {
         self.session.as_ref().filter(|_| !self.rests)
-    }
-
-    /// Returns the recorded traffic that the run replays, its file name and its time scale. `None` if traffic
-    /// is generated.
-    pub fn recording(&self) -> Option<(&Recording, &str, f64)> {
-        let RecordedIn { file_name, time_scale, .. } = &self.recorded_in;
-        self.recording.as_deref().map(|recording| (recording, file_name.as_str(), *time_scale))
     }
 
     /// Whether [`slice`](Self::slice) has something to do.
@@ -416,36 +375,6 @@ impl Driver {
         Some(FromWorker::Scenario { running: describe(session.scenario()), as_opened, kept: keep(session) })
     }
 
-    fn record(
-        &mut self,
-        file_name: &str,
-        text: &str,
-        time_scale: f64,
-        key: KeyParts,
-    ) -> Result<Vec<FromWorker>, String> {
-        let session = self.session.as_ref().ok_or_else(|| text!("said.refused.no_run"))?;
-        let recording =
-            (self.read_traffic)(text, time_scale, key).map_err(|error| format!("{file_name}: {error}"))?;
-        let idle = note_on_idle_faults(session.scenario());
-        let said = FromWorker::Recorded {
-            taken: recording.taken,
-            skipped: recording.skipped,
-            first_skipped: recording.account.reasons.iter().map(ToString::to_string).collect(),
-            notes: recording.account.notes.iter().cloned().chain(idle).collect(),
-        };
-        let scenario = session.scenario().clone();
-        let seed = session.seed();
-        let recording = Some(Rc::new(recording));
-        let session = Session::open(scenario, Some(seed), Vec::new(), recording.clone())
-            .map_err(|error| error.to_string())?;
-        self.recording = recording;
-        self.recorded_in =
-            RecordedIn { file_name: file_name.to_string(), text: text.to_string(), time_scale, key };
-        let mut answers = self.open(session, true);
-        answers.push(said);
-        Ok(answers)
-    }
-
     /// Simulates for about [`SLICE_MS`] of wall time, and returns a frame if the previous frame was drawn.
     pub fn slice(&mut self, clock: Clock) -> Vec<FromWorker> {
         let began = clock();
@@ -498,69 +427,6 @@ impl Driver {
             self.playing = false;
             self.dirty = true;
         }
-    }
-
-    fn frame_if_wanted(&mut self) -> Option<FromWorker> {
-        if !self.wants_frame() {
-            return None;
-        }
-        let frame = self.frame()?;
-        self.dirty = false;
-        self.drawn = false;
-        Some(FromWorker::Frame(Box::new(frame)))
-    }
-
-    fn frame(&mut self) -> Option<Frame> {
-        let session = self.session.as_ref()?;
-        let reset = self.sent.leaps != Some(session.leaps());
-        if reset {
-            self.sent = SentToPage { leaps: Some(session.leaps()), ..SentToPage::default() };
-        }
-        let series_from = self.sent.buckets;
-        let runs = session.clusters();
-        self.sent.labelled.resize(runs.len(), None);
-        let labelled = self.sent.labelled.iter_mut();
-        let clusters: Vec<_> = runs
-            .iter()
-            .zip(labelled)
-            .map(|(run, labelled)| {
-                let frame = cluster_frame(session, run, series_from, *labelled);
-                *labelled = run.map_version();
-                frame
-            })
-            .collect();
-        self.sent.buckets += clusters.iter().map(|cluster| cluster.series.len()).min().unwrap_or(0);
-        let story = session.state().story();
-        let narration: Vec<Line> = story.since(self.sent.lines).cloned().collect();
-        self.sent.lines = story.changes();
-        let marks = session.state().marks();
-        let new_marks = marks.iter().skip(self.sent.marks);
-        let new_marks = new_marks.map(|mark| MarkFrame {
-            at_ns: mark.at_ns,
-            cluster: mark.cluster,
-            is_promised: mark.is_promised,
-        });
-        self.sent.marks = marks.len();
-        Some(Frame {
-            time_ns: session.now().0,
-            frontier_ns: session.frontier().0,
-            playing: self.playing || self.fast_forward.is_some(),
-            leads_to_ns: self.fast_forward.map(|fast_forward| leads_to(Some(fast_forward), session).0),
-            finished: session.is_over(),
-            speed: self.speed,
-            reached_speed: self.speed_meter.reached,
-            trace_hash: session.trace_hash(),
-            events: session.events(),
-            clusters,
-            faults: fault_frames(session),
-            branches: branch_frames(session),
-            narration,
-            marks: new_marks.collect(),
-            series_from: series_from as u32,
-            reset,
-            inspector: self.inspected.and_then(|(cluster, node)| inspect(session, cluster, node)),
-            bill: self.billed.and_then(|cluster| bill(session, cluster)).map(Box::new),
-        })
     }
 }
 

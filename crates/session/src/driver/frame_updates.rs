@@ -1,0 +1,84 @@
+//! Builds the frames that the driver sends. Each has only the chart data and narration that the page still lacks.
+
+use super::{Driver, leads_to};
+use crate::bill::bill;
+use crate::frame::{Frame, Line, MarkFrame};
+use crate::frames::{branch_frames, cluster_frame, fault_frames};
+use crate::inspector::inspect;
+use crate::protocol::FromWorker;
+
+/// Tracks what has already been sent to the page, so that updates carry only changes.
+#[derive(Default)]
+pub(super) struct SentToPage {
+    leaps: Option<u64>,
+    lines: u64,
+    marks: usize,
+    pub buckets: usize,
+    /// For each cluster, the version of the shard map whose node labels the page has.
+    labelled: Vec<Option<u32>>,
+}
+
+impl Driver {
+    pub(super) fn frame_if_wanted(&mut self) -> Option<FromWorker> {
+        if !self.wants_frame() {
+            return None;
+        }
+        let frame = self.frame()?;
+        self.dirty = false;
+        self.drawn = false;
+        Some(FromWorker::Frame(Box::new(frame)))
+    }
+
+    pub(super) fn frame(&mut self) -> Option<Frame> {
+        let session = self.session.as_ref()?;
+        let reset = self.sent.leaps != Some(session.leaps());
+        if reset {
+            self.sent = SentToPage { leaps: Some(session.leaps()), ..SentToPage::default() };
+        }
+        let series_from = self.sent.buckets;
+        let runs = session.clusters();
+        self.sent.labelled.resize(runs.len(), None);
+        let labelled = self.sent.labelled.iter_mut();
+        let clusters: Vec<_> = runs
+            .iter()
+            .zip(labelled)
+            .map(|(run, labelled)| {
+                let frame = cluster_frame(session, run, series_from, *labelled);
+                *labelled = run.map_version();
+                frame
+            })
+            .collect();
+        self.sent.buckets += clusters.iter().map(|cluster| cluster.series.len()).min().unwrap_or(0);
+        let story = session.state().story();
+        let narration: Vec<Line> = story.since(self.sent.lines).cloned().collect();
+        self.sent.lines = story.changes();
+        let marks = session.state().marks();
+        let new_marks = marks.iter().skip(self.sent.marks);
+        let new_marks = new_marks.map(|mark| MarkFrame {
+            at_ns: mark.at_ns,
+            cluster: mark.cluster,
+            is_promised: mark.is_promised,
+        });
+        self.sent.marks = marks.len();
+        Some(Frame {
+            time_ns: session.now().0,
+            frontier_ns: session.frontier().0,
+            playing: self.playing || self.fast_forward.is_some(),
+            leads_to_ns: self.fast_forward.map(|fast_forward| leads_to(Some(fast_forward), session).0),
+            finished: session.is_over(),
+            speed: self.speed,
+            reached_speed: self.speed_meter.reached,
+            trace_hash: session.trace_hash(),
+            events: session.events(),
+            clusters,
+            faults: fault_frames(session),
+            branches: branch_frames(session),
+            narration,
+            marks: new_marks.collect(),
+            series_from: series_from as u32,
+            reset,
+            inspector: self.inspected.and_then(|(cluster, node)| inspect(session, cluster, node)),
+            bill: self.billed.and_then(|cluster| bill(session, cluster)).map(Box::new),
+        })
+    }
+}
