@@ -1,5 +1,6 @@
 //! Tests the write ledger against an oracle, and against properties that its verdicts must have.
 
+mod bookmarks;
 mod drawn;
 mod oracle;
 
