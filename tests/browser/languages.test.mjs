@@ -71,6 +71,30 @@ test("what stays English says so, but only in another language", async () => {
   }
 });
 
+test("an error about a file or link is translated, or labelled as English", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}?lang=de#1.AAAAAAAAAAAAAAAAAAAAAAAA` });
+  const { page } = opened;
+  const englishIn = async (hasText) => {
+    const notice = page.locator("#app .notice.refusal", { hasText });
+    await notice.waitFor();
+    return notice.locator("[lang=en]").allInnerTexts();
+  };
+  const drop = (name, content) =>
+    page.evaluate(([name, content]) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([content], name));
+      document.body.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
+    }, [name, JSON.stringify(content)]);
+  assert.deepEqual(await englishIn(/^Der Link ist beschädigt.*\(auf Englisch\)/), ["its checksum does not match"]);
+  const scenario = await (await fetch(`${settings.url}static/scenarios/primary-crash.json`)).json();
+  await drop("typo.json", { ...scenario, sede: 1 });
+  assert.match((await englishIn(/typo\.json.*\(auf Englisch\)/)).join(), /sede/);
+  await drop("short.json", { ...scenario, duration_ms: -1 });
+  assert.deepEqual(await englishIn("short.json"), []);
+  opened.assertNoProblems();
+  await opened.close();
+});
+
 test("only the language that is spoken is loaded, and it works without a network", long, async () => {
   const host = await serve({ dated: {} });
   const opened = await openPage(browser, { url: `${host.url}#/learn`, locale: "de-AT", keepsSite: true });

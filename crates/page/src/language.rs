@@ -53,6 +53,11 @@ pub fn english_note() -> Html {
     }
 }
 
+/// Renders an untranslated message, with a label that says so.
+pub fn quoted_english(message: Html) -> Html {
+    html! { <>{ text!("language.quoted") }{ " " }<span lang="en">{ message }</span></> }
+}
+
 /// Loads the preferred language before the first render. Falls back to English on failure.
 pub async fn load() {
     if let Some(spoken) = first_of(&wanted()).await {

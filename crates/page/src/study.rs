@@ -13,6 +13,7 @@
 use crate::exercise::{KindPage, KindsPage, RepeatPage};
 use crate::later::later;
 use crate::plan::{Editor, PlanPage, PlansPage};
+use crate::playground::marked;
 use crate::view::View;
 use faultline_texts::text;
 use web_sys::HtmlElement;
@@ -112,7 +113,7 @@ pub fn waiting() -> Html {
 
 /// Renders an error page for a URL that cannot be opened.
 pub fn failed(why: String, back: (AttrValue, AttrValue)) -> Html {
-    html! { <main class="gallery learn"><Head title={text!("study.cannot")} {back}><p role="alert">{ why }</p></Head></main> }
+    html! { <main class="gallery learn"><Head title={text!("study.cannot")} {back}><p role="alert">{ marked(&why) }</p></Head></main> }
 }
 
 /// Returns a random seed from 1 to 999,999.

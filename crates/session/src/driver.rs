@@ -21,7 +21,7 @@ use super::sharing;
 use faultline_board::History;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_scenario::{self as scenario, Scenario, ScenarioError, document, parse};
-use faultline_texts::{text, translate};
+use faultline_texts::{text, translate, with_readable_error};
 use faultline_workload::recorded::Recording;
 use frame_updates::SentToPage;
 use recorded_traffic::RecordedIn;
@@ -185,7 +185,7 @@ impl Driver {
     fn carry_out(&mut self, message: ToWorker, clock: Clock) -> Result<Vec<FromWorker>, String> {
         match message {
             ToWorker::Open { scenario, seed, commands, play } => {
-                let scenario = parse(&scenario).map_err(|error| error.to_string())?;
+                let scenario = with_readable_error(|| parse(&scenario))?;
                 let session =
                     Session::open(scenario, seed, commands, None).map_err(|error| error.to_string())?;
                 return Ok(self.open_new(session, play));

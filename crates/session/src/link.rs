@@ -16,6 +16,7 @@ use faultline_scenario::document;
 use faultline_scenario::schema::RaftSection;
 use faultline_scenario::validate::validate_command;
 use faultline_scenario::{self as scenario, Scenario, ScenarioError};
+use faultline_texts::{quote_english, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use thiserror::Error;
@@ -50,7 +51,7 @@ pub enum LinkError {
         "the link is of version {0}; this program reads version {VERSION}: open it with the program that made it, or a newer one"
     )]
     Version(String),
-    #[error("the link is damaged ({0}); copy it again, all of it")]
+    #[error("{}", text!("link.damaged", why = quote_english(.0)))]
     Damaged(&'static str),
     #[error(
         "the link unpacks to more than {UNPACKED_BYTES_MAX} bytes, which no run needs; it was not opened"

@@ -2,14 +2,14 @@
 
 use faultline_scenario::Scenario;
 use faultline_scenario::fault::FaultSpec;
-use faultline_texts::{separator, text};
+use faultline_texts::{quote_english, separator, text};
 use faultline_workload::recorded::{self, Recording};
 
 /// Reads a file of recorded traffic. A file that is not representative of its traffic is refused.
 pub fn read_traffic(text: &str, time_scale: f64, key: recorded::KeyParts) -> Result<Recording, String> {
     let mut recording = recorded::parse_keyed(text.as_bytes(), time_scale, key)
         .and_then(Recording::representative)
-        .map_err(|error| error.to_string())?;
+        .map_err(|error| quote_english(&error.to_string()))?;
     let minutes = recording.end_ns() / 60_000_000_000;
     if minutes > 1 {
         recording.account.notes.push(text!("traffic.lasts", minutes));

@@ -3,14 +3,14 @@
 use super::Session;
 use super::behaviour::remark_on;
 use super::link::ShareLink;
-use faultline_texts::text;
+use faultline_texts::{text, with_readable_error};
 
 /// An opened run, with an optional notice for the user, such as a different simulator version.
 pub type OpenedRun = (Session, Option<String>);
 
 /// Opens the run in a share link. The error is a message for the user.
 pub fn open(link: &str) -> Result<OpenedRun, String> {
-    let (shared, behaviour) = ShareLink::decode_as_made(link).map_err(|error| error.to_string())?;
+    let (shared, behaviour) = with_readable_error(|| ShareLink::decode_as_made(link))?;
     let session = Session::open(shared.scenario, Some(shared.seed), shared.commands, None)
         .map_err(|error| error.to_string())?;
     Ok((session, remark_on(behaviour)))

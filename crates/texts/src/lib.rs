@@ -15,10 +15,11 @@
 //! Refusals that a user can cause on the page are translated. Never translated: errors that only a hand-written file
 //! or a link can cause, output of the command line alone, the keywords of typed steps, and identifiers: field paths,
 //! row keys, nodes, roles and checks. Names of designs and parts are translated only for display ([`name`]). Displayed
-//! lists are joined with [`separator`].
+//! lists are joined with [`separator`]. [`with_readable_error`] marks an error that stays English.
 
 mod numbers;
 mod translation;
+mod untranslated;
 
 pub use numbers::localised;
 use std::fmt::Display;
@@ -26,6 +27,7 @@ pub use translation::{
     MARKS, TAG, Translation, choice, content, in_english, language, name, plain, separator, stamp,
     title_separator, translate,
 };
+pub use untranslated::{quote_english, split_english, with_readable_error};
 
 include!(concat!(env!("OUT_DIR"), "/english.rs"));
 

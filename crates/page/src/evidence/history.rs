@@ -5,6 +5,7 @@ use super::{save, show};
 use crate::app::Message as AppMessage;
 use crate::dialog::Dialog;
 use crate::icon::icon;
+use crate::playground::marked;
 use crate::view::View;
 use crate::worker_task::WorkerTask;
 use faultline_session::protocol::FromWorker;
@@ -149,7 +150,7 @@ impl Component for Checker {
                         <button onclick={move |_| saves.iter().for_each(|picture| save(picture))}>{ icon("save") }{ text!("evidence.save") }</button>
                     </div>
                 } else if let Some(why) = &self.failure {
-                    <p class="refusal" role="alert">{ why.clone() }</p>
+                    <p class="refusal" role="alert">{ marked(why) }</p>
                 } else {
                     <p role="status">{ text!("history.checking") }</p>
                 }

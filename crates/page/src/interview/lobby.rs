@@ -5,12 +5,13 @@ use super::room::Room;
 use super::{InterviewPage, kept};
 use crate::gallery::{is_name, set_title};
 use crate::later::later;
+use crate::playground::marked;
 use crate::shared::Shared;
 use crate::{site, walkthrough};
 use faultline_interview::question::{Level, Question, former_file, is_guided};
 use faultline_interview::state::{InterviewState, Phase, SHARED};
 use faultline_scenario::parse::read_file;
-use faultline_texts::text;
+use faultline_texts::{text, with_readable_error};
 use serde::Deserialize;
 use yew::prelude::*;
 
@@ -122,15 +123,13 @@ async fn question(path: &str) -> Result<Loaded, String> {
         return Ok(Loaded::Guided(site::read(&format!("{FOLDER}/guided/{name}.json")).await?.into()));
     }
     let parsed = |file: &str, text: &str| -> Result<_, String> {
-        let question =
-            Question::parse(text).map_err(|error| text!("interview.unreadable", name = file, error))?;
+        let question = with_readable_error(|| Question::parse(text))
+            .map_err(|error| text!("interview.unreadable", name = file, error))?;
         Ok(Shared::new(Question { name: name.to_string(), ..question }))
     };
     let latest = parsed(&file, &text)?;
-    let shared = (step == SHARED)
-        .then(|| InterviewState::decode(link))
-        .transpose()
-        .map_err(|error| error.to_string())?;
+    let shared =
+        (step == SHARED).then(|| with_readable_error(|| InterviewState::decode(link))).transpose()?;
     let begun_on = shared.clone().or_else(|| kept::read(name)).map(|sitting| sitting.edition());
     let mut former = None;
     if let Some(edition) = begun_on.filter(|edition| *edition < latest.edition) {
@@ -179,7 +178,7 @@ fn listed(entries: &[Entry], failure: &Option<String>) -> Html {
     ];
     html! {
         <main class="gallery interview-list">
-            if let Some(why) = failure { <p class="refusal" role="alert">{ why.clone() }</p> }
+            if let Some(why) = failure { <p class="refusal" role="alert">{ marked(why) }</p> }
             <div class="gallery-head"><h1>{ text!("interview.title") }</h1><p>{ text!("interview.intro") }{ " " }<a href="#/walkthrough">{ text!("interview.walkthroughs") }</a></p>{ crate::language::english_note() }</div>
             { for groups.map(group) }
         </main>

@@ -328,7 +328,8 @@ fn wrong(mistakes: &[Mistake]) -> Html {
     html! {
         <>
             <p>{ text!("learn.mistakes") }</p>
-            <ul class="mistakes">{ for mistakes.iter().map(|mistake| html! { <li>{ mistake.to_string() }</li> }) }</ul>
+            { crate::language::english_note() }
+            <ul class="mistakes" lang="en">{ for mistakes.iter().map(|mistake| html! { <li>{ mistake.to_string() }</li> }) }</ul>
         </>
     }
 }

@@ -17,15 +17,16 @@ use faultline_learn::text::words;
 use faultline_learn::trial::Trial;
 use faultline_report::run_report::hash_digits;
 use faultline_session::link::ShareLink;
-use faultline_texts::text;
+use faultline_texts::{text, with_readable_error};
 use yew::prelude::*;
 
 /// Builds the dialog that shows a submission file. The error is a message for the user.
 pub async fn panel(text: &str, send: &Callback<Message>) -> Result<Html, String> {
-    let hand_in = HandIn::parse(text).map_err(|why| match field_in(text, "student") {
-        Some(student) => text!("hand-in.altered", why, student),
-        None => why.to_string(),
-    })?;
+    let hand_in =
+        with_readable_error(|| HandIn::parse(text)).map_err(|why| match field_in(text, "student") {
+            Some(student) => text!("hand-in.altered", why, student),
+            None => why,
+        })?;
     let name = &hand_in.lesson;
     let no_lesson = || text!("hand-in.no-lesson", lesson = name);
     if !gallery::is_name(name) {

@@ -5,12 +5,12 @@ use crate::dialog::Dialog;
 use faultline_board::Drawing;
 use faultline_compose::{Imported, import};
 use faultline_scenario::parse::from_tree;
-use faultline_texts::{separator, text};
+use faultline_texts::{separator, text, with_readable_error};
 use yew::prelude::*;
 
 /// Imports a Compose file and builds the dialog that summarises it. The error is a message for the user.
 pub fn panel(file: &str, compose: &str, send: &Callback<Message>) -> Result<Html, String> {
-    let Imported { scenario, guessed, left_out } = import(compose).map_err(|error| error.to_string())?;
+    let Imported { scenario, guessed, left_out } = with_readable_error(|| import(compose))?;
     let valid = from_tree(&scenario, None).map_err(|error| error.to_string())?;
     let hash = super::address_of(valid).map_err(|error| error.to_string())?;
     let kind = text!("open.a-compose-file");

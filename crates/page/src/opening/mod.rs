@@ -40,7 +40,7 @@ use faultline_learn::plan::Plan;
 use faultline_learn::plan::submission::is_submission;
 use faultline_scenario::{self as scenario, Scenario, document};
 use faultline_session::link::ShareLink;
-use faultline_texts::text;
+use faultline_texts::{text, with_readable_error};
 use faultline_workload::recorded;
 use gloo::events::EventListener;
 use js_sys::Uint8Array;
@@ -149,13 +149,16 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
     Ok(match opened.kind {
         Kind::Scenario => {
             let kind = text!("open.a-scenario");
-            let scenario = scenario::parse(&text).map_err(|error| broken(kind, &error))?;
+            let scenario =
+                with_readable_error(|| scenario::parse(&text)).map_err(|error| broken(kind, &error))?;
             let hash = address_of(scenario).map_err(|error| broken(kind, &error))?;
             Message::GoTo { hash, said: text!("open.opened", file, kind) }
         }
         Kind::Run => {
             let kind = text!("open.a-run");
-            let run = ShareLink::from_json(&text).and_then(|(run, behaviour)| run.encode_as_made(behaviour));
+            let run = with_readable_error(|| {
+                ShareLink::from_json(&text).and_then(|(run, behaviour)| run.encode_as_made(behaviour))
+            });
             let hash = run.map_err(|error| broken(kind, &error))?;
             Message::GoTo { hash, said: text!("open.opened", file, kind) }
         }
@@ -178,10 +181,10 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
         }
         Kind::Interview => {
             let kind = text!("open.an-interview");
-            let name = match is_guided(&text) {
+            let name = with_readable_error(|| match is_guided(&text) {
                 true => guided::question::Question::parse(&text).map(|question| question.name),
                 false => Question::parse(&text).map(|question| question.name),
-            };
+            });
             let name = name.map_err(|error| broken(kind, &error))?;
             if !gallery::is_name(&name) {
                 return Err(broken(kind, &text!("open.no-name", name)));
@@ -200,8 +203,8 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
         })),
         Kind::Plan => {
             let kind = text!("open.a-plan");
-            let link =
-                Plan::parse(&text).and_then(|plan| plan.to_link()).map_err(|error| broken(kind, &error))?;
+            let link = with_readable_error(|| Plan::parse(&text).and_then(|plan| plan.to_link()))
+                .map_err(|error| broken(kind, &error))?;
             let is_editing = matches!(Route::current(), Route::Study(path) if path == "plan/new" || path.ends_with("/edit"));
             Message::GoTo {
                 hash: format!("/plan/{link}{}", if is_editing { "/edit" } else { "" }),
@@ -217,7 +220,7 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
         }
         Kind::Traffic => {
             if text.len() <= TRIED_BYTES_MAX {
-                let tried = recorded::parse(&text, 1.0);
+                let tried = with_readable_error(|| recorded::parse(&text, 1.0));
                 tried.map_err(|error| broken(text!("open.traffic"), &error))?;
             }
             Message::Replay(Replay {

@@ -7,7 +7,7 @@ use crate::learn::{duration, read_lesson};
 use crate::{gallery, site, storage};
 use faultline_learn::lesson::Lesson;
 use faultline_learn::plan::{Item, Plan, Work};
-use faultline_texts::text;
+use faultline_texts::{text, with_readable_error};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -24,9 +24,10 @@ impl OpenPlan {
     pub async fn load(id: String) -> Result<Rc<OpenPlan>, String> {
         let plan = if gallery::is_name(&id) {
             let text = site::read(&format!("static/plans/{id}.json")).await;
-            Plan::parse(&text.map_err(|why| text!("plan.not-found", name = id, why))?)
+            let text = text.map_err(|why| text!("plan.not-found", name = id, why))?;
+            with_readable_error(|| Plan::parse(&text))
         } else {
-            Plan::from_link(&id)
+            with_readable_error(|| Plan::from_link(&id))
         };
         let plan = plan.map_err(|why| text!("plan.unreadable", why))?;
         // A teacher's new link to the same plan replaces the old one.

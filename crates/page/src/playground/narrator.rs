@@ -1,6 +1,7 @@
 //! The narration of a run's events, on screen ([`Story`]) and for screen readers ([`Announcer`]).
 
 use crate::app::Message;
+use crate::language::quoted_english;
 use crate::number;
 use faultline_session::frame::{Evidence, Line, Severity};
 use faultline_session::headlines::{headline, headline_with_total, headlines};
@@ -135,8 +136,15 @@ fn show((sentence, others): &(Sentence, usize), text: &str, number: Option<usize
     }
 }
 
-/// Renders text with `**bold**` and backtick code markup.
+/// Renders text with `**bold**` and backtick code markup, and labels an English message inside it.
 pub fn marked(text: &str) -> Html {
+    match faultline_texts::split_english(text).map(|pieces| pieces.map(with_emphasis)) {
+        Some([before, english, after]) => html! { <>{ before }{ quoted_english(english) }{ after }</> },
+        None => with_emphasis(text),
+    }
+}
+
+fn with_emphasis(text: &str) -> Html {
     let part = |(index, part): (usize, &str)| {
         if index % 2 == 1 {
             html! { <b>{ part.to_string() }</b> }

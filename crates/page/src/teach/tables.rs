@@ -3,6 +3,7 @@
 use super::answers::written;
 use super::state::{Message, Teach};
 use crate::icon::icon;
+use crate::language::quoted_english;
 use faultline_learn::grades::book::{Book, Student};
 use faultline_learn::grades::notes::translated;
 use faultline_learn::grades::sheet::{Marks, Scores, Sheet};
@@ -173,8 +174,6 @@ fn note(english: &str) -> Html {
     match translated(english) {
         _ if language() == "en" => Html::from(english.to_string()),
         Some(note) => Html::from(note),
-        None => {
-            html! { <>{ text!("teach.note.in-english") }{ " " }<span lang="en">{ english.to_string() }</span></> }
-        }
+        None => quoted_english(english.to_string().into()),
     }
 }

@@ -21,7 +21,7 @@ use faultline_session::link::ShareLink;
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::{Answer, Picture, Question};
 use faultline_session::run::ScriptPlayer;
-use faultline_texts::text;
+use faultline_texts::{text, with_readable_error};
 use std::cell::RefCell;
 use wasm_bindgen::JsCast;
 use wasm_split_helpers::SplitLoaderError;
@@ -91,7 +91,7 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
             return Ok(Reply::Now(Some(FromWorker::Told(rows))));
         }
         Question::CheckHistory { file_name, text, model, initial, failed_cas_compared } => {
-            questions::check(&text, model.as_deref(), &initial, failed_cas_compared)
+            with_readable_error(|| questions::check(&text, model.as_deref(), &initial, failed_cas_compared))
                 .map_err(|error| format!("{file_name}: {error}"))?
         }
         Question::Teach(job) => {
