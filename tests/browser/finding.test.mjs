@@ -77,7 +77,7 @@ test("a figure's name says what it means, here and in the field", async () => {
   for (const [question, word, meaning] of [
     ["Does it answer?", "goodput", "How many requests succeed in a second"],
     ["Is it fast?", "read p99", "99 of 100 requests take no longer"],
-    ["Does it answer?", "failed / unknown", "The server may have done the work or not"],
+    ["Does it answer?", "errors / unknown", "The server may have done the work or not"],
   ]) {
     await ask(page, question);
     await page.getByRole("button", { name: word, exact: true }).first().click();

@@ -26,7 +26,7 @@ const figure = (opened, cluster, term) => figureOf(opened.page, term === "stale 
 
 /** Failed and unknown operations of a cluster, added up. */
 async function errors(opened, cluster) {
-  const text = await figure(opened, cluster, "failed / unknown");
+  const text = await figure(opened, cluster, "errors / unknown");
   return text.split("/").reduce((sum, part) => sum + Number(part.replace(/[^\d]/g, "")), 0);
 }
 

@@ -87,14 +87,18 @@ impl Task {
     /// Evaluates the task's checklist against a run's report. Returns no rows if the author wrote no
     /// checklist.
     pub fn checklist_of(&self, report: &Value) -> Vec<ChecklistRow<'_>> {
-        let conditions = Expression::parse(&self.reached).and_then(|reached| reached.conditions(report));
+        let Ok(reached) = Expression::parse(&self.reached) else { return Vec::new() };
+        let conditions =
+            reached.conditions(report).unwrap_or_default().into_iter().zip(reached.percentages(report));
         let mut rows: Vec<ChecklistRow> = Vec::new();
-        for (sentence, condition) in self.checklist.iter().zip(conditions.unwrap_or_default()) {
+        for (sentence, (condition, percent)) in self.checklist.iter().zip(conditions) {
             match rows.last_mut().filter(|_| sentence.is_empty()) {
                 Some(row) => row.holds &= condition.holds,
                 None => rows.push(ChecklistRow {
                     sentence,
-                    measured: condition.measured.map(|number| (number, condition.unit)),
+                    measured: percent
+                        .map(|percent| (percent, "%"))
+                        .or(condition.measured.map(|number| (number, condition.unit))),
                     holds: condition.holds,
                 }),
             }

@@ -112,6 +112,22 @@ fn lessons_stand_in_chapters_build_on_earlier_ones_and_have_written_checklists()
 }
 
 #[test]
+fn a_checklist_shows_a_percentage_where_the_goal_is_a_share() {
+    let lesson = faultline_learn::lessons::find("electing-a-leader").unwrap().lesson().unwrap();
+    let mut task = lesson.tasks().find(|task| task.id == "end-the-split").unwrap().clone();
+    for (reached, events, measured, holds) in [
+        ("events >= 0.9 * seed", 8_996, (89.9, "%"), false),
+        ("events >= seed * 0.9", 9_000, (90.0, "%"), true),
+        ("events <= 0.1 * seed", 1_001, (10.1, "%"), false),
+        ("events < 1.3 * seed", 1_001, (1_001.0, ""), true),
+    ] {
+        task.reached = reached.to_string();
+        let rows = task.checklist_of(&serde_json::json!({"events": events, "seed": 10_000}));
+        assert_eq!((rows[0].measured, rows[0].holds), (Some(measured), holds), "{reached}");
+    }
+}
+
+#[test]
 fn a_checklist_has_the_authors_sentences_and_a_row_can_hold_several_conditions() {
     let lesson = |checklist: &str| {
         Lesson::parse(&format!(

@@ -50,17 +50,18 @@ impl Expression {
     pub fn conditions(&self, report: &Value) -> Result<Vec<Condition>, ExpressionError> {
         // Report evaluation errors up front.
         self.holds(report)?;
-        let mut conditions = Vec::new();
-        self.root.conditions(report, &mut conditions);
-        Ok(conditions)
+        Ok(self.root.terms().into_iter().map(|term| term.condition(report)).collect())
+    }
+
+    /// For each of the [conditions](Self::conditions), returns the measured percentage if it asks for a share, as
+    /// `ok >= 0.9 * invoked` does.
+    pub fn percentages(&self, report: &Value) -> Vec<Option<f64>> {
+        self.root.terms().into_iter().map(|term| term.percentage(report)).collect()
     }
 
     /// Returns the number of terms that [`Expression::conditions`] yields.
     pub fn condition_count(&self) -> usize {
-        fn count(node: &Node) -> usize {
-            if let Node::Both(Operator::And, sides) = node { sides.iter().map(count).sum() } else { 1 }
-        }
-        count(&self.root)
+        self.root.terms().len()
     }
 
     /// Returns the English names of the expression's metrics, for translators.
@@ -80,12 +81,28 @@ impl Expression {
 }
 
 impl Node {
-    fn conditions(&self, report: &Value, conditions: &mut Vec<Condition>) {
-        if let Node::Both(Operator::And, sides) = self {
-            return sides.iter().for_each(|side| side.conditions(report, conditions));
+    fn terms(&self) -> Vec<&Node> {
+        match self {
+            Node::Both(Operator::And, sides) => sides.iter().flat_map(Node::terms).collect(),
+            term => vec![term],
         }
+    }
+
+    fn percentage(&self, report: &Value) -> Option<f64> {
+        let (relation, [part, Node::Both(Operator::Times, factors)]) = self.comparison()? else {
+            return None;
+        };
+        let ([Node::Number(..=1.0), whole] | [whole, Node::Number(..=1.0)]) = &**factors else { return None };
+        let whole = whole.number(report).ok()?.filter(|whole| *whole > 0.0)?;
+        let tenths = 1_000.0 * part.number(report).ok()?? / whole;
+        // Rounding must not carry the value across the target: 89.96 % is not yet "at least 90 %".
+        let rounds_down = matches!(relation, Relation::AtLeast | Relation::Below);
+        Some(if rounds_down { tenths.floor() } else { tenths.ceil() } / 10.0)
+    }
+
+    fn condition(&self, report: &Value) -> Condition {
         let holds = self.holds(report).unwrap_or(false);
-        conditions.push(match self.comparison() {
+        match self.comparison() {
             None => Condition { what: self.words(), unit: "", measured: None, asked: None, holds },
             Some((relation, [left, right])) => {
                 let number = |side: &Node| side.number(report).ok().flatten();
@@ -99,7 +116,7 @@ impl Node {
                     holds,
                 }
             }
-        });
+        }
     }
 
     fn comparison(&self) -> Option<(Relation, &[Node; 2])> {
