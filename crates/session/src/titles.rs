@@ -6,7 +6,7 @@
 use super::frame::{ClusterLayout, Layout, NodeLayout, PartLayout};
 use faultline_board::Kind;
 use faultline_scenario::names;
-use faultline_texts::{text, title_separator};
+use faultline_texts::{separator, text, title_separator};
 use std::collections::BTreeMap;
 
 /// Returns a part's display name: the name that the user gave it, or else the name of its kind.
@@ -140,23 +140,35 @@ impl Titles {
         Titles(titles)
     }
 
-    /// Replaces the node names in a text with their titles.
+    /// Replaces the node names in a text with their titles. A list names their part once: `Ring, node 3 and node 5`.
     pub fn put_into(&self, text: &str) -> String {
-        words(text).map(|word| self.0.get(word).map_or(word, String::as_str)).collect()
+        self.replace(text, |between| {
+            let between = between.trim_matches('*');
+            between == separator() || between == text!("said.fault.list", nodes = "", last = "")
+        })
     }
 
-    /// Like [`put_into`](Self::put_into), but omits a prefix that a node's title shares with the previous
-    /// title: `Posts, copy 1 cut from copy 2`.
+    /// Like [`put_into`](Self::put_into), but also shortens titles outside of lists: `Posts, copy 1 cut from copy 2`.
     pub fn put_briefly_into(&self, text: &str) -> String {
-        let mut previous = "";
-        let brief = |word| {
-            let Some(title) = self.0.get(word) else { return word };
-            let before = std::mem::replace(&mut previous, title);
+        self.replace(text, |_| true)
+    }
+
+    /// Replaces node names with titles. A title omits the prefix that it shares with the previous one, if `shortens`
+    /// accepts the text between them.
+    fn replace(&self, text: &str, shortens: fn(&str) -> bool) -> String {
+        let (mut result, mut previous, mut previous_end) = (String::new(), "", 0);
+        for word in words(text) {
+            let Some(title) = self.0.get(word) else {
+                result.push_str(word);
+                continue;
+            };
             let ends = title.match_indices(title_separator()).map(|(at, mark)| at + mark.len());
-            let shared = ends.take_while(|end| before.starts_with(&title[..*end])).last();
-            &title[shared.unwrap_or(0)..]
-        };
-        words(text).map(brief).collect()
+            let shared = ends.take_while(|end| previous.starts_with(&title[..*end])).last();
+            let omitted = shared.filter(|_| shortens(&result[previous_end..])).unwrap_or(0);
+            result.push_str(&title[omitted..]);
+            (previous, previous_end) = (title, result.len());
+        }
+        result
     }
 
     /// Returns the first node name that occurs in a text.

@@ -177,6 +177,10 @@ fn a_label_names_the_part_of_several_nodes_once() {
         titles.put_briefly_into("db-mysql-1-1 cut from db-mysql-1-2, app-service-1 and app-service-2"),
         "Database, copy 1 cut from copy 2, Feed, node 1 and node 2"
     );
+    assert_eq!(
+        titles.put_into("**db-mysql-1-1**, **db-mysql-1-2** and db-mysql-1-3 wait for db-mysql-1-1"),
+        "**Database, copy 1**, **copy 2** and copy 3 wait for Database, copy 1"
+    );
 }
 
 #[test]
