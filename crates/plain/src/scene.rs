@@ -50,7 +50,10 @@ impl Scenes {
             Vec::from_iter(scenes.map(|scene| &scene.caption).filter(|caption| !caption.is_empty()));
         html! {
             @if !captions.is_empty() {
-                div.without-scripts { ol.hand-story { @for caption in captions { li { (caption.replace("**", "")) } } } }
+                div.without-scripts {
+                    p.hint { (text!("plain.steps")) }
+                    ol.hand-story { @for caption in captions { li { (caption.replace("**", "")) } } }
+                }
             }
         }
     }
