@@ -21,6 +21,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Materials {
     pub lessons: Vec<Source>,
     pub plans: Vec<Source>,
+    /// The title of each plan among the files or inside a submission, by name.
+    plan_titles: BTreeMap<String, String>,
     /// The name under which this tab shows each of the teacher's valid lessons, by file path.
     pub shown_as: BTreeMap<String, String>,
     /// The paths of the teacher's files that some lesson uses.
@@ -35,26 +37,33 @@ pub struct Materials {
 impl Materials {
     pub async fn of_inbox() -> Materials {
         let (mut given, mut plans, mut named) = (Vec::new(), Vec::new(), BTreeSet::new());
+        let (mut submitted, mut own) = (Vec::new(), Vec::new());
         INBOX.with_borrow_mut(|inbox| {
             inbox.remove_overrides();
             for (path, file) in &inbox.files {
                 match file {
                     InboxFile::Lesson(text) => given.push((path.clone(), text.clone())),
                     InboxFile::Plan(text) => {
-                        named.extend(Plan::parse(text).iter().flat_map(Plan::lessons).map(String::from));
+                        own.extend(Plan::parse(text));
                         plans.push(Source { file: path.clone(), text: text.clone(), ..Source::default() });
                     }
                     InboxFile::HandIn(text) if is_submission(text) => {
-                        let submission = Submission::parse(text);
-                        named.extend(submission.iter().flat_map(|one| one.plan.lessons()).map(String::from));
+                        submitted.extend(Submission::parse(text).map(|submission| submission.plan));
                     }
                     InboxFile::HandIn(text) => named.extend(field_in(text, "lesson")),
                     _ => {}
                 }
             }
         });
-        let mut materials =
-            Materials { plans, listed: read_entries().await.unwrap_or_default(), ..Materials::default() };
+        named.extend(submitted.iter().chain(&own).flat_map(Plan::lessons).map(String::from));
+        // The teacher's own title comes last, and so replaces that of a submission.
+        let plan_titles = submitted.into_iter().chain(own).map(|plan| (plan.name, plan.title)).collect();
+        let mut materials = Materials {
+            plans,
+            plan_titles,
+            listed: read_entries().await.unwrap_or_default(),
+            ..Materials::default()
+        };
         if !given.is_empty() {
             // `site::read` would translate it, and the check would accept terms that the command line rejects.
             let glossary = site::bytes("static/glossary.json").await.ok().flatten();
@@ -111,6 +120,11 @@ impl Materials {
     /// Returns the heading of a lesson that the site lists, or else its name.
     pub fn heading<'a>(&'a self, name: &'a str) -> &'a str {
         self.listed.iter().find(|entry| entry.name() == name).map_or(name, |entry| entry.heading())
+    }
+
+    /// Returns the title of the plan or lesson that a submission names, or else that name.
+    pub fn title<'a>(&'a self, name: &'a str) -> &'a str {
+        self.plan_titles.get(name).map_or_else(|| self.heading(name), String::as_str)
     }
 
     fn is_listed(&self, name: &str) -> bool {

@@ -19,7 +19,7 @@ impl Teach {
         let has_exercises = book.has_exercises();
         let mut scores = vec![text!("teach.points"), text!("teach.predictions"), text!("teach.tasks")];
         scores.extend(has_exercises.then_some(text!("exercises.title")));
-        let lessons: Vec<&str> = book.lessons.iter().map(String::as_str).collect();
+        let lessons: Vec<&str> = book.lessons.iter().map(|name| self.materials.title(name)).collect();
         let (student, notes) = (text!("teach.student"), text!("teach.notes"));
         let marked: &[&str] =
             if book.has_marks() { &[text!("teach.written"), text!("teach.all-points")] } else { &[] };
@@ -97,7 +97,7 @@ impl Teach {
         html! {
             <tr>
                 <th scope="row"><bdi>{ or_unknown(&sheet.student) }</bdi></th>
-                <td>{ or_unknown(&sheet.lesson) }</td>
+                <td>{ or_unknown(self.materials.title(&sheet.lesson)) }</td>
                 if sheet.is_graded() {
                     { counts(sheet.scores(), has_exercises) }
                     <td class="path">{ self.look(place, sheet.file.clone()) }</td>
