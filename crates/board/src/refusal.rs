@@ -4,7 +4,8 @@
 //! settings and the names of parts. [`fixes`] tries one-click edits, and keeps those that help.
 
 use super::drawing::Drawing;
-use super::kind::Kind;
+use super::kind::{Kind, is_basic};
+use super::wire::may_call;
 use faultline_scenario::meaning::{Meaning, meanings};
 use faultline_scenario::parse::from_tree;
 use faultline_texts::{language, text};
@@ -202,7 +203,18 @@ pub fn fixes(scenario: &Value, cluster: usize, key: &str) -> Vec<Fix> {
     let best = helping.iter().map(|(rank, _)| *rank).min();
     helping.retain(|(rank, _)| Some(*rank) == best);
     let removal = drawing.kind(key).map(|_| Fix::Remove(key.to_string()));
-    helping.into_iter().map(|(_, fix)| fix).chain(removal).take(FIXES_MAX).collect()
+    let helping = helping.into_iter().map(|(_, fix)| fix);
+    service_before(&drawing, key).into_iter().chain(helping).chain(removal).take(FIXES_MAX).collect()
+}
+
+/// For users who can call none of the drawn parts, suggests a service in front of one of them.
+fn service_before(drawing: &Drawing, users: &str) -> Option<Fix> {
+    let parts = drawing.parts();
+    if drawing.kind(users) != Some(Kind::Users) || parts.iter().any(|part| may_call(Kind::Users, part.kind)) {
+        return None;
+    }
+    let inner = parts.iter().find(|part| is_basic(Kind::Service, part.kind))?;
+    Some(Fix::Add { kind: Kind::Service, beside: inner.key.to_string() })
 }
 
 /// Returns suggested fixes for a wire that makes a scenario invalid: other valid ways to use the wire's

@@ -30,6 +30,18 @@ fn a_wire_to_what_is_there_goes_before_a_new_part() {
 }
 
 #[test]
+fn users_beside_a_cache_are_offered_the_service_that_the_refusal_asks_for() {
+    let mut drawn = scenario(&json!({"users": {"users": {}}, "cache": {"cache": {}}}), &json!([]));
+    let first = fixes(&drawn, 0, "users").remove(0);
+    assert_eq!(first, Fix::Add { kind: Kind::Service, beside: "cache".into() });
+    let mut drawing = Drawing::new(drawn["clusters"][0]["design"].take());
+    first.make(&mut drawing).unwrap();
+    drawn["clusters"][0]["design"] = drawing.design().clone();
+    let service = drawing.wires()[0].0.to_string();
+    assert_eq!(fixes(&drawn, 0, "users")[0], Fix::Wire { from: "users".into(), to: service });
+}
+
+#[test]
 fn a_step_towards_a_design_that_runs_is_offered_where_one_press_is_not_enough() {
     let parts = json!({"users": {"users": {}}, "lb": {"load_balancer": {}}});
     let offered = fixes(&scenario(&parts, &json!([["users", "lb"]])), 0, "lb");
