@@ -1,6 +1,6 @@
 //! Routing by the URL fragment, the part after `#`.
 
-use faultline_session::packed::BY_HAND;
+use faultline_session::packed::{BY_HAND, without_punctuation};
 
 const FIRST: &str = "/first";
 const SIZING: &str = "/right-size";
@@ -72,7 +72,7 @@ impl Route {
 
     /// Parses a URL fragment, with or without its `#`.
     pub fn parse(hash: &str) -> Route {
-        let hash = hash.strip_prefix('#').unwrap_or(hash);
+        let hash = without_punctuation(hash.strip_prefix('#').unwrap_or(hash));
         if hash.is_empty() {
             return Route::Start;
         }

@@ -65,8 +65,9 @@ pub fn unpack(link: &str) -> Result<Unpacked, LinkError> {
     if link.len() > LINK_CHARS_MAX {
         return Err(LinkError::TooLong { chars: link.len() });
     }
-    let (link, _) = without_moment(link.trim().trim_start_matches('#').trim_start_matches(BY_HAND));
+    let link = link.trim().trim_start_matches('#').trim_start_matches(BY_HAND);
     let (version, text) = link.split_once('.').ok_or(LinkError::NotALink)?;
+    let (text, _) = without_moment(without_punctuation(text));
     if version != VERSION {
         // A short number is a future version. Anything else was never a link.
         let is_version =
@@ -75,7 +76,7 @@ pub fn unpack(link: &str) -> Result<Unpacked, LinkError> {
     }
     let bytes = URL_SAFE_NO_PAD
         .decode(text)
-        .map_err(|_| LinkError::Damaged("it has a character that no link has, or lacks some"))?;
+        .map_err(|_| LinkError::Damaged("it is cut off, or has an invalid character"))?;
     let packed_bytes =
         bytes.len().checked_sub(CHECKSUM_BYTES).ok_or(LinkError::Damaged("it is too short"))?;
     let (packed, expected) = bytes.split_at(packed_bytes);
@@ -111,6 +112,17 @@ fn inflate(packed: &[u8]) -> Result<(Vec<u8>, &[u8]), LinkError> {
 fn checksum(packed: &[u8]) -> [u8; CHECKSUM_BYTES] {
     let hash = bytes_hash(packed);
     ((hash ^ (hash >> 32)) as u32).to_le_bytes()
+}
+
+/// Removes the punctuation that a chat takes for the end of a link when the link ends a sentence.
+pub fn without_punctuation(mut link: &str) -> &str {
+    // A browser percent-encodes the full-width marks.
+    const MARKS: [&str; 12] =
+        [".", ",", ";", "!", "?", ")", "。", "，", "）", "%E3%80%82", "%EF%BC%8C", "%EF%BC%89"];
+    while let Some(shorter) = MARKS.iter().find_map(|mark| link.strip_suffix(mark)) {
+        link = shorter;
+    }
+    link
 }
 
 /// Splits an optional suffix such as `@16000` off a link. The page opens such a link paused at that

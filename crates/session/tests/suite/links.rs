@@ -85,6 +85,15 @@ fn what_is_no_link_is_told_from_what_is_damaged_and_what_is_too_new() {
 }
 
 #[test]
+fn a_link_at_the_end_of_a_sentence_opens() {
+    let whole = link().encode().expect("encodes");
+    let run = ShareLink::decode(&whole).expect("decodes");
+    for ending in [".", ").", "。", "%E3%80%82", "@1600,"] {
+        assert_eq!(ShareLink::decode(&format!("{whole}{ending}")).as_ref(), Ok(&run), "{ending}");
+    }
+}
+
+#[test]
 fn a_link_that_unpacks_without_end_is_not_unpacked() {
     let text = packed(&" ".repeat(40 << 20));
     assert!(text.len() < LINK_CHARS_MAX, "{} characters", text.len());
