@@ -89,12 +89,13 @@ fn a_teachers_lesson_gets_a_page_on_which_its_text_stays_text() {
 }
 
 #[test]
-fn a_lesson_written_in_german_has_german_labels() {
+fn a_lesson_written_in_german_has_german_labels_and_links() {
     let site = teachers_site("plain-german");
     site.file("static/lessons/mine.md", HOSTILE.replace("minutes = 3", "minutes = 3\nlanguage = \"de-CH\""));
     let read = |name: &str| fs::read(site.0.join(name)).or_else(|_| fs::read(root().join(name))).ok();
     let html = String::from_utf8(Site::new(&read).generate_file("learn/mine.html").unwrap()).unwrap();
     assert!(html.contains("<html lang=\"de-CH\"") && html.contains("3 Minuten"), "{html}");
+    assert!(html.contains("href=\"../de/learn/index.html\"") && !html.contains("href=\"../learn/"), "{html}");
 }
 
 #[test]
@@ -149,4 +150,12 @@ fn a_scripted_figure_shows_its_clients_and_values_and_tells_its_steps() {
     for shown in [">Ada</text>", ">Bob</text>", ">10</text>", "<li>C answered from its own copy."] {
         assert!(figure.contains(shown), "{shown} in {figure}");
     }
+}
+
+#[test]
+fn a_step_that_only_the_second_design_takes_is_listed() {
+    let lesson = page("learn/write-skew-and-deadlock.html").unwrap();
+    let figure = lesson.split("<figure").nth(2).unwrap().split("</figure>").next().unwrap();
+    let last_step = figure.rsplit("<li>").next().unwrap().split("</li>").next().unwrap();
+    assert!(last_step.contains("PostgreSQL") && last_step.contains("Bob"), "{last_step}");
 }

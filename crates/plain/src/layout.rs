@@ -101,9 +101,12 @@ fn head(site: &Site, page: &Page, translations: &[&Page], content: &Content, ver
 }
 
 fn header(page: &Page, all: &[Page]) -> Markup {
+    // Without JavaScript, the site's own address has an English front page and list of scenarios.
+    let is_english = faultline_texts::language() == ENGLISH;
+    let front = if is_english { page.live("") } else { page.link(all, Subject::Front) };
     html! {
         header {
-            a.brand href=(page.live("")) {
+            a.brand href=(front) {
                 svg.brand-mark width="26" height="26" viewBox="0 0 26 26" aria-hidden="true" {
                     rect x="1" y="1" width="24" height="24" rx="7" {}
                     path d="M15 2L11 11L15.5 13.5L10.5 24" {}
@@ -112,9 +115,10 @@ fn header(page: &Page, all: &[Page]) -> Markup {
             }
             nav aria-label=(text!("header.ways")) {
                 a href=(page.link(all, Subject::Lessons)) { (text!("header.learn")) }
-                a href=(page.live("#/")) { (text!("header.scenarios")) }
-                a href=(page.live("#/build")) { (text!("header.build")) }
-                a href=(page.live("#/practise")) { (text!("header.practise")) }
+                a.needs-scripts[!is_english] href=(page.live("#/")) { (text!("header.scenarios")) }
+                a.needs-scripts href=(page.live("#/build")) { (text!("header.build")) }
+                a.needs-scripts href=(page.live("#/practise")) { (text!("header.practise")) }
+                noscript.hint { (text!("plain.needs-scripts")) }
             }
             div.header-tools { a.button href=(page.link(all, Subject::Manual("index"))) { (text!("header.manual")) } }
         }

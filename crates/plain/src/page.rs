@@ -1,6 +1,7 @@
 //! The identity of a page: its file, its route in the live page, and its links to other pages.
 
 use crate::figure::Still;
+use faultline_texts::language;
 use maud::Markup;
 
 pub const ENGLISH: &str = "en";
@@ -91,16 +92,16 @@ impl Page {
         }
     }
 
-    /// Returns the URL of a route of the live page, in this page's language.
+    /// Returns the URL of a route of the live page, in the current language.
     pub fn live(&self, hash: &str) -> String {
-        let query = if self.is_original() { String::new() } else { format!("?lang={}", self.language) };
+        let query = if language() == ENGLISH { String::new() } else { format!("?lang={}", language()) };
         format!("{}{query}{hash}", self.root())
     }
 
-    /// Returns the URL of another subject: its page in this language, or else its original, or else its route.
+    /// Returns the URL of another subject: its page in the current language, or else its original, or else its route.
     pub fn link(&self, all: &[Page], subject: Subject) -> String {
         let in_language = |tag: &str| all.iter().find(|page| page.subject == subject && page.language == tag);
-        match in_language(&self.language).or(in_language(ENGLISH)) {
+        match in_language(language()).or(in_language(ENGLISH)) {
             Some(page) => format!("{}{}", self.root(), page.file()),
             None => self.live(&subject.route().unwrap_or_default()),
         }

@@ -5,7 +5,7 @@ use crate::figure::scenario_of;
 use crate::site::Site;
 use faultline_by_hand::fitting::{CHIP_GAP, Fitted, chip_width, fit};
 use faultline_by_hand::geometry::{Curve, HEAD, ROW, Rect};
-use faultline_by_hand::playback::{Node, Played, Row, Shown};
+use faultline_by_hand::playback::{Node, Playback, Played, Row, Shown};
 use faultline_learn::figure::Figure;
 use faultline_picture::{CROWN, TEXT_INSET, TITLE_BASELINE, TITLE_INSET};
 use faultline_scenario::Scenario;
@@ -19,23 +19,23 @@ const WIDE: (f64, f64) = (840.0, 420.0);
 const NARROW: (f64, f64) = (338.0, 520.0);
 
 /// A figure's script, played in each of its designs.
-pub struct Scenes(Vec<Played>);
+pub struct Scenes(Playback);
 
 impl Scenes {
     pub fn of(site: &Site, figure: &Figure) -> Result<Scenes, String> {
         let scenario = scenario_of(site, figure)?;
         let seeded = Scenario { seed: figure.seed.unwrap_or(scenario.seed), ..scenario };
         let playback = faultline_by_hand::play(&mut ScriptPlayer::default(), seeded);
-        Ok(Scenes(playback.map_err(|error| error.to_string())?.designs))
+        Ok(Scenes(playback.map_err(|error| error.to_string())?))
     }
 
     /// Draws the first scene of each design, once for wide and once for narrow screens.
     pub fn pictures(&self) -> Markup {
         html! {
             div.hand-pictures { div.hand-designs {
-                @for design in &self.0 {
+                @for design in &self.0.designs {
                     div.hand-design {
-                        @if self.0.len() > 1 { p.name { (faultline_texts::name(&design.name)) } }
+                        @if self.0.designs.len() > 1 { p.name { (faultline_texts::name(&design.name)) } }
                         div.hand-scroll { (picture("for-wide", design, WIDE)) (picture("for-narrow", design, NARROW)) }
                     }
                 }
@@ -45,9 +45,8 @@ impl Scenes {
 
     /// Lists the author's captions of the steps, for readers who cannot step through them.
     pub fn captions(&self) -> Markup {
-        let scenes = self.0.first().into_iter().flat_map(|design| &design.scenes);
         let captions =
-            Vec::from_iter(scenes.map(|scene| &scene.caption).filter(|caption| !caption.is_empty()));
+            Vec::from_iter(self.0.places().into_iter().filter_map(|place| self.0.caption_at(place)));
         html! {
             @if !captions.is_empty() {
                 div.without-scripts {
