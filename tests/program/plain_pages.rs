@@ -79,7 +79,11 @@ fn a_teachers_lesson_gets_a_page_on_which_its_text_stays_text() {
 
     // A lesson with a mistake is named, its former page goes, and the other pages are written.
     site.file("static/lessons/mine.md", HOSTILE.replace("one-server", "no-such"));
+    site.file("static/lessons/unlisted.md", HOSTILE);
     let output = refresh(&[]);
+    for note in ["no page for unlisted;", "sitemap.xml and the canonical links were removed"] {
+        assert!(error(&output).contains(note), "{}", error(&output));
+    }
     assert_eq!(output.status.code(), Some(1));
     assert!(
         error(&output).contains("learn/mine.html: figure `one`: static/scenarios/no-such.json is missing")

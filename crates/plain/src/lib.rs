@@ -34,7 +34,8 @@ use std::collections::BTreeMap;
 
 /// The file that lists all generated pages and pictures, as a JSON array.
 pub const LIST: &str = "static/pages.json";
-const SITEMAP: &str = "sitemap.xml";
+/// The sitemap, which only a site with an [address](Site::at) has.
+pub const SITEMAP: &str = "sitemap.xml";
 
 /// The generated files of a site.
 #[derive(Debug, Default)]

@@ -6,7 +6,7 @@
 use super::error::CommandError;
 use super::output::{self, print};
 use clap::Args;
-use faultline_plain::Site;
+use faultline_plain::{Generated, SITEMAP, Site};
 use serde_json::json;
 use site_server::Server;
 use std::collections::BTreeMap;
@@ -108,9 +108,15 @@ pub fn write(SiteOptions { folder, refresh, address, json }: &SiteOptions) -> Re
     };
     let generated = site.generate();
     generated.problems.iter().for_each(|problem| eprintln!("not written: {problem}"));
+    note_unlisted_lessons(&built, &generated);
     let mut files = if *refresh { Files::new() } else { built.clone() };
     files.extend(generated.files);
     let former = Site::new(&|name| fs::read(folder.join(name)).ok()).generated_before();
+    if address.is_none() && former.iter().any(|name| name == SITEMAP) {
+        eprintln!(
+            "note: {SITEMAP} and the canonical links were removed; to keep them, repeat the command with --address URL"
+        );
+    }
     for path in former.iter().filter(|name| !files.contains_key(*name)).map(|name| folder.join(name)) {
         // Its owner may have deleted it already.
         let _ = fs::remove_file(path);
@@ -133,6 +139,22 @@ pub fn write(SiteOptions { folder, refresh, address, json }: &SiteOptions) -> Re
         ))?;
     }
     Ok(ExitCode::from(u8::from(!generated.problems.is_empty())))
+}
+
+/// Names the lesson files that got neither a page nor an error.
+fn note_unlisted_lessons(site: &Files, generated: &Generated) {
+    let is_skipped = |name: &&str| {
+        let page = format!("learn/{name}.html");
+        !generated.files.contains_key(&page)
+            && !generated.problems.iter().any(|problem| problem.starts_with(&page))
+    };
+    let lessons = site.keys().filter_map(|file| file.strip_prefix("static/lessons/")?.strip_suffix(".md"));
+    let skipped = Vec::from_iter(lessons.filter(is_skipped)).join(", ");
+    if !skipped.is_empty() {
+        eprintln!(
+            "note: no page for {skipped}; a lesson needs an entry in static/lessons/index.json, and a name such as slow-disk.md"
+        );
+    }
 }
 
 /// Returns the files of the site in `folder`, or of the program's own site, without the generated static HTML
