@@ -327,8 +327,7 @@ fn failed(why: Html) -> Html {
 fn wrong(mistakes: &[Mistake]) -> Html {
     html! {
         <>
-            <p>{ text!("learn.mistakes") }</p>
-            { crate::language::english_note() }
+            <p>{ text!("learn.mistakes") }if language() != "en" { { " " }{ text!("language.quoted") } }</p>
             <ul class="mistakes" lang="en">{ for mistakes.iter().map(|mistake| html! { <li>{ mistake.to_string() }</li> }) }</ul>
         </>
     }

@@ -63,6 +63,7 @@ impl Teach {
                         <option value="semicolon" selected={self.style == Style::Semicolon}>{ text!("teach.style-semicolon") }</option>
                     </select>
                 </label>
+                if language() != "en" { <p class="hint">{ text!("teach.csv-in-english") }</p> }
             </div>
         }
     }
