@@ -187,14 +187,12 @@ impl Component for Announcer {
         if last_ns < self.heard_ns {
             self.heard_ns = last_ns;
         } else if last_ns > self.heard_ns && self.timer.is_none() {
-            let link = context.link().clone();
-            self.timer = Some(Timeout::new(ANNOUNCE_MS, move || link.send_message(())));
+            self.timer = Some(next_announcement(context));
         }
         false
     }
 
     fn update(&mut self, context: &Context<Self>, (): ()) -> bool {
-        self.timer = None;
         let story = &context.props().story;
         let mut new: Vec<&Line> = story.iter().filter(|line| line.at_ns > self.heard_ns).collect();
         self.heard_ns = story.back().map_or(self.heard_ns, |line| line.at_ns);
@@ -209,10 +207,17 @@ impl Component for Announcer {
         }
         let sentences: Vec<String> = new.iter().map(|line| line.text.replace("**", "")).collect();
         self.said = sentences.join(" ");
+        // Counts keep growing, so the next announcement must replace this one even if it is empty.
+        self.timer = (!self.said.is_empty()).then(|| next_announcement(context));
         true
     }
 
     fn view(&self, _: &Context<Self>) -> Html {
         html! { <div class="hidden" aria-live="polite">{ self.said.clone() }</div> }
     }
+}
+
+fn next_announcement(context: &Context<Announcer>) -> Timeout {
+    let link = context.link().clone();
+    Timeout::new(ANNOUNCE_MS, move || link.send_message(()))
 }

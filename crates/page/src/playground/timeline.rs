@@ -317,10 +317,7 @@ impl View for ViolationButton {
         let worth = || self.marks.iter().filter(|mark| mark.is_promised || broken == 0);
         let since = worth().find(|mark| mark.at_ns >= self.last_fault_ns);
         let first = since.or_else(|| worth().next()).map(sight);
-        let words = match broken {
-            0 => text!("evidence.old").to_string(),
-            count => text!("evidence.broken", count),
-        };
+        let words = if broken == 0 { text!("evidence.old") } else { text!("evidence.broken") };
         html! {
             <div class="looks">
                 if let Some(first) = first {
