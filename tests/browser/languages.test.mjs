@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
 import { fromMenu, traceOf } from "./controls.mjs";
-import { launchBrowser, long, openPage, settings } from "./harness.mjs";
+import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 import { serve } from "./host.mjs";
 
 let browser;
@@ -109,5 +109,20 @@ test("only the language that is spoken is loaded, and it works without a network
   await host.stop();
   await page.goto(`${host.url}?again#/learn/latency-and-queues`);
   await page.locator("main.lesson[lang=de]").waitFor();
+  await opened.close();
+});
+
+test("Next brings a picture out from under its bar on a phone", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}?lang=zh#/learn/quorums`, screen: screens.phone });
+  const { page } = opened;
+  const figure = page.locator("#app figure.hand").first();
+  const covered = async () => {
+    const [pictures, bar] = await Promise.all([".hand-pictures", ".hand-foot"].map((part) => figure.locator(part).boundingBox()));
+    return pictures.y + pictures.height - bar.y;
+  };
+  assert.ok((await covered()) > 50, "the test must begin with a covered picture");
+  await button(figure, "下一步").dispatchEvent("click");
+  await figure.getByText(/^2\/\d+$/).waitFor();
+  assert.ok((await covered()) < 2, `${await covered()} px are covered`);
   await opened.close();
 });

@@ -160,6 +160,8 @@ struct ByHand {
     is_reading: bool,
     /// Whether to focus *Next* after rendering, because the pressed button may have been removed.
     moves_focus: bool,
+    /// Whether the reader has pressed *Back* or *Next* since the last render.
+    has_stepped: bool,
     worker: Option<WorkerLink>,
     /// The scenario as it was opened.
     first: Option<Rc<Scenario>>,
@@ -191,6 +193,7 @@ impl Component for ByHand {
             size: (0, 0),
             is_reading: false,
             moves_focus: false,
+            has_stepped: false,
             worker: None,
             first: None,
             open: None,
@@ -227,6 +230,11 @@ impl Component for ByHand {
         if self.asked.is_none() && std::mem::take(&mut self.moves_focus) {
             let _ = self.next_button.cast::<HtmlElement>().map(|button| button.focus());
         }
+        if std::mem::take(&mut self.has_stepped)
+            && let Some(figure) = self.element.cast::<Element>()
+        {
+            room::uncover_pictures(&figure);
+        }
     }
 
     fn destroy(&mut self, _: &Context<Self>) {
@@ -246,7 +254,10 @@ impl Component for ByHand {
                 self.worker.take().iter().for_each(WorkerLink::stop);
                 (self.asked, self.problem) = (None, Some(text!("figure.broke", details)));
             }
-            Act::Go(place) => self.open.iter_mut().for_each(|open| open.place = place),
+            Act::Go(place) => {
+                self.open.iter_mut().for_each(|open| open.place = place);
+                self.has_stepped = true;
+            }
             Act::Type(client, typed) => drop(self.typed.insert(client, typed)),
             Act::Aim(target) => self.target = target,
             Act::Choose(key) => self.key = key,

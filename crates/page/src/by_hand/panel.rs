@@ -134,7 +134,7 @@ impl ByHand {
                     html! { <b class={match tone { Tone::Plain => "", Tone::Good => "good", Tone::Bad => "bad" }}>{ answer.clone() }</b> }
                 }
             };
-            html! { <li><code>{ request.to_string() }</code>{ for sent.iter().zip(designs).map(answer) }</li> }
+            html! { <li><code lang="en">{ request.to_string() }</code>{ for sent.iter().zip(designs).map(answer) }</li> }
         };
         let is_offered =
             |verb: &&Verb| figure.is_none_or(|figure| figure.offered_requests().contains(&verb.name()));

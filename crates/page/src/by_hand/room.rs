@@ -2,6 +2,7 @@
 
 use faultline_by_hand::fitting::{Fitted, fit};
 use faultline_by_hand::playback::Played;
+use web_sys::Element;
 
 /// Minimum width, in px, at which the panel goes beside the pictures. This and the panel's width must match
 /// the style sheet.
@@ -17,6 +18,8 @@ const AROUND: (i32, i32) = (220, 330);
 /// legend) and of each row.
 const NAME_HEIGHT: f64 = 24.0;
 const LOG_HEIGHTS: (f64, f64) = (60.0, 38.0);
+/// Height of the task line that sticks to the top of the window, in px.
+const TASK_HEIGHT: f64 = 56.0;
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Arrangement {
@@ -57,4 +60,15 @@ pub fn arrange(designs: &[Played], (width, height): (i32, i32)) -> (Arrangement,
 fn logs_height(design: &Played) -> f64 {
     let groups = design.scenes.first().into_iter().flat_map(|scene| &scene.groups);
     groups.map(|group| LOG_HEIGHTS.0 + LOG_HEIGHTS.1 * group.servers.len() as f64).sum()
+}
+
+/// Scrolls a figure's pictures out from under the bar with *Next*, which sticks to the bottom of the window.
+pub fn uncover_pictures(figure: &Element) {
+    let rect = |selector: &str| Some(figure.query_selector(selector).ok()??.get_bounding_client_rect());
+    if let (Some(pictures), Some(bar), Some(window)) =
+        (rect(".hand-pictures"), rect(".hand-foot"), web_sys::window())
+    {
+        let covered = pictures.bottom() - bar.top();
+        window.scroll_by_with_x_and_y(0.0, covered.min(pictures.top() - TASK_HEIGHT).max(0.0));
+    }
 }
