@@ -66,6 +66,8 @@ test("what stays English says so, but only in another language", async () => {
     await opened.page.locator(".card h2[lang=en]").first().waitFor();
     await speaks(opened.page, tag);
     assert.deepEqual(await opened.page.locator(".in-english").allInnerTexts(), notes);
+    const later = tag === "de" ? "Später" : "Later";
+    assert.deepEqual(await opened.page.locator(":is(#update, #changed) > :last-child").allTextContents(), [later, later]);
     opened.assertNoProblems();
     await opened.close();
   }

@@ -48,7 +48,7 @@ fn embedded(html: &str) -> Result<String> {
     // A figure has no `main` element or heading of its own, so the embedding page adds them.
     let beginning = "<main><h1 class=\"hidden\">A run of Faultline</h1><div id=\"app\" data-page=\"embed\">";
     let html = replaced(&html, "<div id=\"app\">", beginning)?;
-    let html = replaced(&html, "<main class=\"waiting\">", "<div class=\"waiting\">")?;
+    let html = replaced(&html, "<main class=\"waiting\"", "<div class=\"waiting\"")?;
     let html = replaced(&html, "</main>", "</div>")?;
     let html = replaced(&html, "<div id=\"update\"", "</main><div id=\"update\"")?;
     let html = replaced(&html, "<h1>Faultline</h1>", "<p><b>Faultline</b></p>")?;

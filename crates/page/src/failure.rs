@@ -18,13 +18,14 @@ pub fn install_panic_hook() {
 /// Shows the fatal error screen. `details` are for a developer.
 pub fn show(what: &str, details: &str) {
     let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
-    let fill = |id: &str, text: &str| {
+    let fill = |id: &str, text: &str, language: &str| {
         if let Some(element) = document.get_element_by_id(id) {
             element.set_text_content(Some(text));
+            let _ = element.set_attribute("lang", language);
         }
     };
-    fill("failed-what", what);
-    fill("failed-details", details);
+    fill("failed-what", what, faultline_texts::language());
+    fill("failed-details", details, "en");
     if let Some(panel) = document.get_element_by_id("failed") {
         let _ = panel.remove_attribute("hidden");
     }

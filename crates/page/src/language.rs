@@ -88,6 +88,25 @@ fn speak(spoken: LoadedLanguage) {
     SPOKEN.set(spoken);
     let root = web_sys::window().and_then(|window| window.document()?.document_element());
     let _ = root.map(|root| root.set_attribute("lang", language()));
+    translate_update_notices();
+}
+
+/// Translates the notices in `index.html`, which scripts show when the host has newer files.
+fn translate_update_notices() {
+    let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
+    for (selector, words) in [
+        ("#update>p", text!("update.new-version")),
+        ("#update-reload", text!("update.reload")),
+        ("#update-later", text!("update.later")),
+        ("#changed>p:first-of-type", text!("update.lesson-changed")),
+        ("#changed>p:last-of-type", text!("update.scenario-changed")),
+        ("#changed>button:first-of-type", text!("update.load")),
+        ("#changed>button:last-of-type", text!("update.later")),
+    ] {
+        if let Ok(Some(element)) = document.query_selector(selector) {
+            element.set_text_content(Some(words));
+        }
+    }
 }
 
 /// Loads the site's languages, as pairs of tag and native name.
