@@ -1,6 +1,8 @@
 //! `cargo xtask test --long`: the tests that are too slow for every change, in parts that can be run alone.
 
 use std::path::PathBuf;
+use std::process::Command;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::Result;
 
@@ -33,7 +35,7 @@ pub static PARTS: [Part; 9] = [
         name: "content",
         about: "every lesson, challenge, incident, interview and scenario is played",
         needs_browser: false,
-        run: || process::run(native_tests().args(["--", "--include-ignored"]).args(CONTENT).envs([long()])),
+        run: || process::run(long_native_tests().args(CONTENT)),
     },
     Part {
         name: "seeds",
@@ -41,7 +43,7 @@ pub static PARTS: [Part; 9] = [
         needs_browser: false,
         run: || {
             let skipped = CONTENT.into_iter().flat_map(|name| ["--skip", name]);
-            process::run(native_tests().args(["--", "--include-ignored"]).args(skipped).envs([long()]))
+            process::run(long_native_tests().args(skipped))
         },
     },
     Part {
@@ -84,11 +86,25 @@ pub fn run(parts: &[&Part], steps: &mut Steps) -> Result<()> {
     results.into_iter().collect()
 }
 
-/// Builds the release site, and the command line that the browser tests compare it with.
+/// Returns the command that runs the native tests, including the ignored ones. Further arguments filter them.
+fn long_native_tests() -> Command {
+    let mut cargo =
+        process::native_cargo(&["test", "--profile", "long", "--no-fail-fast", "--", "--include-ignored"]);
+    cargo.envs([long()]);
+    cargo
+}
+
+/// Builds the release site, and the command line that the browser tests compare it with, once for all parts.
 fn build() -> Result<()> {
+    static IS_BUILT: AtomicBool = AtomicBool::new(false);
+    if IS_BUILT.load(Ordering::Relaxed) {
+        return Ok(());
+    }
     site::build(&PageCompiler::set_up(Purpose::Hosts)?)?;
     process::run(native_tests().arg("--no-run"))?;
-    plain_pages::write_without_compiling(&checkout::dist())
+    plain_pages::write_without_compiling(&checkout::dist())?;
+    IS_BUILT.store(true, Ordering::Relaxed);
+    Ok(())
 }
 
 fn long() -> (&'static str, PathBuf) {
