@@ -46,9 +46,9 @@ async function playFutures(opened, name) {
   }
 }
 
-async function readLesson({ page }, { file, title }) {
+async function readLesson({ page }, { file, topic }) {
   await page.goto(`${settings.url}#/learn/${file.replace(".md", "")}`);
-  await page.getByRole("heading", { name: title, level: 1 }).waitFor();
+  await page.getByRole("heading", { name: topic, level: 1 }).waitFor();
   for (const figure of await page.locator("figure").all()) {
     await figure.scrollIntoViewIfNeeded();
     await page.waitForTimeout(MINUTES > 0 ? 8_000 : 500);
