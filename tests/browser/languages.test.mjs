@@ -128,3 +128,11 @@ test("Next brings a picture out from under its bar on a phone", async () => {
   assert.ok((await covered()) < 2, `${await covered()} px are covered`);
   await opened.close();
 });
+
+test("the table of anomalies defines them in the page's language", long, async () => {
+  const opened = await openPage(browser, { url: `${settings.url}?lang=zh#/isolation` });
+  await opened.page.getByRole("rowheader", { name: "写偏斜" }).first().waitFor();
+  const definitions = await opened.page.locator(".anomalies dd").allInnerTexts();
+  assert.deepEqual(definitions.map((words) => /\p{Script=Han}/u.test(words)), Array(6).fill(true));
+  await opened.close();
+});

@@ -11,7 +11,7 @@ use faultline_scenario::parse::from_tree;
 use faultline_session::Session;
 use faultline_session::link::ShareLink;
 use faultline_session::packed::BY_HAND;
-use faultline_texts::text;
+use faultline_texts::{content, text};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -88,20 +88,25 @@ pub fn levels() -> [(&'static str, &'static str); 4] {
 pub fn table() -> Vec<Anomaly> {
     let file = parse_tree(include_str!("../../../static/anomalies.json")).expect(VALID);
     let anomaly = |entry: &Value| {
-        let [name, title, about] =
-            ["name", "title", "about"].map(|field| entry[field].as_str().expect(VALID).to_string());
+        let name = entry["name"].as_str().expect(VALID).to_string();
+        let [title, about] = title_and_definition(entry).map(str::to_string);
         let cells = ENGINES.iter().flat_map(|engine| levels().map(|level| cell(entry, *engine, level)));
         Anomaly { name, title, about, cells: cells.collect() }
     };
     file.as_array().expect(VALID).iter().map(anomaly).collect()
 }
 
+/// Returns an anomaly's title and definition in the current language.
+fn title_and_definition(entry: &Value) -> [&str; 2] {
+    ["title", "about"].map(|field| content("anomalies", entry[field].as_str().expect(VALID)))
+}
+
 fn cell(entry: &Value, (engine, engine_title): (&str, &str), (isolation, level): (&str, &str)) -> Cell {
     let database = json!({"name": engine_title, "engine": engine, "isolation": isolation});
-    let anomaly = entry["title"].as_str().unwrap_or_default();
+    let [anomaly, about] = title_and_definition(entry);
     let tree = json!({
         "version": 1, "name": entry["name"], "title": text!("anomalies.script", anomaly, engine = engine_title, level),
-        "question": entry["about"], "script": entry["script"],
+        "question": about, "script": entry["script"],
         "clusters": [{"design": {"parts": {"people": {"users": {}}, "db": {"database": database}}, "wires": [["people", "db"]]}}],
     });
     let mut scenario: Scenario = from_tree(&tree, None).expect(VALID);
