@@ -70,7 +70,7 @@ fn gallery(scenarios: &Path) -> Result<String> {
         serde_json::from_str(&text).with_context(|| format!("reading {}", path.display()))
     };
     let mut html = String::from(
-        "<main id=\"/\" class=\"gallery first\"><div class=\"gallery-head\"><h1>What would you like to break?</h1>\
+        "<main id=\"/\" lang=\"en\" class=\"gallery first\"><div class=\"gallery-head\"><h1>What would you like to break?</h1>\
          <p>The simulation is loading. Here is what it can show.</p></div>",
     );
     let index = read("index.json")?;

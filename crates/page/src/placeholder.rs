@@ -17,7 +17,11 @@ pub fn keep() {
     }
 }
 
-/// Returns the placeholder for a lazily loaded module, if it has one.
+/// Returns the placeholder for a lazily loaded module, if it has one in the current language.
 pub fn of(part: &str) -> Option<Html> {
-    if part == "gallery" { GALLERY.with_borrow(Clone::clone).map(Html::VRef) } else { None }
+    if part == "gallery" && faultline_texts::language() == "en" {
+        GALLERY.with_borrow(Clone::clone).map(Html::VRef)
+    } else {
+        None
+    }
 }

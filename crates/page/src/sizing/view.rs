@@ -144,6 +144,7 @@ fn table(rows: &[Row]) -> Html {
     head.push(text!("sizing.target"));
     html! {
         <div class="sizing-table">
+            if faultline_texts::language() != "en" { <p class="hint">{ text!("sizing.in-english") }</p> }
             <table>
                 <caption class="hidden">{ text!("sizing.rows") }</caption>
                 <thead><tr>{ for head.iter().map(|words| html! { <th scope="col">{ *words }</th> }) }</tr></thead>
@@ -179,7 +180,7 @@ fn row(row: &Row) -> Html {
     html! {
         <tr {class} data-trace={format!("{:016x}", measured.trace_hash)}>
             <td>{ dollars(measured.usd_per_month) }</td>
-            <td>
+            <td lang="en">
                 if let Some(link) = &row.link { <a href={format!("#{link}")}>{ row.words.clone() }</a> } else { { row.words.clone() } }
             </td>
             { for cells.into_iter().map(|words| html! { <td>{ words }</td> }) }
