@@ -136,7 +136,7 @@ impl App {
         self.history.is_sized = self.page == Page::Sizing;
         (self.shows_palette, self.order, self.shown) = (false, None, 0);
         (self.question, self.before_change) = Default::default();
-        if let Some(said) = self.said.take() {
+        if let Some(said) = self.said.take().filter(|said| !said.is_empty()) {
             self.show_notice(said, false);
         }
         self.section = match route {

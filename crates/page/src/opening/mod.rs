@@ -36,6 +36,7 @@ use faultline_file_kind::{Kind, Opened, Other, recognise};
 use faultline_guided as guided;
 use faultline_interview::question::{Question, is_guided};
 use faultline_learn::files::name_of;
+use faultline_learn::lesson::Lesson;
 use faultline_learn::plan::Plan;
 use faultline_learn::plan::submission::is_submission;
 use faultline_scenario::{self as scenario, Scenario, document};
@@ -174,10 +175,10 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
             let kind = text!("open.a-lesson");
             let name = free_name(LESSONS, &name_of(file)).await;
             keep(&format!("{LESSONS}/{name}.md"), file, &text)?;
-            Message::GoTo {
-                hash: format!("/learn/{name}"),
-                said: format!("{} {}", text!("open.kept", file, kind), text!("open.check")),
-            }
+            // A lesson with mistakes gets no confirmation, which would cover the list of them.
+            let said = Lesson::parse(&text)
+                .map(|_| format!("{} {}", text!("open.kept", file, kind), text!("open.check")));
+            Message::GoTo { hash: format!("/learn/{name}"), said: said.unwrap_or_default() }
         }
         Kind::Interview => {
             let kind = text!("open.an-interview");
