@@ -91,6 +91,10 @@ impl FigureRow {
                         { term(figure.words, figure.details.clone(), figure.name, &self.send) }
                     } else {
                         { figure.words }
+                        // The story does not count these requests as failures.
+                        if figure.name == "failed / unknown" && self.figures.cut_short > 0 {
+                            { " " }{ text!("cluster.cut-short", count = number::count(self.figures.cut_short)) }
+                        }
                     }
                 </dt>
                 <dd>
