@@ -83,7 +83,10 @@ test("the dialog of a cut shows what stands in each zone, and the cut turns a dr
 });
 
 test("a design with regions is cut between them, and only the wires that carry nothing have a cross", async () => {
-  const opened = await open("two-region-shop", "en");
+  // On a slow machine, the scenario's own cut would begin during the test and add its crosses.
+  const scenario = await (await fetch(`${settings.url}static/scenarios/two-region-shop.json`)).json();
+  const answers = { "two-region-shop.json": (route) => route.fulfill({ json: { ...scenario, faults: [] } }) };
+  const opened = await openPage(browser, { url: `${settings.url}#/s/two-region-shop`, screen: LAPTOP, answers });
   const { page } = opened;
   await page.getByRole("button", { name: "Cut the network" }).click();
   assert.match(await page.locator(".zone-lane").first().innerText(), /Region east[^]*East shop/);
