@@ -7,6 +7,7 @@ import { after, before, test } from "node:test";
 import { fromMenu, traceOf } from "./controls.mjs";
 import { launchBrowser, long, openPage, screens, settings } from "./harness.mjs";
 import { serve } from "./host.mjs";
+import { splitWords } from "./legibility.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -135,4 +136,17 @@ test("the table of anomalies defines them in the page's language", long, async (
   const definitions = await opened.page.locator(".anomalies dd").allInnerTexts();
   assert.deepEqual(definitions.map((words) => /\p{Script=Han}/u.test(words)), Array(6).fill(true));
   await opened.close();
+});
+
+test("long German words stay whole in table cells, the palette and a figure's settings", long, async () => {
+  const places = { isolation: ".anomalies td a", build: ".board-palette", "learn/quorums": ".hand .setting" };
+  for (const [route, loaded] of Object.entries(places)) {
+    const opened = await openPage(browser, { url: `${settings.url}?lang=de#/${route}` });
+    await opened.page.locator(loaded).first().waitFor();
+    for (const width of [1280, 1050, 600, 390]) {
+      await opened.page.setViewportSize({ width, height: 720 });
+      assert.deepEqual(await splitWords(opened.page), [], `${route} at ${width} px`);
+    }
+    await opened.close();
+  }
 });

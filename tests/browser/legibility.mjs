@@ -67,3 +67,25 @@ function findIllegible() {
   }
   return [...found];
 }
+
+/** @returns {Promise<string[]>} the words that are split between lines in a browser without a hyphenation dictionary. */
+export const splitWords = (/** @type {import("playwright-core").Page} */ page) => page.evaluate(findSplitWords);
+
+/** Runs in the page. */
+function findSplitWords() {
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync("* { hyphens: manual !important; }");
+  document.adoptedStyleSheets.push(sheet);
+  const found = new Set();
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  for (let node = walker.nextNode(); node; node = walker.nextNode()) {
+    for (const { 0: word, index } of (node.textContent ?? "").matchAll(/\p{Script=Latin}+[:,.]?/gu)) {
+      const range = document.createRange();
+      range.setStart(node, index);
+      range.setEnd(node, index + word.length);
+      if (new Set([...range.getClientRects()].map(({ top }) => top)).size > 1) found.add(word);
+    }
+  }
+  document.adoptedStyleSheets.pop();
+  return [...found];
+}
