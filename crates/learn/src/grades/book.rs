@@ -1,5 +1,6 @@
 //! The grade book of a course: detects copied submissions, and totals each student's scores over all lessons.
 
+use super::folding::Plans;
 use super::sheet::{Marks, Scores, Sheet};
 use crate::score::Score;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,7 +14,8 @@ const NOT_GRADED: &str = " was not graded";
 #[derive(Clone, Debug, PartialEq)]
 pub struct Book {
     pub sheets: Vec<Sheet>,
-    /// The names of the lessons with at least one graded submission, in alphabetical order.
+    /// The names of the lessons with at least one graded submission, in alphabetical order. A plan counts as
+    /// one lesson, and its own lessons are not listed.
     pub lessons: Vec<String>,
     /// The students, sorted by name.
     pub students: Vec<Student>,
@@ -46,8 +48,11 @@ impl Book {
             sheets[place].notes.extend(notes);
         }
         name_lessons_alike(&mut sheets);
+        let plans = Plans::of(&sheets);
         let mut missed = BTreeMap::new();
-        for sheet in sheets.iter().filter(|sheet| sheet.is_graded()) {
+        for sheet in
+            sheets.iter().filter(|sheet| sheet.is_graded() && plans.containing(sheet).next().is_none())
+        {
             let nothing = |score| Score { right: 0, points: 0.0, ..score };
             let Scores { predictions, tasks, exercises, .. } = sheet.scores();
             missed.entry(sheet.lesson.clone()).or_insert(Scores::new(
@@ -56,8 +61,9 @@ impl Book {
                 nothing(exercises),
             ));
         }
-        let mut students: Vec<Student> =
-            by_student(&sheets).iter().map(|own| student(own, &sheets, &missed)).collect();
+        let groups = by_student(&sheets);
+        groups.iter().for_each(|own| plans.fold(own, &mut sheets));
+        let mut students: Vec<Student> = groups.iter().map(|own| student(own, &sheets, &missed)).collect();
         students.sort_by_key(|student| folded(&student.name));
         Book { sheets, lessons: missed.into_keys().collect(), students }
     }
@@ -99,7 +105,9 @@ impl Book {
         let of_lesson = |(lesson, counted): (&String, &Option<usize>)| match counted {
             Some(place) => self.sheets[*place].written(),
             None => {
-                let any = self.sheets.iter().find(|sheet| sheet.is_graded() && sheet.lesson == *lesson);
+                let all = self.sheets.iter().filter(|sheet| sheet.is_graded() && sheet.lesson == *lesson);
+                // A folded sheet may have the questions of another version of a lesson.
+                let any = all.min_by_key(|sheet| sheet.fold_notes().len());
                 let score = any.map(|sheet| sheet.written().score).unwrap_or_default();
                 Marks { score: Score { points: 0.0, ..score }, open: 0 }
             }
@@ -217,12 +225,8 @@ fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>
     }
     let (mut counted, mut scores) = (Vec::new(), Vec::new());
     for (lesson, nothing) in missed {
-        let tries = || graded().filter(|(_, sheet)| sheet.lesson == *lesson);
-        let worth = |sheet: &Sheet| {
-            let answered = sheet.parts.iter().filter(|part| part.answer.is_some()).count();
-            ((sheet.scores().total.percent().unwrap_or(0.0) * 10.0).round() as u32, answered)
-        };
-        let best = tries().max_by_key(|(_, sheet)| worth(sheet));
+        let tries = || graded().filter(|(_, sheet)| sheet.lesson == *lesson && !sheet.is_within_plan());
+        let best = tries().max_by_key(|(_, sheet)| sheet.rank());
         if let (Some((_, best)), count @ 2..) = (best, tries().count()) {
             notes.push(format!("{count} files for {lesson}, of which the best counts ({})", best.file));
         }

@@ -14,6 +14,7 @@
 
 pub mod book;
 pub mod catalog;
+mod folding;
 pub mod job;
 pub mod notes;
 mod plan_sheet;

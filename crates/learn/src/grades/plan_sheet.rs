@@ -1,12 +1,12 @@
 //! Grades the submission of a whole plan. Its lessons and exercises become the parts of one sheet.
 
 use super::catalog::Catalog;
+use super::folding::{Outline, in_plan};
 use super::sheet::{Fingerprints, Sheet};
 use crate::grading::{Given, Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, printable, seed_of};
 use crate::plan::submission::Submission;
 use crate::plan::{Assigned, Plan, Work};
-use crate::score::Score;
 use faultline_exercise::{Answers, Field};
 
 /// Maximum number of characters of an exercise answer that a grade sheet quotes.
@@ -24,9 +24,8 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
         checksum: submission.checksum(),
         seed: if plan.is_homework { submission.seed } else { seed_of_name },
         seed_of_name,
-        moves: Vec::new(),
-        written: Vec::new(),
         plan_asks: given.is_none().then(|| plan.asks()),
+        ..Fingerprints::default()
     };
     let mut sheet = Sheet {
         file: printable(file),
@@ -49,12 +48,12 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
     if sheet.is_graded() {
         let assigned = plan.exercises(submission.seed);
         sheet.parts.extend(assigned.iter().map(|one| exercise_part(one, submission.exercises.get(&one.id))));
-        sheet.sections = sections(plan, &assigned, &sheet.parts);
+        sheet.sections = traits.outline.insert(outline(plan, &assigned)).scores(&sheet.parts);
         sheet.notes.extend(notes(submission, plan));
     } else {
         sheet.parts.clear();
     }
-    Sheet { traits: Some(traits), ..sheet }
+    Sheet { traits: Some(Box::new(traits)), ..sheet }
 }
 
 /// Returns notes for the teacher: a differing plan version, and other names that the student used.
@@ -80,36 +79,29 @@ fn notes(submission: &Submission, plan: &Plan) -> impl Iterator<Item = String> {
     version.into_iter().chain(names)
 }
 
-/// Returns the score of each section that has points. Returns an empty list if there is only one such
-/// section.
-fn sections(plan: &Plan, assigned: &[Assigned], parts: &[Part]) -> Vec<(String, Score)> {
-    let item_of = |part: &Part| match part.id.split_once('/') {
-        Some((lesson, _)) => {
-            plan.items().position(|item| matches!(&item.work, Work::Lesson(name) if name == lesson))
-        }
-        None => assigned.iter().find(|one| one.id == part.id).map(|one| one.item),
-    };
-    let judged: Vec<_> = parts
-        .iter()
-        .filter_map(|part| Some((item_of(part)?, Score::of_part(part.weight, part.is_right?))))
-        .collect();
-    let (mut first, mut sections) = (0, Vec::new());
+/// Lists the graded items of each section. A lesson that the plan repeats belongs to its first section.
+fn outline(plan: &Plan, assigned: &[Assigned]) -> Outline {
+    let (mut first, mut outline) = (0, Outline::default());
     for (number, section) in (1..).zip(&plan.sections) {
         let items = first..first + section.items.len();
         first = items.end;
-        let score: Score =
-            judged.iter().filter(|(item, _)| items.contains(item)).map(|(_, score)| *score).sum();
+        let exercises = assigned.iter().filter(|one| items.contains(&one.item));
+        let mut names: Vec<String> = exercises.map(|one| one.id.clone()).collect();
+        for item in &section.items {
+            if let Work::Lesson(name) = &item.work
+                && !outline.lessons.contains(name)
+            {
+                outline.lessons.push(name.clone());
+                names.push(name.clone());
+            }
+        }
         let heading = printable(&section.heading);
         let is_unique = !heading.is_empty()
             && plan.sections.iter().filter(|other| other.heading == section.heading).count() == 1;
-        if score.of > 0 {
-            sections.push((
-                if is_unique { heading } else { format!("{number}. {heading}").trim().to_string() },
-                score,
-            ));
-        }
+        let heading = if is_unique { heading } else { format!("{number}. {heading}").trim().to_string() };
+        outline.sections.push((heading, names));
     }
-    if sections.len() > 1 { sections } else { Vec::new() }
+    outline
 }
 
 /// Grades one lesson of a plan submission. A lesson that is missing from the submission is graded as
@@ -142,9 +134,7 @@ fn add_lesson(sheet: &mut Sheet, traits: &mut Fingerprints, name: &str, lesson: 
     sheet.lacks_lesson = lesson.lacks_lesson;
     sheet.is_proven &= lesson.is_proven;
     sheet.notes.extend(lesson.notes.iter().map(|note| format!("{name}: {note}")));
-    sheet
-        .parts
-        .extend(lesson.parts.into_iter().map(|part| Part { id: format!("{name}/{}", part.id), ..part }));
+    sheet.parts.extend(in_plan(name, &lesson.parts));
     if let Some(of_lesson) = lesson.traits {
         traits.moves.extend(of_lesson.moves);
         traits.written.extend(of_lesson.written);

@@ -1,6 +1,7 @@
 //! The grade sheet of one submitted file.
 
 use super::catalog::{Catalog, Marked};
+use super::folding::{FoldNote, Outline};
 use super::plan_sheet;
 use crate::grading::{Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, field_in, printable, seed_of};
@@ -38,11 +39,12 @@ pub struct Sheet {
     pub is_proven: bool,
     /// The teacher's points for free-text answers, keyed by question ID.
     pub marks: BTreeMap<String, f64>,
-    pub(super) traits: Option<Fingerprints>,
+    pub(super) traits: Option<Box<Fingerprints>>,
 }
 
-/// Fingerprints of a submission, used to detect copying.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+/// What the grade book needs to compare a submission with others: to detect copying, and to fold lessons into
+/// plans.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Fingerprints {
     pub checksum: String,
     pub seed: u64,
@@ -54,6 +56,12 @@ pub(super) struct Fingerprints {
     /// The [`Plan::asks`](crate::plan::Plan::asks) hash of the plan inside a submission, if that plan was
     /// used for grading.
     pub plan_asks: Option<u64>,
+    /// The plan's structure, if the submission is graded as a plan.
+    pub outline: Option<Outline>,
+    /// The names by which a plan can refer to the lesson of a graded single submission.
+    pub lesson_names: Vec<String>,
+    /// The notes that folding has added, each with its index in [`Sheet::notes`].
+    pub fold_notes: Vec<(usize, FoldNote)>,
 }
 
 impl Sheet {
@@ -72,7 +80,7 @@ impl Sheet {
             student: printable(&hand_in.student),
             student_id: printable(&hand_in.student_id),
             lesson: printable(&hand_in.lesson),
-            traits: Some(Fingerprints::of(hand_in)),
+            traits: Some(Box::new(Fingerprints::of(hand_in))),
             ..Sheet::default()
         };
         sheet.notes.extend(
@@ -91,6 +99,12 @@ impl Sheet {
                         by.file
                     ));
                 }
+                // A teacher may supply a version under any file name. Otherwise the student's name for the
+                // lesson is not trusted, or a short lesson could stand in for a long one.
+                let is_named_truly = by.is_given || shelf.asks_as(&hand_in.lesson, hand_in);
+                let names =
+                    [by.name.clone()].into_iter().chain(is_named_truly.then(|| hand_in.lesson.clone()));
+                sheet.traits.get_or_insert_default().lesson_names = names.collect();
                 (sheet.graded_by, sheet.parts) = (by.file.clone(), grade.parts);
             }
             Err(refusal) => {
@@ -114,10 +128,9 @@ impl Sheet {
             checksum: bytes_hash(text.as_bytes()).to_string(),
             seed,
             seed_of_name: seed_of(&student),
-            moves: Vec::new(),
-            written: Vec::new(),
-            plan_asks: None,
+            ..Fingerprints::default()
         });
+        let traits = traits.map(Box::new);
         Sheet { file: printable(file), student, student_id, lesson, problem, traits, ..Sheet::default() }
     }
 
@@ -136,6 +149,12 @@ impl Sheet {
             parts.map(|part| Score::of_part(part.weight, part.is_right == Some(true))).sum()
         };
         Scores::new(of(PartKind::Prediction), of(PartKind::Task), of(PartKind::Exercise))
+    }
+
+    /// Orders a student's submissions of the same work: by percentage, then by the number of answers.
+    pub(super) fn rank(&self) -> (u32, usize) {
+        let answered = self.parts.iter().filter(|part| part.answer.is_some()).count();
+        ((self.scores().total.percent().unwrap_or(0.0) * 10.0).round() as u32, answered)
     }
 
     /// Returns the free-text questions that the student answered.
@@ -223,7 +242,7 @@ impl Fingerprints {
             seed: hand_in.seed,
             seed_of_name: seed_of(&hand_in.student),
             moves: moves.collect(),
-            plan_asks: None,
+            ..Fingerprints::default()
         }
     }
 }

@@ -4,6 +4,7 @@ mod brought;
 mod figure;
 mod file_kind;
 mod first_minute;
+mod folded_lessons;
 mod grades;
 mod hand_ins;
 mod lesson_format;

@@ -20,6 +20,10 @@ impl Teach {
             return Html::default();
         };
         let wording = &self.materials.wording;
+        // Points for a lesson that counts within a plan are entered on the plan's sheet.
+        let mark_field = |part: &Part| {
+            if sheet.is_within_plan() { Html::default() } else { self.mark_field(place, sheet, part) }
+        };
         let group = |parts: &[Part]| {
             let heading = match lesson_of(&parts[0]) {
                 Some(lesson) => Some(self.materials.heading(lesson)),
@@ -28,7 +32,7 @@ impl Teach {
             html! {
                 <>
                     if let Some(heading) = heading { <h3>{ heading.to_string() }</h3> }
-                    <ul class="handed-in">{ for parts.iter().map(|one| part(one, wording, self.mark_field(place, sheet, one))) }</ul>
+                    <ul class="handed-in">{ for parts.iter().map(|one| part(one, wording, mark_field(one))) }</ul>
                 </>
             }
         };
@@ -37,7 +41,7 @@ impl Teach {
             <Dialog title={text!("hand-in.title", student = sheet.student)} on_close={self.send.reform(|()| Message::Look(None))}>
                 <p class="hint">{ text!("teach.graded-by", file = sheet.file, lesson) }</p>
                 if language() != "en" { <p class="in-english">{ text!("teach.answers-in-english") }</p> }
-                { notes(&sheet.notes) }
+                { notes(sheet) }
                 { for sheet.parts.chunk_by(|one, next| lesson_of(one) == lesson_of(next)).map(group) }
             </Dialog>
         }
@@ -132,7 +136,7 @@ fn expected(part: &Part, wording: &Wording) -> Option<Html> {
 /// Renders each free-text question with all students' answers, for marking in one pass.
 pub fn written(page: &Teach, book: &Book) -> Html {
     let mut questions: Vec<Vec<(usize, &Sheet, &Part)>> = Vec::new();
-    for (place, sheet) in book.sheets.iter().enumerate() {
+    for (place, sheet) in book.sheets.iter().enumerate().filter(|(_, sheet)| !sheet.is_within_plan()) {
         for part in sheet.written_answers() {
             let is_same = |(_, other, asked): (usize, &Sheet, &Part)| {
                 other.lesson == sheet.lesson && asked.asked == part.asked

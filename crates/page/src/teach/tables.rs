@@ -89,7 +89,7 @@ impl Teach {
                 if book.has_marks() { { marks(book.marks_of(student), student.scores) } }
                 { for student.counted.iter().map(lesson) }
                 { for book.sections().into_iter().map(section) }
-                <td class="noted">{ notes(&student.notes) }</td>
+                <td class="noted">{ for student.notes.iter().map(|one| html! { <p>{ note(one) }</p> }) }</td>
             </tr>
         }
     }
@@ -108,7 +108,7 @@ impl Teach {
                 }
                 <td class="noted">
                     if let Some(problem) = &sheet.problem { <p class="refusal">{ note(problem) }</p> }
-                    { notes(&sheet.notes) }
+                    { notes(sheet) }
                 </td>
             </tr>
         }
@@ -166,8 +166,9 @@ fn points(scores: Scores) -> String {
     text!("teach.of", some = scores.total.points, all = scores.total.points_max)
 }
 
-pub fn notes(notes: &[String]) -> Html {
-    notes.iter().map(|one| html! { <p>{ note(one) }</p> }).collect()
+pub fn notes(sheet: &Sheet) -> Html {
+    let shown = |(index, one): (usize, &String)| sheet.fold_note(index).map_or_else(|| note(one), Html::from);
+    sheet.notes.iter().enumerate().map(|one| html! { <p>{ shown(one) }</p> }).collect()
 }
 
 /// Renders a grading note in the page's language, or else marked as English.

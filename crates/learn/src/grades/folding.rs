@@ -1,0 +1,184 @@
+//! Folds submissions of single lessons into the study plans that contain those lessons.
+//!
+//! A lesson inside a plan can also be submitted on its own. As a column of its own in the grade book, that file
+//! would raise everybody's maximum and pay its sender twice. It therefore counts as part of one plan:
+//!
+//! - If the sender has submitted the plan, the file replaces the plan's copy of the lesson where that gives the
+//!   better result.
+//! - Otherwise the file becomes the sender's submission of the plan, with everything else unanswered.
+
+use super::sheet::Sheet;
+use crate::grading::Part;
+use crate::score::Score;
+use faultline_texts::{in_english, text};
+use serde::{Deserialize, Serialize};
+
+/// The structure of a graded plan.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Outline {
+    pub lessons: Vec<String>,
+    /// Each section's heading, with the names of its lessons and the IDs of its exercises.
+    pub sections: Vec<(String, Vec<String>)>,
+}
+
+/// A note on how folding has changed a sheet.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) enum FoldNote {
+    /// This lesson's file counts only through the plan.
+    Within { plan: String },
+    /// This lesson's file stands for the whole plan, which its sender has not submitted.
+    InsteadOfPlan { lesson: String, plan: String },
+    /// This plan's sheet has a lesson from another file.
+    Replaced { lesson: String, file: String },
+}
+
+impl FoldNote {
+    pub fn text(&self) -> String {
+        match self {
+            FoldNote::Within { plan } => text!("teach.note.within-plan", plan),
+            FoldNote::InsteadOfPlan { lesson, plan } => text!("teach.note.instead-of-plan", lesson, plan),
+            FoldNote::Replaced { lesson, file } => text!("teach.note.lesson-from", lesson, file),
+        }
+    }
+}
+
+impl Outline {
+    /// Returns the score of each section that has points, or an empty list if there is only one such section.
+    pub fn scores(&self, parts: &[Part]) -> Vec<(String, Score)> {
+        let score = |(heading, items): &(String, Vec<String>)| {
+            let own = parts.iter().filter(|part| items.iter().any(|item| item == item_of(part)));
+            let score: Score = own.filter_map(|part| Some(Score::of_part(part.weight, part.is_right?))).sum();
+            (score.of > 0).then(|| (heading.clone(), score))
+        };
+        let sections: Vec<(String, Score)> = self.sections.iter().filter_map(score).collect();
+        if sections.len() > 1 { sections } else { Vec::new() }
+    }
+}
+
+/// Returns the name of the lesson, or the ID of the exercise, that a part of a plan belongs to.
+fn item_of(part: &Part) -> &str {
+    part.id.split('/').next().unwrap_or_default()
+}
+
+/// Renames a lesson's parts to `LESSON/PART`, as they are called in a plan.
+pub(super) fn in_plan(lesson: &str, parts: &[Part]) -> Vec<Part> {
+    parts.iter().map(|part| Part { id: format!("{lesson}/{}", part.id), ..part.clone() }).collect()
+}
+
+/// The graded submissions of plans in a batch, as they were before folding.
+pub(super) struct Plans(Vec<Sheet>);
+
+impl Plans {
+    /// Keeps one sheet for each version of each plan, sorted by name, with its answers removed.
+    pub fn of(sheets: &[Sheet]) -> Plans {
+        let mut plans: Vec<Sheet> = Vec::new();
+        for sheet in sheets.iter().filter(|sheet| sheet.is_graded() && sheet.outline().is_some()) {
+            if !plans.iter().any(|plan| plan.lesson == sheet.lesson && plan.outline() == sheet.outline()) {
+                // The right answers and the links depend on the student's seed.
+                let unanswered = |part: &Part| Part {
+                    is_right: part.is_right.map(|_| false),
+                    answer: None,
+                    expected: None,
+                    link: None,
+                    ..part.clone()
+                };
+                let place = plans.partition_point(|plan| plan.lesson <= sheet.lesson);
+                plans.insert(
+                    place,
+                    Sheet { parts: sheet.parts.iter().map(unanswered).collect(), ..sheet.clone() },
+                );
+            }
+        }
+        Plans(plans)
+    }
+
+    /// Returns each plan that contains the lesson of a graded single submission, with its name for the lesson.
+    pub fn containing<'a>(&'a self, sheet: &'a Sheet) -> impl Iterator<Item = (&'a Sheet, &'a String)> {
+        let names = sheet.traits.as_ref().map_or(&[][..], |traits| &traits.lesson_names);
+        self.0.iter().filter_map(move |plan| {
+            let lessons = &plan.outline()?.lessons;
+            Some((plan, names.iter().find(|name| lessons.contains(name))?))
+        })
+    }
+
+    /// Folds the single lessons among one student's sheets, which are at `places`.
+    pub fn fold(&self, places: &[usize], sheets: &mut [Sheet]) {
+        for &place in places {
+            let single = sheets[place].clone();
+            let submitted = |plan: &Sheet| {
+                let is_of_plan =
+                    |own: &Sheet| own.is_graded() && own.outline().is_some() && own.lesson == plan.lesson;
+                Vec::from_iter(places.iter().copied().filter(|own| is_of_plan(&sheets[*own])))
+            };
+            // Among several plans, the one where the lesson already earns the most: the same work then earns
+            // nothing in a second plan.
+            let earned = |(plan, lesson): &(&Sheet, &String)| {
+                let right = |own: usize| {
+                    let parts = sheets[own].parts.iter();
+                    parts.filter(|part| item_of(part) == *lesson && part.is_right == Some(true)).count()
+                };
+                std::cmp::Reverse(submitted(plan).into_iter().map(right).max())
+            };
+            let Some((plan, lesson)) = self.containing(&single).min_by_key(earned) else { continue };
+            let own_plans = submitted(plan);
+            if own_plans.is_empty() {
+                let parts = with_lesson(&plan.parts, lesson, &single);
+                let sheet = &mut sheets[place];
+                sheet.lesson.clone_from(&plan.lesson);
+                sheet.traits.iter_mut().for_each(|traits| traits.outline = plan.outline().cloned());
+                sheet.set_parts(parts);
+                sheet.note(FoldNote::InsteadOfPlan { lesson: lesson.clone(), plan: plan.lesson.clone() });
+                continue;
+            }
+            sheets[place].note(FoldNote::Within { plan: plan.lesson.clone() });
+            for own in own_plans {
+                let mut folded = sheets[own].clone();
+                folded.set_parts(with_lesson(&folded.parts, lesson, &single));
+                if folded.rank() > sheets[own].rank() {
+                    folded.is_proven &= single.is_proven;
+                    folded.note(FoldNote::Replaced { lesson: lesson.clone(), file: single.file.clone() });
+                    sheets[own] = folded;
+                }
+            }
+        }
+    }
+}
+
+/// Returns a plan's parts, with those of `lesson` taken from its single submission.
+fn with_lesson(parts: &[Part], lesson: &str, single: &Sheet) -> Vec<Part> {
+    let (before, rest) = parts.split_at(parts.iter().take_while(|part| item_of(part) != lesson).count());
+    let after = rest.iter().filter(|part| item_of(part) != lesson);
+    before.iter().chain(&in_plan(lesson, &single.parts)).chain(after).cloned().collect()
+}
+
+impl Sheet {
+    /// Returns whether this is a lesson's file that counts only through another file, its sender's plan.
+    pub fn is_within_plan(&self) -> bool {
+        self.fold_notes().iter().any(|(_, note)| matches!(note, FoldNote::Within { .. }))
+    }
+
+    /// Returns `notes[index]` in the current language, if folding has added it.
+    pub fn fold_note(&self, index: usize) -> Option<String> {
+        self.fold_notes().iter().find(|(at, _)| *at == index).map(|(_, note)| note.text())
+    }
+
+    pub(super) fn fold_notes(&self) -> &[(usize, FoldNote)] {
+        self.traits.as_ref().map_or(&[], |traits| &traits.fold_notes)
+    }
+
+    fn outline(&self) -> Option<&Outline> {
+        self.traits.as_ref()?.outline.as_ref()
+    }
+
+    fn set_parts(&mut self, parts: Vec<Part>) {
+        self.sections = self.outline().map(|outline| outline.scores(&parts)).unwrap_or_default();
+        self.parts = parts;
+    }
+
+    fn note(&mut self, note: FoldNote) {
+        self.notes.push(in_english(|| note.text()));
+        if let Some(traits) = &mut self.traits {
+            traits.fold_notes.push((self.notes.len() - 1, note));
+        }
+    }
+}
