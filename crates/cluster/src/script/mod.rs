@@ -31,5 +31,7 @@ pub use self::ScriptEvent as Happening;
 
 /// Types that describe what a message says about the rows that a script tracks.
 pub mod cargo {
+    #[doc(hidden)]
+    pub use faultline_describe::payload::Cargo;
     pub use faultline_describe::payload::{Purpose, RowPayload};
 }
