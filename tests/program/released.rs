@@ -190,8 +190,10 @@ fn saved_runs_of_release_2_run_to_where_they_were_saved() {
 mod library_of_release_2;
 
 #[expect(unused_imports, deprecated, reason = "they only have to compile")]
-mod paths_of_release_2 {
+mod released_paths {
     include!("../released/2/paths.rs");
+    include!("../released/3/paths.rs");
+    include!("../released/4/paths.rs");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use crate::arguments::{Command, help};
 use crate::compile::{PageCompiler, Purpose};
 use crate::process::native_cargo as cargo;
 use crate::steps::Steps;
-use crate::{browser_tests, checkout, long_tests, package, plain_pages, process, quick_tests, site};
+use crate::{browser_tests, checkout, library, long_tests, package, plain_pages, process, quick_tests, site};
 
 /// Executes a parsed command.
 pub fn run(command: Command) -> Result<()> {
@@ -35,6 +35,7 @@ pub fn run(command: Command) -> Result<()> {
         Command::Test { browser } => timed(|steps| quick_tests::run(browser, steps))?,
         Command::PageTest(names) => quick_tests::run_page(&names)?,
         Command::LongTest(parts) => timed(|steps| long_tests::run(&parts, steps))?,
+        Command::LibraryPaths { release, commit } => library::write_paths(release, &commit)?,
         Command::AfterTrunk => site::after_trunk()?,
     }
     Ok(())

@@ -9,7 +9,9 @@ use anyhow::Result;
 use crate::compile::{PageCompiler, Purpose};
 use crate::quick_tests::{CHECKED, native_tests};
 use crate::steps::Steps;
-use crate::{browser_tests, browsers, checkout, installing, plain_pages, process, site, trunk, twins};
+use crate::{
+    browser_tests, browsers, checkout, installing, library, plain_pages, process, site, trunk, twins,
+};
 
 /// Name filters for the tests that play all bundled content, or check a bundled scenario's claims.
 const CONTENT: [&str; 2] = ["all_content_", "_scenarios::"];
@@ -30,7 +32,7 @@ impl PartialEq for Part {
 }
 
 /// The suites of the long tests. The first two together cover all native tests, so that none is left out.
-pub static PARTS: [Part; 9] = [
+pub static PARTS: [Part; 10] = [
     Part {
         name: "content",
         about: "every lesson, challenge, incident, interview and scenario is played",
@@ -51,6 +53,12 @@ pub static PARTS: [Part; 9] = [
         about: "experiments on real nginx, HAProxy, MySQL, PostgreSQL, Redis and etcd, compared with the simulator",
         needs_browser: false,
         run: twins::test,
+    },
+    Part {
+        name: "library",
+        about: "the library's public items are compared with those of the last release",
+        needs_browser: false,
+        run: library::test,
     },
     Part {
         name: "site",

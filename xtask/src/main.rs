@@ -24,6 +24,7 @@
 //! | [`package`], [`installing`] | packaging the program with its site, and installing it as users do |
 //! | [`quick_tests`], [`long_tests`] | the two tiers of tests |
 //! | [`browsers`], [`browser_tests`], [`trunk`] | the page's tests and their browsers |
+//! | [`library`], [`tools`] | comparing the library with the last release, and installing what long tests need |
 //! | [`commands`] | the implementation of each command |
 
 // The lists in clippy.toml keep wall clocks and hash maps out of the simulation; this crate is not part of
@@ -45,6 +46,7 @@ mod content_version;
 mod debian;
 mod fingerprint;
 mod installing;
+mod library;
 mod long_tests;
 mod model_cards;
 mod node;
@@ -58,6 +60,7 @@ mod quick_tests;
 mod scheduler;
 mod site;
 mod steps;
+mod tools;
 mod trunk;
 mod twins;
 mod wasm_opt;

@@ -1,11 +1,11 @@
 //! The long test of plain Trunk, with Trunk and wasm-bindgen as people install them.
 
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
 
 use anyhow::Result;
 
 use crate::quick_tests::{CHECKED, native_tests};
+use crate::tools::install_if_missing;
 use crate::{browser_tests, checkout, process, wasm_target};
 
 /// The newest Trunk that Rust 1.95 compiles.
@@ -26,20 +26,4 @@ pub fn test() -> Result<()> {
     process::run(native_tests().arg("--no-run"))?;
     let path = PathBuf::from(process::path_with_first(&[tools.join("bin")])?);
     browser_tests::run(&["trunk/trunk"], CHECKED, &[("PATH", path), ("FAULTLINE_LONG", "yes".into())])
-}
-
-/// Installs `package` into `tools`, unless its `program` is on PATH in that version.
-fn install_if_missing(
-    program: &str,
-    package: &str,
-    version: &str,
-    options: &[&str],
-    tools: &Path,
-) -> Result<()> {
-    if process::answer(Command::new(program).arg("--version")).is_some_and(|answer| answer.ends_with(version))
-    {
-        return Ok(());
-    }
-    let install = ["install", package, "--debug", "--version", version];
-    process::run(process::cargo().args(install).args(options).arg("--root").arg(tools))
 }
