@@ -11,11 +11,14 @@
 //! every status count, because the server received them all. Other fields are ignored. Up to
 //! [`BEFORE_STATUS_MAX`] fields may lie between the request and the status; their number is inferred from the
 //! first lines.
+//!
+//! nginx stamps a line when it has answered, and Apache when the request arrives. Only nginx writes durations as
+//! seconds with three decimals, so such a field marks the stamp as the answer's.
 
 use super::address::address;
 use super::number::Notation;
 use super::timestamp::timestamp;
-use super::{Entry, LineError, LineKind, quoted, size};
+use super::{Entry, LineError, LineKind, Stamp, quoted, size};
 use std::borrow::Cow;
 
 /// Maximum number of bracketed fields tried as the timestamp; user names rarely contain brackets.
@@ -26,6 +29,9 @@ const QUOTES_MAX: usize = 8;
 const METHOD_CHARS_MAX: usize = 32;
 /// Maximum number of fields between the request line and the status code.
 const BEFORE_STATUS_MAX: usize = 4;
+/// The levels that follow the time in nginx's error log, which containers print along with the access log.
+const ERROR_LEVELS: [&str; 8] =
+    ["[debug]", "[info]", "[notice]", "[warn]", "[error]", "[crit]", "[alert]", "[emerg]"];
 
 /// A line parser for access logs.
 #[derive(Default)]
@@ -54,6 +60,11 @@ impl Lines {
     /// Parses one access log line, or returns why it is invalid.
     pub(super) fn read<'a>(&self, line: &'a str) -> Result<Entry<'a>, LineError> {
         let (time_ms, before, rest) = time(line)?;
+        if before.is_empty() && ERROR_LEVELS.iter().any(|level| rest.trim_start().starts_with(level)) {
+            return Err(LineError::aside(
+                "messages of the error log, whose requests have lines of their own",
+            ));
+        }
         let (between, ((is_write, target), rest)) = request(rest)?;
         let kind = if is_write { LineKind::Write } else { LineKind::Read };
         let refusal = |reason: String| LineError { reason, kind };
@@ -71,6 +82,9 @@ impl Lines {
         Ok(Entry {
             time_ms,
             is_to_second: time_ms % 1e3 == 0.0,
+            stamp: request_time_ms(between)
+                .or_else(|| request_time_ms(rest))
+                .map_or(Stamp::Arrival, |duration_ms| Stamp::Answer { duration_ms }),
             host: address.host.or_else(|| site_of(before, between, rest)).map(str::to_string),
             key: Cow::Borrowed(address.path),
             query: Some(address.query.into()),
@@ -78,6 +92,23 @@ impl Lines {
             bytes,
         })
     }
+}
+
+/// Finds nginx's `$request_time` among fields, bare or labelled: `0.018`, `"0.018"` or `rt=0.018`.
+fn request_time_ms(fields: &str) -> Option<f64> {
+    let mut label = "";
+    // Splitting at quotes alternates unquoted and quoted text. A quoted field is never split into words.
+    let pieces = fields.split('"').enumerate();
+    let mut words =
+        pieces.flat_map(|(index, piece)| piece.split(move |letter: char| letter == ' ' && index % 2 == 0));
+    words.find_map(|word| {
+        let (own_label, value) = word.split_once('=').unwrap_or((label, word));
+        label = if value.is_empty() { own_label } else { "" };
+        let (seconds, millis) = value.split_once('.').filter(|(_, millis)| millis.len() == 3)?;
+        let duration_ms =
+            f64::from(seconds.parse::<u16>().ok()?) * 1e3 + f64::from(millis.parse::<u16>().ok()?);
+        ["", "rt", "request_time"].contains(&own_label).then_some(duration_ms)
+    })
 }
 
 /// Finds a line's timestamp, in brackets or else at the start. Returns it in milliseconds, with the text
@@ -148,9 +179,7 @@ fn closing_quote(text: &str) -> Option<usize> {
 pub(super) fn split_request(request: &str) -> Result<(bool, &str), String> {
     let garbage = || format!("the request is {}; it must be such as GET /path HTTP/1.1", quoted(request));
     let (method, rest) = request.trim().split_once(' ').ok_or_else(garbage)?;
-    let is_method = method.len() <= METHOD_CHARS_MAX
-        && method.bytes().all(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'-' | b'_'));
-    if method.is_empty() || !is_method {
+    if !is_method(method) {
         return Err(garbage());
     }
     let rest = rest.trim();
@@ -166,6 +195,13 @@ pub(super) fn split_request(request: &str) -> Result<(bool, &str), String> {
     }
     let reads = ["GET", "HEAD", "OPTIONS"].iter().any(|safe| method.eq_ignore_ascii_case(safe));
     Ok((!reads, target))
+}
+
+/// Returns whether a word can be an HTTP method. Extensions such as WebDAV add their own.
+pub(super) fn is_method(word: &str) -> bool {
+    word.len() <= METHOD_CHARS_MAX
+        && word.starts_with(|first: char| first.is_ascii_alphabetic())
+        && word.bytes().all(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'-' | b'_'))
 }
 
 /// Returns whether a field is an HTTP status code in real use. A three-digit duration rarely is one.

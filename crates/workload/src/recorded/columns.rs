@@ -1,17 +1,20 @@
 //! Maps table columns or JSON fields to the parts of an operation. Columns are matched by normalised name, so
 //! `Time (ms)`, `time_ms` and `timeMs` are equivalent.
 
+use super::access_log::is_method;
 use super::address::address;
 use super::number::{Notation, NumberError, number};
 use super::timestamp::timestamp;
-use super::{Entry, LineError, LineKind, quoted, size};
+use super::{Entry, LineError, LineKind, Stamp, quoted, size};
 use std::borrow::Cow;
 
 /// Maximum absolute timestamp in milliseconds, for any epoch: about 30,000 years.
 const TIME_MS_MAX: f64 = 1e15;
 
 /// Names of timestamp columns, in order of preference.
-const TIMES: [&str; 24] = [
+const TIMES: [&str; 25] = [
+    // The `time` of an AWS load balancer is that of the answer.
+    "request_creation_time",
     // Traefik's `time` is when the line was written, to the second.
     "start_utc",
     "time",
@@ -104,6 +107,8 @@ const QUERIES: [&str; 4] = ["uri_query", "query_string", "args", "query"];
 /// The k6 metric that counts requests. k6 writes one line per metric, and only this metric's lines become
 /// operations.
 const K6_REQUEST: &str = "http_reqs";
+/// The k6 metric on the next line. Both lines are stamped with the request's end.
+const K6_DURATION: &str = "http_req_duration";
 /// Names of columns that hold a whole HTTP request line, such as `GET /path HTTP/1.1`.
 const REQUESTS: [&str; 3] = ["request", "request_line", "cs_request"];
 
@@ -194,6 +199,53 @@ const WRITES: [&str; 38] = [
     "unlink",
 ];
 
+/// The notation of a duration column, in a log that stamps each request with the time of its answer.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Duration {
+    /// Caddy's `duration`: seconds, or a number with its unit such as `1.5ms`.
+    Caddy,
+    /// nginx's `request_time`: seconds with decimals. A whole number comes from another server.
+    Nginx,
+    /// `time-taken` of a W3C log: whole milliseconds from IIS, and seconds with decimals from CloudFront.
+    W3c,
+    /// The value of k6's metric `http_req_duration`: milliseconds.
+    K6,
+}
+
+impl Duration {
+    /// Finds the duration column, unless the column `time` already has the arrival.
+    fn column(names: &[String], time: usize) -> Option<(usize, Duration)> {
+        let named = |name: &str| names.iter().position(|other| other == name);
+        let known = [
+            (named("duration").filter(|_| named("request_uri").and(named("ts")).is_some()), Duration::Caddy),
+            (named("request_time"), Duration::Nginx),
+            (named("time_taken"), Duration::W3c),
+            (named("metric_name").and(named("metric_value")), Duration::K6),
+            (named("metric").and(named("data_value")), Duration::K6),
+        ];
+        let is_arrival = names[time].contains("start") || names[time].starts_with("request_");
+        known.into_iter().find_map(|(place, notation)| Some((place?, notation))).filter(|_| !is_arrival)
+    }
+
+    fn milliseconds(self, text: &str, marks: Notation) -> Option<f64> {
+        let has_decimals = text.contains(['.', ',']);
+        let (text, unit_ms) = match self {
+            Duration::Caddy => {
+                let (minutes, rest) =
+                    text.split_once('m').filter(|(_, rest)| *rest != "s").unwrap_or(("0", text));
+                let units = [("ms", 1.0), ("µs", 1e-3), ("ns", 1e-6), ("s", 1e3), ("", 1e3)];
+                let (rest, unit_ms) =
+                    units.iter().find_map(|(unit, ms)| Some((rest.strip_suffix(unit)?, ms)))?;
+                return Some(number(minutes, marks).ok()? * 6e4 + number(rest, marks).ok()? * unit_ms);
+            }
+            Duration::Nginx | Duration::W3c if has_decimals => (text, 1e3),
+            Duration::Nginx => return None,
+            Duration::W3c | Duration::K6 => (text, 1.0),
+        };
+        Some(number(text, marks).ok()? * unit_ms)
+    }
+}
+
 /// The zero-based index of each recognised column.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Columns {
@@ -202,7 +254,10 @@ pub(super) struct Columns {
     pub date: Option<usize>,
     /// Milliseconds per unit of the time column; `None` if the unit is unknown.
     pub unit_ms: Option<f64>,
+    pub duration: Option<(usize, Duration)>,
     pub operation: Option<usize>,
+    /// Index of a column that is named for HTTP methods.
+    pub method: Option<usize>,
     pub key: Option<usize>,
     /// Whether the key column holds URLs, whose query is dropped and whose host may be in a separate column.
     pub is_address: bool,
@@ -231,6 +286,9 @@ impl Columns {
             time,
             date: first(&["date"]).filter(|date| time != Some(*date)),
             unit_ms,
+            duration: time.and_then(|time| Duration::column(&names, time)),
+            method: first(&OPERATIONS)
+                .filter(|place| names[*place].ends_with("method") || names[*place].ends_with("verb")),
             // JMeter records no method, but sampler labels usually start with one.
             operation: first(&OPERATIONS).or_else(|| first(&["thread_name"]).and(first(&["label"]))),
             query: first(&QUERIES),
@@ -301,16 +359,22 @@ impl Columns {
         marks: Notation,
         field: &dyn Fn(Option<usize>) -> String,
     ) -> Result<Entry<'a>, LineError> {
-        if self.metric.is_some() && (field(self.metric) != K6_REQUEST || field(self.time).is_empty()) {
-            return Err(LineError::aside(""));
-        }
+        let duration_ms =
+            self.duration.and_then(|(place, notation)| notation.milliseconds(&field(Some(place)), marks));
+        let stamp = match (self.metric.map(|place| field(Some(place))).as_deref(), duration_ms) {
+            (None, Some(duration_ms)) => Stamp::Answer { duration_ms },
+            (None, None) => Stamp::Arrival,
+            (Some(K6_REQUEST), _) if !field(self.time).is_empty() => Stamp::Arrival,
+            (Some(K6_DURATION), Some(duration_ms)) => Stamp::AnswerToPrevious { duration_ms },
+            (Some(_), _) => return Err(LineError::aside("")),
+        };
         let request = field(self.request);
         let (kind, target) = match self.operation {
             None => match super::access_log::split_request(&request) {
                 Ok((is_write, target)) => (Ok(is_write), target.to_string()),
                 Err(reason) => (Err(reason), String::new()),
             },
-            Some(_) => (is_write(&field(self.operation)), field(self.key)),
+            Some(_) => (self.is_write(&field(self.operation)), with_plain_spaces(&field(self.key))),
         };
         let is_address = self.is_address || self.operation.is_none();
         let read = || {
@@ -320,8 +384,16 @@ impl Columns {
             if target.is_empty() {
                 return Err("the key is empty".to_string());
             }
-            let mut entry =
-                Entry { time_ms, is_to_second, is_write, bytes, host: None, key: "".into(), query: None };
+            let mut entry = Entry {
+                time_ms,
+                is_to_second,
+                stamp,
+                is_write,
+                bytes,
+                host: None,
+                key: "".into(),
+                query: None,
+            };
             if is_address {
                 let address = address(&target)?;
                 let host = address.host.map(str::to_string).unwrap_or_else(|| field(self.host));
@@ -337,6 +409,8 @@ impl Columns {
         read().map_err(|reason: String| {
             let is_timed = self.time(marks, field).is_ok();
             let kind = match kind {
+                // The request's own line has been reported.
+                _ if matches!(stamp, Stamp::AnswerToPrevious { .. }) => return LineError::aside(""),
                 Ok(true) => LineKind::Write,
                 Ok(false) => LineKind::Read,
                 Err(_) if is_timed && !field(self.operation).is_empty() => LineKind::Unknown,
@@ -344,6 +418,12 @@ impl Columns {
             };
             LineError { reason, kind }
         })
+    }
+
+    /// Classifies the value of the operation column. Any HTTP method counts, as in an access log.
+    fn is_write(&self, operation: &str) -> Result<bool, String> {
+        let is_http = self.is_address && self.method == self.operation && is_method(operation);
+        is_write(operation).or_else(|reason| if is_http { Ok(true) } else { Err(reason) })
     }
 
     /// Parses a record's timestamp. Returns milliseconds, and whether the precision is only whole seconds.
@@ -416,11 +496,22 @@ fn timed(names: &[String]) -> Option<(usize, Option<f64>)> {
     with_unit.next().or_else(plain)
 }
 
+/// Replaces no-break and other special spaces with plain ones, and removes invisible characters. Spreadsheets and
+/// web pages insert them, and two keys that look alike must be one.
+fn with_plain_spaces(text: &str) -> String {
+    let visible =
+        text.chars().filter(|letter| !matches!(letter, '\u{ad}' | '\u{200b}' | '\u{2060}' | '\u{feff}'));
+    let plain: String = visible
+        .map(|letter| if letter.is_whitespace() && !letter.is_ascii() { ' ' } else { letter })
+        .collect();
+    if text.is_ascii() { plain } else { plain.trim().to_string() }
+}
+
 /// Normalises a column name to snake case.
 fn plain(name: &str) -> String {
     let mut plain = String::with_capacity(name.len());
     let mut before = '_';
-    for character in name.chars() {
+    for character in with_plain_spaces(name).chars() {
         let is_word = character.is_ascii_alphanumeric() || !character.is_ascii();
         let begins_word = character.is_ascii_uppercase() && before.is_ascii_lowercase();
         if (begins_word || !is_word) && !plain.ends_with('_') && !plain.is_empty() {
@@ -437,7 +528,7 @@ fn plain(name: &str) -> String {
 /// Classifies an operation name as a write or a read by its first word. Also accepts object store names such
 /// as `REST.PUT.OBJECT`.
 fn is_write(text: &str) -> Result<bool, String> {
-    let word = text.split(' ').next().unwrap_or_default().to_ascii_lowercase();
+    let word = text.split(char::is_whitespace).next().unwrap_or_default().to_ascii_lowercase();
     let word =
         word.strip_prefix("rest.").map_or(word.as_str(), |rest| rest.split('.').next().unwrap_or(rest));
     if word.is_empty() {

@@ -6,9 +6,12 @@ use super::csv::{LAYOUTS, SEPARATORS, unknown_header};
 use super::proxy_log::Proxy;
 use super::{Entry, Format, LineError, RecordingError, access_log, csv, json_lines};
 use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The directive that names the columns of a W3C extended log.
 const W3C_FIELDS: &str = "#Fields:";
+/// Maximum number of formats that are tried for the services in one log.
+const SERVICES_MAX: usize = 64;
 
 /// The line parser for a file's detected format.
 pub(super) enum LineParser {
@@ -42,16 +45,36 @@ impl LineParser {
         if reads { parser } else { Err(RecordingError::Known(known)) }
     }
 
+    /// Learns a format from each service's JSON lines and from its other lines, and takes the one that reads the
+    /// most. A server that logs JSON may print a plain-text banner, and its database may print more than it does.
     fn of_container(
         printed: &[ContainerLine],
         notes: &mut Vec<String>,
     ) -> Result<LineParser, RecordingError> {
-        let lines: Vec<Cow<str>> = printed.iter().map(|printed| printed.line.as_str().into()).collect();
-        // A server that logs JSON may print a plain-text banner.
-        let (objects, others): (Vec<_>, Vec<_>) = lines.into_iter().partition(|line| line.starts_with('{'));
-        let lines = if objects.len() > others.len() { objects } else { others };
+        let mut groups: BTreeMap<(&str, bool), Vec<Cow<str>>> = BTreeMap::new();
+        for ContainerLine { service, line, .. } in printed {
+            groups.entry((service.as_str(), line.starts_with('{'))).or_default().push(line.into());
+        }
         let refusal = "the log of a container whose program prints no requests; let it print its access log";
-        let inner = LineParser::by_lines(&lines, notes)?.ok_or(RecordingError::Known(refusal))?;
+        let (mut best, mut most) = (Err(RecordingError::Known(refusal)), 0);
+        for lines in groups.values().take(SERVICES_MAX) {
+            let mut found = Vec::new();
+            match LineParser::by_lines(lines, &mut found) {
+                Ok(Some(mut parser)) => {
+                    let requests = printed.iter().filter(|one| matches!(parser.read(&one.line), Ok(Some(_))));
+                    let services: Vec<&str> = requests.map(|one| one.service.as_str()).collect();
+                    if services.len() > most || best.is_err() {
+                        most = services.len();
+                        found.extend(several_services(services));
+                        best = Ok((parser, found));
+                    }
+                }
+                Err(error) if best.is_err() && 2 * lines.len() > printed.len() => best = Err(error),
+                _ => {}
+            }
+        }
+        let (inner, found) = best?;
+        notes.extend(found);
         notes.push("it is read as the log of a container, by what its program printed".to_string());
         Ok(LineParser::Container(Box::new(inner)))
     }
@@ -59,7 +82,11 @@ impl LineParser {
     fn by_lines(lines: &[Cow<str>], notes: &mut Vec<String>) -> Result<Option<LineParser>, RecordingError> {
         let Some(first) = lines.first().map(|line| line.trim()) else { return Ok(None) };
         let next = lines.get(1).map(|line| line.trim());
-        if first.starts_with('{') {
+        let is_object = |line: &&Cow<str>| line.starts_with('{') && line.trim_end().ends_with('}');
+        // A banner or a Markdown fence may precede the objects.
+        if first.starts_with('{')
+            || !first.starts_with('[') && 2 * lines.iter().filter(is_object).count() > lines.len()
+        {
             let lines = json_lines::Lines::learn(lines, notes).map_err(RecordingError::Refused)?;
             return Ok(Some(LineParser::Json(Box::new(lines))));
         }
@@ -157,6 +184,17 @@ impl LineParser {
             }
         }
     }
+}
+
+/// Returns a note if requests were logged by more than one service.
+fn several_services(of_requests: Vec<&str>) -> Option<String> {
+    let services = Vec::from_iter(BTreeSet::from_iter(of_requests));
+    (services.len() > 1).then(|| {
+        format!(
+            "several services log requests ({}); one that passes through two counts twice, unless you save the log of only one",
+            services.join(", ")
+        )
+    })
 }
 
 /// Returns the index of the first line for which `is` returns a value, with that value.

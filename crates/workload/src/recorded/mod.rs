@@ -12,6 +12,7 @@
 //!
 //! Timestamps are normalised:
 //!
+//! - A request is replayed at its arrival. If a log stamps the answer, the request's duration is subtracted.
 //! - The earliest operation is at 0, and all offsets from it are multiplied by the time scale (0.1 replays
 //!   ten times as fast). Out-of-order lines are sorted stably.
 //! - Many logs have whole seconds only. The operations of each second are then spread evenly over it, in
@@ -264,6 +265,7 @@ struct Entry<'a> {
     time_ms: f64,
     /// Whether the timestamp has only whole-second precision.
     is_to_second: bool,
+    stamp: Stamp,
     /// The request's host name, if the line has one.
     host: Option<String>,
     key: Cow<'a, str>,
@@ -271,6 +273,17 @@ struct Entry<'a> {
     query: Option<Cow<'a, str>>,
     is_write: bool,
     bytes: u32,
+}
+
+/// The moment that a line's timestamp records.
+#[derive(Clone, Copy)]
+enum Stamp {
+    /// The request's arrival, or a moment whose distance from it is unknown.
+    Arrival,
+    /// The answer, which came this long after the arrival.
+    Answer { duration_ms: f64 },
+    /// The answer to the previous line's request. The line adds only the duration, and is no operation.
+    AnswerToPrevious { duration_ms: f64 },
 }
 
 /// The reason why a line of a recording cannot be parsed.

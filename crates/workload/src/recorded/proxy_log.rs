@@ -10,13 +10,13 @@
 //!
 //! AWS's classic load balancer writes an ALB line without the first field. Istio writes Envoy's line with
 //! three more fields before the sizes. All but HAProxy log the uploaded bytes, which become the size of a
-//! write.
+//! write. All but ALB stamp a line with the request's arrival.
 
 use super::access_log::{request, time};
 use super::address::address;
-use super::number::Notation;
+use super::number::{Notation, number};
 use super::timestamp::timestamp;
-use super::{Entry, LineError, LineKind, size};
+use super::{Entry, LineError, LineKind, Stamp, size};
 
 /// The proxy or object store whose log format is being parsed.
 #[derive(Clone, Copy)]
@@ -48,9 +48,14 @@ impl Proxy {
         let (time_ms, bytes, host) =
             fields.ok_or_else(|| refusal(format!("is no line of {}", self.name())))?;
         let address = address(target).map_err(refusal)?;
+        let (time_ms, stamp) = match self {
+            Proxy::AwsBalancer => aws_arrival(time_ms, before, after),
+            _ => (time_ms, Stamp::Arrival),
+        };
         Ok(Entry {
             time_ms,
             is_to_second: time_ms % 1e3 == 0.0,
+            stamp,
             host: host.or(address.host).map(str::to_string),
             key: address.path.into(),
             query: Some(address.query.into()),
@@ -102,5 +107,36 @@ impl Proxy {
                 is_alone.then_some((time_ms, if is_write { received } else { sent }, authority))
             }
         }
+    }
+}
+
+/// Finds when a request reached an AWS load balancer. The `time_ms` of an application load balancer is that of
+/// the answer. Its lines have the arrival in `request_creation_time`; older ones have only three durations.
+fn aws_arrival(time_ms: f64, before: &str, after: &str) -> (f64, Stamp) {
+    if let Some(created_ms) = after.split_ascii_whitespace().find_map(timestamp) {
+        return (created_ms, Stamp::Arrival);
+    }
+    match before.split_ascii_whitespace().collect::<Vec<&str>>()[..] {
+        [
+            ..,
+            "http" | "https" | "h2" | "grpcs" | "ws" | "wss",
+            _,
+            _,
+            _,
+            _,
+            request,
+            target,
+            response,
+            _,
+            _,
+            _,
+            _,
+        ] => {
+            // A phase that did not end has -1.
+            let phases =
+                [request, target, response].map(|text| number(text, Notation::PLAIN).unwrap_or(0.0).max(0.0));
+            (time_ms, Stamp::Answer { duration_ms: phases.iter().sum::<f64>() * 1e3 })
+        }
+        _ => (time_ms, Stamp::Arrival),
     }
 }

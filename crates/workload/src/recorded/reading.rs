@@ -5,7 +5,7 @@ use super::line_parser::LineParser;
 use super::{
     Account, CLOSED_GAP_MS, EXCERPT_CHARS_MAX, Entry, GAP_MS_MAX, KEYS_MAX, KeyParts, LINE_BYTES_MAX,
     LineKind, OPERATIONS_MAX, REASONS_MAX, RecordedOperation, Recording, RecordingError, SKIPPED_SHOWN_MAX,
-    SkippedFor, SkippedLine, TEXT_BYTES_MAX, access_log, address, csv,
+    SkippedFor, SkippedLine, Stamp, TEXT_BYTES_MAX, access_log, address, csv,
 };
 use faultline_engine::order::{key_of, places_by};
 use std::borrow::Cow;
@@ -20,6 +20,8 @@ const NANOS_PER_MS: f64 = 1e6;
 #[derive(Clone, Copy)]
 struct RawOperation {
     time_ms: f64,
+    /// The time from the request's arrival to its timestamp.
+    duration_ms: f64,
     key: u32,
     is_write: bool,
     bytes: u32,
@@ -107,10 +109,20 @@ impl RecordingBuilder {
     }
 
     fn take(&mut self, entry: Entry) -> Result<(), String> {
+        let duration_ms = match entry.stamp {
+            Stamp::Arrival => 0.0,
+            Stamp::Answer { duration_ms } => duration_ms,
+            Stamp::AnswerToPrevious { duration_ms } => {
+                if let Some(last) = self.operations.last_mut().filter(|last| last.time_ms == entry.time_ms) {
+                    last.duration_ms = duration_ms;
+                }
+                return Ok(());
+            }
+        };
         if self.operations.len() >= OPERATIONS_MAX {
             return Err(format!("beyond the first {OPERATIONS_MAX} operations"));
         }
-        let Entry { time_ms, is_to_second, host, mut key, query, is_write, bytes } = entry;
+        let Entry { time_ms, is_to_second, host, mut key, query, is_write, bytes, .. } = entry;
         let parts = self.key_parts;
         if let Some(query) = query {
             self.has_addresses = true;
@@ -136,7 +148,7 @@ impl RecordingBuilder {
         let key = index_of(key, &mut self.keys, &mut self.key_indices)?;
         self.is_finer_than_seconds |= !is_to_second;
 
-        self.operations.push(RawOperation { time_ms, key, is_write, bytes });
+        self.operations.push(RawOperation { time_ms, duration_ms, key, is_write, bytes });
         Ok(())
     }
 
@@ -184,6 +196,11 @@ impl RecordingBuilder {
         notes.extend(aside.map(|(what, lines)| format!("left out: {what} ({lines} lines)")));
         self.name_keys(&mut notes);
         let lost = self.lost();
+        if move_to_arrivals(&mut self.operations, self.is_finer_than_seconds) {
+            notes.push(
+                "the log has the times of answers; each request is replayed earlier by its duration".into(),
+            );
+        }
         let order = places_by(self.operations.len(), |at| key_of(self.operations[at].time_ms));
         self.operations = order.iter().map(|at| self.operations[*at as usize]).collect();
         if !self.is_finer_than_seconds {
@@ -286,6 +303,22 @@ fn index_of(key: String, keys: &mut Vec<String>, places: &mut BTreeMap<String, u
     keys.push(key.clone());
     places.insert(key, place);
     Ok(place)
+}
+
+/// Subtracts each operation's duration from its time, and returns whether any time has changed. Whole seconds
+/// stay whole, so that they can still be spread.
+fn move_to_arrivals(operations: &mut [RawOperation], is_finer_than_seconds: bool) -> bool {
+    let mut has_moved = false;
+    for RawOperation { time_ms, duration_ms, .. } in operations {
+        let rounded_ms = (*duration_ms / SECOND_MS).round() * SECOND_MS;
+        let earlier_ms = if is_finer_than_seconds { *duration_ms } else { rounded_ms };
+        // A longer or negative duration is a placeholder, or a number with another meaning.
+        if earlier_ms > 0.0 && earlier_ms <= GAP_MS_MAX {
+            *time_ms -= earlier_ms;
+            has_moved = true;
+        }
+    }
+    has_moved
 }
 
 /// Spreads the k operations of each second evenly over it, at offsets 0, 1/k, 2/k and so on.
