@@ -3,7 +3,7 @@
 use crate::container::shown;
 use crate::parts::Part;
 use crate::wires::Wire;
-use crate::{ImportError, Notes};
+use crate::{ImportError, Notes, systems};
 use faultline_board::refusal::{in_words, part_of, wire_of};
 use faultline_board::wire::why_not;
 use faultline_board::{Drawing, Kind};
@@ -31,7 +31,7 @@ pub fn scenario(
     };
     let title = project.map(shown).filter(|name| !name.is_empty());
     let title = title.unwrap_or_else(|| text!("import.title").to_string());
-    let mut design = drawn(parts, wires, users, notes);
+    let (mut design, keys) = drawn(parts, wires, users, notes);
     design["name"] = title.as_str().into();
     let mut scenario = json!({
         "version": 1, "name": "imported", "title": title, "duration_ms": 30_000,
@@ -40,6 +40,8 @@ pub fn scenario(
     });
     let valid = leave_out_refused(&mut scenario, notes)?;
     let drawing = Drawing::new(scenario["clusters"][0]["design"].clone());
+    let is_kept = |key: &Option<String>| key.as_ref().is_some_and(|key| drawing.kind(key).is_some());
+    systems::explain(parts.iter().zip(&keys).filter(|(_, key)| is_kept(key)).map(|(part, _)| part), notes);
     explain_wires(&valid, &drawing, notes);
     let users = drawing.parts().into_iter().filter(|part| part.kind == Kind::Users);
     let entries: Vec<String> =
@@ -95,8 +97,8 @@ fn reached(parts: &[Part], wires: &[Wire], users: usize) -> Vec<usize> {
 }
 
 /// Builds the `design` JSON from the components that users reach, up to the maximum numbers of components and
-/// wires.
-fn drawn(parts: &[Part], wires: &[Wire], users: usize, notes: &mut Notes) -> Value {
+/// wires. Also returns each part's key in the design.
+fn drawn(parts: &[Part], wires: &[Wire], users: usize, notes: &mut Notes) -> (Value, Vec<Option<String>>) {
     let reached = reached(parts, wires, users);
     let mut design = json!({"parts": {}, "wires": []});
     let mut keys = vec![None; parts.len()];
@@ -131,7 +133,7 @@ fn drawn(parts: &[Part], wires: &[Wire], users: usize, notes: &mut Notes) -> Val
             _ => {}
         }
     }
-    design
+    (design, keys)
 }
 
 /// Returns an unused key for a component: its name if that is a valid key, or else its type's default key,
@@ -151,6 +153,7 @@ fn free_key(part: &Part, taken: &Value) -> String {
 
 fn section(part: &Part, key: &str, notes: &mut Notes) -> Value {
     let mut section = part.kind.at_first();
+    systems::apply(part.behaviour, &mut section);
     if !part.name.is_empty() {
         // The page takes a name that only repeats the key for no name.
         let capital = |(at, letter): (usize, char)| {
@@ -174,12 +177,20 @@ fn section(part: &Part, key: &str, notes: &mut Notes) -> Value {
     match part.kind {
         Kind::Ring if number < 3 => {
             (section["r"], section["w"]) = (1.into(), 1.into());
-            notes.guessed.push(text!("import.small-ring", service = part.name));
+            // A system's consistency levels override the two numbers.
+            if section["read_level"].is_null() {
+                notes.guessed.push(text!("import.small-ring", service = part.name));
+            }
         }
         Kind::Database if part.has_raft && number > 0 => {
             section["replication"] = "raft".into();
             notes.guessed.push(text!("import.raft", service = part.name));
         }
+        Kind::Database if part.has_failover && number > 0 => {
+            section["config_nodes"] = 1.into();
+            notes.guessed.push(text!("import.failover", service = part.name));
+        }
+        Kind::Database if number > 0 => notes.guessed.push(text!("import.no-failover", service = part.name)),
         _ => {}
     }
     section

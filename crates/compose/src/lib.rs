@@ -11,7 +11,8 @@
 //! Left out: other files (`.env`, `env_file`, `include`, a proxy's configuration), isolation by networks,
 //! volumes, health checks and resource limits.
 //!
-//! **To recognise another image.** Add a keyword in `images.rs`. Test: `tests/suite/roles.rs`.
+//! **To recognise another image.** Add a keyword in `images.rs`, and in `systems.rs` if its behaviour is known. Tests:
+//! `tests/suite/roles.rs`, `tests/suite/systems.rs`.
 
 mod capture;
 mod container;
@@ -27,6 +28,7 @@ mod references;
 mod roles;
 mod spaces;
 mod store_proxies;
+mod systems;
 mod wires;
 mod workers;
 mod yaml;

@@ -4,7 +4,8 @@
 use crate::container::Container;
 use crate::images::{Omitted, Role, has_word, product};
 use crate::references::Reference;
-use crate::roles::{Evidence, is_named_replica, is_named_worker, role};
+use crate::roles::{Evidence, is_named_replica, is_named_worker, is_sentinel, role};
+use crate::systems::{Behaviour, behaviour, has_failover};
 use crate::{Notes, capture, profiles, store_proxies};
 use faultline_board::Kind;
 use faultline_texts::{separator, text};
@@ -15,7 +16,10 @@ pub struct Part {
     pub kind: Kind,
     /// The number of containers that this component represents.
     pub count: u64,
+    pub behaviour: Behaviour,
     pub has_raft: bool,
+    /// Whether the product replaces a dead primary by itself, if it has replicas.
+    pub has_failover: bool,
     pub has_ports: bool,
     pub is_routed: bool,
     /// Whether this component is assumed to be behind a reverse proxy that it lists as a dependency.
@@ -41,7 +45,9 @@ impl Part {
             name,
             kind,
             count: 1,
+            behaviour: Behaviour::Unknown,
             has_raft: false,
+            has_failover: false,
             has_ports: false,
             is_routed: false,
             waits_for_proxy: false,
@@ -139,7 +145,9 @@ fn group(containers: &[Container], roles: &[Role], notes: &mut Notes) -> (Vec<Pa
                 let has_raft = role == Role::RaftDatabase;
                 parts.push(Part {
                     count: container.replicas,
+                    behaviour: behaviour(container, role, kind),
                     has_raft,
+                    has_failover: has_failover(container, role),
                     ..Part::new(container.name.clone(), kind)
                 });
                 parts.len() - 1
@@ -233,6 +241,7 @@ fn kind_of(container: &Container, role: Role, notes: &mut Notes) -> Option<Kind>
     notes.left_out.push(match role {
         _ if container.replicas == 0 => text!("import.no-replicas", service),
         _ if !container.profiles.is_empty() => text!("import.optional", service),
+        Role::Omitted(Omitted::Coordination) if is_sentinel(container) => text!("import.sentinel", service),
         Role::Omitted(why) => why.sentence(service),
         Role::Proxy => text!("import.proxy", service),
         _ => return role.kind(),

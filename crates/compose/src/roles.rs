@@ -75,9 +75,7 @@ pub fn role(containers: &[Container], place: usize) -> (Role, Evidence) {
         .or(of_image.map(|role| (role, Evidence::Image)))
         .or_else(|| by_name(containers, place).map(|role| (role, Evidence::Name)))
         .unwrap_or((Role::Application, Evidence::None));
-    if role == Role::Part(Kind::Cache)
-        && (name.contains("sentinel") || container.command.contains("sentinel"))
-    {
+    if role == Role::Part(Kind::Cache) && is_sentinel(container) {
         return (Role::Omitted(Omitted::Coordination), Evidence::Name);
     }
     (role, evidence)
@@ -102,9 +100,13 @@ fn by_command(container: &Container) -> Option<Role> {
         return Some(Role::Connector);
     }
     let program = program(container);
-    product(program)
-        .filter(|_| SERVER_PROGRAMS.split_whitespace().any(|server| server == program))
-        .or(has_variable("PATRONI_NAME").then_some(Role::ClusterDatabase))
+    product(program).filter(|_| SERVER_PROGRAMS.split_whitespace().any(|server| server == program)).or([
+        "PATRONI_NAME",
+        "REPMGR_NODE_NAME",
+    ]
+    .into_iter()
+    .any(has_variable)
+    .then_some(Role::ClusterDatabase))
 }
 
 fn by_image(path: &str) -> Option<Role> {
@@ -181,6 +183,12 @@ pub fn is_named_worker(container: &Container) -> bool {
     let words = container.command.split(' ').filter(is_telling);
     has_word(&container.name.to_ascii_lowercase(), WORKERS)
         || words.into_iter().any(|word| has_word(word, WORKERS))
+}
+
+pub fn is_sentinel(container: &Container) -> bool {
+    [&container.name.to_ascii_lowercase(), &container.image, &container.command]
+        .iter()
+        .any(|text| text.contains("sentinel"))
 }
 
 pub fn is_named_replica(container: &Container) -> bool {

@@ -2,6 +2,7 @@
 
 use crate::Notes;
 use crate::parts::Part;
+use crate::systems::Behaviour;
 use crate::wires::{Wire, is_called, is_captured_to, of_kind, takes_requests};
 use faultline_board::Kind;
 use faultline_texts::text;
@@ -71,7 +72,7 @@ pub fn find_workers(parts: &mut Vec<Part>, notes: &mut Notes) {
         if (is_reached(place) || part.has_guessed_wires) && !part.is_named_worker || !has_publisher {
             continue;
         }
-        parts[place].kind = Kind::Workers;
+        (parts[place].kind, parts[place].behaviour) = (Kind::Workers, Behaviour::Unknown);
         notes.guessed.push(text!("import.workers", service = parts[place].name, source = parts[source].name));
         if parts[source].kind == Kind::Cache {
             queues.push((place, source));
@@ -128,7 +129,7 @@ fn split_queue_off(parts: &mut Vec<Part>, cache: usize, readers: &[usize], notes
     };
     let cached: Vec<bool> = parts.iter().map(caches).collect();
     if !cached.contains(&true) {
-        parts[cache].kind = Kind::Queue;
+        (parts[cache].kind, parts[cache].behaviour) = (Kind::Queue, Behaviour::Unknown);
         return notes.guessed.push(text!("import.cache-is-queue", service = parts[cache].name));
     }
     notes.guessed.push(text!("import.cache-and-queue", service = parts[cache].name));

@@ -3,4 +3,5 @@
 mod compose;
 mod loading;
 mod roles;
+mod systems;
 mod wiring;
