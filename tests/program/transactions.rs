@@ -87,4 +87,14 @@ fn the_table_of_anomalies_is_printed_for_both_engines() {
     let text = out(&faultline(&["anomalies"]));
     let rows: Vec<&str> = text.lines().filter(|line| line.starts_with("  lost update")).collect();
     assert_eq!(rows.iter().map(|row| row.matches("happens").count()).collect::<Vec<_>>(), [3, 2], "{text}");
+    let column_starts = |line: &str| {
+        let starts =
+            (3..line.len()).filter(|at| line[..*at].ends_with("  ") && !line[*at..].starts_with(' '));
+        starts.collect::<Vec<usize>>()
+    };
+    let head = column_starts(text.lines().next().expect("a heading"));
+    assert_eq!(head.len(), 4, "{text}");
+    for row in text.lines().filter(|line| line.starts_with("  ")) {
+        assert_eq!(column_starts(row), head, "columns collide in:\n{text}");
+    }
 }

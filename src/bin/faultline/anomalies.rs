@@ -16,21 +16,23 @@ pub fn anomalies(as_json: bool) -> Result<ExitCode, CommandError> {
 }
 
 fn text(table: &[Anomaly]) -> String {
-    let mut text = String::new();
-    let mut line = |head: &str, cells: Vec<&str>| {
-        let line = cells.iter().fold(format!("{head:<23}"), |line, cell| format!("{line}{cell:<27}"));
-        let _ = writeln!(text, "{}", line.trim_end());
-    };
+    let mut rows: Vec<Vec<String>> = Vec::new();
     for (engine, title) in ENGINES {
-        line(title, levels().map(|(_, level)| level).to_vec());
+        rows.push([title].into_iter().chain(levels().map(|(_, level)| level)).map(String::from).collect());
         for anomaly in table {
             let cells = anomaly.cells.iter().filter(|cell| cell.engine == engine);
-            line(
-                &format!("  {}", anomaly.title.to_lowercase()),
-                cells.map(|cell| cell.ending.words()).collect(),
-            );
+            let head = format!("  {}", anomaly.title.to_lowercase());
+            rows.push([head].into_iter().chain(cells.map(|cell| cell.ending.words().to_string())).collect());
         }
-        line("", Vec::new());
+        rows.push(Vec::new());
+    }
+    let width = |column: usize| {
+        rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.chars().count()).max().unwrap_or(0)
+    };
+    let mut text = String::new();
+    for row in &rows {
+        let cells = row.iter().enumerate().map(|(column, cell)| format!("{cell:<0$}", width(column)));
+        let _ = writeln!(text, "{}", cells.collect::<Vec<String>>().join("  ").trim_end());
     }
     table.iter().fold(text, |text, Anomaly { title, about, .. }| format!("{text}{title}: {about}\n"))
 }
