@@ -1,7 +1,9 @@
 //! Files as people bring them (`tests/inputs/`), and others of each kind.
 
-use crate::checkout::root;
+use crate::checkout::{root, shared};
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
+use faultline::file_kind::{Kind, recognise};
+use faultline::workload::recorded;
 use serde_json::{Value, json};
 use std::fs;
 
@@ -53,6 +55,59 @@ fn a_scenario_in_another_language_is_called_so() {
     ] {
         refused(&["run", &scratch.file("scenario", text)], &[said]);
     }
+}
+
+#[test]
+fn every_kind_of_json_file_is_told_of_its_fence_or_comment() {
+    let scratch = Scratch::new("fences");
+    let read = |file: &str| fs::read_to_string(root().join(file)).expect("it is there");
+    let challenge = faultline::challenge::bundled::CHALLENGES[0].name;
+    for (command, json, kind) in [
+        (&["plan", "show"][..], read("tests/released/4/plan.json"), Some(Kind::Plan)),
+        (&["grade"], read("tests/released/4/plan-submission.json"), Some(Kind::HandIn)),
+        (&["run"], read("tests/inputs/defaults.json"), Some(Kind::Scenario)),
+        (&["run"], r#"{"scenario": {}, "seed": 1}"#.to_string(), Some(Kind::Run)),
+        (&["challenge", "try", challenge], read("tests/inputs/defaults.json"), None),
+    ] {
+        for (text, said) in [
+            (format!("Here it is:\n```json\n{json}\n```\n"), "this is Markdown"),
+            (format!("// mine\n{json}"), "a comment, which JSON does not have"),
+            (json.replacen('{', "{ /* mine */", 1), "a comment, which JSON does not have"),
+        ] {
+            let output = faultline(&[command, &[&scratch.file("file.json", &text)]].concat());
+            let printed = out(&output) + &error(&output);
+            assert!(!output.status.success() && printed.contains(said), "{command:?}: {printed}");
+            let on_page = recognise(text.into_bytes()).kind;
+            assert!(kind.as_ref().is_none_or(|kind| *kind == on_page), "{kind:?} is opened as {on_page:?}");
+        }
+    }
+    let compose = scratch.file("compose.yaml", "```yaml\nservices:\n  web: {build: .}\n```\n");
+    refused(&["import", &compose], &["this is Markdown"]);
+}
+
+#[test]
+fn reported_logs_and_compose_files_are_read_as_their_systems_meant() {
+    let Some(folder) = shared("inputs/files") else { return };
+    for (file, requests, span_ms) in [
+        ("caddy-errors.log", 3, 1_100),
+        ("alb-arrival.log", 5, 8_000),
+        ("compose-prefix-json.log", 3, 1_100),
+        ("json-webdav.log", 5, 4_000),
+    ] {
+        let read =
+            recorded::parse_bytes(&fs::read(folder.join(file)).expect("it is there"), 1.0).expect(file);
+        assert_eq!((read.taken, read.skipped, read.end_ns() / 1_000_000), (requests, 0, span_ms), "{file}");
+    }
+    let scratch = Scratch::new("reported");
+    let imported = |file: &str| json_of(&["import", &folder.join(file).display().to_string()]);
+    let parts = &imported("postgres-engine.yaml")["clusters"][0]["design"]["parts"];
+    assert_eq!(parts["db"]["database"]["engine"], "postgresql");
+    let mut repmgr = imported("repmgr-failover.yaml");
+    repmgr["workload"]["rate_per_s"] = json!(20);
+    repmgr["faults"] = json!([{"at_ms": 1_000, "do": {"crash": {"nodes": {"nodes": ["pg-0-mysql-1-1"]}}}}]);
+    let report = json_of(&["run", &scratch.file("repmgr.json", repmgr.to_string()), "--json"]);
+    let ok = report["clusters"][0]["operations"]["ok"].as_u64().expect("a count");
+    assert!(ok > 450, "only {ok} of about 600 requests succeed: no failover ends the outage");
 }
 
 #[test]

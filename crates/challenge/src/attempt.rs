@@ -5,10 +5,9 @@ use super::rules::Rules;
 use super::verdict::{AttemptResult, Judged};
 use faultline_report::run_report::RunReport;
 use faultline_scenario::design::Design;
-use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::as_on_board;
-use faultline_scenario::limits::TEXT_BYTES_MAX;
 use faultline_scenario::names::node_names;
+use faultline_scenario::parse::tree_of;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_search::SerialSearch;
 use faultline_session::Session;
@@ -17,12 +16,7 @@ use serde_json::{Value, json};
 /// Extracts the design from a player's file: a scenario with one design, an object with a `design`, or a bare
 /// design.
 pub fn design_in(text: &str) -> Result<Value, ScenarioError> {
-    if text.len() > TEXT_BYTES_MAX {
-        return Err(ScenarioError::TooLarge { bytes: text.len() });
-    }
-    let tree = parse_tree(text.trim_start_matches('\u{feff}')).map_err(|error| {
-        ScenarioError::Unreadable { problem: error.to_string(), line: error.line(), column: error.column() }
-    })?;
+    let (tree, _) = tree_of(text)?;
     // If there is an unfinished draft, it is the attempt, not the last design that ran.
     let tree = as_on_board(&tree);
     let found = match &tree["clusters"] {

@@ -5,6 +5,7 @@
 use crate::node::{NODE_BYTES, Node};
 use crate::spaces::{self, Position};
 use crate::{ImportError, Notes};
+use faultline_scenario::typos::other_language;
 use faultline_texts::text;
 use granit_parser::{ErrorKind, Event, Marker, Parser, ScalarStyle, Span, StrInput};
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,6 +41,11 @@ pub fn parse(text: &str, notes: &mut Notes) -> Result<Vec<Node>, ImportError> {
         repeated_key: None,
     };
     let documents = reader.documents();
+    if let Some(index) = text.lines().position(|line| line.starts_with("```"))
+        && let (Err(_), Some(advice)) = (&documents, other_language(text))
+    {
+        return Err(ImportError::Yaml { line: index + 1, column: 1, problem: advice.to_string() });
+    }
     let last_line = match &documents {
         Ok(_) => usize::MAX,
         Err(ImportError::Yaml { line, .. }) => *line,

@@ -143,8 +143,20 @@ fn kind_of(text: &str) -> Kind {
     } else if let Some(address) = address_in(text) {
         Kind::Address(address)
     } else {
-        Kind::Other(other_text(text, beginning))
+        inside_wrapping(text).unwrap_or_else(|| Kind::Other(other_text(text, beginning)))
     }
+}
+
+/// Detects a file that follows a Markdown fence or leading comments, so that its own parser can name that mistake.
+fn inside_wrapping(text: &str) -> Option<Kind> {
+    let inside = match text.split_once("```") {
+        Some((_, fenced)) => fenced.split_once('\n')?.1,
+        None if text.starts_with(['/', '#']) => &text[text.find("\n{")?..],
+        None => return None,
+    };
+    let inside = inside.trim_start();
+    let kind = if is_compose(beginning(inside)) { Kind::Compose } else { of_fields(&outermost(inside))? };
+    (!matches!(kind, Kind::Other(_))).then_some(kind)
 }
 
 /// Detects a file's kind from the field names of its outermost JSON object; `None` if there are no fields.

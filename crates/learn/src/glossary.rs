@@ -3,7 +3,8 @@
 //! `static/glossary.json` is a list of entries in alphabetical order. Lessons link to it: `[replicas](glossary)` finds
 //! the entry `replica`, which lists the plural under `also`.
 
-use faultline_scenario::document::{parse_tree, read};
+use faultline_scenario::document::read;
+use faultline_scenario::typos::parse_json;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -48,7 +49,7 @@ impl Entry {
 impl Glossary {
     /// Parses `glossary.json`. The error message is for the file's author.
     pub fn parse(json: &str) -> Result<Glossary, String> {
-        let tree = parse_tree(json).map_err(|error| error.to_string())?;
+        let tree = parse_json(json)?;
         read(&tree).map(|entries| Glossary { entries }).map_err(|error| error.to_string())
     }
 

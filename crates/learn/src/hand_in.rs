@@ -14,9 +14,10 @@ use super::question::ANSWER_CHARS_MAX;
 use faultline_engine::SimTime;
 use faultline_engine::random::{bytes_hash, mix, name_hash};
 use faultline_report::run_report::hash_digits;
-use faultline_scenario::document::{parse_tree, read};
+use faultline_scenario::document::read;
 use faultline_scenario::parse::reworded;
 use faultline_scenario::script::Step;
+use faultline_scenario::typos::parse_json;
 use faultline_session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
 use faultline_session::command::{COMMANDS_MAX, LoggedCommand};
 use serde::{Deserialize, Serialize};
@@ -215,7 +216,7 @@ impl HandIn {
             return Err(HandInError::TooLarge(text.len()));
         }
         let unreadable = |problem: &dyn ToString| HandInError::Unreadable(problem.to_string());
-        let tree = parse_tree(text.trim_start_matches('\u{feff}')).map_err(|error| unreadable(&error))?;
+        let tree = parse_json(text).map_err(HandInError::Unreadable)?;
         let inner = &tree["hand_in"];
         match &inner["version"] {
             Value::Null => return Err(unreadable(&"it has no `hand_in` with a `version`")),

@@ -14,8 +14,9 @@ use crate::markdown::is_name;
 use crate::practice::Draw;
 use faultline_engine::random::{bytes_hash, mix, name_hash};
 use faultline_exercise::{KINDS, Kind, Level};
-use faultline_scenario::document::{parse_tree, read};
+use faultline_scenario::document::read;
 use faultline_scenario::parse::reworded;
+use faultline_scenario::typos::parse_json;
 use faultline_session::link::LinkError;
 use faultline_session::packed;
 pub use item::{COUNT_MAX, EXAM_MAX, Item, Work, duration};
@@ -121,8 +122,7 @@ impl Plan {
         if text.len() > PLAN_BYTES_MAX {
             return Err(PlanError::TooLarge(text.len()));
         }
-        let tree = parse_tree(text.trim_start_matches('\u{feff}'))
-            .map_err(|error| PlanError::Unreadable(error.to_string()))?;
+        let tree = parse_json(text).map_err(PlanError::Unreadable)?;
         match &tree["faultline_plan"] {
             serde_json::Value::Null => return Err(PlanError::NoPlan),
             version if *version == PLAN_VERSION => {}

@@ -29,7 +29,7 @@ pub fn parse(json: &str) -> Result<Scenario, ScenarioError> {
 }
 
 /// Parses JSON text, and returns the tree together with the text stripped of its byte order mark.
-pub(crate) fn tree_of(json: &str) -> Result<(Value, &str), ScenarioError> {
+pub fn tree_of(json: &str) -> Result<(Value, &str), ScenarioError> {
     if json.len() > TEXT_BYTES_MAX {
         return Err(ScenarioError::TooLarge { bytes: json.len() });
     }
@@ -91,9 +91,7 @@ fn unreadable(error: serde_json::Error, json: &str) -> ScenarioError {
         let problem = format!("the field `{name}` appears twice; it must appear only once");
         return ScenarioError::WrongField { field: String::new(), problem, line: Some(error.line()) };
     }
-    // A string that is not closed is noticed behind the end of its line.
-    let line = json.split('\n').nth(error.line().saturating_sub(1 + usize::from(error.column() == 0)));
-    let slip = super::typos::other_language(json).or_else(|| super::typos::in_line(line?, true));
+    let slip = super::typos::in_json(json, &error);
     ScenarioError::Unreadable {
         problem: slip.map_or_else(|| words(&error), str::to_string),
         line: error.line(),

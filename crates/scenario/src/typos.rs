@@ -1,8 +1,28 @@
 //! Diagnoses common typing mistakes in JSON and TOML. A parser reports what it expected, but the file's
 //! author needs to know what they typed wrong.
 
+use crate::document::parse_tree;
+use serde_json::Value;
+
 /// The typographic quotation marks that word processors and phones insert.
 pub const CURLY_QUOTES: [char; 8] = ['“', '”', '„', '‘', '’', '‚', '«', '»'];
+
+/// Parses a JSON file that a person may have written or pasted. The error names a typing mistake if one is
+/// recognized, and always the line and column.
+pub fn parse_json(text: &str) -> Result<Value, String> {
+    let text = text.trim_start_matches('\u{feff}');
+    parse_tree(text).map_err(|error| match in_json(text, &error) {
+        Some(advice) => format!("{advice} (line {}, column {})", error.line(), error.column()),
+        None => error.to_string(),
+    })
+}
+
+/// Returns advice on the mistake that has caused a JSON parser's error, if one is recognized.
+pub(crate) fn in_json(text: &str, error: &serde_json::Error) -> Option<&'static str> {
+    // A string that is not closed is noticed behind the end of its line.
+    let line = text.split('\n').nth(error.line().saturating_sub(1 + usize::from(error.column() == 0)));
+    other_language(text).or_else(|| in_line(line?, true))
+}
 
 /// Detects Markdown, YAML or TOML in text that should be JSON, and returns advice on how to fix it.
 pub fn other_language(text: &str) -> Option<&'static str> {

@@ -14,6 +14,7 @@ use super::packed::{Unpacked, VERSION, pack_as_made, unpack};
 use faultline_engine::SimTime;
 use faultline_scenario::document;
 use faultline_scenario::schema::RaftSection;
+use faultline_scenario::typos::parse_json;
 use faultline_scenario::validate::validate_command;
 use faultline_scenario::{self as scenario, Scenario, ScenarioError};
 use faultline_texts::{quote_english, text};
@@ -111,7 +112,7 @@ impl ShareLink {
     /// Parses and validates a run that was saved as a JSON file, and also returns the simulator's behaviour
     /// version that made it.
     pub fn from_json(json: &str) -> Result<(ShareLink, u16), LinkError> {
-        let mut tree = document::parse_tree(json).map_err(not_a_run)?;
+        let mut tree = parse_json(json).map_err(not_a_run)?;
         let behaviour = match tree.as_object_mut().and_then(|fields| fields.remove("behaviour")) {
             None => FIRST_BEHAVIOUR,
             Some(number) => document::read(&number).map_err(not_a_run)?,

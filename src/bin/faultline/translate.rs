@@ -6,6 +6,7 @@ use clap::Args;
 use faultline::learn::notation::Notation;
 use faultline::learn::translation::{FOLDER, INTERFACE, Source, problem, problem_of_lesson, sources};
 use faultline::scenario::document::parse_tree;
+use faultline::scenario::typos::parse_json;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -98,7 +99,7 @@ pub fn translate(options: &TranslateOptions) -> Result<ExitCode, CommandError> {
 }
 
 fn object_in(path: &Path) -> Result<Map<String, Value>, CommandError> {
-    match parse_tree(&input::text_up_to(path, BYTES_MAX)?) {
+    match parse_json(&input::text_up_to(path, BYTES_MAX)?) {
         Ok(Value::Object(texts)) => Ok(texts),
         Ok(_) => Err(CommandError::Translation(format!(
             "{}: it must be one JSON object, as --out writes it",

@@ -11,6 +11,7 @@ use faultline_exercise::Answers;
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::document::{parse_tree, read};
 use faultline_scenario::parse::reworded;
+use faultline_scenario::typos::parse_json;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -89,7 +90,7 @@ impl Submission {
             return Err(HandInError::TooLarge(text.len()));
         }
         let unreadable = |problem: &dyn ToString| HandInError::Unreadable(problem.to_string());
-        let tree = parse_tree(text.trim_start_matches('\u{feff}')).map_err(|error| unreadable(&error))?;
+        let tree = parse_json(text).map_err(HandInError::Unreadable)?;
         let inner = &tree[FIELD];
         if inner["version"] != SUBMISSION_VERSION {
             return Err(HandInError::Version(inner["version"].to_string()));

@@ -6,9 +6,10 @@ use super::tools::Tool;
 use crate::command_line::{input, scenarios, systems};
 use faultline::engine::SimTime;
 use faultline::scenario::design::{Design, draw};
-use faultline::scenario::document::{Step, at, parse_tree};
+use faultline::scenario::document::{Step, at};
 use faultline::scenario::names::node_names;
 use faultline::scenario::parse::from_tree;
+use faultline::scenario::typos::parse_json;
 use faultline::scenario::{Scenario, ScenarioError};
 use faultline::search::descent::fingerprint;
 use faultline::session::behaviour::remark_on;
@@ -53,7 +54,7 @@ impl ScenarioArgument {
                 from_tree(&fields.into(), None).map_err(with_advice)?
             }
             Value::String(text) if text.trim_start().starts_with('{') => {
-                let tree = parse_tree(&text)
+                let tree = parse_json(&text)
                     .map_err(|error| format!("scenario: it is not readable as JSON: {error}"))?;
                 return ScenarioArgument(tree).read(work);
             }
