@@ -1,6 +1,7 @@
 // A server's process, which can be paused, killed and started again.
 
 import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Generous, because mysqld starts slowly on a busy machine. */
@@ -43,6 +44,11 @@ export class Daemon {
         resolve(code);
       });
     });
+  }
+
+  /** Passes each line that the running process prints from now on to a listener. @param {(line: string) => void} listener */
+  onLine(listener) {
+    for (const input of [this.#child.stdout, this.#child.stderr]) createInterface({ input }).on("line", listener);
   }
 
   /** Signals the process group, if it still exists. SIGKILL ends a stopped process too. @param {NodeJS.Signals} signal */

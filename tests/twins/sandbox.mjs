@@ -2,6 +2,7 @@
 // run, whether that ends well, by an error or by a signal.
 
 import { mkdtempSync, rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { constants, tmpdir } from "node:os";
 import path from "node:path";
 
@@ -20,6 +21,8 @@ export class Sandbox {
   #daemons = [];
   /** @type {(() => unknown)[]} */
   #disconnects = [];
+  /** @type {(() => void)[]} */
+  #cleanUps = [];
 
   constructor() {
     open.add(this);
@@ -42,17 +45,30 @@ export class Sandbox {
     this.#disconnects.push(disconnect);
   }
 
+  /** Registers how to kill processes that have left their daemon's process group. It must not wait. @param {() => void} cleanUp */
+  onDestroy(cleanUp) {
+    this.#cleanUps.push(cleanUp);
+  }
+
   /** Ends the run, and waits until its processes are gone. */
   async close() {
     Promise.allSettled(this.#disconnects.map(async (disconnect) => disconnect()));
+    this.#killAll();
     await Promise.all(this.#daemons.map((daemon) => daemon.kill()));
+    // Removing a database's files takes long enough to stall the experiments that are still running.
+    await rm(this.folder, { recursive: true, force: true, maxRetries: 5 });
     this.destroy();
   }
 
   /** Kills the processes and removes the folder without waiting, as an exit handler must. */
   destroy() {
     open.delete(this);
-    for (const daemon of this.#daemons) daemon.signal("SIGKILL");
+    this.#killAll();
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  #killAll() {
+    for (const daemon of this.#daemons) daemon.signal("SIGKILL");
+    for (const cleanUp of this.#cleanUps.splice(0)) cleanUp();
   }
 }

@@ -5,12 +5,10 @@ import { LOOPBACK, freePort } from "../ports.mjs";
 const KEY = btoa("key");
 
 export class Member {
-  #url;
-
   /** @param {import("../daemon.mjs").Daemon} daemon @param {string} url */
   constructor(daemon, url) {
     this.daemon = daemon;
-    this.#url = url;
+    this.url = url;
   }
 
   /** @param {number} patienceMs */
@@ -31,7 +29,7 @@ export class Member {
   /** @param {string} path @param {object} body @param {number} patienceMs */
   async #post(path, body, patienceMs) {
     const options = { method: "POST", body: JSON.stringify(body), signal: AbortSignal.timeout(patienceMs) };
-    const response = await fetch(`${this.#url}/v3/${path}`, options);
+    const response = await fetch(`${this.url}/v3/${path}`, options);
     const text = await response.text();
     if (!response.ok) throw new Error(text);
     return JSON.parse(text);

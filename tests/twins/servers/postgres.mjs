@@ -20,13 +20,11 @@ export class Postgres {
   }
 
   /**
-   * PostgreSQL refuses to run as root. Under root it runs as `nobody`, who then owns the sandbox's folder.
    * @param {import("../sandbox.mjs").Sandbox} sandbox One that holds no other server.
    * @param {Record<string, string | number>} settings Further settings of postgresql.conf.
    */
   static async start(sandbox, settings = {}) {
-    const user = process.getuid() === 0 ? nobody() : undefined;
-    if (user) chownSync(sandbox.folder, user.uid, user.gid);
+    const user = unprivilegedOwner(sandbox);
     const data = ["-D", path.join(sandbox.folder, "postgres")];
     await sandbox.start("initdb", [...data, `--username=${SUPERUSER}`, "--auth=trust", "--no-locale", "--no-sync"], user).finished();
 
@@ -52,6 +50,17 @@ export class Postgres {
     this.daemon.signal("SIGINT");
     await this.daemon.finished();
   }
+}
+
+/**
+ * PostgreSQL refuses to run as root. Under root it runs as `nobody`, who then owns the sandbox's folder.
+ * @param {import("../sandbox.mjs").Sandbox} sandbox
+ * @returns {import("../daemon.mjs").User | undefined}
+ */
+export function unprivilegedOwner(sandbox) {
+  const user = process.getuid() === 0 ? nobody() : undefined;
+  if (user) chownSync(sandbox.folder, user.uid, user.gid);
+  return user;
 }
 
 function nobody() {
