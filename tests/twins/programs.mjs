@@ -22,6 +22,13 @@ const PROGRAMS = {
   etcd: { product: "etcd", versionFlag: "--version", source: "`micromamba create -n etcd -c conda-forge etcd`, and put that environment's bin on PATH" },
   initdb: POSTGRESQL,
   postgres: POSTGRESQL,
+  patroni: {
+    product: "Patroni",
+    versionFlag: "--version",
+    source: "`python3 -m venv DIR && DIR/bin/pip install 'patroni[etcd3,psycopg3]==4.1.*'`, and put DIR/bin on PATH. Under root, the user `nobody` must be able to run it",
+  },
+  // Debian's 0.9.4 reports itself as 0.8.2. conda-forge's `serf` is another program.
+  serf: { product: "Serf", versionFlag: "version", source: "`apt-get install serf`" },
   // Its version is asked of the running server: `rabbitmqctl version` would leave a port mapper behind, open to the network.
   "rabbitmq-server": { source: "`micromamba create -n rabbitmq -c conda-forge rabbitmq-server`, and put that environment's bin on PATH" },
   "redis-server": {
@@ -43,7 +50,7 @@ export async function versionOf(program) {
   const { product, versionFlag } = PROGRAMS[program];
   const { stdout, stderr } = await promisify(execFile)(program, [versionFlag]);
   // The words before the number matter: mysqld prints its own path first, which may hold another version.
-  const version = /(?:nginx\/|version |Version: |Ver |v=|\(PostgreSQL\) )(\d+\.\d+(?:\.\d+)?)/.exec(stdout + stderr);
+  const version = /(?:^|nginx\/|version |Version: |Ver |v=|Serf v|patroni |\(PostgreSQL\) )(\d+\.\d+(?:\.\d+)?)/.exec(stdout + stderr);
   if (!version) throw new Error(`\`${program} ${versionFlag}\` printed no version: ${stdout}${stderr}`);
   return `${product} ${version[1]}`;
 }
