@@ -50,7 +50,7 @@ pub static PARTS: [Part; 10] = [
     },
     Part {
         name: "twins",
-        about: "experiments on real nginx, HAProxy, MySQL, PostgreSQL, Redis and etcd, compared with the simulator",
+        about: "experiments on real servers, such as nginx, MySQL, Patroni and Serf, compared with the simulator",
         needs_browser: false,
         run: twins::test,
     },

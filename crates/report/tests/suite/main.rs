@@ -47,4 +47,5 @@ mod versions;
 mod view_losses;
 mod view_verdicts;
 mod watched_queue;
+mod watched_ring;
 mod wires;

@@ -21,6 +21,9 @@ struct Twin {
     parts: Value,
     wires: Value,
     faults: Value,
+    /// The period of the timer on whose phase the result depends. Repeated runs spread their faults over it.
+    #[serde(default)]
+    period_ms: f64,
     figures: Vec<Figure>,
 }
 
@@ -57,11 +60,15 @@ fn real(twin: &Twin) -> Side {
 /// Runs the simulated side of an experiment. An outage depends on a random timer, so it is the median over as
 /// many runs as the real side has kills.
 fn simulated(twin: &Twin, seed: u64) -> Side {
-    let mut side = one_run(twin, seed);
-    if let Some(kills) = real(twin).facts["kills"].as_u64() {
+    let recorded = real(twin).facts;
+    if let Some(runs) = recorded["runs"].as_u64() {
+        return medians(twin, seed, runs);
+    }
+    let mut side = one_run(twin, seed, 0.0);
+    if let Some(kills) = recorded["kills"].as_u64() {
         let killed_ms = twin.faults[0]["at_ms"].as_f64().unwrap();
         let outage_ms = |kill| {
-            let requests = one_run(twin, seed * 1_000 + kill).requests.into_iter();
+            let requests = one_run(twin, seed * 1_000 + kill, 0.0).requests.into_iter();
             let later = requests.filter(|(begun_ms, _, _, outcome)| *begun_ms > killed_ms && outcome == "ok");
             later.map(|(begun_ms, took_ms, ..)| begun_ms + took_ms - killed_ms).fold(f64::INFINITY, f64::min)
         };
@@ -72,11 +79,43 @@ fn simulated(twin: &Twin, seed: u64) -> Side {
     side
 }
 
-fn one_run(twin: &Twin, seed: u64) -> Side {
-    let file = scenario(&json!({
+/// Returns the median of each compared fact over runs whose faults are evenly spaced over the twin's period,
+/// as in `tests/twins/repetition.mjs`.
+fn medians(twin: &Twin, seed: u64, runs: u64) -> Side {
+    let delay_ms = |number: u64| (twin.period_ms * (number as f64 + 0.5) / runs as f64).round();
+    let sides: Vec<Side> =
+        (0..runs).map(|number| one_run(twin, seed * 1_000 + number, delay_ms(number))).collect();
+    let mut facts = json!({});
+    for figure in &twin.figures {
+        let mut values: Vec<f64> = sides.iter().map(|side| figure.of(side)).collect();
+        values.sort_by(f64::total_cmp);
+        facts[figure.figure.as_str()] = values[values.len() / 2].into();
+    }
+    Side { requests: Vec::new(), facts }
+}
+
+/// Returns the times of the two successive successes that are furthest apart.
+fn longest_gap_ms(requests: &[(f64, f64, String, String)]) -> (f64, f64) {
+    let successes = requests.iter().filter(|(.., outcome)| outcome == "ok");
+    let mut times_ms: Vec<f64> = successes.map(|(begun_ms, took_ms, ..)| begun_ms + took_ms).collect();
+    times_ms.sort_by(f64::total_cmp);
+    let gaps = times_ms.windows(2).map(|pair| (pair[0], pair[1]));
+    gaps.max_by(|one, other| (one.1 - one.0).total_cmp(&(other.1 - other.0))).unwrap_or_default()
+}
+
+/// Runs the twin with all its faults `delay_ms` later.
+fn one_run(twin: &Twin, seed: u64, delay_ms: f64) -> Side {
+    let mut file = scenario(&json!({
         "version": 1, "name": "twin", "title": "Twin", "seed": seed, "duration_ms": twin.duration_ms, "workload": twin.workload,
         "clusters": [{"design": {"parts": twin.parts, "wires": twin.wires}}], "faults": twin.faults,
     }));
+    for fault in &mut file.faults {
+        fault.at_ms += delay_ms;
+    }
+    let fault_ms = file.faults.last().map_or(0.0, |fault| fault.at_ms);
+    if twin.parts.get("members").is_some() {
+        return Side { requests: Vec::new(), facts: super::watched_ring::facts(file) };
+    }
     if twin.parts.get("jobs").is_some() {
         return Side { requests: Vec::new(), facts: super::watched_queue::facts(file) };
     }
@@ -93,6 +132,8 @@ fn one_run(twin: &Twin, seed: u64) -> Side {
         };
         Some((operation.invoked.as_ms_f64(), took_ms, operation.kind.name().to_string(), outcome.to_string()))
     });
+    let requests: Vec<_> = requests.collect();
+    let (stop_ms, resume_ms) = longest_gap_ms(&requests);
     let origin = run.blueprint().design.parts.iter().position(|part| part.key == "origin");
     let at_origin = origin.map(|place| run.handled()[place]);
     let counts = run.recorder().transactions.as_ref().map(|ledger| ledger.counts).unwrap_or_default();
@@ -102,8 +143,9 @@ fn one_run(twin: &Twin, seed: u64) -> Side {
     let facts = json!({
         "acknowledged_lost": run.lost_acknowledged_writes(), "origin_requests": at_origin, "commits_per_s": commits * 1e3 / twin.duration_ms,
         "deadlocks_percent": percent(deadlocks), "serialization_failures_percent": percent(conflicts),
+        "no_writes_ms": resume_ms - stop_ms, "writes_stop_ms": stop_ms - fault_ms, "writes_resume_ms": resume_ms - fault_ms,
     });
-    Side { requests: requests.collect(), facts }
+    Side { requests, facts }
 }
 
 impl Figure {
@@ -155,6 +197,13 @@ impl Figure {
             "last_s" => (format!("last of the {of}"), " s", 1),
             "median_ms" => (format!("median time of {of}"), " ms", 0),
             "outage_ms" => ("median time until a write succeeds".to_string(), " ms", 0),
+            "no_writes_ms" => ("time without writes".to_string(), " ms", 0),
+            "writes_stop_ms" => ("time until writes stop".to_string(), " ms", 0),
+            "writes_resume_ms" => ("time until writes resume".to_string(), " ms", 0),
+            "first_knows_dead_ms" => ("first node knows that it is dead".to_string(), " ms", 0),
+            "last_knows_dead_ms" => ("last node knows that it is dead".to_string(), " ms", 0),
+            "first_knows_alive_ms" => ("first node knows that it is alive".to_string(), " ms", 0),
+            "last_knows_alive_ms" => ("last node knows that it is alive".to_string(), " ms", 0),
             "origin_requests" => ("requests that reach the origin".to_string(), "", 0),
             "commits_per_s" => ("commits a second".to_string(), "", 1),
             "deadlocks_percent" => ("deadlocks".to_string(), " %", 1),
