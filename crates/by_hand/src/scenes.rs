@@ -40,7 +40,8 @@ pub fn play(player: &mut ScriptPlayer, scenario: Scenario) -> Result<Playback, S
     Ok(Playback {
         designs: session.clusters().iter().enumerate().filter_map(design).collect(),
         link,
-        report: serde_json::to_string(&RunReport::of(session, None, None)).unwrap_or_default(),
+        report: serde_json::to_string(&RunReport::of(session, None, None).detailed(session))
+            .unwrap_or_default(),
         end_ns: session.end().0,
         trace_hash: session.trace_hash(),
     })

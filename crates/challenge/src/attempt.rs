@@ -144,7 +144,7 @@ fn report(scenario: Scenario) -> Result<Value, ScenarioError> {
     let mut session = Session::open(scenario, None, Vec::new(), None)?;
     session.without_checkpoints();
     session.run_until(session.end());
-    Ok(json!(RunReport::of(&session, None, None)))
+    Ok(json!(RunReport::of(&session, None, None).detailed(&session)))
 }
 
 /// Replaces wildcard node names (`*-…`) in a fault with one of the player's nodes. If several match, each run

@@ -29,7 +29,9 @@
 use faultline_engine::random::mix;
 use faultline_engine::{PagedVec, SimTime};
 use faultline_workload::client_event::Completed;
+use faultline_workload::data::Kinds;
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Versioned};
+use std::rc::Rc;
 
 /// Number of (client, row) pairs whose last read is tracked, over all clients.
 pub const PLACES: usize = 1 << 12;
@@ -97,6 +99,8 @@ struct CausalContext {
 #[derive(Clone)]
 pub struct Sessions {
     versions: Versions,
+    /// The meaning of versions for each kind of data, if the kinds differ in it.
+    of_kinds: Option<Rc<(Kinds, Vec<Versions>)>>,
     places: PagedVec<LastRead>,
     told: PagedVec<CausalContext>,
     /// For each client, a ring buffer of the row versions that it last read or wrote, with their times, and
@@ -115,12 +119,25 @@ impl Sessions {
         };
         Sessions {
             versions,
+            of_kinds: None,
             places: PagedVec::filled(LastRead::default(), places),
             told: PagedVec::filled(CausalContext::default(), told),
             latest: PagedVec::default(),
             has_deletes: false,
             broken: Broken::default(),
         }
+    }
+
+    /// Creates a checker for rows whose versions have a meaning for each kind of data.
+    #[doc(hidden)]
+    pub fn of_kinds(data: Kinds, versions: Vec<Versions>) -> Sessions {
+        Sessions { of_kinds: Some(Rc::new((data, versions))), ..Sessions::new(Versions::Order) }
+    }
+
+    #[inline]
+    fn versions_of(&self, key: KeyId) -> Versions {
+        let own = self.of_kinds.as_deref().and_then(|(data, versions)| versions.get(data.of(key)));
+        own.copied().unwrap_or(self.versions)
     }
 
     /// Records the invocation of an operation.
@@ -131,7 +148,8 @@ impl Sessions {
     /// Checks a completed read. `is_stale` means that the read missed an earlier acknowledged write; only
     /// stale reads are checked for causal violations.
     pub fn read(&mut self, read: &Completed, is_stale: bool, now: SimTime) {
-        if self.versions == Versions::Nothing || self.has_deletes && read.result.version == 0 {
+        let versions = self.versions_of(read.key);
+        if versions == Versions::Nothing || self.has_deletes && read.result.version == 0 {
             return;
         }
         let shown = RowVersion::of(read);
@@ -146,7 +164,7 @@ impl Sessions {
         if is_stale && !goes_back && self.misses_dependency(read, &shown) {
             self.broken.causal += 1;
         }
-        if is_new && self.versions == Versions::Order {
+        if is_new && versions == Versions::Order {
             self.remember(client, shown, now);
         }
     }
@@ -168,7 +186,7 @@ impl Sessions {
     /// of the same client.
     pub fn wrote(&mut self, write: &Completed, is_behind_own: bool, now: SimTime) {
         self.broken.monotonic_writes += u64::from(is_behind_own);
-        if self.versions != Versions::Order {
+        if self.versions_of(write.key) != Versions::Order {
             return;
         }
         let client = write.id.client();

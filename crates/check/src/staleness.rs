@@ -13,7 +13,8 @@
 //! ```
 //!
 //! If a read returns siblings, all of them count as seen. A counter shows only how many changes it includes,
-//! so a counter read is stale if that is fewer than were acknowledged before it began.
+//! so a counter read is stale if that is fewer than were acknowledged before it began. A read that finds no
+//! row matches any delete, also one that has not been acknowledged.
 //!
 //! The checker tracks the last [`WRITES_REMEMBERED`] acknowledged writes per key, which also caps how far
 //! behind a read is reported to be.
@@ -23,7 +24,9 @@ mod compat;
 use super::violation::Witness;
 use faultline_engine::{PagedVec, SimDuration, SimTime};
 use faultline_workload::client_event::Completed;
+use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Versioned};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// Acknowledged writes remembered per key.
@@ -89,13 +92,43 @@ pub struct AcknowledgedWrites {
     keys: PagedVec<Option<Rc<Vec<Acknowledged>>>>,
     /// For counters, the total number of acknowledged changes to each key.
     changes: Option<PagedVec<u64>>,
+    /// The kinds of data that are counters, if only some are.
+    counters: Option<(Kinds, Carried)>,
+    /// The deletes that are in flight or have an unknown outcome.
+    unsure_deletes: BTreeSet<(KeyId, u64)>,
 }
 
 impl AcknowledgedWrites {
     /// Creates an empty record for `keys` keys. `counters` says whether the rows are counters.
     pub fn new(keys: usize, counters: bool) -> AcknowledgedWrites {
         let changes = counters.then(|| PagedVec::filled(0, keys));
-        AcknowledgedWrites { keys: PagedVec::filled(None, keys), changes }
+        let keys = PagedVec::filled(None, keys);
+        AcknowledgedWrites { keys, changes, counters: None, unsure_deletes: BTreeSet::new() }
+    }
+
+    /// Declares the rows of some kinds of data to be counters, and all others not.
+    #[doc(hidden)]
+    pub fn set_counters(&mut self, data: Kinds, kinds: Carried) {
+        self.changes = Some(PagedVec::filled(0, self.keys.len()));
+        self.counters = Some((data, kinds));
+    }
+
+    /// Returns the number of acknowledged changes to a row. `None` unless the row is a counter.
+    #[inline]
+    fn changes_of(&self, key: KeyId) -> Option<u64> {
+        let changes = *self.changes.as_ref()?.get(key as usize)?;
+        self.counters.as_ref().is_none_or(|(data, kinds)| kinds.has(data.of(key))).then_some(changes)
+    }
+
+    /// Records whether a delete may take effect without having been acknowledged.
+    #[doc(hidden)]
+    pub fn set_unsure_delete(&mut self, key: KeyId, delete: OperationId, is_unsure: bool) {
+        let delete = (key, delete.in_attempt(0).0);
+        if is_unsure {
+            self.unsure_deletes.insert(delete);
+        } else {
+            self.unsure_deletes.remove(&delete);
+        }
     }
 
     /// Records an acknowledged write. Returns `Some` if the write is lost on arrival: a write acknowledged
@@ -119,7 +152,7 @@ impl AcknowledgedWrites {
         let is_delete = write.kind == OperationKind::Delete;
         let (content, invoked) = (write.result, write.invoked);
         writes.push(Acknowledged { content, is_delete, invoked, completed: now });
-        shadowed.filter(|_| self.changes.is_none())
+        shadowed.filter(|_| self.changes_of(write.key).is_none())
     }
 
     /// Checks a read for staleness, and returns `None` if it is fresh. `siblings` lists any further values
@@ -127,14 +160,23 @@ impl AcknowledgedWrites {
     #[inline]
     pub fn read(&self, read: &Completed, siblings: &[u64]) -> Option<Stale> {
         let writes = self.keys.get(read.key as usize)?.as_ref()?;
-        if let Some(changes) = &self.changes {
-            return judge_count(writes, *changes.get(read.key as usize)?, read);
+        if let Some(changes) = self.changes_of(read.key) {
+            return judge_count(writes, changes, read);
         }
         // Most reads return the write that was acknowledged last.
         if writes.last().is_some_and(|last| last.content == read.result) {
             return None;
         }
-        judge(writes, read, siblings)
+        let is_returned = |write: &Acknowledged| write.content.value == read.result.value;
+        let unsure = || self.unsure_deletes.range((read.key, 0)..=(read.key, u64::MAX)).map(|(_, id)| *id);
+        // The store may have no row, because it has purged the tombstone or never writes one.
+        let saw_nothing = read.result.version == 0
+            || writes.iter().any(|write| write.is_delete && is_returned(write)) && siblings.is_empty()
+            || unsure().any(|delete| delete == read.result.value);
+        if saw_nothing && unsure().next().is_some() {
+            return None;
+        }
+        judge(writes, read, siblings, saw_nothing)
     }
 
     /// Returns the newest acknowledged version of a key, in the cluster's version order.
@@ -174,9 +216,8 @@ fn judge_count(writes: &[Acknowledged], changes: u64, read: &Completed) -> Optio
     Some(Stale { versions, age, missed, returned: None, came_back: false, missed_own: false })
 }
 
-fn judge(writes: &[Acknowledged], read: &Completed, siblings: &[u64]) -> Option<Stale> {
-    // Once the tombstone is purged, an empty result matches any delete.
-    let saw_nothing = read.result.version == 0;
+fn judge(writes: &[Acknowledged], read: &Completed, siblings: &[u64], saw_nothing: bool) -> Option<Stale> {
+    // An empty result matches any delete.
     let last_delete = writes.iter().rev().find(|write| saw_nothing && write.is_delete);
     let result = last_delete.map_or(read.result, |delete| delete.content);
     let returned = writes.iter().find(|write| write.content.value == result.value);

@@ -23,6 +23,8 @@ pub use faultline_node::{message, role};
 #[doc(hidden)]
 pub use measuring::bill;
 pub use measuring::copies;
+#[doc(hidden)]
+pub use measuring::{events, operations, stores::StoreFigures};
 pub use measuring::{
     flows, incidents, message_labels as errand, tap, transactions, trouble as root_cause,
     view_counts as counted, watcher,

@@ -4,6 +4,7 @@
 
 mod compat;
 mod queries;
+mod stores;
 mod views;
 mod writes;
 
@@ -15,8 +16,9 @@ use crate::building::view::ClusterView;
 use crate::diagnosing::Diagnostics;
 use crate::measuring::baseline::Baseline;
 use crate::measuring::bill::Bill;
+use crate::measuring::events::{Event, Happening};
 use crate::measuring::flows::Flows;
-use crate::measuring::membership::Membership;
+use crate::measuring::membership;
 use crate::measuring::meter::Meter;
 use crate::measuring::recorder_setup::recorder;
 use crate::measuring::simulation::Simulation;
@@ -62,13 +64,11 @@ pub struct ClusterRun {
     end: SimTime,
     counts_at_bucket: Counts,
     used_at_bucket: PaidUse,
-    lag_ms_max: Option<f64>,
     utilization: Utilization,
     flows: Flows,
     meter: Meter,
     /// The cost and load before any fault. Set when the first fault begins.
     baseline: OnceCell<Option<Rc<Baseline>>>,
-    membership: Membership,
     view_audit: ViewAudit,
     audit: Audit,
     diagnostics: Diagnostics,
@@ -105,11 +105,9 @@ impl ClusterRun {
             end: SimTime::ZERO + SimDuration::from_ms_f64(scenario.duration_ms),
             counts_at_bucket: Counts::default(),
             used_at_bucket: PaidUse::default(),
-            lag_ms_max: None,
             flows: Flows::default(),
             meter: Meter::default(),
             baseline: OnceCell::new(),
-            membership: Membership::new(),
             view_audit: ViewAudit::default(),
             diagnostics: Diagnostics::new(SimDuration::from_ms_f64(scenario.workload.timeout_ms)),
             elsewhere: None,
@@ -218,10 +216,7 @@ impl ClusterRun {
     /// Runs the observers, and appends a point to the time series.
     fn close_bucket(&mut self) {
         let (now, bucket) = (self.world().now(), self.bucket);
-        let lag_ms = self.replication_lag_ms();
-        if let Some(lag) = lag_ms {
-            self.lag_ms_max = Some(self.lag_ms_max.map_or(lag, |max| max.max(lag)));
-        }
+        let lag_ms = self.observe_lag();
         self.audit_transactions();
         self.simulation.check_convergence();
         let counts = self.recorder().counts;
@@ -232,7 +227,7 @@ impl ClusterRun {
         let (view, watcher) = self.simulation.view_and_watcher();
         watcher.answers.close_bucket(recent_buckets);
         self.meter.observe(view);
-        self.membership.observe(view, watcher, bucket);
+        membership::observe(view, watcher, bucket);
         watcher.report_totals(now);
         self.utilization.observe(view, bucket);
         self.flows.observe(view);
@@ -294,8 +289,18 @@ impl ClusterRun {
         }
     }
 
-    /// Takes the notable events since the last call.
+    /// Takes the events since the last call.
+    #[doc(hidden)]
+    pub fn take_events(&mut self) -> Vec<Event> {
+        self.simulation.watcher.take_events()
+    }
+
+    /// Takes the notable events since the last call, without their parts.
     pub fn take_notable(&mut self) -> Vec<(SimTime, Notable)> {
-        self.simulation.watcher.take_notable()
+        let notable = |event: Event| match event.what {
+            Happening::Notable(notable) => Some((event.at, notable)),
+            Happening::Operation(_) | Happening::WritesOfDeposed(_) => None,
+        };
+        self.take_events().into_iter().filter_map(notable).collect()
     }
 }

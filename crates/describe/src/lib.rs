@@ -21,6 +21,7 @@ pub mod faults;
 pub mod focus;
 pub mod message;
 mod node;
+pub mod operation;
 pub mod payload;
 pub mod status;
 pub mod trace;

@@ -4,6 +4,7 @@ use crate::activity::Activity;
 use crate::consensus::{Server, Voter};
 use crate::fact::Fact;
 use crate::focus::{Focus, Watch};
+use crate::operation::{Failure, Wait};
 use crate::status::{
     Belief, ClientStatus, Gauges, Lease, Lock, LockWait, Obstacle, PartitionStatus, Pool, Profile,
     ServerStatus, StorageStatus, Time, Usage, ViewArchive, Work,
@@ -64,6 +65,21 @@ pub trait Describe {
     /// Returns whether the node has pending work that could still change a row in a source of truth.
     fn has_unfinished_work(&self) -> bool {
         false
+    }
+
+    /// Returns what the ring change or range move that this node drives or receives rows of is waiting for, if anything.
+    fn operation_wait(&self, _time: Time) -> Option<Wait> {
+        None
+    }
+
+    /// Returns the nodes that a change of a shard's primary waits for. `None` unless this node drives one.
+    fn promotion_wait(&self, _shard: usize) -> Option<Vec<NodeId>> {
+        None
+    }
+
+    /// Returns why the operation failed that this node has reported on last. `None` if it has not failed.
+    fn operation_failure(&self) -> Option<Failure> {
+        None
     }
 
     // Load and cost

@@ -18,6 +18,7 @@ use super::process::{Message, Transport};
 use super::random::{Purpose, Stream, mix};
 use super::time::{SimDuration, SimTime};
 use std::collections::VecDeque;
+use std::rc::Rc;
 
 /// First retransmission time-out, doubled each time: Linux's `TCP_RTO_MIN`.
 pub const RETRANSMIT_FIRST: SimDuration = SimDuration::from_ms(200);
@@ -48,6 +49,14 @@ pub struct NetworkSpec {
     pub bandwidth: Option<f64>,
     /// How long a connection may stall before it breaks.
     pub stream_timeout: SimDuration,
+}
+
+/// Overrides of the delays of message classes for the messages of some nodes. The fields are those of
+/// [`NetworkSpec`].
+#[derive(Clone)]
+pub(super) struct ClassDelays {
+    pub delays: Vec<Option<Distribution>>,
+    pub zone_extras: Vec<Option<Distribution>>,
 }
 
 /// A record of a message blocked by a network partition or packet loss, kept for visualisation.
@@ -188,6 +197,8 @@ pub struct Network<M> {
     seed: u64,
     names: Vec<u64>,
     zones: Vec<u8>,
+    /// For each sender, the delays that replace the `spec`'s by message class. Empty if no sender has its own.
+    pub(super) class_delays: Vec<Option<Rc<ClassDelays>>>,
     /// Link lookup table: entry `from * nodes + to` is the link's index in `links` plus one, or zero if
     /// unused.
     index: Vec<u32>,
@@ -208,6 +219,7 @@ impl<M: Message> Network<M> {
             seed,
             names,
             zones,
+            class_delays: Vec::new(),
             index: vec![0; nodes * nodes],
             links: Vec::new(),
             traffic: Traffic::default(),
@@ -310,13 +322,17 @@ impl<M: Message> Network<M> {
             place.wire_busy = place.wire_busy + on_wire;
             place.wire_clear = leaves;
         }
-        let distribution = match self.spec.class_delays.get(class as usize) {
+        let (class_delays, class_zone_extras) = match self.class_delays.get(from.index()) {
+            Some(Some(own)) => (&own.delays, &own.zone_extras),
+            _ => (&self.spec.class_delays, &self.spec.class_zone_extras),
+        };
+        let distribution = match class_delays.get(class as usize) {
             Some(Some(own)) => own,
             _ if from == to => &self.spec.local_delay,
             _ => &self.spec.delays[usize::from(place.zone_pair)],
         };
         let arrives = leaves + distribution.sample(&mut place.delay);
-        let arrives = match self.spec.class_zone_extras.get(class as usize) {
+        let arrives = match class_zone_extras.get(class as usize) {
             Some(Some(extra)) if place.span != Span::SameZone => arrives + extra.sample(&mut place.delay),
             _ => arrives,
         };

@@ -110,6 +110,21 @@ impl<P: Process> World<P> {
         self.kernel.trace.hash()
     }
 
+    /// Gives the messages of `senders` their own delays by class, in place of
+    /// [`NetworkSpec::class_delays`] and [`NetworkSpec::class_zone_extras`].
+    #[doc(hidden)]
+    pub fn set_class_delays(
+        &mut self,
+        senders: &[NodeId],
+        delays: Vec<Option<crate::Distribution>>,
+        zone_extras: Vec<Option<crate::Distribution>>,
+    ) {
+        let own = std::rc::Rc::new(crate::network::ClassDelays { delays, zone_extras });
+        let all = &mut self.kernel.network.class_delays;
+        all.resize(self.nodes.len(), None);
+        senders.iter().for_each(|sender| all[sender.index()] = Some(own.clone()));
+    }
+
     pub fn network(&self) -> &Network<P::Message> {
         &self.kernel.network
     }

@@ -16,8 +16,11 @@
 //! Assignments are sticky, and balanced to within one partition. A member that is leaving gets no new
 //! partitions. An operator can force a full reassignment.
 //!
+//! A consumer that restarts is a new member, as it is without `group.instance.id`. Its former partitions stay
+//! with the member that it was until that member's session expires.
+//!
 //! `stop_the_world` selects Kafka's classic, eager protocol: whenever a member joins or leaves, all members
-//! revoke all partitions before any is reassigned.
+//! revoke all partitions before any is reassigned. So the whole group waits for a dead member's session.
 //!
 //! Simplified: Kafka's coordinator persists the group in a log. Here a new coordinator rebuilds the group
 //! from heartbeats, and assigns no unclaimed partition until a session time-out has passed. Only the very
@@ -49,11 +52,15 @@ struct Ownership {
     /// The generation of the partition's latest assignment.
     generation: u64,
     wanted: Option<NodeId>,
+    /// If the partition belongs to a former member whose process has restarted: that member's last heartbeat.
+    abandoned: Option<SimTime>,
 }
 
 #[derive(Clone)]
 struct Member {
     heard: SimTime,
+    /// Whether a heartbeat has confirmed an assignment. After that, one without an epoch is of a new process.
+    has_confirmed: bool,
     /// Whether the member is leaving: it revokes its partitions, and gets no new ones.
     leaves: bool,
     /// The epoch (version number) of the member's latest partition assignment, `target`.
@@ -80,6 +87,9 @@ pub struct Coordinator {
     is_stopping: bool,
     is_stop_told: bool,
     members: Table<Member>,
+    /// The members whose processes have restarted and whose sessions have not expired, with their last
+    /// heartbeats.
+    former: Vec<(NodeId, SimTime)>,
     places: Vec<Ownership>,
 }
 
@@ -98,6 +108,7 @@ impl Coordinator {
             is_stopping: false,
             is_stop_told: false,
             members: Table::default(),
+            former: Vec::new(),
             places: vec![Ownership::default(); usize::from(log.partitions)],
         }
     }
@@ -138,6 +149,9 @@ impl Coordinator {
         ctx: &mut Context<P>,
     ) -> Option<(u64, Rc<[Assignment]>)> {
         let now = ctx.monotonic();
+        if epoch == 0 {
+            self.abandon_if_restarted(node);
+        }
         let is_new = !self.members.contains(node.0.into());
         if is_new && self.members.len() >= MEMBERS_MAX {
             return None;
@@ -145,9 +159,10 @@ impl Coordinator {
         if is_new && (self.is_assigning || epoch == 0) {
             ctx.output(LogEvent::MemberJoined { node });
         }
-        let member = || Member { heard: now, leaves, epoch: 0, target: Rc::from([]) };
+        let member = || Member { heard: now, has_confirmed: false, leaves, epoch: 0, target: Rc::from([]) };
         let member = self.members.entry(node.0.into(), member);
         member.heard = now;
+        member.has_confirmed |= epoch > 0;
         let has_changed = std::mem::replace(&mut member.leaves, leaves) != leaves;
         self.learn(node, epoch, owned);
         if (is_new || has_changed) && self.is_assigning {
@@ -155,6 +170,20 @@ impl Coordinator {
         }
         self.grant_partitions();
         self.members.get(node.0.into()).map(|member| (member.epoch, Rc::clone(&member.target)))
+    }
+
+    /// Makes a member that had confirmed an assignment a former member, which keeps its partitions.
+    fn abandon_if_restarted(&mut self, node: NodeId) {
+        let Some(heard) =
+            self.members.get(node.0.into()).filter(|old| old.has_confirmed).map(|old| old.heard)
+        else {
+            return;
+        };
+        self.members.remove(node.0.into());
+        self.former.push((node, heard));
+        for place in self.places.iter_mut().filter(|place| place.holder == Some(node)) {
+            (place.holder, place.abandoned) = (None, Some(heard));
+        }
     }
 
     /// Updates partition ownership from the partitions that a member's heartbeat claims or omits.
@@ -198,6 +227,13 @@ impl Coordinator {
             };
             ctx.output(LogEvent::MemberLost { node });
             self.left(node);
+        }
+        let has_expired = |heard: SimTime| now.since(heard) > session_timeout;
+        if self.former.extract_if(.., |(_, heard)| has_expired(*heard)).count() > 0 {
+            for place in &mut self.places {
+                place.abandoned = place.abandoned.filter(|heard| !has_expired(*heard));
+            }
+            self.grant_partitions();
         }
         if !std::mem::replace(&mut self.is_stop_told, self.is_stopping) && self.is_stopping {
             ctx.output(LogEvent::WorldStops);
@@ -262,17 +298,24 @@ impl Coordinator {
 
     /// Grants unowned partitions to their target owners, and refreshes every member's assignment.
     fn grant_partitions(&mut self) {
-        self.is_stopping &= self.places.iter().any(|place| place.holder.is_some());
+        self.is_stopping &= !self.former.is_empty() || self.places.iter().any(|place| place.holder.is_some());
         if self.is_assigning && !self.is_stopping {
             for number in 0..self.places.len() {
-                let Ownership { holder: None, wanted: Some(wanted), .. } = self.places[number] else {
+                let Ownership { holder: None, wanted: Some(wanted), abandoned: None, .. } =
+                    self.places[number]
+                else {
                     continue;
                 };
                 if self.members.contains(wanted.0.into()) {
                     let generation = self.number();
                     let given = u64::MAX;
-                    self.places[number] =
-                        Ownership { holder: Some(wanted), given, generation, wanted: Some(wanted) };
+                    self.places[number] = Ownership {
+                        holder: Some(wanted),
+                        given,
+                        generation,
+                        wanted: Some(wanted),
+                        abandoned: None,
+                    };
                 }
             }
         }

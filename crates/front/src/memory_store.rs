@@ -189,7 +189,9 @@ impl MemoryStore {
     pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let (Request { id, key, .. }, now) = (request, ctx.monotonic());
         let before = self.row(key, now);
-        let has_changed = request.kind == OperationKind::Replace && request.after != before.content.value;
+        let has_changed = request.kind == OperationKind::Replace
+            && request.after != before.content.value
+            && (request.after != 0 || before.content.number.is_some());
         let refusal = match () {
             () if !self.is_primary => Some(Cause::NotPrimary),
             () if request.kind == OperationKind::Select => {

@@ -40,6 +40,7 @@
 
 mod book;
 mod copies;
+mod deposed;
 mod id_set;
 mod ledger;
 pub mod loss;

@@ -6,6 +6,7 @@ use faultline_node::message::{Image, Message};
 use faultline_node::role::Role;
 use faultline_workload::holding::{Custody, Held, Holder, Medium, Visit};
 use faultline_workload::operation::{KeyId, Versioned};
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 /// The lost-write checker's read-only access to the simulation: the world, and messages that a script holds
@@ -179,11 +180,15 @@ impl Authorities {
         !is_replica
     }
 
-    /// Visits a row's states on the authoritative nodes of a store.
+    /// Visits a row's states on the authoritative nodes of a store. The copy that a range move has made does
+    /// not count while another shard still owns the row, because nobody can read it.
     pub fn visit_row(&self, plan: &Plan, seen: Observed, part: usize, key: KeyId, visit: Visit) {
+        let counts = |node: NodeId| self.counts(part, seen.role(node).shard(), node);
+        let is_owner = |node: &NodeId| counts(*node) && seen.role(*node).claims(key) == Some(true);
+        let has_owner = LazyCell::new(|| plan.nodes[part].iter().any(is_owner));
         self.visit_replicas(plan, seen, part, key, &mut |node| {
             let role = seen.role(node);
-            if self.counts(part, role.shard(), node) {
+            if counts(node) && !(role.claims(key) == Some(false) && *has_owner) {
                 role.row(seen.medium(node), key, visit);
             }
         });

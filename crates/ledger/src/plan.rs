@@ -186,6 +186,12 @@ impl Plan {
         self.homes.iter().any(|home| !home.stores.is_empty()) || !self.copies.is_empty()
     }
 
+    /// Returns whether a store can get writes for which no client waits: as a copy, or through a buffer.
+    pub(crate) fn has_indirect_writes(&self, part: usize) -> bool {
+        self.copies.iter().any(|copy| copy.part == part)
+            || self.homes.iter().any(|home| home.stores.contains(&part) && home.route != home.places())
+    }
+
     /// Returns the index of a row's kind of data in [`Plan::homes`].
     #[inline]
     pub(crate) fn kind_of(&self, key: u32) -> usize {

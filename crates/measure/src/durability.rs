@@ -39,38 +39,52 @@ pub struct Errant {
 /// Maximum number of errant transactions listed. Later ones are dropped from the list.
 const ERRANT_MAX: usize = 10_000;
 
+/// The errant transactions of all databases, in order of discovery.
+#[derive(Clone, Default)]
+pub(crate) struct ErrantList(PagedVec<(Option<u16>, ErrantEntry)>);
+
+/// The node, shard, version and key of an errant transaction.
+type ErrantEntry = (NodeId, u8, u64, KeyId);
+
+impl ErrantList {
+    /// `first_shard` is the index of the database's first shard in the [`PromotionLedger`], if it has one.
+    pub fn push(&mut self, first_shard: Option<u16>, errant: ErrantEntry) {
+        if self.0.len() < ERRANT_MAX {
+            self.0.push((first_shard, errant));
+        }
+    }
+
+    pub fn list<'a>(&'a self, ledger: Option<&'a PromotionLedger>) -> impl Iterator<Item = Errant> + 'a {
+        self.0.iter().map(move |&(first_shard, (node, shard, version, key))| {
+            let own =
+                first_shard.and_then(|first| ledger?.shards.get(usize::from(first) + usize::from(shard)));
+            let acknowledged =
+                own.is_some_and(|own| own.acknowledged.iter().any(|(other, _)| *other == version));
+            Errant { node, shard, position: Position::of_version(version), key, acknowledged }
+        })
+    }
+}
+
 /// Tracks each shard's acknowledged writes and epoch boundaries, to find writes lost in failovers.
 #[derive(Clone, Default)]
 pub struct PromotionLedger {
     shards: Vec<ShardLedger>,
-    /// The errant transactions, each as (node, shard, version, key).
-    errant: PagedVec<(NodeId, u8, u64, KeyId)>,
+    errant: ErrantList,
 }
 
 impl PromotionLedger {
     pub fn new(shards: usize) -> PromotionLedger {
-        PromotionLedger { shards: vec![ShardLedger::new(); shards], errant: PagedVec::default() }
+        PromotionLedger { shards: vec![ShardLedger::new(); shards], errant: ErrantList::default() }
     }
 
     /// Records an errant transaction.
     pub fn errant(&mut self, node: NodeId, shard: u8, version: u64, key: KeyId) {
-        if self.errant.len() < ERRANT_MAX {
-            self.errant.push((node, shard, version, key));
-        }
+        self.errant.push(Some(0), (node, shard, version, key));
     }
 
     /// Returns the recorded errant transactions, in order of discovery.
     pub fn errant_transactions(&self) -> impl Iterator<Item = Errant> + '_ {
-        self.errant.iter().map(|(node, shard, version, key)| {
-            let mut told = self.shards[usize::from(*shard)].acknowledged.iter();
-            Errant {
-                node: *node,
-                shard: *shard,
-                position: Position::of_version(*version),
-                key: *key,
-                acknowledged: told.any(|(other, _)| other == version),
-            }
-        })
+        self.errant.list(Some(self))
     }
 
     /// Records an acknowledged write. Returns `true` if it is already lost, because a newer epoch began at an

@@ -99,6 +99,13 @@ impl Incidents {
         self.0[incident as usize] += times;
     }
 
+    /// Returns the sum of two sets of counts.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn plus(self, other: Incidents) -> Incidents {
+        Incidents(std::array::from_fn(|kind| self.0[kind].saturating_add(other.0[kind])))
+    }
+
     pub fn times(&self, incident: Incident) -> u32 {
         self.0[incident as usize]
     }

@@ -9,7 +9,7 @@ use super::recent::Recent;
 use super::restores::Restores;
 use super::service::ServiceRecorder;
 use super::visibility::Visibility;
-use crate::durability::{Errant, PromotionLedger};
+use crate::durability::{Errant, ErrantList, PromotionLedger};
 use crate::limits::LimitLedger;
 use crate::transactions::{Effect, TransactionLedger};
 use faultline_check::history::{HISTORY_MAX, Operation};
@@ -21,7 +21,8 @@ use faultline_check::writes_behind::WritesBehind;
 use faultline_engine::{NodeId, PagedVec, SimDuration, SimTime};
 use faultline_service::settings::ServiceSettings;
 use faultline_workload::client_event::Completed;
-use faultline_workload::operation::{Cause, KeyId, OperationKind, Outcome, ServedBy, Versioned};
+use faultline_workload::data::{Carried, Kinds};
+use faultline_workload::operation::{Cause, KeyId, OperationId, OperationKind, Outcome, ServedBy, Versioned};
 
 /// A consistency violation detected when an operation completes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,6 +95,7 @@ pub struct Recorder {
     overtaken_by: Option<Witness>,
     /// The tracker of writes lost in failovers; `Some` for SQL clusters only.
     promotions: Option<PromotionLedger>,
+    errant: ErrantList,
     /// The order of writes accepted by a write-behind cache or an event log, if the design has one.
     behind: Option<WritesBehind>,
     /// Whether some rows live in a leaderless store although the cluster has SQL shards.
@@ -177,6 +179,7 @@ impl Recorder {
             siblings: Vec::new(),
             overtaken_by: None,
             promotions: shards.map(PromotionLedger::new),
+            errant: ErrantList::default(),
             has_rings_too: matches!(rows, Rows::OfShardsAndRings(_)),
             behind,
             history: None,
@@ -187,6 +190,20 @@ impl Recorder {
             copies: None,
             limits: Vec::new(),
             unchecked: 0,
+        }
+    }
+
+    /// Sets what the versions of each kind of data mean. Stores of counters and of siblings can stand beside
+    /// stores that order their writes.
+    #[doc(hidden)]
+    pub fn set_versions(&mut self, data: &Kinds, versions: Vec<Versions>) {
+        let counters = Carried::of((0..versions.len()).filter(|kind| versions[*kind] == Versions::Count));
+        if !counters.is_empty() {
+            self.acknowledged.set_counters(data.clone(), counters);
+            self.transactions.iter_mut().for_each(|ledger| ledger.set_counters(data.clone(), counters));
+        }
+        if versions.iter().any(|versions| *versions != Versions::Order) {
+            self.sessions = Sessions::of_kinds(data.clone(), versions);
         }
     }
 
@@ -234,6 +251,12 @@ impl Recorder {
         if let Some(service) = self.service.as_mut().filter(|_| self.has_only_views && kind.is_write()) {
             service.asked(key, now);
         }
+    }
+
+    /// Records that a delete was sent. Reads may see its effect before it is acknowledged.
+    #[doc(hidden)]
+    pub fn delete_invoked(&mut self, id: OperationId, key: KeyId) {
+        self.acknowledged.set_unsure_delete(key, id, true);
     }
 
     /// Records an intermediate step of a request. The step is checked for consistency, but not counted as a
@@ -371,6 +394,13 @@ impl Recorder {
     }
 
     fn remember(&mut self, done: &Completed, now: SimTime) {
+        if done.kind == OperationKind::Delete {
+            self.acknowledged.set_unsure_delete(
+                done.key,
+                done.id,
+                matches!(done.outcome, Outcome::Unknown(_)),
+            );
+        }
         let Some(history) = &mut self.history else {
             return;
         };
@@ -469,14 +499,19 @@ impl Recorder {
 
     /// Records that a SQL server discarded a transaction which no other server had.
     pub fn errant(&mut self, node: NodeId, shard: u8, version: u64, key: KeyId) {
-        if let Some(promotions) = &mut self.promotions {
-            promotions.errant(node, shard, version, key);
-        }
+        self.errant_of(Some(0), (node, shard, version, key));
+    }
+
+    /// Like [`errant`](Self::errant), for one of several databases. `first_shard` is the number of the
+    /// database's first shard among all shards, or `None` if its writes are not acknowledged to clients.
+    #[doc(hidden)]
+    pub fn errant_of(&mut self, first_shard: Option<u16>, errant: (NodeId, u8, u64, KeyId)) {
+        self.errant.push(first_shard, errant);
     }
 
     /// Returns the recorded errant transactions.
     pub fn errant_list(&self) -> impl Iterator<Item = Errant> + '_ {
-        self.promotions.iter().flat_map(PromotionLedger::errant_transactions)
+        self.errant.list(self.promotions.as_ref())
     }
 
     /// Records that keys moved from the SQL shard `source` to another shard.

@@ -7,6 +7,7 @@ use faultline_check::dependencies::{self, Findings, Transaction, TransactionOutc
 use faultline_engine::order::places_by;
 use faultline_engine::{PagedVec, SimDuration};
 use faultline_workload::client_event::Completed;
+use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::operation::{Cause, KeyId, Number, OperationId, OperationKind, Outcome, Versioned};
 use faultline_workload::transaction::{Access, TransactionEvent};
 use std::collections::BTreeSet;
@@ -52,6 +53,8 @@ pub struct TransactionLedger {
     /// The lowest value that any row has held, and that row's key.
     pub lowest: Option<(Number, KeyId)>,
     has_versions: bool,
+    /// The kinds of data that are counters, whose accesses are left out of the history.
+    counters: (Kinds, Carried),
     /// The accesses of the transaction whose end is reported next.
     reported: Vec<dependencies::Access>,
     /// The reads and writes so far of the non-transactional request that is about to complete.
@@ -73,6 +76,7 @@ impl TransactionLedger {
     pub fn new(keys: usize, has_versions: bool) -> TransactionLedger {
         TransactionLedger {
             has_versions,
+            counters: Default::default(),
             counts: TransactionCounts::default(),
             lowest: None,
             reported: Vec::new(),
@@ -83,6 +87,10 @@ impl TransactionLedger {
             effects: PagedVec::default(),
             earlier_repeats: None,
         }
+    }
+
+    pub(crate) fn set_counters(&mut self, data: Kinds, kinds: Carried) {
+        self.counters = (data, kinds);
     }
 
     /// Records a transaction event reported by a service or a script's client.
@@ -170,6 +178,11 @@ impl TransactionLedger {
     fn checkable(&mut self, access: Access) -> Option<dependencies::Access> {
         match access {
             _ if !self.has_versions => None,
+            Access::Read { key, .. } | Access::Write { key, .. }
+                if self.counters.1.has(self.counters.0.of(key)) =>
+            {
+                None
+            }
             Access::Read { key, seen } => {
                 let is_ambiguous = seen.value == 0
                     && seen.number.is_none()

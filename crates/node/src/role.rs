@@ -43,7 +43,7 @@ use faultline_sql::settings::SqlSettings;
 use faultline_sql::shard_proxy::ShardProxy;
 use faultline_workload::client::Client;
 use faultline_workload::heartbeat::Heartbeat;
-use faultline_workload::operation::{Cause, Put, Response};
+use faultline_workload::operation::{Cause, KeyId, Put, Response};
 
 /// The CPU time that the configuration service spends on each message.
 const CONTROL_SERVICE: SimDuration = SimDuration(20_000);
@@ -113,6 +113,15 @@ impl Role {
     /// workers, which no user waits for.
     pub fn awaited(&self, own: NodeId) -> Vec<NodeId> {
         crate::describe::node(self).awaited(own)
+    }
+
+    /// Returns whether a database server takes a row for its shard's own. `None` if it cannot tell, and for
+    /// other roles.
+    pub fn claims(&self, key: KeyId) -> Option<bool> {
+        match self {
+            Role::MySql(server) => server.claims(key),
+            _ => None,
+        }
     }
 
     pub fn as_broker(&self) -> Option<&Broker> {

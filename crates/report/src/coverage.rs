@@ -82,6 +82,12 @@ enum Cause {
     /// Workers or a change-data-capture connector republish the events, and may have duplicated or dropped
     /// some.
     Republished,
+    /// A part is behind a database that does not pass on the rows which it gets by replication.
+    BehindCopy,
+    /// A store of counters stands beside stores whose transactions are checked.
+    Counters,
+    /// A store of counters has served stale reads, whose age is only known to be at least that measured.
+    StaleCounts,
 }
 
 /// Returns the components where a lost write to these kinds of data would go undetected, with the reason.
@@ -142,6 +148,28 @@ pub(crate) fn unjudged_copies(run: &ClusterRun) -> Option<Unjudged> {
         copies.contains(part) && matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter)
     });
     summarize(design, counters.map(|(part, _)| (Cause::CounterCopy, part)))
+}
+
+/// Describes the stores and indexes that are wired behind a copy, and do not get its replicated rows.
+pub(crate) fn unjudged_chains(design: &Design) -> Option<Unjudged> {
+    let replicated = design.not_passed_on().filter(|(wire, _)| wire.meaning == Meaning::Replicates);
+    let behind = replicated.flat_map(|(_, behind)| behind);
+    let parts = behind.flat_map(|part| design.downstream_of(part).into_iter().chain([part]));
+    let stores = parts.filter(|part| design.is_store(*part) || design.kind_of(*part).is_index());
+    summarize(design, stores.map(|part| (Cause::BehindCopy, part)))
+}
+
+/// Describes the stores of counters that have served stale reads.
+pub(crate) fn unjudged_ages(run: &ClusterRun) -> Option<Unjudged> {
+    let design = &run.blueprint().design;
+    let is_stale = |part: &usize| design.keeps_counters(*part) && run.store_figures(*part).stale_reads > 0;
+    summarize(design, design.records().into_iter().filter(is_stale).map(|part| (Cause::StaleCounts, part)))
+}
+
+/// Describes the sources of truth whose rows are counters, which the isolation check leaves out.
+pub(crate) fn unjudged_counters(design: &Design) -> Option<Unjudged> {
+    let counters = design.records().into_iter().filter(|part| design.keeps_counters(*part));
+    summarize(design, counters.map(|part| (Cause::Counters, part)))
 }
 
 /// Describes the stores, indexes and third-party providers that receive aggregated sums unchecked, because
@@ -228,6 +256,9 @@ fn summarize(design: &Design, causes: impl Iterator<Item = (Cause, usize)>) -> O
             Cause::Totals => text!("promise.unjudged.totals", parts),
             Cause::FurtherAggregator => text!("promise.unjudged.further-aggregator", parts),
             Cause::SumCopy => text!("promise.unjudged.sum-copy", parts),
+            Cause::BehindCopy => text!("promise.unjudged.not-passed-on", parts),
+            Cause::StaleCounts => text!("promise.unjudged.stale-counts", parts),
+            Cause::Counters => text!("promise.unjudged.counter-transactions", parts),
             Cause::Republished => text!("promise.unjudged.republished", parts),
         }
     };

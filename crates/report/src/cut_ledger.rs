@@ -1,6 +1,6 @@
 //! Reports the outcome of the writes accepted during a network partition, as tables and text.
 
-use super::space_time::of_run::value;
+use super::space_time::of_run::value_of;
 use super::space_time::svg::seconds;
 use faultline_check::history::Operation;
 use faultline_check::split::{Accepted, Store, WriteOutcome, judge};
@@ -61,7 +61,11 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
     let run = lookback.cluster();
 
     let is_lost = |operation: &Operation| {
-        run.recorder().is_lost(usize::from(operation.shard), operation.result.version)
+        // An operation has the number of its shard within its database. The recorder numbers all shards.
+        let records = &run.blueprint().records;
+        let first = records.of(operation.key).and_then(|part| records.first_shard(part)).unwrap_or(0);
+        run.blueprint().ring_of(operation.key).is_none()
+            && run.recorder().is_lost(usize::from(first + operation.shard), operation.result.version)
     };
     // A partition also loses writes not yet replicated when it began, and writes that the old primary accepts
     // before it learns of the new one.
@@ -80,8 +84,12 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
         }
         _ => None,
     };
-    let store = Store { is_lost: &is_lost, siblings: &keeps_siblings, counts: run.has_counters() };
-    let writes = judge(writes, &store);
+    let store = Store { is_lost: &is_lost, siblings: &keeps_siblings, counts: false };
+    let mut writes = judge(writes, &store);
+    // A counter keeps every change.
+    for write in writes.iter_mut().filter(|write| run.blueprint().has_counters(write.operation.key)) {
+        write.fate = if write.fate == WriteOutcome::Lost { WriteOutcome::Lost } else { WriteOutcome::Kept };
+    }
     let mut sides = match session.script().fault(number).map(|fault| &fault.fault) {
         Some(FaultSpec::Partition { groups }) => groups.iter().map(|group| group.describe()).collect(),
         Some(FaultSpec::OneWayCut { from, to }) => vec![from.describe(), to.describe()],
@@ -95,7 +103,7 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
             seconds(operation.completed.unwrap_or(operation.invoked).0, 6),
             side(&sides, write.side).to_string(),
             names.name(operation.key),
-            value(run, operation.id.0),
+            value_of(run, operation.key, operation.id.0),
             words(write.fate).to_string(),
         ]
     };

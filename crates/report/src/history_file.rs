@@ -7,8 +7,8 @@
 //!
 //! - `client` and `op` (its number at that client) identify the operation in every cluster.
 //! - `value`: a write stores its own id, `client` times 2^40 plus `op`, so
-//!   that a read identifies the write that it saw. `null` if the key had never been written, or
-//!   if a read returned nothing. In a ring of counters a read's value is the count, and an
+//!   that a read identifies the write that it saw. `null` if a read returned nothing, because
+//!   the row was never written or was deleted. In a ring of counters a read's value is the count, and an
 //!   increment's or decrement's is its id; of siblings a read names the one with the latest time stamp.
 //! - `version` orders the writes of one key as the cluster itself did; `null` where none is known.
 //! - `outcome`: `ok`, `failed` (surely not done) or `unknown` (it may have happened), with its

@@ -25,6 +25,7 @@ pub mod for_page;
 pub mod history_check;
 pub mod history_file;
 mod history_notes;
+mod linearize;
 pub mod markdown;
 mod markup;
 pub mod outcome;
@@ -40,6 +41,8 @@ pub mod series_file;
 pub mod service;
 pub mod space_time;
 pub mod storage;
+#[doc(hidden)]
+pub mod stores;
 pub mod table;
 pub mod transactions;
 pub mod verdict;

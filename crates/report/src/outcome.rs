@@ -44,7 +44,7 @@ pub struct Series {
 
 #[derive(Serialize)]
 struct Outcome {
-    report: RunReport,
+    report: crate::stores::DetailedReport,
     story: Vec<StoryLine>,
     remedies: Vec<Remedies>,
     step_ms: f64,
@@ -71,7 +71,7 @@ pub fn outcome(scenario: Scenario, seed: Option<u64>) -> Result<String, Scenario
     let buckets = session.clusters().iter().map(|run| run.buckets().len()).max().unwrap_or(0);
     let group = buckets.div_ceil(POINTS_MAX).max(1);
     let outcome = Outcome {
-        report: RunReport::of(&session, None, None),
+        report: RunReport::of(&session, None, None).detailed(&session),
         story,
         remedies: session.clusters().iter().map(|run| Remedies::of(&figures(&session, run))).collect(),
         step_ms: session.bucket().as_ms_f64() * group as f64,

@@ -5,7 +5,7 @@
 //! | promise | covers |
 //! |---|---|
 //! | `no-acknowledged-write-lost`, `each-effect-once` | every acknowledged write |
-//! | `one-primary` | every write that the primary of a database or a memory store acknowledged to a user |
+//! | `one-primary` | every write that the primary of a database or a memory store confirmed, also in a copy |
 //! | `never-older-than` | every successful read of a row |
 //! | `linearizable` | every read and write of a row |
 //! | `every-view-counted-once` | every acknowledged view |
@@ -21,16 +21,13 @@
 
 use crate::copies::CopiesReport;
 use crate::coverage::{
-    Unjudged, unjudged_copies, unjudged_events, unjudged_reads, unjudged_sums, unjudged_transactions,
-    unjudged_writes, unrecorded_operations,
+    Unjudged, unjudged_ages, unjudged_chains, unjudged_copies, unjudged_counters, unjudged_events,
+    unjudged_reads, unjudged_sums, unjudged_transactions, unjudged_writes, unrecorded_operations,
 };
+use crate::linearize::{Linearized, linearize};
 use crate::verdict::Verdict;
 use crate::view_promises::{Exceptions, lost_views, miscounted_views};
-use faultline_check::calls::Call;
 use faultline_check::dependencies::Level;
-use faultline_check::history::{HISTORY_MAX, Operation};
-use faultline_check::linearizability::search::Limits;
-use faultline_check::linearizability::{HistoryVerdict, Object, check};
 use faultline_check::violation::{Broken, Violation};
 use faultline_cluster::copies::CopyNow;
 use faultline_cluster::run::ClusterRun;
@@ -39,20 +36,18 @@ use faultline_measure::recorder::Counts;
 use faultline_quantity::Unit;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::requests::programs;
-use faultline_scenario::schema::{Scenario, VersionsMode, WorkloadSection};
+use faultline_scenario::schema::{Scenario, WorkloadSection};
 use faultline_session::schedule::FaultSchedule;
 use faultline_session::transaction_words::{anomaly_name, describe_cycle, row_name};
 use faultline_texts::text;
-use faultline_workload::operation::DERIVED;
 use serde::{Deserialize, Serialize};
 
 /// Margin by which a second's failure rate must exceed the rate before the faults, for the system to count as
 /// not yet recovered.
 const FAILING_SHARE_MORE: f64 = 0.01;
-/// Limits for one linearizability check. They are low because a fault search runs hundreds of checks.
-const LIMITS: Limits = Limits { steps: 2_000_000, bytes: 64 << 20 };
 
 /// The result of checking a guarantee, such as "no lost writes", against a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -132,14 +127,11 @@ fn misfit_under(
             only_writes.then(|| NoTraffic(text!("promise.misfit.no-reads")))
         }
         Promise::OnePrimary => {
-            let is_answered_by_primary = |data: &str| {
-                let has_primary = |store: &usize| match &design.parts[*store].content {
-                    Content::Cache(cache) => cache.replica,
-                    content => matches!(content, Content::Database(_)),
-                };
-                !design.is_written_later(data) && design.sources_of(data).iter().any(has_primary)
+            let has_primary = |part: &usize| match &design.parts[*part].content {
+                Content::Cache(cache) => cache.replica && design.is_store(*part),
+                content => matches!(content, Content::Database(_)),
             };
-            (!design.kinds(workload).any(is_answered_by_primary))
+            (!design.reached().iter().any(has_primary))
                 .then(|| CoversNothing(text!("promise.misfit.no-primary")))
         }
         Promise::StoresAgree if unjudged_sums(design).is_some() => None,
@@ -202,7 +194,13 @@ fn unjudged(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> Optio
         Promise::EveryViewCountedOnce => {
             unjudged_events(&run.blueprint().design, !script.faults().is_empty())
         }
+        Promise::StoresAgree if let Some(chained) = unjudged_chains(&run.blueprint().design) => Some(chained),
         Promise::StoresAgree if !script.faults().is_empty() => unjudged_copies(run),
+        Promise::Serializable | Promise::SnapshotIsolation
+            if let Some(counters) = unjudged_counters(&run.blueprint().design) =>
+        {
+            Some(counters)
+        }
         Promise::EachEffectOnce if run.has_dropped_effects() => {
             Some(Unjudged::because(text!("promise.unjudged.too-long")))
         }
@@ -210,6 +208,13 @@ fn unjudged(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> Optio
             Some(Unjudged::because(text!("promise.unjudged.redeliveries", count)))
         }
         Promise::NoAcknowledgedWriteLost | Promise::EachEffectOnce => Unjudged::in_run(run, unjudged_writes),
+        // A count does not say which changes it lacks, so the age of a stale one is only a lower bound.
+        Promise::NeverOlderThan { ms }
+            if ms < run.world().now().as_ms_f64()
+                && let Some(counters) = unjudged_ages(run) =>
+        {
+            Some(counters)
+        }
         Promise::NeverOlderThan { .. } => Unjudged::in_run(run, unjudged_reads),
         Promise::Linearizable => Unjudged::in_run(run, unrecorded_operations),
         Promise::Serializable
@@ -269,6 +274,12 @@ impl PromiseStatus {
                     None => counted(lost, |count| text!("promise.found.lost", count)),
                 }
             }
+            Promise::Linearizable | Promise::NeverOlderThan { .. }
+                if !recorder.has_reads
+                    && recorder.scans.count() + recorder.tops.count() + recorder.joins.count() > 0 =>
+            {
+                covers_nothing(text!("promise.found.only-queries"))
+            }
             Promise::Linearizable => linearizable(run),
             Promise::NeverOlderThan { ms } => {
                 let age = recorder.stale_age_max.as_ms_f64();
@@ -300,6 +311,7 @@ impl PromiseStatus {
                 (CopiesReport { missing: missing @ 1.., .. }, _) => {
                     counted(missing, |count| text!("promise.found.copies-lack", count))
                 }
+                (_, 0) if let Some(lacking) = behind_copy(run) => lacking,
                 (_, 0) => measured(0.0, false, text!("promise.found.copies-complete").to_string()),
                 (_, diverged) => counted(diverged, |count| text!("promise.found.diverged", count)),
             },
@@ -342,6 +354,32 @@ impl PromiseStatus {
             }
         }
     }
+}
+
+/// Returns the violation of `stores-agree` by a store that is wired behind a copy, and lacks the rows that the
+/// copy has got by replication.
+fn behind_copy(run: &ClusterRun) -> Option<PromiseStatus> {
+    let (design, copies) = (&run.blueprint().design, run.copies());
+    design.not_passed_on().filter(|(wire, _)| wire.meaning == Meaning::Replicates).find_map(
+        |(wire, behind)| {
+            let key = |part: usize| design.parts[part].key.as_str();
+            let keeps_rows = |part: &usize| design.is_store(*part) || design.kind_of(*part).is_index();
+            let is_fed_otherwise = |part: &usize| design.callers_of(*part).any(|caller| caller != wire.to);
+            let lacking = behind.into_iter().filter(keeps_rows).find(|part| !is_fed_otherwise(part))?;
+            let copy = copies
+                .iter()
+                .find(|copy| (copy.part, copy.via) == (wire.to, Some(wire.from)) && copy.applied > 0)?;
+            Some(counted(copy.applied, |count| {
+                text!(
+                    "promise.found.not-passed-on",
+                    count,
+                    parts = key(lacking),
+                    store = key(wire.to),
+                    writer = key(wire.from)
+                )
+            }))
+        },
+    )
 }
 
 /// Returns whether users' writes are events for aggregation, and at least one was acknowledged.
@@ -472,46 +510,16 @@ pub(crate) fn without_answers(run: &ClusterRun) -> PromiseStatus {
     undecided(Unjudged::because(text!("promise.unjudged.no-answer")))
 }
 
-/// Checks a run's rows for linearizability as registers. If the check cannot be done, a stale read counts as
-/// a violation, and otherwise the result is inconclusive.
+/// Checks a run's rows for linearizability. If some cannot be checked, a stale read counts as a violation, and
+/// otherwise the result is inconclusive.
 fn linearizable(run: &ClusterRun) -> PromiseStatus {
-    let by_stale_reads = |reason: &str| match run.recorder().counts.stale_reads {
-        0 => undecided(Unjudged::because(reason)),
-        stale => counted(stale, |count| text!("promise.found.stale", count)),
-    };
-    let blueprint = run.blueprint();
-    let has_siblings =
-        blueprint.design.record_ring().is_some_and(|ring| ring.versions == VersionsMode::Siblings);
-    if blueprint.traffic.counts || blueprint.design.has_counters() || has_siblings {
-        return by_stale_reads(text!("promise.unjudged.no-registers"));
+    let Linearized { violated, at, unchecked } = linearize(run);
+    match (violated, unchecked, run.recorder().counts.stale_reads) {
+        (0, None, _) => measured(0.0, false, text!("promise.found.order").to_string()),
+        (0, Some(reason), 0) => undecided(Unjudged::because(reason)),
+        (0, Some(_), stale) => counted(stale, |count| text!("promise.found.stale", count)),
+        _ => PromiseStatus { at, ..counted(violated, |count| text!("promise.found.no-order", count)) },
     }
-    if run.recorder().history().count() >= HISTORY_MAX {
-        return by_stale_reads(text!("promise.unjudged.too-long"));
-    }
-    // Values derived by workers have no matching client write.
-    let is_explained = |(_, operation): &(usize, Operation)| {
-        operation.kind.is_write() || operation.result.value & DERIVED == 0
-    };
-    let calls: Vec<Call> = run
-        .history()
-        .enumerate()
-        .filter(is_explained)
-        .filter_map(|(place, operation)| operation.call(place))
-        .collect();
-    let Ok(rows) = check(&calls, Object::Register, LIMITS) else {
-        return by_stale_reads(text!("promise.unjudged.no-registers"));
-    };
-    let violated = || rows.iter().filter(|row| row.verdict == HistoryVerdict::Violated);
-    if violated().next().is_none() && rows.iter().any(|row| row.verdict == HistoryVerdict::Unknown) {
-        return by_stale_reads(text!("promise.unjudged.too-long"));
-    }
-    let at = violated().filter_map(|row| calls[row.stuck? as usize].returned).min().map(SimTime);
-    let rows = violated().count() as u64;
-    let words = |count| match rows {
-        0 => text!("promise.found.order").to_string(),
-        _ => text!("promise.found.no-order", count),
-    };
-    PromiseStatus { at, ..counted(rows, words) }
 }
 
 /// Returns the recovery time in ms: from the end of the last fault (or its start, if it never ends) to the

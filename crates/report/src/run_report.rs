@@ -21,8 +21,6 @@ use faultline_measure::effort::Effort;
 use faultline_measure::forecast::Forecast;
 use faultline_measure::latency::LatencySummary;
 use faultline_measure::load::Hottest;
-use faultline_ring::token_ring::coefficient_of_variation;
-use faultline_scenario::names::NodeRole;
 use faultline_session::Session;
 use faultline_session::behaviour::BEHAVIOUR;
 use faultline_session::bill::{effort, tables};
@@ -54,6 +52,7 @@ pub struct RunReport {
     pub events_per_second: Option<f64>,
     /// The replayed traffic recording, or `None` for generated traffic.
     pub workload: Option<RecordingReport>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub clusters: Vec<ClusterReport>,
     pub faults: Vec<FaultReport>,
     /// The results of the scenario's checks, for each cluster.
@@ -88,6 +87,7 @@ pub struct ClusterReport {
     pub name: String,
     pub kind: &'static str,
     /// The metrics of each part of the design, keyed by name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub parts: BTreeMap<String, PartReport>,
     pub trace_hash: String,
     pub events: u64,
@@ -172,7 +172,8 @@ pub struct ClusterReport {
     pub script: Option<ScriptReport>,
     /// Maximum replication lag in ms, or `None` if the design has no replicas that can lag.
     pub replication_lag_ms_max: Option<f64>,
-    /// Each node's share of the token ring at the end of the run; `None` without a ring.
+    /// Each node's share of its token ring at the end of the run, with the largest coefficient of variation of
+    /// any ring; `None` without a ring.
     pub ownership: Option<OwnershipReport>,
     pub cost: CostReport,
     /// The forecast of the cluster's needs under higher load.
@@ -366,7 +367,7 @@ impl RunReport {
         }
     }
 
-    /// Serializes the report as `--json` prints it.
+    /// Serializes the report. `--json` prints the [`detailed`](Self::detailed) one.
     pub fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("a report has text keys and plain values only")
     }
@@ -460,7 +461,7 @@ impl ClusterReport {
             recovery_point_ms_max: summary.recovery_point_ms_max,
             recovery_time_ms_max: summary.recovery_time_ms_max,
             retries: summary.retries,
-            false_convictions: run.blueprint().design.ring().is_some().then(|| run.false_convictions()),
+            false_convictions: run.blueprint().design.rings().next().map(|_| run.false_convictions()),
             storage: StorageReport::of(run),
             service: ServiceReport::of(run, session.now()),
             transactions: TransactionsReport::of(run),
@@ -476,18 +477,11 @@ impl ClusterReport {
 }
 
 fn ownership(run: &ClusterRun) -> Option<OwnershipReport> {
-    let ring = run.ring()?;
-    let directory = &run.blueprint().directory;
-    let nodes = directory.seats.iter().zip(&directory.names);
-    let names = nodes.filter(|(seat, _)| matches!(seat.post, NodeRole::RingNode(_)));
-    let names: Vec<String> = names.map(|(_, name)| name.clone()).collect();
-    let shares = ring.shares(names.len());
-    let named = names.into_iter().zip(shares).enumerate();
-    let members = named.filter(|(node, _)| ring.tokens_of(*node as u16) > 0);
-    let nodes: Vec<OwnedShare> = members.map(|(_, (node, share))| OwnedShare { node, share }).collect();
-    let shares: Vec<f64> = nodes.iter().map(|node| node.share).collect();
-    let coefficient_of_variation = coefficient_of_variation(&shares);
-    Some(OwnershipReport { nodes, coefficient_of_variation })
+    let rings = run.blueprint().design.rings().filter_map(|(part, _)| super::stores::ownership(run, part));
+    rings.reduce(|all, ring| OwnershipReport {
+        nodes: [all.nodes, ring.nodes].concat(),
+        coefficient_of_variation: all.coefficient_of_variation.max(ring.coefficient_of_variation),
+    })
 }
 
 fn staleness(session: &Session, run: &ClusterRun) -> Staleness {

@@ -2,6 +2,7 @@
 
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::status::{StorageCounts, StorageStatus};
+use faultline_engine::NodeId;
 use serde::Serialize;
 
 /// Metrics over all LSM trees of a leaderless store, each counted since its node last started.
@@ -31,8 +32,11 @@ pub struct StorageReport {
 impl StorageReport {
     /// Builds the storage report, or returns `None` if the cluster has no LSM trees.
     pub fn of(run: &ClusterRun) -> Option<StorageReport> {
-        let stores: Vec<StorageStatus> =
-            run.world().node_ids().filter_map(|node| run.node(node).storage()).collect();
+        StorageReport::of_nodes(run, run.world().node_ids())
+    }
+
+    pub(crate) fn of_nodes(run: &ClusterRun, nodes: impl Iterator<Item = NodeId>) -> Option<StorageReport> {
+        let stores: Vec<StorageStatus> = nodes.filter_map(|node| run.node(node).storage()).collect();
         if stores.is_empty() {
             return None;
         }

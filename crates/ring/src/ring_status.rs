@@ -1,8 +1,8 @@
 //! Ring status: whether each node is joining, a member, leaving or outside the ring, as learned by gossip.
 //!
 //! Cassandra gossips a node's status with its tokens (4.1: `ApplicationState.STATUS`, `TOKENS`:
-//! bootstrapping, normal, leaving, left), and every node derives its own ring from these. Only a node itself
-//! writes its status, and a status is only replaced by a newer one, so statuses merge in any order. They are
+//! bootstrapping, normal, leaving, left), and every node derives its own ring from these. A node writes its
+//! own status, unless it has died in the middle of a change (`ring_node/silence.rs`). A status is only replaced by a newer one, so statuses merge in any order. They are
 //! piggybacked on every gossip message. A status also names the ring version that the node has adopted, so
 //! that nodes can wait for each other, as Cassandra's do with schema versions
 //! (`MigrationCoordinator.awaitSchemaRequests`).
@@ -91,8 +91,8 @@ pub struct RingStatus {
     pub tokens: u64,
     /// The dead node whose tokens this node is taking over, or `None` if it is not a replacement.
     pub replaces: Option<u16>,
-    /// The nodes that this node has replaced, each with the change's `order`. A replaced node that returns is
-    /// no longer a member.
+    /// The nodes that this node has replaced, each with the lowest `order` at which it can join again. A
+    /// replaced node that returns is no longer a member.
     pub displaced: Option<Rc<Vec<(u16, u32)>>>,
     /// Version of the progress fields `agreed` and `received`.
     pub notes: u32,
@@ -113,6 +113,20 @@ impl RingStatus {
             (Step::Joining | Step::TakingOver, Some(_)) => Some(Move::Replace),
             (Step::Leaving | Step::HandingOver, _) => Some(Move::Leave),
             (Step::Out | Step::In, _) => None,
+        }
+    }
+
+    /// Takes back the change in progress.
+    pub(crate) fn cancel(&mut self) {
+        (self.step, self.replaces) = (if self.step.is_member() { Step::In } else { Step::Out }, None);
+    }
+
+    /// Completes the change in progress.
+    pub(crate) fn complete(&mut self) {
+        self.step = if self.step.is_member() { Step::Out } else { Step::In };
+        if let Some(dead) = self.replaces.take() {
+            // A node that was only cut off may have begun a change of the same order meanwhile.
+            Rc::make_mut(self.displaced.get_or_insert_default()).push((dead, self.order + 1));
         }
     }
 

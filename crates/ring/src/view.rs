@@ -218,7 +218,8 @@ impl Atlas {
     pub fn view(&self, places: &RingStatuses) -> Rc<View> {
         let same = |view: &&Rc<View>| {
             let mut both = view.places.iter().zip(places.iter());
-            Rc::ptr_eq(&view.places, places) || both.all(|(one, other)| one.count == other.count)
+            let version = |status: &RingStatus| (status.count, status.order, status.step);
+            Rc::ptr_eq(&view.places, places) || both.all(|(one, other)| version(one) == version(other))
         };
         let known = self.views.borrow().iter().find(same).map(Rc::clone);
         known.unwrap_or_else(|| {

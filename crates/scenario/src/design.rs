@@ -186,7 +186,7 @@ impl Design {
             !(kind == Kind::Users || kind.is_store() || kind.is_counting())
         };
         let is_of_system = |part: &Part| part.prefix.is_empty() && !is_added(part);
-        match (self.ring(), self.sql()) {
+        match (self.rings().next(), self.databases().next()) {
             _ if self.kind != "design" => self.kind,
             _ if !self.parts.iter().all(is_of_system) => "design",
             (Some(_), _) => "gossip_ring",
@@ -309,9 +309,10 @@ impl Design {
         }
     }
 
-    /// Returns the settings of the design's source of truth if that store is a ring.
-    pub fn record_ring(&self) -> Option<&RingSection> {
-        match &self.parts[self.record()?].content {
+    /// Returns the settings of a part if it is a ring.
+    #[doc(hidden)]
+    pub fn ring_at(&self, part: usize) -> Option<&RingSection> {
+        match &self.parts[part].content {
             Content::Ring(ring) => Some(ring),
             _ => None,
         }
@@ -333,28 +334,10 @@ impl Design {
         })
     }
 
-    /// Returns the part index of the ring that is the source of truth, or else of the first ring.
-    pub fn main_ring(&self) -> Option<usize> {
-        let record = self.record();
-        let mut rings = self.rings().map(|(place, _)| place);
-        rings.clone().find(|place| Some(*place) == record).or_else(|| rings.next())
-    }
-
-    /// Returns the part index of the database that is the source of truth, or else of the first database.
-    pub fn main_database(&self) -> Option<usize> {
-        let record = self.record();
-        let mut databases = self.databases().map(|(place, _)| place);
-        databases.clone().find(|place| Some(*place) == record).or_else(|| databases.next())
-    }
-
-    pub fn ring(&self) -> Option<&RingSection> {
-        let main = self.main_ring()?;
-        self.rings().find(|(place, _)| *place == main).map(|(_, ring)| ring)
-    }
-
-    pub fn sql(&self) -> Option<&SqlSection> {
-        let main = self.main_database()?;
-        self.databases().find(|(place, _)| *place == main).map(|(_, sql)| sql)
+    /// Returns the ring in which the design's counting service keeps its counts, with its part index.
+    #[doc(hidden)]
+    pub fn ring_of_counts(&self) -> Option<(usize, &RingSection)> {
+        self.rings().find(|_| self.counting.is_some())
     }
 
     /// Returns the settings of the design's counting service, if it has one.
@@ -362,11 +345,17 @@ impl Design {
         self.counting.as_deref()
     }
 
-    /// Returns whether the design's source of truth is a ring of replicated counters (G-counter or
-    /// PN-counter).
-    pub fn has_counters(&self) -> bool {
-        self.record_ring()
+    /// Returns whether a part is a ring of replicated counters (G-counter or PN-counter).
+    #[doc(hidden)]
+    pub fn keeps_counters(&self, part: usize) -> bool {
+        self.ring_at(part)
             .is_some_and(|ring| matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter))
+    }
+
+    /// Returns whether every source of truth is a ring of replicated counters.
+    pub fn has_counters(&self) -> bool {
+        let records = self.records();
+        !records.is_empty() && records.into_iter().all(|part| self.keeps_counters(part))
     }
 
     /// Returns the client numbers (from 1) of each users part. A workload group's clients go to the parts

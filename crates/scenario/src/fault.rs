@@ -3,6 +3,8 @@
 //! A fault names nodes, zones or roles. Every cluster of a run gets the same schedule and applies the faults
 //! that match: a crash of `ring-1` has no effect on a cluster without that node, and the run reports this.
 
+pub(crate) mod database;
+
 use super::limits::*;
 use super::names::ring_node_number;
 use faultline_engine::Distribution;
@@ -114,7 +116,8 @@ impl AdminOperation {
 /// The kind and parameters of a fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case", deny_unknown_fields)]
+#[serde(remote = "Self", rename_all = "snake_case", deny_unknown_fields)]
+#[cfg_attr(not(target_arch = "wasm32"), schemars(!remote, transform = database::add_to_schema))]
 pub enum FaultSpec {
     /// The machine dies and is silent. It loses its memory and all data that it had not synced or sent; it restarts
     /// when the fault is lifted.
@@ -325,6 +328,13 @@ pub enum FaultSpec {
         /// The name of the server to remove.
         node: String,
     },
+    /// A fault on a shard that acts on one database only. A file has the field `database` beside `shard`.
+    #[serde(skip)]
+    OnDatabase {
+        /// The key of the database's part.
+        database: String,
+        fault: Box<FaultSpec>,
+    },
 }
 
 /// Collects the node selectors of a fault, by shared (`iter`) or mutable (`iter_mut`) reference.
@@ -366,6 +376,7 @@ macro_rules! selectors {
             | FaultSpec::Leave { .. }
             | FaultSpec::Replace { .. }
             | FaultSpec::RemoveVoter { .. }
+            | FaultSpec::OnDatabase { .. }
             | FaultSpec::Promote { .. } => Vec::new(),
         }
     };
@@ -454,6 +465,9 @@ impl FaultSpec {
             FaultSpec::Leave { node } => text!("said.fault.leave", node),
             FaultSpec::Replace { node, by } => text!("said.fault.replace", node, by),
             FaultSpec::Promote { node } => text!("said.fault.promote", node),
+            FaultSpec::OnDatabase { database, fault } => {
+                text!("said.fault.on_database", fault = fault.describe(), database)
+            }
         }
     }
 
@@ -496,13 +510,14 @@ impl FaultSpec {
             FaultSpec::ClockDrift { .. } => "clock_drift",
             FaultSpec::ElectionTimeout { .. } => "election_timeout",
             FaultSpec::RemoveVoter { .. } => "remove_voter",
+            FaultSpec::OnDatabase { fault, .. } => fault.name(),
         }
     }
 
     /// Returns whether the fault is instantaneous, and so has no duration.
     pub fn is_instant(&self) -> bool {
         matches!(
-            self,
+            self.without_database(),
             FaultSpec::Restart { .. }
                 | FaultSpec::Recount {}
                 | FaultSpec::Rebalance {}
@@ -526,6 +541,7 @@ impl FaultSpec {
             FaultSpec::Join { node } => Some((AdminOperation::Join, numbered(node))),
             FaultSpec::Leave { node } => Some((AdminOperation::Leave, numbered(node))),
             FaultSpec::Replace { by, .. } => Some((AdminOperation::Replace, numbered(by))),
+            FaultSpec::OnDatabase { fault, .. } => fault.operation(),
             FaultSpec::Crash { .. }
             | FaultSpec::Kill { .. }
             | FaultSpec::Restart { .. }

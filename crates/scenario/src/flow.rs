@@ -147,13 +147,31 @@ impl Design {
 
     // The source of truth.
 
-    /// Returns the design's source of truth. If kinds of data have different sources, returns that of the
-    /// first kind.
-    pub fn record(&self) -> Option<usize> {
+    /// Returns every part that is the source of truth for some data. For a counting service, that is the store
+    /// of its counts.
+    #[doc(hidden)]
+    pub fn records(&self) -> BTreeSet<usize> {
         if self.service().is_some() {
-            return (0..self.parts.len()).find(|part| self.is_store(*part));
+            return (0..self.parts.len()).find(|part| self.is_store(*part)).into_iter().collect();
         }
-        self.named_kinds().find_map(|data| self.record_of(data))
+        self.named_kinds().filter_map(|data| self.record_of(data)).collect()
+    }
+
+    /// Returns the wires that bring replicated or derived rows to a database whose connector does not pass them
+    /// on, each with the parts behind the connector that miss these rows.
+    #[doc(hidden)]
+    pub fn not_passed_on(&self) -> impl Iterator<Item = (&Wire, Vec<usize>)> {
+        let is_made = |wire: &&Wire| {
+            matches!(wire.meaning, Meaning::Replicates | Meaning::Derives) && self.has_connector(wire.to)
+        };
+        self.wires.iter().filter(is_made).filter_map(|made| {
+            let is_fed_too =
+                |part: usize| part == made.from || self.called_by(made.from).any(|wire| wire.to == part);
+            let behind = self
+                .called_by(made.to)
+                .filter(|wire| wire.meaning != Meaning::Invalidates && !is_fed_too(wire.to));
+            Some((made, Vec::from_iter(behind.map(|wire| wire.to)))).filter(|(_, behind)| !behind.is_empty())
+        })
     }
 
     /// Returns the source of truth for a kind of data: the first store that requests reach. A service may

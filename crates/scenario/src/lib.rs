@@ -16,6 +16,7 @@ mod active_parts;
 pub mod aggregation;
 #[cfg(not(target_arch = "wasm32"))]
 mod choices;
+mod compat;
 mod cost_schema;
 pub mod design;
 mod design_schema;

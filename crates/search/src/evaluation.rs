@@ -105,7 +105,7 @@ pub(super) fn weigh_pair(
     let both = Remedy {
         label: text!("search.remedy.pair", first = label, second = second.label),
         change: format!("{change}; {}", second.change),
-        scenario: Scenario { faults: faults.clone(), ..second.scenario },
+        scenario: Scenario { faults: changed.with_operations(faults), ..second.scenario },
     };
     Some(evaluate(request, both).0)
 }
@@ -165,7 +165,8 @@ fn evaluate(
         None => {
             let verdict =
                 text!("search.remedy.breaks", harm = standing.said) + &failure_cause(request.promise, run);
-            (false, verdict, Some(scenario.faults.clone()))
+            let operations = SearchSetup::new(&further).map_or(0, |setup| setup.scenario.faults.len());
+            (false, verdict, Some(scenario.faults.iter().skip(operations).cloned().collect()))
         }
         Some(Err(error)) => (false, error.to_string(), None),
         Some(Ok(mut alone)) => {
@@ -174,8 +175,11 @@ fn evaluate(
             let verdict = match obstacle {
                 Some(other) if other.is_empty() => text!("search.calm").to_string(),
                 Some(other) => {
-                    let broken =
-                        finished(Scenario { faults: other.clone(), ..scenario.clone() }, 0).expect(VALID);
+                    let broken = finished(
+                        Scenario { faults: alone.search.stage().with_operations(other), ..scenario.clone() },
+                        0,
+                    )
+                    .expect(VALID);
                     text!("search.remedy.only-this", steps = steps(alone.search.stage(), other))
                         + &failure_cause(request.promise, &broken.clusters()[0])
                 }

@@ -162,7 +162,7 @@ impl Finding {
 impl Break {
     /// Re-runs a fault schedule that broke the guarantee, from the start, and collects the evidence.
     pub(super) fn of(setup: &SearchSetup, faults: &Schedule) -> Break {
-        let mut scenario = Scenario { faults: faults.clone(), ..setup.scenario.clone() };
+        let mut scenario = setup.scenario_with(faults);
         let mut session = Session::open(scenario.clone(), None, Vec::new(), None)
             .expect("the search setup allows these faults");
         let since = broken_since(setup.promise, &mut session);
@@ -195,6 +195,7 @@ impl Break {
             0 => text!("search.broken.calm", harm),
             count => text!("search.broken", count, harm, steps = steps(setup, faults)),
         };
+        let sentence = setup.during_operations(sentence);
         scenario.question = shortened(&sentence);
         session.seek(at);
         let address = address(scenario.clone(), Some((at, session.trace_hash())));
@@ -218,8 +219,7 @@ impl Break {
 impl Closest {
     pub(super) fn of(setup: &SearchSetup, faults: &Schedule, strain: &str) -> Closest {
         let sentence = text!("search.closest", steps = steps(setup, faults), strain);
-        let scenario =
-            Scenario { faults: faults.clone(), question: shortened(&sentence), ..setup.scenario.clone() };
+        let scenario = Scenario { question: shortened(&sentence), ..setup.scenario_with(faults) };
         Closest { sentence, faults: faults.clone(), address: address(scenario, None) }
     }
 }
@@ -259,7 +259,8 @@ fn broken_since(promise: Promise, session: &mut Session) -> SimTime {
     // The linearizability checker is too slow to poll, and reports the time itself.
     let looked_at =
         if promise == Promise::Linearizable { Promise::NeverOlderThan { ms: 0.0 } } else { promise };
-    let first_fault = moment(session.scenario().faults.first().map_or(0.0, |first| first.at_ms));
+    let first_fault =
+        moment(session.scenario().faults.iter().map(|fault| fault.at_ms).reduce(f64::min).unwrap_or(0.0));
     session.run_until(first_fault);
     let mut since = None;
     while !session.is_over() {

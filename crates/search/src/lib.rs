@@ -17,6 +17,7 @@ pub mod finding;
 mod forks;
 mod guesses;
 pub mod lineage;
+mod operations;
 mod plan;
 mod random;
 pub mod remedies;

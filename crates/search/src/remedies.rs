@@ -58,7 +58,7 @@ pub struct Remedy {
 pub fn remedies(setup: &SearchSetup, faults: &Schedule) -> Vec<Remedy> {
     let file = parse_tree(include_str!("../../../static/remedies.json")).expect("it is JSON");
     let choices: Vec<Choice> = read(&file).expect("a test reads it");
-    let mut scenario = Scenario { faults: faults.clone(), ..setup.scenario.clone() };
+    let mut scenario = setup.scenario_with(faults);
     draw(&mut scenario);
     let tree = tree_of(&scenario);
     let parts = tree["clusters"][0]["design"]["parts"].as_object().cloned().unwrap_or_default();

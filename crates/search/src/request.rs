@@ -17,7 +17,8 @@ pub const SCHEDULES_MAX: u32 = 1_000_000;
 /// The parameters of a fault search, which fully determine its result.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SearchRequest {
-    /// The scenario that supplies the design and the traffic. Its own faults are ignored.
+    /// The scenario that supplies the design and the traffic. Its own faults are ignored, apart from
+    /// operations such as a join or a shard split.
     #[serde(deserialize_with = "read_scenario")]
     pub scenario: Scenario,
     pub cluster: usize,

@@ -110,10 +110,11 @@ impl Rig {
     }
 
     fn trial(&mut self, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {
-        let script = FaultSchedule::new(faults, &[]);
+        let script = FaultSchedule::new(&self.setup.with_operations(faults), &[]);
         let (promise, end) = (self.setup.promise, self.calm.end());
         let begin = moment(faults.first().map_or(0.0, |first| first.at_ms));
-        let lifted_ms = faults.iter().map(end_ms).fold(0.0, f64::max);
+        let operations = self.setup.scenario.faults.iter().map(|operation| operation.at_ms);
+        let lifted_ms = faults.iter().map(end_ms).chain(operations).fold(0.0, f64::max);
         let aftermath_ms = self.setup.aftermath_ms.filter(|_| !is_whole);
         let enough = aftermath_ms.map_or(end, |ms| moment(lifted_ms + ms).min(end));
         let is_certain = |state: &State| {
@@ -200,7 +201,12 @@ impl Rig {
             state.run_until((state.now + SimDuration::from_ms_f64(SLICE_MS)).min(until), script);
             survey.observe(&state.clusters[0].end_tap().expect("it was begun"));
         }
-        survey.roles()
+        let mut roles = survey.roles();
+        if !self.setup.scenario.faults.is_empty() {
+            state.run_until(moment(self.setup.until_ms), script);
+            roles.extend(super::operations::participants(&self.setup, &state));
+        }
+        roles
     }
 }
 

@@ -43,8 +43,8 @@ pub(super) const DRIFTS: [f64; 4] = [0.05, 0.5, 2.0, 20.0];
 /// A design prepared for a fault search, with the nodes that faults may target and the period in which they
 /// may occur.
 pub struct SearchSetup {
-    /// The base scenario: only the searched design, without faults, and with the tested guarantee as its only
-    /// check.
+    /// The base scenario: only the searched design, with its planned operations but no other faults, and with
+    /// the tested guarantee as its only check.
     pub scenario: Scenario,
     pub design: Design,
     pub directory: Directory,
@@ -80,8 +80,15 @@ impl SearchSetup {
         }
         let aftermath_ms = aftermath_ms(promise, &design);
         let own_ms = request.scenario.duration_ms;
+        let directory =
+            Directory::new(&request.scenario, &design, seats(&design, &request.scenario.workload));
+        let operations = super::operations::planned(&request.scenario.faults, &directory);
+        let begins = || operations.iter().map(|operation| operation.at_ms);
         let (from_ms, until_ms) = match aftermath_ms {
-            Some(_) => (WARM_UP_MS, WARM_UP_MS + ROOM_MS + model.longest_ms),
+            Some(_) => (
+                begins().reduce(f64::min).map_or(0.0, |first| first - WARM_UP_MS).max(WARM_UP_MS),
+                begins().fold(WARM_UP_MS, f64::max) + ROOM_MS + model.longest_ms,
+            ),
             None => (
                 WARM_UP_MS.min(libm::floor(own_ms / 5.0)),
                 own_ms - RECOVERY_MS.min(libm::floor(own_ms / 5.0)),
@@ -91,14 +98,13 @@ impl SearchSetup {
         model.shortest_ms = model.shortest_ms.min(model.longest_ms);
         let scenario = Scenario {
             clusters: vec![cluster.clone()],
-            duration_ms: (until_ms + aftermath_ms.unwrap_or(0.0)).min(DURATION_MS_MAX),
-            faults: Vec::new(),
+            duration_ms: begins().fold(until_ms + aftermath_ms.unwrap_or(0.0), f64::max).min(DURATION_MS_MAX),
+            faults: operations,
             things_to_try: Vec::new(),
             checks: ChecksSection { promises: vec![promise.to_string()], ..ChecksSection::default() },
             ..request.scenario.without_draft()
         };
         validate(&scenario)?;
-        let directory = Directory::new(&scenario, &design, seats(&design, &scenario.workload));
         let (mut client_clocks, mut targets): (Vec<_>, Vec<_>) = not_spared(&model, &design, &directory)?
             .into_iter()
             .partition(|node| matches!(directory.seats[node.index()].post, NodeRole::Client(_)));

@@ -2,8 +2,8 @@
 //!
 //! Each role that the survey found gets each kind of fault in the model, for the shortest and the longest
 //! duration. A fault is injected at a quiet moment. It is also injected at the role's critical moments if
-//! timing can matter, that is, if the promise is about data and the fault takes effect at once. The pass uses
-//! no randomness.
+//! timing can matter, that is, if the promise is about data and the fault takes effect at once. Such faults
+//! also strike the participants of a planned operation at each of its phases. The pass uses no randomness.
 
 use super::Schedule;
 use super::descent::fingerprint;
@@ -105,6 +105,11 @@ fn strikes(setup: &SearchSetup, roles: &[Role], kind: Kind) -> Vec<Strike> {
     }
     let can_be_hit = |role: &&Role| kind.has_sides() || setup.post(role.node).has_machine();
     for role in roles.iter().filter(can_be_hit) {
+        if role.is_in_operation {
+            let phases = role.critical.iter().filter(|_| is_sudden);
+            phases.for_each(|phase| add(1, hit(phase.node), phase.at_ms));
+            continue;
+        }
         let is_store = role.duty == Duty::TakesWrites && keeps_data(setup, role.node);
         for moment in role.critical.iter().filter(|_| is_about_data && is_sudden) {
             let rank = if is_store && moment.follows_acknowledgement { 0 } else { 2 };
@@ -220,6 +225,7 @@ impl SingleFaults {
             () if self.kinds == [Crash] => text!("search.pass.crash").to_string(),
             () => text!("search.pass.parts", kinds),
         };
+        let sentence = if sentence.is_empty() { sentence } else { setup.during_operations(sentence) };
         SingleFaults { tried, is_cut_short, sentence, ..self.clone() }
     }
 }

@@ -67,6 +67,8 @@ pub(super) struct Role {
     /// The midpoint of the representative node's longest idle period, in ms.
     pub quiet_ms: f64,
     pub critical: Vec<Moment>,
+    /// Whether `critical` has the phases of a planned operation, in which the node takes part.
+    pub is_in_operation: bool,
 }
 
 /// A time at which a node has done only part of its work on a write, and so a good time to inject a fault.
@@ -265,7 +267,7 @@ impl Survey<'_> {
         let is_whole = |route: &Route| !best.keys().any(|other| is_part_of(route, other));
         let samples = best.iter().filter(|(route, _)| is_whole(route)).take(ROUTES_MAX);
         let critical = samples.flat_map(|(_, sample)| sample.moments.iter().copied()).collect();
-        Role { node, duty, quiet_ms: self.nodes[node.index()].quiet.1, critical }
+        Role { node, duty, quiet_ms: self.nodes[node.index()].quiet.1, critical, is_in_operation: false }
     }
 }
 

@@ -4,12 +4,12 @@ use super::answers::lately;
 use super::frame::{Answers, FaultTouch, Severity};
 use super::schedule::NumberedFault;
 use super::story::PendingLine;
+use faultline_cluster::operations::Operation;
 use faultline_cluster::run::{Bucket, ClusterRun};
 use faultline_engine::{FaultId, SimTime, Touched};
 use faultline_measure::recorder::Counts;
 use faultline_measure::written::whole;
 use faultline_scenario::fault::{AdminOperation, FaultSpec};
-use faultline_scenario::names::NodeRole;
 use faultline_texts::{separator, text};
 
 /// Minimum factor by which p99 latency must rise during a fault for the slowdown to be reported.
@@ -33,6 +33,9 @@ pub struct BegunFault {
     /// `over` has its end time and impact in each cluster.
     operation: Option<(AdminOperation, u16)>,
     over: Vec<Option<(SimTime, FaultTouch)>>,
+    /// Whether the fault is a switchover that some cluster carries out. It ends by itself, and not when it is
+    /// lifted.
+    is_switchover: bool,
     /// When the fault was lifted, or its procedure finished. `None` while it is active.
     pub ended: Option<SimTime>,
     is_lifted: bool,
@@ -60,7 +63,9 @@ impl BegunFault {
                 .map(|cluster| cluster.is_here().then(|| cluster.begin_fault(&fault.fault)))
                 .collect(),
             operation: fault.fault.operation(),
-            over: clusters.iter().map(|cluster| never_begins(cluster, fault.fault.operation())).collect(),
+            over: clusters.iter().map(|cluster| never_begins(cluster, &fault.fault)).collect(),
+            is_switchover: is_switchover(&fault.fault)
+                && clusters.iter().any(|cluster| never_begins(cluster, &fault.fault).is_none()),
             ended: None,
             is_lifted: false,
             touched: Vec::new(),
@@ -69,8 +74,8 @@ impl BegunFault {
 
     /// Lifts the fault in every cluster. Returns `false` if it had already ended.
     pub fn lift(&mut self, now: SimTime, clusters: &mut [ClusterRun]) -> bool {
-        if self.ended.is_some() {
-            // The procedure has finished, so this only removes the fault from the clusters.
+        if self.ended.is_some() || self.is_switchover {
+            // The procedure ends by itself, so this only removes the fault from the clusters.
             if !std::mem::replace(&mut self.is_lifted, true) {
                 for (cluster, id) in clusters.iter_mut().zip(&self.ids) {
                     id.map(|id| cluster.lift_fault(id));
@@ -95,6 +100,26 @@ impl BegunFault {
         !self.is_lifted
     }
 
+    /// Returns the fault's operations in one cluster.
+    pub(super) fn operations_in<'a>(
+        &self,
+        cluster: usize,
+        run: &'a ClusterRun,
+    ) -> impl Iterator<Item = &'a Operation> + use<'a> {
+        let id = self.ids[cluster];
+        run.operations().filter(move |operation| Some(operation.id) == id)
+    }
+
+    /// Checks whether the fault's operations have ended in all stores of one cluster.
+    pub(crate) fn notice_operations(&mut self, cluster: usize, run: &ClusterRun) {
+        let own = self.operations_in(cluster, run);
+        let ends: Option<Vec<(SimTime, Counts)>> =
+            own.map(|operation| Some((operation.ended?, operation.counts_at_end))).collect();
+        if let Some((at, counts)) = ends.into_iter().flatten().max_by_key(|(at, _)| *at) {
+            self.end_in(cluster, at, self.damage_until(cluster, at, counts));
+        }
+    }
+
     /// Records that an operator's procedure has finished in one cluster. The fault ends when it has finished
     /// in all clusters.
     pub fn operation_is_over(
@@ -104,11 +129,17 @@ impl BegunFault {
         at: SimTime,
         errors: u64,
     ) {
-        if self.operation != Some(over) || self.ended.is_some() || self.over[cluster].is_some() {
+        if self.operation == Some(over) {
+            let operations = errors - self.counts_before[cluster].errors();
+            self.end_in(cluster, at, FaultTouch { operations, ..FaultTouch::default() });
+        }
+    }
+
+    fn end_in(&mut self, cluster: usize, at: SimTime, touch: FaultTouch) {
+        if self.ended.is_some() || self.over[cluster].is_some() {
             return;
         }
-        let operations = errors - self.counts_before[cluster].errors();
-        self.over[cluster] = Some((at, FaultTouch { operations, ..FaultTouch::default() }));
+        self.over[cluster] = Some((at, touch));
         let over: Option<Vec<(SimTime, FaultTouch)>> = self.over.iter().copied().collect();
         if let Some(over) = over {
             self.ended = over.iter().map(|(at, _)| *at).max();
@@ -136,10 +167,17 @@ impl BegunFault {
         if !cluster.is_here() {
             return FaultTouch::default();
         }
-        let before = &self.counts_before[at];
-        let since = counts(cluster).since(before);
+        let damage = self.damage_until(at, cluster.world().now(), counts(cluster));
+        FaultTouch { slower: slower(cluster, self.began), ..damage }
+    }
+
+    /// Returns the errors, lost writes and stale reads from the fault's beginning until `end`, given the
+    /// cluster's counts at that time.
+    fn damage_until(&self, cluster: usize, end: SimTime, counts: Counts) -> FaultTouch {
+        let before = &self.counts_before[cluster];
+        let since = counts.since(before);
         // Stale reads at the usual rate are not the fault's doing.
-        let elapsed = cluster.world().now().since(self.began).0 as f64 / self.began.0.max(1) as f64;
+        let elapsed = end.since(self.began).0 as f64 / self.began.0.max(1) as f64;
         let usual = before.stale_reads as f64 * elapsed;
         let is_unusual = since.stale_reads as f64 >= STALE_READS_MIN * usual;
         FaultTouch {
@@ -148,7 +186,7 @@ impl BegunFault {
             rejected: since.rejected,
             lost_writes: since.lost_writes,
             stale_reads: if is_unusual { since.stale_reads } else { 0 },
-            slower: slower(cluster, self.began),
+            slower: 0.0,
         }
     }
 
@@ -198,21 +236,21 @@ fn mean(values: &[f32]) -> f32 {
     there().sum::<f32>() / there().count().max(1) as f32
 }
 
+fn is_switchover(fault: &FaultSpec) -> bool {
+    matches!(fault.without_database(), FaultSpec::Switchover { .. })
+}
+
+/// Whether a fault is an operator's procedure, which ends by itself.
+pub(super) fn is_operation(fault: &FaultSpec) -> bool {
+    fault.operation().is_some() || is_switchover(fault)
+}
+
 /// Checks whether an operator's procedure cannot begin in this cluster, such as a shard split in a ring. If so,
 /// returns an end time of zero and an empty impact, so that it counts as already over there. Returns `None` if
 /// the procedure applies, or if the fault is not a procedure.
-fn never_begins(
-    cluster: &ClusterRun,
-    operation: Option<(AdminOperation, u16)>,
-) -> Option<(SimTime, FaultTouch)> {
-    let (what, number) = operation?;
-    let blueprint = cluster.blueprint();
-    let has = if what.is_of_ring() {
-        blueprint.directory.seats.iter().any(|seat| seat.post == NodeRole::RingNode(u32::from(number)))
-    } else {
-        blueprint.map.is_some()
-    };
-    (!has).then_some((SimTime::ZERO, FaultTouch::default()))
+fn never_begins(cluster: &ClusterRun, fault: &FaultSpec) -> Option<(SimTime, FaultTouch)> {
+    is_operation(fault).then_some(())?;
+    cluster.blueprint().directory.commands(fault).is_empty().then_some((SimTime::ZERO, FaultTouch::default()))
 }
 
 /// Describes a fault's impact in words, beginning with the effects that users notice.

@@ -115,11 +115,12 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
             Reach::Groups(_) | Reach::Way { .. } => 0,
         };
         let once = acts_on.min(1);
+        let in_each_store = run.blueprint().directory.commands(&fault.fault).len() as u32;
         let service = run.blueprint().counting();
         let stores_views = service.is_some_and(|service| service.processing.stored == Stored::Both);
         // A fault without a scheduled end needs an operator.
         let if_it_lasts = |incident| (!comes_back).then_some((incident, acts_on));
-        let work = match &fault.fault {
+        let work = match fault.fault.without_database() {
             FaultSpec::Errors { .. } => if_it_lasts(Incident::MachineDown),
             FaultSpec::Crash { disk_lost: true, .. } => Some((Incident::DiskLost, acts_on)),
             FaultSpec::Crash { .. } | FaultSpec::Kill { .. } | FaultSpec::Pause { .. } => {
@@ -128,8 +129,8 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
             FaultSpec::SlowMachine { .. } | FaultSpec::SlowDisk { .. } => if_it_lasts(Incident::MachineSlow),
             FaultSpec::ClockSkew { .. } | FaultSpec::ClockDrift { .. } => if_it_lasts(Incident::ClockWrong),
             FaultSpec::Restart { .. } => Some((Incident::Restarted, acts_on)),
-            FaultSpec::Split { .. } | FaultSpec::Merge { .. } => Some((Incident::RangeMoved, once)),
-            FaultSpec::SchemaChange { .. } => Some((Incident::SchemaChanged, once)),
+            FaultSpec::Split { .. } | FaultSpec::Merge { .. } => Some((Incident::RangeMoved, in_each_store)),
+            FaultSpec::SchemaChange { .. } => Some((Incident::SchemaChanged, in_each_store)),
             FaultSpec::Join { .. } | FaultSpec::Leave { .. } | FaultSpec::Replace { .. } => {
                 Some((Incident::RingChanged, once))
             }
@@ -156,6 +157,7 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
             | FaultSpec::Switchover { .. }
             | FaultSpec::Rebuild { .. }
             | FaultSpec::LongTransaction { .. }
+            | FaultSpec::OnDatabase { .. }
             | FaultSpec::Restore { .. } => None,
         };
         if let Some((incident, times)) = work {

@@ -14,7 +14,7 @@ use faultline_sql::event::SqlEvent;
 
 /// Returns the evidence that shows why an event happened. `None` if no messages explain it, as for an
 /// operator's command or a node's own decision.
-pub(super) fn of(run: &ClusterRun, notable: &Notable) -> Option<Evidence> {
+pub(super) fn of(run: &ClusterRun, part: Option<usize>, notable: &Notable) -> Option<Evidence> {
     let about =
         |nodes: Vec<NodeId>| Some(Evidence::Messages { nodes: nodes.iter().map(|node| node.0).collect() });
     match notable {
@@ -29,7 +29,7 @@ pub(super) fn of(run: &ClusterRun, notable: &Notable) -> Option<Evidence> {
             SqlEvent::NobodyToPromote { shard }
             | SqlEvent::FailoverBlocked { shard }
             | SqlEvent::FailoverUnsafe { shard } => {
-                about(run.map()?.shards.get(usize::from(shard))?.nodes.clone())
+                about(run.blueprint().maps[part?].as_ref()?.shards.get(usize::from(shard))?.nodes.clone())
             }
             SqlEvent::Degraded { node, .. } | SqlEvent::Stalled { node } => {
                 Some(Evidence::Copies { nodes: vec![node.0] })

@@ -141,7 +141,7 @@ pub(super) fn words(run: &ClusterRun, node: NodeId, fact: Fact) -> Option<(Strin
             line(text!("inspector.knows"), list(known))
         }
         Fact::Overlay => {
-            let parts = Some(run.overlay().0).filter(|parts| *parts > 1)?;
+            let parts = Some(run.overlay_of(run.part_of(node)).0).filter(|parts| *parts > 1)?;
             line(text!("inspector.overlay"), text!("inspector.overlay.parts", parts))
         }
         Fact::BelievedDead(dead) => line(text!("inspector.believes_dead"), names(dead)),

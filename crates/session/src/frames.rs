@@ -10,7 +10,8 @@ use super::frame::{
     MESSAGES_SHOWN_MAX, MessageFrame, MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures,
     StopFrame,
 };
-use super::layout::{all_arcs, labels, moving_arcs};
+use super::layout::{moving_arcs, ring_arcs, shard_labels};
+use super::operation_words;
 use super::root_cause_words;
 use super::run::{Future, Session};
 use super::transaction_figures::TransactionFigures;
@@ -68,9 +69,9 @@ pub fn cluster_frame(
         stops: stops.map(|stop| StopFrame { from: stop.from.0, to: stop.to.0, at_ns: stop.at.0 }).collect(),
         series: series(run, session.bucket(), series_from),
         trace_hash: run.trace_hash(),
-        labels: run.map().filter(|_| is_new).map_or_else(Vec::new, |map| labels(run, map)),
+        labels: if is_new { shard_labels(run) } else { Vec::new() },
         partitions: run.partitions().iter().map(partition_frame).collect(),
-        arcs: run.ring().filter(|_| is_new).map_or_else(Vec::new, |ring| all_arcs(run, ring)),
+        arcs: if is_new { ring_arcs(run) } else { Vec::new() },
         moving_arcs: if is_new { moving_arcs(run) } else { Vec::new() },
     }
 }
@@ -205,10 +206,20 @@ fn before_fault(session: &Session, run: &ClusterRun) -> Option<Answers> {
     Some(fault.answers_before[cluster]).filter(|answers| answers.answered.is_some())
 }
 
+/// Maximum number of failed or waiting operations that a summary names for one design.
+const UNFINISHED_MAX: usize = 3;
+
 /// Summarizes a session's results so far, in words.
 pub fn ending_of(session: &Session) -> Ending {
     let all: Vec<Figures> = session.clusters().iter().map(|run| figures(session, run)).collect();
-    ending(session.clusters().iter().zip(&all).map(|(run, figures)| (run.name(), run.kind(), figures)))
+    let mut ending =
+        ending(session.clusters().iter().zip(&all).map(|(run, figures)| (run.name(), run.kind(), figures)));
+    for (design, run) in ending.designs.iter_mut().zip(session.clusters()) {
+        for sentence in operation_words::unfinished(run).take(UNFINISHED_MAX) {
+            design.sentence = format!("{} {sentence}", design.sentence);
+        }
+    }
+    ending
 }
 
 /// Returns a counting service's statistics: from the latest periodic comparison with its database, or exact
@@ -395,7 +406,7 @@ pub fn fault_frames(session: &Session) -> Vec<FaultFrame> {
                 is_about_zones: fault.fault.names_places(),
                 number: fault.number,
                 name: fault.fault.name().to_string(),
-                label: fault.fault.describe(),
+                label: operation_words::labelled(fault.fault.describe(), begun, clusters, session.is_over()),
                 begin_ns: fault.begin.0,
                 end_ns: begun.and_then(|begun| begun.ended).or(fault.end).map(|end| end.0),
                 active: begun.is_some_and(|begun| begun.ended.is_none()),

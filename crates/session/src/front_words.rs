@@ -8,10 +8,14 @@ use faultline_front::message::FrontEvent;
 use faultline_scenario::kind::Kind;
 use faultline_texts::text;
 
-/// Returns a part's display name.
+/// Returns a part's display name, or its key if another part has the same name.
 pub(super) fn part_name(run: &ClusterRun, part: usize) -> String {
-    let part = &run.blueprint().design.parts[part];
-    faultline_texts::name(&part.content.kind().name_of(&part.key, part.name())).to_string()
+    let parts = &run.blueprint().design.parts;
+    let name = |part: usize| parts[part].content.kind().name_of(&parts[part].key, parts[part].name());
+    match (0..parts.len()).any(|other| other != part && name(other) == name(part)) {
+        true => parts[part].key.clone(),
+        false => faultline_texts::name(&name(part)).to_string(),
+    }
 }
 
 /// Returns the narration line for writes that a derived copy applied twice. That is a violation only at a

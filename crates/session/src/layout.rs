@@ -1,5 +1,10 @@
 //! Builds the static description of a run, which the page receives once.
 
+mod compat;
+
+#[allow(deprecated)]
+pub use compat::{all_arcs, labels};
+
 use super::frame::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
 use super::run::Session;
 use super::titles::assign_titles;
@@ -9,6 +14,7 @@ use faultline_cluster::effective_faults;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::NodeId;
 use faultline_ring::token_ring::TokenRing;
+use faultline_ring::view::View;
 use faultline_scenario::design::{Content, Design, Part, Wire};
 use faultline_scenario::draft::Draft;
 use faultline_scenario::kind::Kind;
@@ -19,6 +25,7 @@ use faultline_scenario::schema::{
 };
 use faultline_sql::shard_map::ShardMap;
 use faultline_texts::{separator, text};
+use std::collections::BTreeMap;
 
 /// Largest ring size for which the picture draws all gossip links of a full mesh.
 const ALL_LINKED_MAX: u16 = 12;
@@ -112,7 +119,7 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
         kind: design.system().to_string(),
         summary: summary(design),
         nodes: run.world().node_ids().map(|node| node_layout(session, run, node)).collect(),
-        links: links(run.blueprint()),
+        links: links(run),
         ring_keys: ring_keys(run.blueprint()),
         parts: parts(run, design, &session.scenario().workload),
         wires: design.wires.iter().map(Wire::drawn).map(|(from, to)| (from as u8, to as u8)).collect(),
@@ -182,10 +189,10 @@ fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout 
     let seat = blueprint.directory.seats[node.index()];
     let (shard, number) = seat.post.numbers();
     let machine = blueprint.machine(seat);
-    let ring = blueprint.ring.as_ref().zip(match seat.post {
-        NodeRole::RingNode(number) => Some(number as u16 - 1),
+    let ring = match seat.post {
+        NodeRole::RingNode(number) => run.token_ring(seat.part.into()).zip(Some(number as u16 - 1)),
         _ => None,
-    });
+    };
     let arcs = ring.map_or_else(Vec::new, |(ring, own)| arcs(ring, own));
     NodeLayout {
         faults: effective_faults(&blueprint.design, &session.scenario().workload, seat)
@@ -199,7 +206,7 @@ fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout 
         caption: String::new(),
         leads: matches!(seat.post, NodeRole::Mysql { member: 1, .. }),
         role: seat.role().to_string(),
-        label: label(blueprint.database, run.map(), seat),
+        label: label(shard.and_then(|_| run.shard_map(seat.part.into())), seat),
         zone: blueprint.directory.zones_of[node.index()],
         shard: shard.map(|shard| (shard - 1) as u8),
         ordinal: (number - 1) as u16,
@@ -218,56 +225,63 @@ fn arcs(ring: &TokenRing, own: u16) -> Vec<(f32, f32)> {
     own_ranges.map(|(_, end, length)| ((end - length) as f32, length as f32)).collect()
 }
 
-/// Returns every node's token ranges in `ring`, as arcs for the picture.
-pub fn all_arcs(run: &ClusterRun, ring: &TokenRing) -> Vec<Vec<(f32, f32)>> {
-    let of = |seat: &NodeSlot| match seat.post {
-        NodeRole::RingNode(number) => arcs(ring, number as u16 - 1),
-        _ => Vec::new(),
-    };
-    run.blueprint().directory.seats.iter().map(of).collect()
+/// Returns every node's token ranges in its ring, as arcs for the picture. Empty without a ring.
+pub(super) fn ring_arcs(run: &ClusterRun) -> Vec<Vec<(f32, f32)>> {
+    of_ring_nodes(run, |view, own| arcs(view.ring(), own))
 }
 
 /// Returns, for each node, the token ranges that it takes over while joining or gives away while leaving.
 /// Empty without a ring.
 pub(super) fn moving_arcs(run: &ClusterRun) -> Vec<Vec<(f32, f32)>> {
-    let Some(view) = run.ring_view() else { return Vec::new() };
-    let of = |seat: &NodeSlot| match (seat.post, &view.change) {
-        (NodeRole::RingNode(number), Some(change)) if number == u32::from(change.mover) + 1 => {
-            [arcs(&view.current, change.mover), arcs(&change.next, change.mover)].concat()
-        }
+    of_ring_nodes(run, |view, own| match &view.change {
+        Some(change) if change.mover == own => [arcs(&view.current, own), arcs(&change.next, own)].concat(),
         _ => Vec::new(),
-    };
-    run.blueprint().directory.seats.iter().map(of).collect()
+    })
 }
 
+/// Returns a list for each node: for a ring node, from its ring's membership and its index in that ring.
+fn of_ring_nodes<T>(run: &ClusterRun, list: impl Fn(&View, u16) -> Vec<T>) -> Vec<Vec<T>> {
+    let Blueprint { design, directory, .. } = run.blueprint();
+    let views: BTreeMap<usize, &View> =
+        design.rings().filter_map(|(part, _)| Some((part, run.membership_of(part)?))).collect();
+    let of = |seat: &NodeSlot| match (seat.post, views.get(&seat.part.into())) {
+        (NodeRole::RingNode(number), Some(view)) => list(view, number as u16 - 1),
+        _ => Vec::new(),
+    };
+    directory.seats.iter().filter(|_| !views.is_empty()).map(of).collect()
+}
+
+/// Returns popular keys with their positions on a token ring. The picture labels the same keys on every ring,
+/// so these are keys that all rings store.
 fn ring_keys(blueprint: &Blueprint) -> Vec<(String, f32)> {
     const WHOLE: f64 = 18_446_744_073_709_551_616.0;
-    let keys = &blueprint.traffic.keys;
-    let is_of_ring = |key: &u32| blueprint.ring_part.is_some_and(|ring| blueprint.records.stores(ring, *key));
+    let (keys, rings) = (&blueprint.traffic.keys, blueprint.design.rings());
+    let is_of_rings = |key: &u32| {
+        rings.clone().next().is_some() && rings.clone().all(|(ring, _)| blueprint.records.stores(ring, *key))
+    };
     let popular = (0..keys.drawn().min(RING_KEYS_MAX) as u32)
-        .filter(|key| blueprint.service.is_none() && is_of_ring(key));
+        .filter(|key| blueprint.service.is_none() && is_of_rings(key));
     popular.map(|key| (keys.name(key), ((keys.token(key) as u64 ^ 1 << 63) as f64 / WHOLE) as f32)).collect()
 }
 
-/// Returns the [label](NodeLayout::label) of every node under the shard map `map`.
-pub fn labels(run: &ClusterRun, map: &ShardMap) -> Vec<String> {
-    let Blueprint { directory, database, .. } = run.blueprint();
-    directory.seats.iter().map(|seat| label(*database, Some(map), *seat)).collect()
+/// Returns the [label](NodeLayout::label) of every node under its database's current shard map. Empty without
+/// a database.
+pub(super) fn shard_labels(run: &ClusterRun) -> Vec<String> {
+    let Blueprint { design, directory, .. } = run.blueprint();
+    let maps: BTreeMap<usize, &ShardMap> =
+        design.databases().filter_map(|(part, _)| Some((part, run.shard_map(part)?))).collect();
+    let seats = directory.seats.iter().filter(|_| !maps.is_empty());
+    seats.map(|seat| label(maps.get(&seat.part.into()).copied(), *seat)).collect()
 }
 
 /// Returns a node's shard label: a key range such as `A–M`, or `spare` for a shard without a range. Empty for
 /// a node outside a shard.
-fn label(database: Option<usize>, map: Option<&ShardMap>, seat: NodeSlot) -> String {
-    let range = |shard: u32| {
-        // The map belongs to the main database. The shards of other databases are numbered.
-        if database != Some(usize::from(seat.part)) {
-            return shard.to_string();
-        }
-        let range = map.and_then(|map| map.label(shard as usize - 1));
-        range.unwrap_or_else(|| text!("said.state.spare").to_string())
-    };
+fn label(map: Option<&ShardMap>, seat: NodeSlot) -> String {
     match seat.post {
-        NodeRole::ShardProxy { shard, .. } | NodeRole::Mysql { shard, .. } => range(shard),
+        NodeRole::ShardProxy { shard, .. } | NodeRole::Mysql { shard, .. } => {
+            let range = map.and_then(|map| map.label(shard as usize - 1));
+            range.unwrap_or_else(|| text!("said.state.spare").to_string())
+        }
         _ => String::new(),
     }
 }
@@ -311,8 +325,9 @@ fn summary(design: &Design) -> String {
         return Vec::from_iter(design.parts.iter().map(title)).join(separator());
     }
     let mut parts = Vec::new();
-    match (design.ring(), design.sql()) {
-        (None, Some(sql)) => {
+    // A built-in system has one store, apart from a counting service's database of titles beside its ring.
+    match (design.rings().next(), design.databases().next()) {
+        (None, Some((_, sql))) => {
             parts.push(text!(
                 "layout.shards",
                 shards = sql.shard_count(),
@@ -347,7 +362,7 @@ fn summary(design: &Design) -> String {
                 parts.push(text!("layout.no_cache").to_string());
             }
         }
-        (Some(ring), _) => {
+        (Some((_, ring)), _) => {
             let level = |letter: &str, name: Option<LevelName>, count: u32| match name {
                 Some(name) => format!("{letter} {}", name.in_words()),
                 None => format!("{letter} {count}"),
@@ -369,7 +384,8 @@ fn summary(design: &Design) -> String {
     parts.join(separator())
 }
 
-fn links(blueprint: &Blueprint) -> Vec<LinkLayout> {
+fn links(run: &ClusterRun) -> Vec<LinkLayout> {
+    let blueprint = run.blueprint();
     let seats = &blueprint.directory.seats;
     let nodes = |wanted: fn(&NodeRole) -> bool| {
         seats.iter().enumerate().filter(move |(_, seat)| wanted(&seat.post)).map(|(at, _)| at as u16)
@@ -402,14 +418,15 @@ fn links(blueprint: &Blueprint) -> Vec<LinkLayout> {
             }
         }
     }
-    let ring: Vec<u16> = nodes(|post| matches!(post, NodeRole::RingNode(_))).collect();
-    let knows_all = blueprint.design.ring().is_some_and(|ring| ring.gossip.peers == GossipPeers::Everybody);
-    let nodes = blueprint.neighbours.len() as u16;
-    let all: Vec<u16> = (0..if nodes <= ALL_LINKED_MAX { nodes } else { 0 }).collect();
-    for (at, neighbours) in blueprint.neighbours.iter().enumerate() {
-        let known = if knows_all { &all } else { neighbours };
-        for peer in known.iter().filter(|peer| usize::from(**peer) > at) {
-            link(ring[at], ring[usize::from(*peer)], LinkUse::Gossip);
+    for (part, settings) in blueprint.design.rings() {
+        let ring: Vec<u16> = of_part(part, |post| matches!(post, NodeRole::RingNode(_))).collect();
+        let nodes = run.neighbours_of(part).len() as u16;
+        let all: Vec<u16> = (0..if nodes <= ALL_LINKED_MAX { nodes } else { 0 }).collect();
+        for (at, neighbours) in run.neighbours_of(part).iter().enumerate() {
+            let known = if settings.gossip.peers == GossipPeers::Everybody { &all } else { neighbours };
+            for peer in known.iter().filter(|peer| usize::from(**peer) > at) {
+                link(ring[at], ring[usize::from(*peer)], LinkUse::Gossip);
+            }
         }
     }
     links

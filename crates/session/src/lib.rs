@@ -42,6 +42,8 @@ pub mod lookback;
 pub mod loss_words;
 pub mod measured;
 pub mod narrator;
+#[doc(hidden)]
+pub mod operation_words;
 pub mod packed;
 pub mod protocol;
 pub mod question;

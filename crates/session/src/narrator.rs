@@ -10,9 +10,11 @@
 use super::frame::Severity;
 use super::loss_words;
 use super::service_words::narrate as narrate_service;
+use super::sql_words::Shards;
 use super::story::{PendingLine, Topic};
-use super::{evidence, front_words, root_cause_words, sql_words, transaction_words};
+use super::{evidence, front_words, operation_words, root_cause_words, sql_words, transaction_words};
 use faultline_check::staleness::Stale;
+use faultline_cluster::events::{Event, Happening};
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::watcher::{Findings, Notable};
 use faultline_engine::{NodeId, SimDuration, SimTime};
@@ -20,13 +22,15 @@ use faultline_front::message::FrontEvent;
 use faultline_measure::recorder::Finding;
 use faultline_measure::written::whole;
 use faultline_ring::event::RingEvent;
-use faultline_ring::ring_status::{Move, MoveEnd};
+use faultline_ring::ring_status::MoveEnd;
 use faultline_scenario::schema::RingSection;
 use faultline_sql::event::SqlEvent;
 use faultline_sql::shard_map::KeyRange;
-use faultline_texts::{filled, text};
+use faultline_texts::text;
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::ServedBy;
+
+mod compat;
 
 /// Maximum number of nodes that one sentence names.
 const NAMED_MAX: usize = 4;
@@ -36,8 +40,14 @@ const NAMED_MAX: usize = 4;
 pub struct Narrator {
     /// For each node, the number of ring peers that believe it dead.
     believed_dead_by: Vec<u16>,
-    /// Each shard's key range as of the latest narrated event.
-    ranges: Vec<Option<KeyRange>>,
+    /// By part, the key range of each shard as of the latest narrated event.
+    ranges: Vec<Vec<Option<KeyRange>>>,
+    /// The ring nodes whose latest join or leave was narrated as complete. Several peers may report that.
+    moved: Vec<NodeId>,
+    /// The part and the number of each shard that is about to take over a key range.
+    receiving: Vec<(usize, u8)>,
+    /// The store whose events are being counted, or `None` for counts over the whole design.
+    store: Option<usize>,
     /// The primary of each shard as of the latest narrated event.
     primaries: Vec<NodeId>,
     /// The most recently promoted server, if it was already its shard's primary before that promotion.
@@ -54,6 +64,7 @@ pub struct Narrator {
 #[derive(Clone, Debug)]
 struct Tally {
     topic: Topic,
+    store: Option<usize>,
     count: u64,
     nodes: Vec<NodeId>,
     /// A description of the first event of this topic.
@@ -71,6 +82,9 @@ impl Narrator {
         Narrator {
             believed_dead_by: vec![0; run.world().node_count()],
             ranges: ranges(run),
+            moved: Vec::new(),
+            receiving: Vec::new(),
+            store: None,
             silent: Vec::new(),
             returned: None,
             primaries: maps.flat_map(|map| &map.shards).map(|shard| shard.primary).collect(),
@@ -90,20 +104,32 @@ impl Narrator {
     }
 
     /// Returns the sentence for an event in a cluster. `None` if the event is not narrated.
-    pub fn tell(
-        &mut self,
-        cluster: u8,
-        run: &ClusterRun,
-        at: SimTime,
-        notable: &Notable,
-    ) -> Option<PendingLine> {
-        let (topic, severity, text) = self.say(run, at, notable)?;
-        // Routine events need no evidence.
-        let evidence = (severity != Severity::Plain).then(|| evidence::of(run, notable)).flatten();
-        Some(PendingLine { at, cluster: Some(cluster), topic, severity, text, evidence })
+    pub(crate) fn narrate(&mut self, cluster: u8, run: &ClusterRun, event: &Event) -> Option<PendingLine> {
+        self.store = counted_store(event);
+        let (sentence, evidence) = match &event.what {
+            Happening::Notable(notable) => {
+                let sentence = self.say(run, event.at, event.part, notable)?;
+                // Routine events need no evidence.
+                let evidence =
+                    (sentence.1 != Severity::Plain).then(|| evidence::of(run, event.part, notable));
+                (sentence, evidence.flatten())
+            }
+            Happening::Operation(operation) => {
+                let (severity, text) = operation_words::narrate(run, operation)?;
+                ((None, severity, text), None)
+            }
+            Happening::WritesOfDeposed(writes) => {
+                let store = front_words::part_name(run, event.part?);
+                let text = text!("said.deposed_writes", store, count = whole(*writes));
+                ((Some(Topic::LateWrites), Severity::Violation, text), None)
+            }
+            _ => return None,
+        };
+        let (topic, severity, text) = sentence;
+        Some(PendingLine { at: event.at, cluster: Some(cluster), topic, severity, text, evidence })
     }
 
-    /// Returns the number of lost writes in the sentence that [`tell`](Self::tell) has just produced for an
+    /// Returns the number of lost writes in the sentence that [`narrate`](Self::narrate) has just produced for an
     /// event. `None` for an event without losses.
     pub(crate) fn lost_writes(&mut self, notable: &Notable) -> Option<u64> {
         match *notable {
@@ -116,7 +142,17 @@ impl Narrator {
         }
     }
 
-    fn say(&mut self, run: &ClusterRun, at: SimTime, notable: &Notable) -> Option<Sentence> {
+    fn shards<'a>(&'a self, run: &'a ClusterRun, database: usize) -> Shards<'a> {
+        Shards { run, database, ranges: &self.ranges[database] }
+    }
+
+    fn say(
+        &mut self,
+        run: &ClusterRun,
+        at: SimTime,
+        part: Option<usize>,
+        notable: &Notable,
+    ) -> Option<Sentence> {
         let (severity, text) = match notable {
             Notable::Sql(SqlEvent::InDoubt { node }) => {
                 let (names, one) = self.name_too(run, Topic::InDoubt, *node)?;
@@ -127,7 +163,7 @@ impl Narrator {
                 return Some((
                     Some(Topic::Resolved),
                     Severity::Good,
-                    text!("said.resolved", count, after = duration(*after)),
+                    in_store(run, part, text!("said.resolved", count, after = duration(*after))),
                 ));
             }
             Notable::Sql(SqlEvent::CommittedInPart { .. }) => {
@@ -135,7 +171,7 @@ impl Narrator {
                 return Some((
                     Some(Topic::CommittedInPart),
                     Severity::Violation,
-                    text!("said.committed_in_part", count),
+                    in_store(run, part, text!("said.committed_in_part", count)),
                 ));
             }
             Notable::Anomalies(findings) => {
@@ -169,15 +205,24 @@ impl Narrator {
                     return None;
                 }
                 let was_primary = self.was_primary(run, event);
-                let told = sql_words::narrate(run, &self.ranges, event, was_primary)?;
+                if self.is_step_of_cut_over(part?, event) && was_primary {
+                    return None;
+                }
+                let told = sql_words::narrate(self.shards(run, part?), event, was_primary)?;
                 if let SqlEvent::RangeMoved { source, target, range, .. } = *event {
-                    self.range_moved(usize::from(source), usize::from(target), range);
+                    let (ranges, source, target) =
+                        (&mut self.ranges[part?], usize::from(source), usize::from(target));
+                    (ranges[source], ranges[target]) =
+                        range.moved(*ranges.get(source)?, *ranges.get(target)?);
                 }
                 told
             }
+            Notable::PromotionLost { lost: 0, shard } if self.receiving.contains(&(part?, *shard)) => {
+                return None;
+            }
             Notable::PromotionLost { lost: 0, .. } => (Severity::Good, text!("said.none_lost").to_string()),
             Notable::PromotionLost { shard, lost } => {
-                let shard = shard_name(run, &self.ranges, *shard);
+                let shard = self.shards(run, part?).name(*shard);
                 let text = match self.returned {
                     Some(node) => {
                         text!("said.return_lost", lost = whole(*lost), shard, node = name(run, node))
@@ -190,13 +235,13 @@ impl Narrator {
                 Severity::Warning,
                 text!(
                     "said.restored",
-                    shard = shard_name(run, &self.ranges, *shard),
+                    shard = self.shards(run, part?).name(*shard),
                     point = format_args!("{:.1}", restore.point.as_ms_f64() / 1e3),
                     time = format_args!("{:.1}", restore.time.as_ms_f64() / 1e3),
                 ),
             ),
             Notable::OperationOver { .. } | Notable::Violated(_) => return None,
-            Notable::Ring(event) => return self.narrate_ring(run, at, event),
+            Notable::Ring(event) => return self.narrate_ring(run, at, part, event),
             Notable::Service(event) => narrate_service(run, event)?,
             Notable::Views(finding) => return super::view_figures::narrate(run, *finding),
             Notable::Front(event) => {
@@ -227,7 +272,10 @@ impl Narrator {
                     text!("said.copy.conflicts", conflicts),
                 ));
             }
-            Notable::Overlay { parts, part_of } => narrate_overlay(run, *parts, part_of),
+            Notable::Overlay { parts, part_of } => {
+                let (severity, text) = narrate_overlay(run, *parts, part_of);
+                (severity, in_store(run, part, text))
+            }
             Notable::UpdatesLost { lost, acknowledged } => {
                 let text =
                     text!("said.updates_lost", lost = whole(*lost), acknowledged = whole(*acknowledged));
@@ -248,7 +296,7 @@ impl Narrator {
             }
             Notable::NoLeader { node } => {
                 let server = run.node(*node).server()?;
-                let shard = shard_name(run, &self.ranges, server.shard as u8);
+                let shard = self.shards(run, part?).name(server.shard as u8);
                 let voters = server.raft.map_or(server.servers.len(), |raft| raft.voters.count());
                 let stands = |node: &&NodeId| {
                     let raft = run.node(**node).server().and_then(|server| server.raft);
@@ -300,9 +348,18 @@ impl Narrator {
         Some((None, severity, text))
     }
 
-    fn range_moved(&mut self, source: usize, target: usize, range: KeyRange) {
-        let moved = range.moved(self.ranges[source], self.ranges[target]);
-        (self.ranges[source], self.ranges[target]) = moved;
+    /// Follows a database's range move, and returns whether an event is the new epoch with which the receiving
+    /// shard takes over. That is no failover.
+    fn is_step_of_cut_over(&mut self, database: usize, event: &SqlEvent) -> bool {
+        match *event {
+            SqlEvent::MoveFreezes { target, .. } => self.receiving.push((database, target)),
+            SqlEvent::RangeMoved { .. } | SqlEvent::MoveThaws { .. } | SqlEvent::MoveAborted { .. } => {
+                self.receiving.retain(|(own, _)| *own != database);
+            }
+            SqlEvent::Promoted { shard, .. } => return self.receiving.contains(&(database, shard)),
+            _ => {}
+        }
+        false
     }
 
     /// Whether a database event should be narrated. A server's answer to a health check is narrated only if
@@ -337,16 +394,21 @@ impl Narrator {
     }
 
     fn tally(&mut self, topic: Topic) -> &mut Tally {
-        let at = self.tallies.iter().position(|tally| tally.topic == topic).unwrap_or_else(|| {
-            self.tallies.push(Tally {
-                topic,
-                count: 0,
-                nodes: Vec::new(),
-                first: String::new(),
-                is_promised: false,
+        let at = self
+            .tallies
+            .iter()
+            .position(|tally| (tally.topic, tally.store) == (topic, self.store))
+            .unwrap_or_else(|| {
+                self.tallies.push(Tally {
+                    topic,
+                    store: self.store,
+                    count: 0,
+                    nodes: Vec::new(),
+                    first: String::new(),
+                    is_promised: false,
+                });
+                self.tallies.len() - 1
             });
-            self.tallies.len() - 1
-        });
         &mut self.tallies[at]
     }
 
@@ -393,7 +455,13 @@ impl Narrator {
         Some((Some(topic), severity, text))
     }
 
-    fn narrate_ring(&mut self, run: &ClusterRun, at: SimTime, event: &RingEvent) -> Option<Sentence> {
+    fn narrate_ring(
+        &mut self,
+        run: &ClusterRun,
+        at: SimTime,
+        ring: Option<usize>,
+        event: &RingEvent,
+    ) -> Option<Sentence> {
         use Severity::{Good, Plain, Warning};
         let (topic, severity, text) = match event {
             RingEvent::Convicted { peer, .. } => {
@@ -417,12 +485,15 @@ impl Narrator {
                 let (names, _) = self.name_too(run, Topic::Alive, *peer)?;
                 (Topic::Alive, Good, text!("said.trusted_by_all", names))
             }
-            RingEvent::MoveBegins { .. }
-            | RingEvent::Received { .. }
-            | RingEvent::HandsOver { .. }
-            | RingEvent::MoveOver { .. } => {
-                let (severity, text) = narrate_move(run, event);
-                return Some((None, severity, text));
+            RingEvent::MoveOver { node, end: MoveEnd::Done, .. } if self.moved.contains(node) => return None,
+            RingEvent::MoveBegins { node, .. }
+            | RingEvent::Received { node, .. }
+            | RingEvent::HandsOver { node }
+            | RingEvent::MoveOver { node, .. } => {
+                self.moved.retain(|other| other != node || !matches!(event, RingEvent::MoveBegins { .. }));
+                self.moved
+                    .extend(matches!(event, RingEvent::MoveOver { end: MoveEnd::Done, .. }).then_some(*node));
+                return Some((None, Plain, operation_words::ring_change(run, event)?));
             }
             RingEvent::HandedOff { peer, .. } => {
                 let (names, one) = self.name_too(run, Topic::HandedOff, *peer)?;
@@ -430,11 +501,11 @@ impl Narrator {
             }
             RingEvent::TreesDiffered { leaves, .. } => {
                 let leaves = self.count(Topic::Trees, u64::from(*leaves));
-                (Topic::Trees, Plain, text!("said.trees_differ", leaves))
+                (Topic::Trees, Plain, in_store(run, ring, text!("said.trees_differ", leaves)))
             }
             RingEvent::Purged { tombstones, .. } => {
                 let tombstones = self.count(Topic::Tombstones, u64::from(*tombstones));
-                (Topic::Tombstones, Plain, text!("said.purged", tombstones))
+                (Topic::Tombstones, Plain, in_store(run, ring, text!("said.purged", tombstones)))
             }
             RingEvent::WritesStall { node } => {
                 let (names, one) = self.name_too(run, Topic::Stall, *node)?;
@@ -442,7 +513,7 @@ impl Narrator {
             }
             RingEvent::WritesGoOn { writes, .. } => {
                 let writes = self.count(Topic::GoesOn, u64::from(*writes));
-                (Topic::GoesOn, Plain, text!("said.writes_go_on", writes))
+                (Topic::GoesOn, Plain, in_store(run, ring, text!("said.writes_go_on", writes)))
             }
             RingEvent::Suspected { peer, .. } => {
                 let (names, one) = self.name_too(run, Topic::Suspected, *peer)?;
@@ -470,7 +541,7 @@ impl Narrator {
             }
             RingEvent::HintsExpired { hints, .. } => {
                 let hints = self.count(Topic::HintsExpired, u64::from(*hints));
-                (Topic::HintsExpired, Plain, text!("said.hints_expired", hints))
+                (Topic::HintsExpired, Plain, in_store(run, ring, text!("said.hints_expired", hints)))
             }
             RingEvent::Repaired { .. } | RingEvent::DigestsDiffered { .. } => return None,
         };
@@ -503,7 +574,13 @@ fn is_fresh_by_design(run: &ClusterRun, read: &Completed) -> bool {
         _ if run.recorder().is_behind(read.key) => false,
         ServedBy::Cache | ServedBy::Replica | ServedBy::Index | ServedBy::Service => false,
         ServedBy::Primary => true,
-        ServedBy::Nodes => run.blueprint().design.record_ring().is_some_and(quorums_overlap),
+        ServedBy::Nodes => {
+            let blueprint = run.blueprint();
+            blueprint
+                .ring_of(read.key)
+                .and_then(|ring| blueprint.design.ring_at(ring))
+                .is_some_and(quorums_overlap)
+        }
     }
 }
 
@@ -537,32 +614,6 @@ fn duration(time: SimDuration) -> String {
     }
 }
 
-/// Returns the sentence for a ring node that joins, leaves or replaces another node.
-fn narrate_move(run: &ClusterRun, event: &RingEvent) -> (Severity, String) {
-    let (node, text) = match *event {
-        RingEvent::Received { node, rows } => {
-            return (Severity::Plain, text!("said.received", node = name(run, node), rows));
-        }
-        RingEvent::MoveBegins { node, what: Move::Join } => (node, text!("said.joins")),
-        RingEvent::MoveBegins { node, what: Move::Leave } => (node, text!("said.leaves")),
-        RingEvent::MoveBegins { node, what: Move::Replace } => (node, text!("said.replaces")),
-        RingEvent::HandsOver { node } => (node, text!("said.hands_over")),
-        RingEvent::MoveOver { node, what, end } => {
-            let text = match (end, what) {
-                (MoveEnd::Done, Move::Leave) => text!("said.has_left"),
-                (MoveEnd::Done, _) => text!("said.is_part_of_ring"),
-                (MoveEnd::GivenUp, _) => text!("said.ring_change_given_up"),
-                (MoveEnd::Refused, Move::Join) => text!("said.does_not_join"),
-                (MoveEnd::Refused, Move::Leave) => text!("said.does_not_leave"),
-                (MoveEnd::Refused, Move::Replace) => text!("said.replaces_nobody"),
-            };
-            (node, text)
-        }
-        _ => return (Severity::Plain, String::new()),
-    };
-    (Severity::Plain, filled(text, "node", &[&name(run, node)]))
-}
-
 fn narrate_overlay(run: &ClusterRun, parts: u16, part_of: &[Option<u16>]) -> (Severity, String) {
     if parts == 1 {
         return (Severity::Good, text!("said.overlay_whole").to_string());
@@ -583,19 +634,32 @@ pub(super) fn name(run: &ClusterRun, node: NodeId) -> &str {
     run.world().body(node).name()
 }
 
-/// Returns a shard's name for a sentence: its key range, or its number if it is a spare.
-pub(super) fn shard_name(run: &ClusterRun, ranges: &[Option<KeyRange>], shard: u8) -> String {
-    match ranges.get(usize::from(shard)).copied().flatten() {
-        Some(range) => format!("**{}**", range_name(run, range)),
-        None => (u16::from(shard) + 1).to_string(),
+/// Returns the store for which an event is counted, if each store has its own count of such events.
+pub(super) fn counted_store(event: &Event) -> Option<usize> {
+    use Happening::WritesOfDeposed;
+    event.part.filter(|_| {
+        matches!(event.what, Happening::Notable(Notable::Sql(_) | Notable::Ring(_)) | WritesOfDeposed(_))
+    })
+}
+
+/// Returns the key of a store, if its design has others of its kind.
+pub(super) fn key_among_several(run: &ClusterRun, store: usize) -> Option<&str> {
+    let design = &run.blueprint().design;
+    design.parts_of(design.kind_of(store)).nth(1).map(|_| design.parts[store].key.as_str())
+}
+
+/// Adds the store to a sentence that names none of its nodes, if the design has several of its kind.
+fn in_store(run: &ClusterRun, store: Option<usize>, sentence: String) -> String {
+    match store.and_then(|store| key_among_several(run, store)) {
+        Some(store) => text!("said.in_store", store, sentence),
+        None => sentence,
     }
 }
 
-pub(super) fn range_name(run: &ClusterRun, range: KeyRange) -> String {
-    let map = run.blueprint().map.as_ref().expect("only SQL clusters have ranges");
-    range.label(map.sharding)
-}
-
-fn ranges(run: &ClusterRun) -> Vec<Option<KeyRange>> {
-    run.map().map_or_else(Vec::new, |map| map.shards.iter().map(|entry| entry.range).collect())
+fn ranges(run: &ClusterRun) -> Vec<Vec<Option<KeyRange>>> {
+    let of_part = |(part, map): (usize, &Option<_>)| {
+        let shards = map.as_ref().and_then(|_| run.shard_map(part)).into_iter().flat_map(|map| &map.shards);
+        shards.map(|shard| shard.range).collect()
+    };
+    run.blueprint().maps.iter().enumerate().map(of_part).collect()
 }

@@ -1,7 +1,7 @@
 //! Turns the events of a sharded database into sentences.
 
 use super::frame::Severity;
-use super::narrator::{name, range_name, shard_name};
+use super::narrator::{key_among_several, name};
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::status::RaftStatus;
 use faultline_raft::{Election, Raft, Role};
@@ -10,17 +10,43 @@ use faultline_sql::shard_map::KeyRange;
 use faultline_sql::tables::Tables;
 use faultline_texts::text;
 
+/// The shards of one database, with the key ranges that they had at the time of an event.
+#[derive(Clone, Copy)]
+pub(super) struct Shards<'a> {
+    pub run: &'a ClusterRun,
+    pub database: usize,
+    pub ranges: &'a [Option<KeyRange>],
+}
+
+impl Shards<'_> {
+    /// Returns a shard's name for a sentence: its key range, or its number if it is a spare. The name includes
+    /// the database if the design has several.
+    pub fn name(self, shard: u8) -> String {
+        let shard = match self.ranges.get(usize::from(shard)).copied().flatten() {
+            Some(range) => format!("**{}**", self.range_name(range)),
+            None => (u16::from(shard) + 1).to_string(),
+        };
+        match key_among_several(self.run, self.database) {
+            Some(database) => text!("said.shard_of", shard, database),
+            None => shard,
+        }
+    }
+
+    fn range_name(self, range: KeyRange) -> String {
+        self.run.blueprint().maps[self.database]
+            .as_ref()
+            .map(|map| range.label(map.sharding))
+            .unwrap_or_default()
+    }
+}
+
 /// Returns the severity and the sentence for a database event, or `None` if it is not narrated. `was_primary`
 /// says whether a promoted server was already the primary.
-pub(super) fn narrate(
-    run: &ClusterRun,
-    ranges: &[Option<KeyRange>],
-    event: &SqlEvent,
-    was_primary: bool,
-) -> Option<(Severity, String)> {
+pub(super) fn narrate(shards: Shards, event: &SqlEvent, was_primary: bool) -> Option<(Severity, String)> {
     use Severity::{Good, Plain, Warning};
+    let run = shards.run;
     let node_name = |node| name(run, node);
-    let shard_name = |shard| shard_name(run, ranges, shard);
+    let shard_name = |shard| shards.name(shard);
     let has_raft = |node| run.blueprint().directory.is_raft_server(node);
     Some(match *event {
         // The picture shows each missed health check.
@@ -85,12 +111,11 @@ pub(super) fn narrate(
         SqlEvent::SwitchoverBegins { node } => {
             (Plain, text!("said.switchover_begins", node = node_name(node)))
         }
-        SqlEvent::SwitchoverRefused { shard } => {
-            (Warning, text!("said.switchover_refused", shard = shard_name(shard)))
-        }
-        SqlEvent::SwitchoverGivenUp { shard } => {
-            (Warning, text!("said.switchover_given_up", shard = shard_name(shard)))
-        }
+        // These are narrated with their operations, which know the reasons.
+        SqlEvent::SwitchoverRefused { .. }
+        | SqlEvent::SwitchoverGivenUp { .. }
+        | SqlEvent::MoveRefused { .. }
+        | SqlEvent::NoSuchShard { .. } => return None,
         SqlEvent::FailoverUnsafe { shard } => {
             (Warning, text!("said.failover_unsafe", shard = shard_name(shard)))
         }
@@ -123,13 +148,12 @@ pub(super) fn narrate(
             Plain,
             text!(
                 "said.range_moved",
-                range = range_name(run, range),
+                range = shards.range_name(range),
                 source = shard_name(source),
                 target = shard_name(target),
                 pause = format_args!("{:.0}", pause.as_ms_f64()),
             ),
         ),
-        SqlEvent::MoveRefused { source } => (Warning, text!("said.move_refused", shard = shard_name(source))),
         SqlEvent::MoveAborted { source, .. } => {
             (Warning, text!("said.move_given_up", shard = shard_name(source)))
         }
@@ -159,9 +183,6 @@ pub(super) fn narrate(
         SqlEvent::ShardRestored { .. } => return None,
         SqlEvent::NothingToRestore { shard } => {
             (Warning, text!("said.nothing_to_restore", shard = shard_name(shard)))
-        }
-        SqlEvent::NoSuchShard { shard } => {
-            (Warning, text!("said.no_such_shard", shard = u16::from(shard) + 1))
         }
         SqlEvent::BufferingBegan { shard, node } => {
             (Plain, text!("said.keeps_writes", node = node_name(node), shard = shard_name(shard)))

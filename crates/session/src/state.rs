@@ -2,10 +2,11 @@
 
 use super::active::BegunFault;
 use super::frame::{Evidence, Line, Severity};
-use super::narrator::Narrator;
+use super::narrator::{Narrator, counted_store};
 use super::schedule::{Act, FaultSchedule};
 use super::story::{PendingLine, Story};
 use faultline_check::violation::Violation;
+use faultline_cluster::events::Happening;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::watcher::Notable;
 use faultline_describe::status::Belief;
@@ -114,7 +115,8 @@ impl State {
             Act::Begin { number } => {
                 let fault = script.fault(number).expect("the script numbers its own faults");
                 // Live commands beyond the limit are refused earlier, but a shared run's commands are not.
-                if self.lasting() >= ACTIVE_FAULTS_MAX {
+                let in_clusters = self.clusters.iter().map(|cluster| cluster.world().active_faults().len());
+                if in_clusters.fold(self.lasting(), usize::max) >= ACTIVE_FAULTS_MAX {
                     self.announce(text!("said.not_begun", fault = fault.fault.describe()));
                     return;
                 }
@@ -185,12 +187,13 @@ impl State {
     }
 
     fn narrate_notable(&mut self) {
-        let mut told: Vec<(PendingLine, Option<u64>)> = Vec::new();
+        let mut told: Vec<(PendingLine, Option<usize>, Option<u64>)> = Vec::new();
         for (at, cluster) in self.clusters.iter_mut().enumerate() {
             // The index of this cluster's latest sentence.
             let mut last = None;
-            for (time, notable) in cluster.take_notable() {
-                if let Notable::Violated(violation) = &notable
+            for event in cluster.take_events() {
+                let time = event.at;
+                if let Happening::Notable(Notable::Violated(violation)) = &event.what
                     && self.marks.len() < MARKS_MAX
                     // The page identifies a mark by its time and its cluster.
                     && !self.marks.iter().rev().take_while(|mark| mark.at_ns == time.0).any(|mark| mark.cluster == at as u8)
@@ -199,7 +202,7 @@ impl State {
                     // The violation is the evidence for the sentence that was just produced.
                     let tells_of_it = last
                         .and_then(|last: usize| told.get_mut(last))
-                        .map(|(told, _)| told)
+                        .map(|(told, ..)| told)
                         .filter(|told| told.at == time);
                     let is_promised =
                         tells_of_it.as_ref().is_none_or(|told| told.severity == Severity::Violation);
@@ -213,20 +216,23 @@ impl State {
                         is_promised,
                     }));
                 }
-                if let Notable::OperationOver { what, shard, errors } = notable {
-                    for begun in &mut self.begun {
-                        begun.operation_is_over(at, (what, shard), time, errors);
-                    }
+                if let Happening::Operation(_) = event.what {
+                    self.begun.iter_mut().for_each(|begun| begun.notice_operations(at, cluster));
                 }
-                if let Some(new) = self.narrators[at].tell(at as u8, cluster, time, &notable) {
-                    let place = told.partition_point(|(other, _)| other.at <= new.at);
-                    told.insert(place, (new, self.narrators[at].lost_writes(&notable)));
+                if let Some(new) = self.narrators[at].narrate(at as u8, cluster, &event) {
+                    let lost_writes = match &event.what {
+                        Happening::Notable(notable) => self.narrators[at].lost_writes(notable),
+                        _ => None,
+                    };
+                    let place = told.partition_point(|(other, ..)| other.at <= new.at);
+                    told.insert(place, (new, counted_store(&event), lost_writes));
                     last = Some(place);
                 }
             }
             self.narrators[at].has_told_all(cluster);
         }
-        told.into_iter().for_each(|(told, lost_writes)| self.story.tell_counted(told, lost_writes));
+        told.into_iter()
+            .for_each(|(told, store, lost_writes)| self.story.tell_counted(told, store, lost_writes));
     }
 
     /// Returns the narration of the run so far.

@@ -89,6 +89,8 @@ pub use self::PendingLine as Told;
 struct Entry {
     line: Rc<Line>,
     topic: Option<Topic>,
+    /// The store that the line counts events of, if each store has its own line for the topic.
+    store: Option<usize>,
     times: u32,
     /// The value of the narration's change counter when this line last changed.
     change: u64,
@@ -112,16 +114,19 @@ impl Story {
     }
 
     pub fn tell(&mut self, told: PendingLine) {
-        self.tell_counted(told, None);
+        self.tell_counted(told, None, None);
     }
 
-    /// Like [`tell`](Self::tell), for a sentence that can name a number of lost writes.
-    pub(crate) fn tell_counted(&mut self, told: PendingLine, lost_writes: Option<u64>) {
+    /// Like [`tell`](Self::tell), for a sentence that can name a number of lost writes, or count the events of one
+    /// store.
+    pub(crate) fn tell_counted(&mut self, told: PendingLine, store: Option<usize>, lost_writes: Option<u64>) {
         self.changes += 1;
         // An outage has its own beginning and end.
         let since = if matches!(told.topic, Some(Topic::Failing(_))) { 0 } else { self.episode };
         let of_episode = self.entries.iter_mut().rev().take_while(|entry| entry.line.number >= since);
-        if let Some(entry) = of_episode.into_iter().find(|entry| entry.is_repeated_by(&told)) {
+        if let Some(entry) =
+            of_episode.into_iter().find(|entry| entry.store == store && entry.is_repeated_by(&told))
+        {
             Rc::make_mut(&mut entry.line).lost_writes = lost_writes;
             return entry.update(told, self.changes);
         }
@@ -145,7 +150,7 @@ impl Story {
         };
         self.next += 1;
         let (line, topic) = (Rc::new(line), told.topic);
-        self.entries.push_back(Entry { line, topic, times: 1, change: self.changes });
+        self.entries.push_back(Entry { line, topic, store, times: 1, change: self.changes });
     }
 
     /// Returns the retained narration lines, oldest first.

@@ -85,6 +85,20 @@ pub fn role_title(role: &str) -> Option<&'static str> {
     })
 }
 
+const BOLD: &str = "**";
+
+/// Returns a cluster's databases and rings that have another of their kind beside them, each with whether its
+/// title is its own.
+fn stores_among_several(cluster: &ClusterLayout) -> impl Iterator<Item = (&PartLayout, bool)> {
+    let is_store = |part: &&PartLayout| matches!(Kind::of(&part.kind), Some(Kind::Database | Kind::Ring));
+    cluster.parts.iter().filter(is_store).filter_map(|part| {
+        let mut others =
+            cluster.parts.iter().filter(|other| other.kind == part.kind && other.key != part.key).peekable();
+        others.peek()?;
+        Some((part, others.all(|other| part_title(other) != part_title(part))))
+    })
+}
+
 /// A map from node names to their display names.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Titles(BTreeMap<String, String>);
@@ -100,8 +114,12 @@ impl Titles {
     /// the `preferred` cluster wins, or else the first.
     pub fn of(layout: &Layout, preferred: Option<u8>) -> Titles {
         let preferred = preferred.and_then(|cluster| layout.clusters.get(usize::from(cluster)));
-        let nodes = layout.clusters.iter().rev().chain(preferred).flat_map(|cluster| &cluster.nodes);
-        Titles(nodes.map(|node| (node.name.clone(), node.title.clone())).collect())
+        let clusters = || layout.clusters.iter().rev().chain(preferred);
+        let nodes = clusters().flat_map(|cluster| &cluster.nodes);
+        // A store's key can be an ordinary word, so it is replaced only where a sentence has it in bold.
+        let stores = clusters().flat_map(stores_among_several).filter(|(_, is_distinct)| *is_distinct);
+        let stores = stores.map(|(part, _)| (format!("{BOLD}{}", part.key), part_title(part)));
+        Titles(nodes.map(|node| (node.name.clone(), node.title.clone())).chain(stores).collect())
     }
 
     /// Collects the display names of a run's nodes, and of the nodes that a suggested fix may add to
@@ -132,8 +150,12 @@ impl Titles {
         let Titles(mut titles) = Titles::of(layout, None);
         let drawn = layout.clusters.iter().rev().filter(|cluster| cluster.kind == "design");
         titles.extend(
-            drawn.flat_map(|cluster| &cluster.parts).map(|part| (part.key.clone(), part_title(part))),
+            drawn.clone().flat_map(|cluster| &cluster.parts).map(|part| (part.key.clone(), part_title(part))),
         );
+        // Only their keys tell apart stores that have the same title.
+        for (part, _) in drawn.flat_map(stores_among_several).filter(|(_, is_distinct)| !is_distinct) {
+            titles.remove(&part.key);
+        }
         for (role, title) in names::roles().into_iter().filter_map(|role| Some((role, role_title(role)?))) {
             titles.entry(role.to_string()).or_insert_with(|| title.to_string());
         }
@@ -157,8 +179,12 @@ impl Titles {
     /// accepts the text between them.
     fn replace(&self, text: &str, shortens: fn(&str) -> bool) -> String {
         let (mut result, mut previous, mut previous_end) = (String::new(), "", 0);
+        let mut rest = text;
         for word in words(text) {
-            let Some(title) = self.0.get(word) else {
+            rest = &rest[word.len()..];
+            let is_bold = result.ends_with(BOLD) && rest.starts_with(BOLD);
+            let in_bold = || is_bold.then(|| self.0.get(&format!("{BOLD}{word}")))?;
+            let Some(title) = self.0.get(word).or_else(in_bold) else {
                 result.push_str(word);
                 continue;
             };

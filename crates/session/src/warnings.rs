@@ -51,7 +51,11 @@ pub fn warnings(session: &Session) -> Vec<String> {
                 false => text!("said.useless_fault", fault = fault.describe(), is_errors),
             });
         }
-        if directories().all(|directory| directory.is_order_to_nobody(fault)) {
+        if let Some(unknown) = unknown_database(session, fault) {
+            warnings.push(text!("said.unknown_node", fault = fault.describe(), unknown));
+        } else if fault.is_on_shard() && directories().any(|directory| directory.commands(fault).len() > 1) {
+            warnings.push(text!("said.every_database", fault = fault.describe()));
+        } else if directories().all(|directory| directory.is_order_to_nobody(fault)) {
             let is_of_raft = matches!(fault, FaultSpec::RemoveVoter { .. });
             warnings.push(text!("said.useless_fault.order", fault = fault.describe(), is_of_raft));
         }
@@ -105,32 +109,26 @@ pub fn warnings(session: &Session) -> Vec<String> {
 /// Warns of parts behind a connector that miss writes, because the connector does not forward the rows that
 /// its database gets from another database or from workers.
 fn not_passed_on(design: &Design) -> Vec<String> {
-    let is_made = |wire: &&Wire| matches!(wire.meaning, Meaning::Replicates | Meaning::Derives);
-    let warning = |made: &Wire| {
+    let warning = |(made, behind): (&Wire, Vec<usize>)| {
         let key = |part: usize| design.parts[part].key.as_str();
-        let is_fed_too =
-            |part: usize| part == made.from || design.called_by(made.from).any(|wire| wire.to == part);
-        let behind = design
-            .called_by(made.to)
-            .filter(|wire| wire.meaning != Meaning::Invalidates && !is_fed_too(wire.to));
-        let parts = Vec::from_iter(behind.map(|wire| key(wire.to))).join(separator());
-        (!parts.is_empty()).then(|| {
-            text!(
-                "said.not-passed-on",
-                design = faultline_texts::name(&design.name),
-                parts,
-                store = key(made.to),
-                writer = key(made.from)
-            )
-        })
+        text!(
+            "said.not-passed-on",
+            design = faultline_texts::name(&design.name),
+            parts = Vec::from_iter(behind.into_iter().map(key)).join(separator()),
+            store = key(made.to),
+            writer = key(made.from)
+        )
     };
-    design
-        .wires
-        .iter()
-        .filter(is_made)
-        .filter(|wire| design.has_connector(wire.to))
-        .filter_map(warning)
-        .collect()
+    design.not_passed_on().map(warning).collect()
+}
+
+/// Returns the database that a fault names, if no design has it.
+fn unknown_database(session: &Session, fault: &FaultSpec) -> Option<UnknownName> {
+    let designs = session.clusters().iter().map(|run| &run.blueprint().design);
+    let known: BTreeSet<&String> =
+        designs.flat_map(|design| design.databases().map(|(part, _)| &design.parts[part].key)).collect();
+    let name = fault.database().filter(|name| known.iter().all(|key| key != name))?;
+    Some(UnknownName::new("database", name, known.into_iter().cloned().collect()))
 }
 
 /// Whether all events of a design derive from committed rows, so that no user can send a malformed event.

@@ -225,6 +225,10 @@ fn of_kinds<'a>(input: &DeriveInput, variants: impl Iterator<Item = &'a Variant>
         let kind = &variant.ident;
         let name = Ident::new(&snake_case(&kind.to_string()), kind.span());
         let text = name.to_string();
+        if is_skipped(&variant.attrs) {
+            checks.push(quote!(#kinds::#kind { .. } => {}));
+            continue;
+        }
         let (check, words, content) = match &variant.fields {
             Fields::Unit => {
                 let Setting { words, .. } = Setting::new(&name, &syn::parse_quote!(()), &variant.attrs)?;
@@ -303,6 +307,12 @@ fn docs(attributes: &[Attribute]) -> String {
         _ => None,
     });
     lines.collect::<Vec<String>>().join(" ")
+}
+
+/// Returns whether a variant has `#[serde(skip)]`, so that no file can name it.
+fn is_skipped(attributes: &[Attribute]) -> bool {
+    let mut of_serde = attributes.iter().filter(|attribute| attribute.path().is_ident("serde"));
+    of_serde.any(|attribute| attribute.parse_args::<Ident>().is_ok_and(|word| word == "skip"))
 }
 
 /// Returns the name given by a field's `#[serde(rename)]`, if there is one.

@@ -298,7 +298,8 @@ impl Space {
 
 fn quorums_overlap(scenario: &Scenario, cluster: usize) -> bool {
     let design = Design::of(&scenario.clusters[cluster]);
-    design.record_ring().is_some_and(|ring| ring.quorums_overlap(scenario.regions.len()))
+    let mut rings = design.records().into_iter().filter_map(|part| design.ring_at(part)).peekable();
+    rings.peek().is_some() && rings.all(|ring| ring.quorums_overlap(scenario.regions.len()))
 }
 
 /// A section of a cluster's settings in which right-sizing varies some values.

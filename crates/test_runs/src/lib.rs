@@ -1,5 +1,6 @@
 //! Test helpers that run whole scenarios. Only tests depend on this crate.
 
+pub mod only_store;
 pub mod sketches;
 pub mod story;
 pub mod variation;

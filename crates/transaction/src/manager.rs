@@ -282,8 +282,9 @@ impl Manager {
     pub(crate) fn write(&mut self, id: TransactionId, request: &Request) -> Result<Reply, Stop> {
         let before = self.versions.current(request.key);
         let Cell { content, count, .. } = before.cell;
-        let seen = if before.exists() { content.value } else { 0 };
-        let has_changed = request.kind == OperationKind::Replace && seen != request.after;
+        // A caller may know a deleted row as absent, or by the delete that it has read.
+        let is_known = request.after == content.value || request.after == 0 && !before.exists();
+        let has_changed = request.kind == OperationKind::Replace && !is_known;
         match request.rejection_at(&before.cell).or(has_changed.then_some(Cause::ConditionFailed)) {
             Some(cause @ (Cause::NoSuchRow | Cause::ConditionFailed)) => {
                 return Ok(Reply::Unmatched(cause, content));

@@ -27,7 +27,7 @@ use std::process::ExitCode;
 #[derive(Args)]
 #[command(after_help = help())]
 pub struct BreakOptions {
-    /// A scenario by name, a file, or a share link in quotes. Its own faults are left out.
+    /// A scenario by name, a file, or a share link in quotes. Its own faults are left out; its operations, such as a join or a split, stay.
     #[arg(value_name = "NAME|FILE|LINK", default_value = "video-views")]
     scenario: String,
     /// The promise to break; the first of the scenario's checks if not given, or else that no data is lost.
@@ -106,7 +106,8 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, CommandError> {
     }
     let scenario = Scenario { seed: options.seed.unwrap_or(link.seed), ..link.scenario };
     let searches = searches(&scenario, options)?;
-    if !(scenario.faults.is_empty() && link.commands.is_empty()) {
+    let is_left_out = |search: &Search| search.stage().scenario.faults.len() < scenario.faults.len();
+    if searches.iter().any(is_left_out) || !link.commands.is_empty() {
         eprintln!(
             "The scenario's own faults are left out: the search begins with a run in which nothing breaks."
         );

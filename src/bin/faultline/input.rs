@@ -256,7 +256,7 @@ pub fn history(path: &Path, format: Option<Format>) -> Result<(Vec<Call>, Format
         reader.take(String::from_utf8_lossy(&line).trim_start_matches('\u{feff}')).map_err(refused)?;
         line.clear();
     }
-    Ok((reader.calls, Format::Jsonl))
+    Ok((reader.finish(), Format::Jsonl))
 }
 
 /// Reads a whole history file as text, up to the size limit.

@@ -96,7 +96,7 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, CommandError> {
         write_report(&session, directory, &report)?;
     }
     if options.json {
-        print(&format!("{}\n", report.to_json()))?;
+        print(&format!("{}\n", report.detailed(&session).to_json()))?;
     } else if std::io::stdout().is_terminal() && !options.all {
         output::print_beside(options.history.as_deref(), &brief::text(&report, &ending_of(&session)))?;
     } else {

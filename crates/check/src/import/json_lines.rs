@@ -10,6 +10,7 @@ use faultline_workload::operation::OperationKind;
 use serde::Deserialize;
 use serde_json::Value as Json;
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 /// The fields of a history line that the checkers need. Other fields are ignored.
 #[derive(Deserialize)]
@@ -55,7 +56,7 @@ const FIELDS: [(&str, &str, Fits); 8] = [
 pub fn read(text: &str) -> Result<Vec<Call>, ImportError> {
     let mut reader = Reader::default();
     text.lines().try_for_each(|line| reader.take(line))?;
-    Ok(reader.calls)
+    Ok(reader.finish())
 }
 
 /// Incremental history parser. Reading line by line allows histories beyond the size limit for whole files.
@@ -63,9 +64,24 @@ pub fn read(text: &str) -> Result<Vec<Call>, ImportError> {
 pub struct Reader {
     pub calls: Vec<Call>,
     lines: usize,
+    /// The values that identify the deletes.
+    deletes: BTreeSet<i64>,
 }
 
 impl Reader {
+    /// Returns the calls of the whole history. In files of earlier releases, a read of a deleted row has the
+    /// delete's value; such a read returns nothing.
+    pub fn finish(mut self) -> Vec<Call> {
+        for call in &mut self.calls {
+            if call.function == Function::Read
+                && matches!(call.value, Value::Number(value) if self.deletes.contains(&value))
+            {
+                call.value = Value::Nil;
+            }
+        }
+        self.calls
+    }
+
     pub fn take(&mut self, text: &str) -> Result<(), ImportError> {
         self.lines += 1;
         let number = self.lines;
@@ -76,6 +92,7 @@ impl Reader {
             return Ok(());
         }
         let line: Line = serde_json::from_str(text).map_err(|_| unreadable(text, number))?;
+        self.deletes.extend(line.value.filter(|_| line.kind == OperationKind::Delete).map(u64::cast_signed));
         if self.calls.len() == RUN_CALLS_MAX {
             let found = format!("these are more than {RUN_CALLS_MAX} operations");
             return Err(ImportError::unexpected(number, found, "no more than a run writes"));

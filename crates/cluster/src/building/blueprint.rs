@@ -12,7 +12,7 @@ use faultline_ring::token_ring::TokenRing;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_scenario::prices::PriceSheet;
-use faultline_scenario::schema::{ClusterSection, DiskSection, MachineSection, Scenario, VersionsMode};
+use faultline_scenario::schema::{ClusterSection, DiskSection, MachineSection, Scenario};
 use faultline_service::settings::ServiceSettings;
 use faultline_sql::shard_map::ShardMap;
 use faultline_workload::generator::Traffic;
@@ -24,14 +24,16 @@ pub struct Blueprint {
     pub design: Design,
     /// The source of truth of each row.
     pub records: Records,
-    /// Indexes in the design of the main SQL database and the main Dynamo-style ring. The fields `map` and
-    /// `ring` describe these two.
+    #[deprecated = "a design can have several databases: use `Design::databases`"]
     pub database: Option<usize>,
+    #[deprecated = "a design can have several rings: use `Design::rings`"]
     pub ring_part: Option<usize>,
     pub directory: Directory,
-    /// The initial token ring. [`ClusterRun::ring`](crate::run::ClusterRun::ring) returns the current ring.
+    #[deprecated = "a design can have several rings: use `ClusterRun::token_ring`"]
     pub ring: Option<Rc<TokenRing>>,
+    #[deprecated = "this describes only one of the design's rings"]
     pub neighbours: Vec<Vec<u16>>,
+    #[deprecated = "a design can have several databases: use `maps`"]
     pub map: Option<Rc<ShardMap>>,
     /// The initial shard map of each database, indexed by part.
     pub maps: Vec<Option<Rc<ShardMap>>>,
@@ -60,6 +62,7 @@ impl Blueprint {
     ) -> (Blueprint, World<Role>) {
         let design = Design::of(section);
         let traffic = &with_sums(scenario, &design, traffic);
+        #[allow(deprecated)]
         let Built { seats, world, ring, neighbours, maps, service, mut aggregations } =
             build(scenario, &design, traffic, seed);
         aggregations.sort_by_key(|aggregation| Some(aggregation.workers) != design.audited_aggregator());
@@ -69,6 +72,7 @@ impl Blueprint {
             tariff = tariff.scaled(scale.copies, StoredCost::of(&scale.stored, &design, prices));
         }
         let data = data_of(&design, traffic);
+        #[allow(deprecated)]
         let blueprint = Blueprint {
             records: Records::new(&design, design.kinds(&scenario.workload), data, &maps),
             map: design.main_database().and_then(|part| maps[part].clone()),
@@ -106,6 +110,14 @@ impl Blueprint {
         self.service.is_some() || self.audited().is_some_and(|audited| self.design.is_writer(audited.workers))
     }
 
+    /// Returns the part indexes of the databases and the rings.
+    pub(crate) fn replicated_stores(&self) -> Vec<usize> {
+        let is_store = |part: &usize| {
+            matches!(self.design.parts[*part].content, Content::Database(_) | Content::Ring(_))
+        };
+        (0..self.design.parts.len()).filter(is_store).collect()
+    }
+
     /// Returns the part index of a row's source of truth if that is a ring, and `None` otherwise.
     pub fn ring_of(&self, key: KeyId) -> Option<usize> {
         self.records.of(key).filter(|part| matches!(self.design.parts[*part].content, Content::Ring(_)))
@@ -124,8 +136,7 @@ impl Blueprint {
 
     /// Whether a row is a replicated counter (G-counter or PN-counter) in a ring.
     pub fn has_counters(&self, key: KeyId) -> bool {
-        let store = self.records.of(key).map(|part| &self.design.parts[part].content);
-        matches!(store, Some(Content::Ring(ring)) if matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter))
+        self.records.of(key).is_some_and(|part| self.design.keeps_counters(part))
     }
 
     /// Returns the index of the part that a node belongs to.

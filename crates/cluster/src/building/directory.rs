@@ -17,6 +17,7 @@ use faultline_service::worker::WorkerControl;
 use faultline_sql::event::Admin;
 use faultline_sql::shard_map::{hash_point, name_point};
 use faultline_workload::client_event::ClientControl;
+use std::collections::BTreeSet;
 
 /// Maps the node names and selectors of a scenario to the nodes of one cluster.
 #[derive(Clone)]
@@ -116,6 +117,23 @@ impl Directory {
     pub fn is_order_to_nobody(&self, fault: &FaultSpec) -> bool {
         matches!(self.resolve(fault), FaultKind::Control { nodes, begin, .. } if nodes.iter().next().is_none()
             && (matches!(begin, Control::Admin(_)) || matches!(fault, FaultSpec::RemoveVoter { .. })))
+    }
+
+    /// Restricts a command to the nodes of one part, or to none.
+    fn within(&self, part: Option<usize>, command: FaultKind<Control>) -> FaultKind<Control> {
+        let FaultKind::Control { nodes, begin, lift } = command else { return command };
+        let nodes =
+            self.nodes_where(|node, seat| nodes.contains(node) && Some(usize::from(seat.part)) == part);
+        FaultKind::Control { nodes, begin, lift }
+    }
+
+    /// Returns the parts that get an operator's command, each with the command for its own nodes.
+    #[doc(hidden)]
+    pub fn commands(&self, fault: &FaultSpec) -> Vec<(usize, FaultKind<Control>)> {
+        let command = self.resolve(fault);
+        let FaultKind::Control { nodes, .. } = &command else { return Vec::new() };
+        let parts: BTreeSet<usize> = nodes.iter().map(|node| self.seats[node.index()].part.into()).collect();
+        parts.into_iter().map(|part| (part, self.within(Some(part), command.clone()))).collect()
     }
 
     fn nodes_where(&self, is_meant: impl Fn(NodeId, NodeSlot) -> bool) -> NodeSet {
@@ -224,6 +242,9 @@ impl Directory {
     /// is lifted at once.
     pub fn resolve(&self, fault: &FaultSpec) -> FaultKind<Control> {
         match fault {
+            FaultSpec::OnDatabase { database, fault } => {
+                self.within(self.parts.iter().position(|key| key == database), self.resolve(fault))
+            }
             FaultSpec::Crash { nodes, disk_lost } => {
                 FaultKind::Crash { nodes: self.stoppable(nodes), disk_lost: *disk_lost }
             }

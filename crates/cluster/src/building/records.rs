@@ -63,7 +63,7 @@ impl Records {
         let derived_into =
             kinds_where(&|name| design.wires.iter().any(|wire| wire.into.as_deref() == Some(name)));
         let (of_kind, copies): (Vec<_>, Vec<_>) = match design.service() {
-            Some(_) => (vec![design.record()], vec![Vec::new()]),
+            Some(_) => (vec![design.records().first().copied()], vec![Vec::new()]),
             None => names
                 .map(|name| match design.aggregator_of(name) {
                     Some(_) => (None, Vec::new()),
@@ -152,6 +152,11 @@ impl Records {
             .copied()
             .flatten()
             .filter(|_| !self.is_counted(key))
+    }
+
+    /// Returns the part index of the source of truth of each kind of data.
+    pub(crate) fn of_kinds(&self) -> &[Option<usize>] {
+        &self.of_kind
     }
 
     /// Returns the index of every part that is the source of truth for some rows, in ascending order.

@@ -19,8 +19,10 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
     let nodes = |wanted: fn(NodeRole) -> bool| -> Vec<NodeId> { plan.all(wanted) };
     let (counts, metadata) = sizes(plan.scenario, plan.design, service);
     let query_proxies = nodes(|post| matches!(post, NodeRole::QueryProxy(_)));
-    let ring_nodes: Vec<NodeId> = match plan.design.ring() {
-        Some(ring) => plan.all(|post| matches!(post, NodeRole::RingNode(number) if number <= ring.nodes)),
+    let ring_nodes: Vec<NodeId> = match plan.design.ring_of_counts() {
+        Some((_, ring)) => {
+            plan.all(|post| matches!(post, NodeRole::RingNode(number) if number <= ring.nodes))
+        }
         None => Vec::new(),
     };
     let database = if ring_nodes.is_empty() { query_proxies.clone() } else { ring_nodes };

@@ -32,6 +32,12 @@ impl<'a> ClusterView<'a> {
         Part { world: self.world, nodes: self.nodes_of(part).collect() }
     }
 
+    /// Returns, for each node of a ring, the nodes that it gossips with at the start.
+    pub fn neighbours(self, ring: usize) -> &'a [Vec<u16>] {
+        let node = self.nodes_of(ring).find_map(|node| self.world.process(node).as_ring());
+        node.map_or(&[], |node| &node.settings().membership.neighbours)
+    }
+
     pub fn node(self, node: NodeId) -> &'a dyn Describe {
         describe::node(self.world.process(node))
     }

@@ -192,8 +192,9 @@ fn queries(workload: &WorkloadSection) -> QueryShares {
 pub struct Built {
     pub seats: Vec<NodeSlot>,
     pub world: World<Role>,
-    /// The initial token ring of the main ring, if the design has one.
+    #[deprecated = "this describes only one of the design's rings"]
     pub ring: Option<Rc<TokenRing>>,
+    #[deprecated = "this describes only one of the design's rings"]
     pub neighbours: Vec<Vec<u16>>,
     /// The initial shard map of each database, indexed by part.
     pub maps: Vec<Option<Rc<ShardMap>>>,
@@ -279,16 +280,10 @@ pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: 
         let process = role(&plan, (NodeId(node as u16), *seat), &setups);
         (node_spec(scenario, design, *seat, offset), process)
     });
-    let network = match design.ring() {
-        Some(ring) => with_legs(network(scenario), &ring.legs),
-        None => network(scenario),
-    };
-    let world = World::new(seed, network, nodes.collect());
-    let setup = |part: Option<usize>| part.map(|part| &setups[part]);
-    let ring = match setup(design.main_ring()) {
-        Some(Setup::Ring(settings)) => Some(settings),
-        _ => None,
-    };
+    let mut world = World::new(seed, network(scenario), nodes.collect());
+    for (part, ring) in design.rings() {
+        set_legs(&mut world, &plan.nodes(part, |_| true), &ring.legs);
+    }
     let map = |setup: &Setup| match setup {
         Setup::Database(settings) => Some(Rc::clone(&settings.first_map)),
         _ => None,
@@ -301,6 +296,12 @@ pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: 
         Setup::Aggregator(aggregation, _) => Some(aggregation.clone()),
         _ => None,
     };
+    #[allow(deprecated)]
+    let ring = design.main_ring().and_then(|part| match &setups[part] {
+        Setup::Ring(settings) => Some(settings),
+        _ => None,
+    });
+    #[allow(deprecated)]
     Built {
         aggregations: setups.iter().filter_map(aggregation).collect(),
         world,
@@ -319,7 +320,9 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
         Content::Database(sql) => {
             let keys = match &counting {
                 // With a ring, the counts are stored there and only the titles in this database.
-                Some(service) if plan.design.ring().is_some() => service.metadata_tables.keys().clone(),
+                Some(service) if plan.design.ring_of_counts().is_some() => {
+                    service.metadata_tables.keys().clone()
+                }
                 Some(service) => service.tables.keys().clone(),
                 None => plan.traffic.keys.clone(),
             };
@@ -361,7 +364,7 @@ fn role(plan: &Plan, (node, seat): (NodeId, NodeSlot), setups: &[Setup]) -> Role
             let name = seat.post.name();
             let region = match () {
                 () if settings.way.nearest.is_some() => plan.scenario.zone_of(plan.design, seat),
-                () if plan.design.ring().is_some() => region(),
+                () if plan.design.rings().next().is_some() => region(),
                 () => 0,
             };
             let generator = Generator::new(
@@ -402,7 +405,7 @@ fn node_spec(scenario: &Scenario, design: &Design, seat: NodeSlot, clock_offset_
     let is_paid = found.is_some();
     let (machine, disk) = match found {
         Some((machine, disk)) => (machine.clone(), disk.cloned().unwrap_or_default()),
-        None => free_machine(design),
+        None => free_machine(design, seat),
     };
     NodeSpec {
         name: design.node_name(seat),
@@ -424,15 +427,14 @@ fn node_spec(scenario: &Scenario, design: &Design, seat: NodeSlot, clock_offset_
     }
 }
 
-/// Returns the machine of a client or a managed store: unlimited cores, with the queue limit and the disk of
-/// the design's store machines.
-fn free_machine(design: &Design) -> (MachineSection, DiskSection) {
-    let (machine, disk) = match (design.ring(), design.sql()) {
-        (Some(ring), _) => (ring.machine.clone(), ring.disk.clone()),
-        (None, Some(sql)) => (sql.proxy_machine.clone(), sql.disk.clone()),
-        (None, None) => Default::default(),
+/// Returns the machine of a client or a managed store, which has unlimited cores. A database's backup store has
+/// the database's disk.
+fn free_machine(design: &Design, seat: NodeSlot) -> (MachineSection, DiskSection) {
+    let disk = match &design.parts[usize::from(seat.part)].content {
+        Content::Database(sql) => sql.disk.clone(),
+        _ => DiskSection::default(),
     };
-    (MachineSection { cores: CORES_UNLIMITED, ..machine }, disk)
+    (MachineSection { cores: CORES_UNLIMITED, ..MachineSection::default() }, disk)
 }
 
 /// Returns the distribution of a part's clock offsets. A ring configures it for its own nodes, and for
@@ -477,8 +479,8 @@ fn network(scenario: &Scenario) -> NetworkSpec {
     }
 }
 
-/// Gives each leg of a quorum operation (read or write, request or response) its own network delay.
-fn with_legs(network: NetworkSpec, legs: &LegDelays) -> NetworkSpec {
+/// Gives each leg of a ring's quorum operations (read or write, request or response) its own network delay.
+fn set_legs(world: &mut World<Role>, ring: &[NodeId], legs: &LegDelays) {
     let mut class_delays = vec![None; usize::from(LAST_CLASS) + 1];
     let mut class_zone_extras = class_delays.clone();
     for (class, delay) in [
@@ -490,5 +492,5 @@ fn with_legs(network: NetworkSpec, legs: &LegDelays) -> NetworkSpec {
         class_delays[usize::from(class)] = delay.clone();
         class_zone_extras[usize::from(class)] = legs.cross_zone_extra.clone();
     }
-    NetworkSpec { class_delays, class_zone_extras, ..network }
+    world.set_class_delays(ring, class_delays, class_zone_extras);
 }

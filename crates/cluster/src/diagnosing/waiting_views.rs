@@ -2,6 +2,7 @@
 
 use super::root_cause::Diagnosis;
 use crate::measuring::view_counts::Obstacle;
+use crate::measuring::view_counts::store_of_sums;
 use faultline_engine::NodeId;
 use faultline_scenario::names::NodeRole;
 
@@ -16,9 +17,9 @@ impl Diagnosis<'_> {
         }
         let cannot_store =
             workers().any(|(_, worker)| worker.is_in_trouble() || worker.waiting_rows() != (0, 0));
-        let maps = view.blueprint.database.and_then(|part| view.part(part).shard_map());
+        let map = store_of_sums(view.blueprint).and_then(|part| view.part(part).shard_map());
         let is_primary =
-            |node: NodeId| maps.is_some_and(|map| map.shards.iter().any(|shard| shard.primary == node));
+            |node: NodeId| map.is_some_and(|map| map.shards.iter().any(|shard| shard.primary == node));
         let behind = view
             .blueprint
             .audited()

@@ -1,6 +1,8 @@
 //! Chooses the checkers and ledgers that the recorder of a cluster needs.
 
 use crate::building::blueprint::Blueprint;
+use crate::building::world::data_of;
+use faultline_check::sessions::Versions;
 use faultline_engine::SimDuration;
 use faultline_measure::limits::LimitLedger;
 use faultline_measure::recorder::{Recorder, Rows};
@@ -9,7 +11,6 @@ use faultline_measure::transactions::TransactionLedger;
 use faultline_scenario::design::Design;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::schema::{Scenario, VersionsMode};
-use faultline_scenario::script::Script;
 
 pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
     let traffic = &blueprint.traffic;
@@ -17,7 +18,7 @@ pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
         Some(service) => Recorder::of_service(service),
         None => {
             let later = blueprint.records.written_later(traffic.keys.len());
-            Recorder::of_rows(traffic.keys.len(), rows(scenario, blueprint), later)
+            Recorder::of_rows(traffic.keys.len(), rows(blueprint), later)
         }
     };
     for (place, aggregation) in blueprint.aggregations.iter().enumerate() {
@@ -30,29 +31,30 @@ pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
     let is_audited =
         scenario.has_transactions() || scenario.checks.promised().any(Promise::is_about_transactions);
     if is_audited && blueprint.service.is_none() {
-        recorder.transactions =
-            Some(Box::new(TransactionLedger::new(traffic.keys.len(), !blueprint.design.has_counters())));
+        recorder.transactions = Some(Box::new(TransactionLedger::new(traffic.keys.len(), true)));
+    }
+    if blueprint.service.is_none() {
+        let versions = blueprint.records.of_kinds().iter().map(|store| versions(&blueprint.design, *store));
+        recorder.set_versions(&data_of(&blueprint.design, traffic), versions.collect());
     }
     recorder
 }
 
-/// Returns the rule by which a cluster's stores order the writes of a row.
-fn rows(scenario: &Scenario, blueprint: &Blueprint) -> Rows {
-    let Blueprint { records, design, .. } = blueprint;
-    match design.record_ring() {
-        // The other stores may be in memory, and have no shards.
-        first if (records.shards() > 0 || first.is_none()) && records.has_rings(design) => {
-            Rows::OfShardsAndRings(records.shards())
-        }
-        None => Rows::OfShards(records.shards()),
-        Some(ring) => match ring.versions {
-            VersionsMode::GCounter | VersionsMode::PnCounter => Rows::Counters,
-            VersionsMode::Siblings => Rows::Siblings,
-            _ if blueprint.traffic.counts || scenario.script.as_ref().is_some_and(Script::only_adds) => {
-                Rows::BuiltUpon
-            }
-            _ => Rows::Overwritten,
-        },
+/// Returns which kinds of store order the writes of a cluster's rows.
+fn rows(Blueprint { records, design, .. }: &Blueprint) -> Rows {
+    match (records.shards(), records.has_rings(design)) {
+        (0, true) => Rows::Overwritten,
+        (shards, true) => Rows::OfShardsAndRings(shards),
+        (shards, false) => Rows::OfShards(shards),
+    }
+}
+
+/// Returns what the versions of a store's rows mean.
+fn versions(design: &Design, store: Option<usize>) -> Versions {
+    match store.and_then(|part| design.ring_at(part)).map(|ring| ring.versions) {
+        Some(VersionsMode::GCounter | VersionsMode::PnCounter) => Versions::Count,
+        Some(VersionsMode::Siblings) => Versions::Nothing,
+        _ => Versions::Order,
     }
 }
 

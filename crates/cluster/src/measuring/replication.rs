@@ -10,24 +10,21 @@ use faultline_sql::binlog::Position;
 use faultline_workload::holding::{Holder, Medium};
 use faultline_workload::operation::KeyId;
 
-/// Returns the largest lag of any replica behind its shard's primary, in milliseconds. `None` without
-/// replicas, or while no primary is up.
-pub(crate) fn replication_lag_ms(view: ClusterView<'_>) -> Option<f64> {
-    let Blueprint { maps, database, records, .. } = view.blueprint;
-    let counts = |part: &usize| Some(*part) == *database || records.first_shard(*part).is_some();
-    let maps = (0..maps.len()).filter(counts).filter_map(|part| maps[part].as_ref());
-    let replicas = maps.flat_map(|map| &map.shards).flat_map(|shard| &shard.nodes);
+/// Returns the largest lag of any replica of a database behind its shard's primary, in milliseconds. `None`
+/// without replicas, or while no primary is up.
+pub(crate) fn replication_lag_ms(view: ClusterView<'_>, database: usize) -> Option<f64> {
+    let shards = view.blueprint.maps[database].iter().flat_map(|map| &map.shards);
+    let replicas = shards.flat_map(|shard| &shard.nodes);
     replicas.filter_map(|node| part::replication_lag_ms(view.world, *node)).max_by(f64::total_cmp)
 }
 
-/// Returns the state that each replica must reach to count as converged after a fault ends.
-pub(crate) fn goals(view: ClusterView<'_>, recorder: &Recorder) -> Vec<Goal> {
-    let of_part = |part: usize| [goals_of_ring(view, recorder, part), goals_of_shards(view, part)].concat();
-    view.blueprint.records.parts().flat_map(of_part).collect()
+/// Returns the state that each replica of a store must reach to count as converged after a fault ends.
+pub(crate) fn goals(view: ClusterView<'_>, recorder: &Recorder, part: usize) -> Vec<Goal> {
+    [goals_of_ring(view, recorder, part), goals_of_shards(view, part)].concat()
 }
 
 /// Returns a ring's convergence goals: for a sample of rows, each replica must hold the newest acknowledged
-/// version.
+/// version. In a ring that is a copy, it must hold the newest version that any replica has.
 fn goals_of_ring(view: ClusterView<'_>, recorder: &Recorder, part: usize) -> Vec<Goal> {
     let (Some(ring), acknowledged) = (view.part(part).ring_view(), recorder.acknowledged()) else {
         return Vec::new();
@@ -37,13 +34,19 @@ fn goals_of_ring(view: ClusterView<'_>, recorder: &Recorder, part: usize) -> Vec
     let written: Vec<KeyId> = acknowledged
         .written_keys()
         // A write that still waits in a cache or a log cannot be at a replica.
-        .filter(|key| records.of(*key) == Some(part) && !recorder.is_behind(*key))
+        .filter(|key| {
+            records.stores(part, *key) && !(records.of(*key) == Some(part) && recorder.is_behind(*key))
+        })
         .collect();
-    let nodes: Vec<NodeId> = view.nodes_of(part).collect();
+    let store = view.part(part);
     let of_key = |key: &KeyId| {
-        let mark = acknowledged.newest(*key).map(|content| Mark::Row { key: *key, content });
+        let content = match records.of(*key) == Some(part) {
+            true => acknowledged.newest(*key),
+            false => store.merged_row(*key).map(|row| row.shown().content),
+        };
+        let mark = content.map(|content| Mark::Row { key: *key, content });
         let replicas = ring.ring().replicas(keys.token(*key)).iter();
-        replicas.filter_map(|place| nodes.get(usize::from(*place))).zip(mark.into_iter().cycle())
+        replicas.filter_map(|place| store.nodes.get(usize::from(*place))).zip(mark.into_iter().cycle())
     };
     let step = written.len().div_ceil(ROWS_MAX).max(1);
     let goals = written.iter().step_by(step).flat_map(of_key);
@@ -73,9 +76,11 @@ pub(crate) fn is_reached(view: ClusterView<'_>, goal: &Goal) -> bool {
         return !body.is_starting();
     }
     match goal.mark {
-        Mark::Row { key, content } => {
-            view.world.process(goal.replica).visible(key).is_none_or(|held| !content.is_newer_than(&held))
-        }
+        // A replica without the row agrees with a delete, whose tombstone it may have purged.
+        Mark::Row { key, content } => view.world.process(goal.replica).visible(key).is_none_or(|held| {
+            !content.is_newer_than(&held)
+                || held.version == 0 && content.number.is_none() && !view.blueprint.traffic.counts
+        }),
         Mark::Log(position) => executed(view, goal.replica).is_none_or(|executed| executed >= position),
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Every change of the world goes through [`Simulation::run_until`] or [`Simulation::apply`], so no listener misses an output.
 
+use super::operator::Operator;
 use super::replication;
 use super::tap::OpenTap;
 use super::watcher::Watcher;
@@ -30,13 +31,14 @@ type Outputs<'a> = &'a mut dyn FnMut(SimTime, NodeId, Output);
 #[derive(Clone)]
 pub(crate) struct Simulation {
     pub(super) world: World<Role>,
-    blueprint: Rc<Blueprint>,
+    pub(super) blueprint: Rc<Blueprint>,
     pub watcher: Watcher,
     /// The message capture. `None` unless messages are being captured.
     pub tap: Option<OpenTap>,
     /// The messages that a script holds back, each with its receiver.
     pub held_back: Vec<(NodeId, Message)>,
     pub convergence: Convergence,
+    pub(super) operator: Operator,
 }
 
 impl Simulation {
@@ -60,6 +62,7 @@ impl Simulation {
             tap: None,
             held_back: Vec::new(),
             convergence: Convergence::default(),
+            operator: Operator::default(),
         }
     }
 
@@ -99,12 +102,12 @@ impl Simulation {
         while self.tap.is_some() && self.world.next_event_time().is_some_and(|time| time <= until) {
             self.step(None);
         }
-        let Simulation { world, watcher, held_back, .. } = self;
-        while world.step_until(until, &mut |now, node, output| watcher.output(now, node, output)) {
-            watcher.follow_writes(world, held_back);
+        while self.world.step_until(until, &mut |now, node, output| self.watcher.output(now, node, output)) {
+            self.watcher.follow_writes(&mut self.world, &self.held_back);
+            self.follow_operations();
         }
         // This only moves the clock.
-        world.run_until(until, &mut |_, _, _| {});
+        self.world.run_until(until, &mut |_, _, _| {});
     }
 
     /// Makes the checker for lost writes confirm or dismiss its suspected losses now, instead of at its next
@@ -117,6 +120,17 @@ impl Simulation {
 
     /// Makes one change to the world: a single event, a control, a fault, or an edit of the messages in flight.
     fn apply<T>(
+        &mut self,
+        listener: Option<Listener>,
+        change: impl FnOnce(&mut World<Role>, Outputs) -> T,
+    ) -> T {
+        let result = self.change_world(listener, change);
+        self.follow_operations();
+        result
+    }
+
+    /// Like [`apply`](Self::apply), without looking at operations.
+    pub(super) fn change_world<T>(
         &mut self,
         mut listener: Option<Listener>,
         change: impl FnOnce(&mut World<Role>, Outputs) -> T,
@@ -158,25 +172,47 @@ impl Simulation {
     }
 
     pub fn begin_fault(&mut self, fault: &FaultSpec) -> FaultId {
-        let kind = self.blueprint.directory.resolve(fault);
         self.watcher.writes.iter_mut().for_each(|writes| writes.ledger.end_pause(self.world.now()));
         self.watcher.follow_writes(&mut self.world, &self.held_back);
+        if let Some(id) = self.request_operation(fault) {
+            return id;
+        }
+        let kind = self.blueprint.directory.resolve(fault);
         self.apply(None, |world, mut outputs| world.begin_fault(kind, &mut outputs))
     }
 
     /// Ends a fault, and starts to time the convergence of the replicas. `None` if the fault had ended already.
     pub fn lift_fault(&mut self, id: FaultId) -> Option<Touched> {
-        let touched = self.apply(None, |world, mut outputs| world.lift_fault(id, &mut outputs));
+        let touched = match self.cancel_operation(id) {
+            true => Some(Touched::default()),
+            false => self.apply(None, |world, mut outputs| world.lift_fault(id, &mut outputs)),
+        };
         if touched.is_some() && self.blueprint.service.is_none() {
-            self.convergence.begins(self.world.now(), replication::goals(self.view(), self.recorder()));
+            self.begin_convergence();
         }
         touched
+    }
+
+    fn begin_convergence(&mut self) {
+        let (now, mut all) = (self.world.now(), Vec::new());
+        let stores = self.blueprint.replicated_stores();
+        for store in &stores {
+            let goals = replication::goals(self.view(), self.recorder(), *store);
+            if stores.len() > 1 {
+                self.watcher.stores[*store].convergence.begins(now, goals.clone());
+            }
+            all.extend(goals);
+        }
+        self.convergence.begins(now, all);
     }
 
     /// Checks whether the replicas have converged since a fault was lifted.
     pub fn check_convergence(&mut self) {
         let view = ClusterView { world: &self.world, blueprint: &self.blueprint };
-        self.convergence.look(view.now(), |goal| replication::is_reached(view, goal));
+        let of_stores = self.watcher.stores.iter_mut().map(|store| &mut store.convergence);
+        for convergence in of_stores.chain([&mut self.convergence]) {
+            convergence.look(view.now(), |goal| replication::is_reached(view, goal));
+        }
     }
 
     /// Stops the generated requests of all clients. The stop is modelled as a fault, so that it survives a

@@ -173,8 +173,9 @@ fn archive(view: ClusterView<'_>) -> Option<&dyn ViewArchive> {
 }
 
 /// Returns the part index of the store whose sums are audited.
-pub(super) fn store_of_sums(blueprint: &Blueprint) -> Option<usize> {
-    blueprint.audited().map_or(blueprint.ring_part.or(blueprint.database), |audited| audited.store)
+pub(crate) fn store_of_sums(blueprint: &Blueprint) -> Option<usize> {
+    let of_service = || blueprint.records.parts().next().filter(|_| blueprint.service.is_some());
+    blueprint.audited().map_or_else(of_service, |audited| audited.store)
 }
 
 /// Returns a function that reads a row's value and size in the counting service's store: at the primary, or

@@ -266,5 +266,5 @@ fn is_healthy(view: ClusterView<'_>) -> bool {
     };
     view.world.node_ids().all(is_ready)
         && brokers(view).take(1).flat_map(|broker| 0..broker.settings().partitions).all(has_leader)
-        && view.blueprint.database.into_iter().flat_map(|part| view.part(part).leaders()).all(serves)
+        && view.blueprint.design.databases().flat_map(|(part, _)| view.part(part).leaders()).all(serves)
 }

@@ -2,7 +2,9 @@
 
 use super::client_answers::ClientAnswers;
 use super::counted_events::Views;
-use super::incidents::IncidentWatch;
+use super::events::{Event, Happening};
+use super::operations::is_about_operation;
+use super::stores::StoreTally;
 use super::trouble::RootCause;
 use super::user_figures::UserTally;
 use super::writes::{Promotion, Writes};
@@ -17,10 +19,8 @@ use faultline_ledger::loss::{Loss, LossCause};
 use faultline_measure::recorder::{Finding, Recorder};
 use faultline_measure::restores::Restore;
 use faultline_ring::event::RingEvent;
-use faultline_ring::ring_status::Move;
 use faultline_scenario::fault::AdminOperation;
 use faultline_scenario::kind::Kind;
-use faultline_scenario::names::NodeRole;
 use faultline_service::message::ServiceEvent;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::{ClientEvent, Completed};
@@ -212,11 +212,14 @@ pub(crate) struct Watcher {
     pub users: Vec<UserTally>,
     pub blueprint: Rc<Blueprint>,
     pub recorder: Recorder,
-    pub incidents: IncidentWatch,
+    /// The counts of each part, by its index.
+    pub stores: Vec<StoreTally>,
+    /// The outputs of the current event that can begin or end an operation, each with its node.
+    pub(super) heard: Vec<(NodeId, Output)>,
     /// The ring nodes that were declared dead since the last bucket, with one entry for each peer that
     /// declared it.
     convicted: Vec<NodeId>,
-    notable: VecDeque<(SimTime, Notable)>,
+    notable: VecDeque<Event>,
     pub answers: ClientAnswers,
     /// The ledger that tracks acknowledged writes to detect losses. `None` with a view-counting service,
     /// which has its own checker.
@@ -244,9 +247,10 @@ impl Watcher {
             answers: ClientAnswers::default(),
             failed_at: vec![None; blueprint.design.parts.len()],
             views: Views::new(&blueprint).map(Box::new),
+            stores: vec![StoreTally::default(); blueprint.design.parts.len()],
+            heard: Vec::new(),
             blueprint,
             recorder,
-            incidents: IncidentWatch::default(),
             convicted: Vec::new(),
             notable: VecDeque::new(),
             writes: writes.map(Box::new),
@@ -262,35 +266,19 @@ impl Watcher {
         self.blueprint.part_of(node)
     }
 
-    /// Whether a node belongs to a database that is not a source of truth.
-    fn is_secondary_database(&self, node: NodeId) -> bool {
-        self.blueprint.design.service().is_none() && self.first_shard(node).is_none()
-    }
-
     /// Returns the recorder's index for the first shard of a node's database. `None` if the database is not a
     /// source of truth.
     pub(super) fn first_shard(&self, node: NodeId) -> Option<u16> {
         self.blueprint.records.first_shard(self.part_of(node))
     }
 
-    pub fn output(&mut self, now: SimTime, node: NodeId, mut output: Output) {
+    pub fn output(&mut self, now: SimTime, node: NodeId, output: Output) {
         if self.recorder.transactions.is_some() && self.on_transaction_output(node, &output) {
-            return;
-        }
-        if let Output::Sql(event) = &mut output
-            && !self.incidents.keep_news(event)
-        {
             return;
         }
         match output {
             Output::Sql(SqlEvent::LockWaited { .. } | SqlEvent::Logged { .. }) => {}
-            // Another store is responsible for the acknowledged writes.
-            Output::Sql(event) if self.is_secondary_database(node) => {
-                self.incidents.hear(&event);
-                if !matches!(event, SqlEvent::Errant { .. }) {
-                    self.report(now, Notable::Sql(event));
-                }
-            }
+            Output::Sql(event) => self.on_sql_event(now, node, event),
             Output::Front(FrontEvent::Taken { key, content }) => self.recorder.taken(key, content),
             Output::Front(FrontEvent::Logged { key, .. }) if self.blueprint.records.is_counted(key) => {}
             Output::Front(FrontEvent::Offered { channel, id, key, at }) => {
@@ -318,8 +306,13 @@ impl Watcher {
                     .filter(|ledger| ledger.part == part)
                     .for_each(|ledger| ledger.admitted(client, now));
             }
-            Output::Front(event) => self.report(now, Notable::Front(event)),
-            Output::Client(ClientEvent::Invoked { kind, key, .. }) => self.recorder.invoked(kind, key, now),
+            Output::Front(event) => self.report_of(self.part_of(node), now, Notable::Front(event)),
+            Output::Client(ClientEvent::Invoked { id, kind, key }) => {
+                self.recorder.invoked(kind, key, now);
+                if kind == OperationKind::Delete && self.blueprint.records.is_judged(key) {
+                    self.recorder.delete_invoked(id, key);
+                }
+            }
             Output::Client(ClientEvent::Shown { after }) => {
                 if let Some(service) = &mut self.recorder.service {
                     service.shown(after);
@@ -327,9 +320,10 @@ impl Watcher {
             }
             Output::Service(event) => {
                 self.on_counting_event(node, &event, now);
-                self.incidents.hear_service(&event, now);
+                let part = self.part_of(node);
+                self.stores[part].incidents.hear_service(&event, now);
                 if event.is_worth_telling() {
-                    self.report(now, Notable::Service(event));
+                    self.report_of(part, now, Notable::Service(event));
                 }
             }
             Output::Client(ClientEvent::Basis { id, key, value, is_first }) => {
@@ -350,69 +344,62 @@ impl Watcher {
                 self.ended(now, done, true);
             }
             Output::Client(ClientEvent::Step(done)) => self.ended(now, done, false),
-            Output::Sql(event) => {
-                if let SqlEvent::SnapshotBegins { errant, .. } | SqlEvent::Diverged { errant, .. } = event
-                    && !self.incidents.knows_diverged(node)
-                {
-                    self.recorder.errant_transactions += errant;
-                }
-                self.incidents.hear(&event);
-                if !matches!(event, SqlEvent::Errant { .. }) {
-                    self.report(now, Notable::Sql(event));
-                }
-                if let Some((what, shard)) = over(&event) {
-                    let errors = self.recorder.counts.errors();
-                    self.report(now, Notable::OperationOver { what, shard: u16::from(shard) + 1, errors });
-                }
-                let first = self.first_shard(node).unwrap_or(0);
-                let counted = |shard: u8| usize::from(first) + usize::from(shard);
-                match event {
-                    SqlEvent::Promoted { shard, epoch, base, .. } => {
-                        self.recorder.began_epoch(counted(shard), epoch, base);
-                        self.writes
-                            .iter_mut()
-                            .for_each(|writes| writes.promotions.push(Promotion { node, shard }));
-                    }
-                    SqlEvent::RestoreBegins { shard, .. } => self.recorder.restores.begins(counted(shard)),
-                    SqlEvent::PointReached { shard, reached, .. } => {
-                        self.recorder.restores.reached(counted(shard), reached);
-                    }
-                    SqlEvent::ShardRestored { shard, asked, .. } => {
-                        let restore = self.recorder.restores.done(counted(shard), asked, now);
-                        self.report(now, Notable::Restored { shard, restore });
-                    }
-                    SqlEvent::RangeMoved { source, range, .. } => {
-                        if let Some(map) = &self.blueprint.maps[self.part_of(node)] {
-                            let keys = &self.blueprint.traffic.keys;
-                            let moves = |key| range.contains(map.sharding.point(keys, key));
-                            self.recorder.moved(counted(source), moves);
-                        }
-                    }
-                    SqlEvent::Errant { shard, node, version, key } => {
-                        self.recorder.errant(node, shard, version, key);
-                    }
-                    _ => {}
-                }
-            }
             // Repairs are many and small: they show in the stale reads that they end.
             Output::Ring(RingEvent::Repaired { .. } | RingEvent::DigestsDiffered { .. }) => {}
             Output::Ring(event) => {
                 if let RingEvent::Convicted { peer, .. } = event {
                     self.convicted.push(peer);
                 }
-                self.report(now, Notable::Ring(event));
-                if let RingEvent::MoveOver { node, what, .. } = event {
-                    let what = match what {
-                        Move::Join => AdminOperation::Join,
-                        Move::Leave => AdminOperation::Leave,
-                        Move::Replace => AdminOperation::Replace,
-                    };
-                    let seat = self.blueprint.directory.seats[node.index()];
-                    let shard = if let NodeRole::RingNode(number) = seat.post { number as u16 } else { 0 };
-                    let errors = self.recorder.counts.errors();
-                    self.report(now, Notable::OperationOver { what, shard, errors });
+                self.report_of(self.part_of(node), now, Notable::Ring(event));
+                self.heard.extend(is_about_operation(&output).then_some((node, output)));
+            }
+        }
+    }
+
+    fn on_sql_event(&mut self, now: SimTime, node: NodeId, mut event: SqlEvent) {
+        let part = self.part_of(node);
+        let store = &mut self.stores[part];
+        if !store.incidents.keep_news(&mut event) {
+            return;
+        }
+        if let SqlEvent::SnapshotBegins { errant, .. } | SqlEvent::Diverged { errant, .. } = event
+            && !store.incidents.knows_diverged(node)
+        {
+            store.errant_transactions += errant;
+            self.recorder.errant_transactions += errant;
+        }
+        store.incidents.hear(&event);
+        store.restores += u64::from(matches!(event, SqlEvent::ShardRestored { .. }));
+        self.heard.extend(Some((node, Output::Sql(event))).filter(|(_, output)| is_about_operation(output)));
+        let first = self.first_shard(node).or(self.blueprint.service.as_ref().map(|_| 0));
+        if let SqlEvent::Errant { shard, node, version, key } = event {
+            return self.recorder.errant_of(first, (node, shard, version, key));
+        }
+        self.report_of(part, now, Notable::Sql(event));
+        // Only a source of truth is responsible for acknowledged writes.
+        let Some(first) = first else { return };
+        let counted = |shard: u8| usize::from(first) + usize::from(shard);
+        match event {
+            SqlEvent::Promoted { shard, epoch, base, .. } => {
+                self.recorder.began_epoch(counted(shard), epoch, base);
+                self.writes.iter_mut().for_each(|writes| writes.promotions.push(Promotion { node, shard }));
+            }
+            SqlEvent::RestoreBegins { shard, .. } => self.recorder.restores.begins(counted(shard)),
+            SqlEvent::PointReached { shard, reached, .. } => {
+                self.recorder.restores.reached(counted(shard), reached);
+            }
+            SqlEvent::ShardRestored { shard, asked, .. } => {
+                let restore = self.recorder.restores.done(counted(shard), asked, now);
+                self.report_of(part, now, Notable::Restored { shard, restore });
+            }
+            SqlEvent::RangeMoved { source, range, .. } => {
+                if let Some(map) = &self.blueprint.maps[part] {
+                    let keys = &self.blueprint.traffic.keys;
+                    let moves = |key| range.contains(map.sharding.point(keys, key));
+                    self.recorder.moved(counted(source), moves);
                 }
             }
+            _ => {}
         }
     }
 
@@ -479,13 +466,17 @@ impl Watcher {
     }
 
     /// Takes the queued notable events.
-    pub fn take_notable(&mut self) -> Vec<(SimTime, Notable)> {
+    pub fn take_events(&mut self) -> Vec<Event> {
         self.notable.drain(..).collect()
     }
 
     fn found(&mut self, now: SimTime, what: Findings, operation: Completed, finding: Finding) {
         let kind = what as usize;
         self.found[kind] += 1;
+        let part = self.blueprint.records.of(operation.key);
+        if let (Findings::StaleReads, Some(part)) = (what, part) {
+            self.stores[part].stale_reads += 1;
+        }
         if self.last_kept[kind].is_none_or(|last| now.since(last) >= FINDINGS_EVERY) {
             self.last_kept[kind] = Some(now);
             self.reported[kind] = self.found[kind];
@@ -493,8 +484,10 @@ impl Watcher {
             if what == Findings::LateWrites {
                 violation.broken = Broken::SplitBrain;
             }
-            self.report(now, Notable::Found { what, operation, finding, so_far: self.found[kind] });
-            self.report(now, Notable::Violated(violation));
+            let found = Notable::Found { what, operation, finding, so_far: self.found[kind] };
+            for notable in [found, Notable::Violated(violation)] {
+                self.queue(Event { at: now, part, what: Happening::Notable(notable) });
+            }
         }
     }
 
@@ -518,33 +511,45 @@ impl Watcher {
             (Notable::Failing { outage, .. }, Notable::Failing { outage: own, .. }) => outage == own,
             _ => false,
         };
-        let is_count = |other: &Notable| matches!(other, Notable::FoundMore { .. } | Notable::Failing { .. });
-        let counts = self.notable.iter_mut().rev().take_while(|(_, other)| is_count(other));
-        match counts.into_iter().find(|(_, other)| of_this_kind(other)) {
-            Some((_, other)) => *other = notable,
+        let counts = self.notable.iter_mut().rev().map_while(|event| match &mut event.what {
+            Happening::Notable(other @ (Notable::FoundMore { .. } | Notable::Failing { .. })) => Some(other),
+            _ => None,
+        });
+        match counts.into_iter().find(|other| of_this_kind(other)) {
+            Some(other) => *other = notable,
             None => self.report(now, notable),
         }
     }
 
+    /// Queues an event of the whole design, or of the part of the node or the copy that it names.
     pub fn report(&mut self, now: SimTime, notable: Notable) {
+        let part = match notable {
+            Notable::WaitsAlone { node }
+            | Notable::Full { node }
+            | Notable::Crowded { node, .. }
+            | Notable::Unattended { node, .. }
+            | Notable::NoLeader { node }
+            | Notable::StillAsked { node, .. }
+            | Notable::Lost { loss: Loss { node, .. }, .. } => Some(self.part_of(node)),
+            Notable::CopyLacks { part, .. }
+            | Notable::CopyRepeats { part, .. }
+            | Notable::CopyOrphans { part, .. } => Some(part),
+            Notable::Violated(Violation { key, .. }) | Notable::Negative { key, .. } => {
+                self.blueprint.records.of(key)
+            }
+            _ => None,
+        };
+        self.queue(Event { at: now, part, what: Happening::Notable(notable) });
+    }
+
+    pub fn report_of(&mut self, part: usize, now: SimTime, notable: Notable) {
+        self.queue(Event { at: now, part: Some(part), what: Happening::Notable(notable) });
+    }
+
+    pub(super) fn queue(&mut self, event: Event) {
         if self.notable.len() == NOTABLE_MAX {
             self.notable.pop_front();
         }
-        self.notable.push_back((now, notable));
-    }
-}
-
-/// If an event ends an administrative operation, such as a shard split, returns that operation and its shard.
-fn over(event: &SqlEvent) -> Option<(AdminOperation, u8)> {
-    match *event {
-        SqlEvent::RangeMoved { source, .. } | SqlEvent::MoveRefused { source } => {
-            Some((AdminOperation::Move, source))
-        }
-        SqlEvent::SchemaChanged { shard, .. } => Some((AdminOperation::SchemaChange, shard)),
-        SqlEvent::ShardRestored { shard, .. } | SqlEvent::NothingToRestore { shard } => {
-            Some((AdminOperation::Restore, shard))
-        }
-        SqlEvent::NoSuchShard { shard } => Some((AdminOperation::SchemaChange, shard)),
-        _ => None,
+        self.notable.push_back(event);
     }
 }

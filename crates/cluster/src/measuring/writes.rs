@@ -1,6 +1,7 @@
 //! Connects the write ledger to a run: feeds the ledger, copies its counts to the recorder, and reports the
 //! losses that it finds.
 
+use super::events::{Event, Happening};
 use super::watcher::{Findings, Notable, Watcher};
 use crate::building::blueprint::Blueprint;
 use crate::building::view::ClusterView;
@@ -54,8 +55,6 @@ pub(crate) struct Writes {
     pub ages: Vec<Latencies>,
     copies_reported: Vec<CopyCounts>,
     conflicts_reported: u64,
-    /// Number of writes that were sent after a promotion, and acknowledged by a deposed primary.
-    pub of_deposed: u64,
 }
 
 impl Writes {
@@ -70,7 +69,6 @@ impl Writes {
             ages: vec![Latencies::of_delays(); copies],
             copies_reported: vec![CopyCounts::default(); copies],
             conflicts_reported: 0,
-            of_deposed: 0,
         }
     }
 
@@ -160,7 +158,16 @@ impl Watcher {
         if !writes.ledger.has_news() {
             return None;
         }
-        writes.of_deposed += u64::from(lost.is_some_and(|lost| lost.was_sent_after_promotion));
+        if lost.is_some_and(|lost| lost.was_sent_after_promotion) {
+            // Of several stores that accept the row's writes, it is the one that has the replaced primary.
+            let stores = &writes.ledger.plan().home_of(done.key).stores;
+            let late =
+                writes.ledger.losses().iter().rev().filter(|loss| loss.cause == LossCause::ReplacedPrimary);
+            let mut parts = late.map(|loss| self.blueprint.part_of(loss.node));
+            let part =
+                parts.find(|part| stores.contains(part)).unwrap_or(self.blueprint.part_of(done.endpoint));
+            self.stores[part].writes_of_deposed += 1;
+        }
         let is_finding = |lost: &LostAtOnce| {
             matches!(lost.cause, LossCause::ReplacedPrimary | LossCause::Overtaken | LossCause::Tombstone)
         };
@@ -204,9 +211,11 @@ impl Watcher {
                     && writes.ledger.waiting() == 0
                     && !self.blueprint.records.is_written_later(place_of(node).0)
             {
-                notables.push(Notable::PromotionLost { shard, lost: own.map_or(0, |loss| loss.writes) });
+                notables
+                    .push((node, Notable::PromotionLost { shard, lost: own.map_or(0, |loss| loss.writes) }));
             }
-            notables.extend(own.and_then(|loss| violation(&loss, Broken::Failover { writes: loss.writes })));
+            let evidence = own.and_then(|loss| violation(&loss, Broken::Failover { writes: loss.writes }));
+            notables.extend(evidence.map(|evidence| (node, evidence)));
         }
         for loss in losses {
             let is_of_database = self.blueprint.design.kind_of(place_of(loss.node).0) == Kind::Database;
@@ -220,15 +229,19 @@ impl Watcher {
             (reported.writes, reported.unreported) = (reported.writes + loss.writes, Some(loss));
             if reported.at.is_none_or(|at| now.since(at) >= REPORT_EVERY || at == now) {
                 reported.at = Some(now);
-                notables.extend(reported.take_unreported(writes.ledger.acknowledged()));
+                let lost = reported.take_unreported(writes.ledger.acknowledged());
                 let broken = match loss.cause {
                     LossCause::Overwritten => Broken::LostUpdate { updates: reported.writes },
                     _ => Broken::Gone { writes: loss.writes },
                 };
-                notables.extend(violation(&loss, broken));
+                notables.extend(
+                    lost.into_iter().chain(violation(&loss, broken)).map(|notable| (loss.node, notable)),
+                );
             }
         }
-        notables.into_iter().for_each(|notable| self.report(now, notable));
+        for (node, notable) in notables {
+            self.report_of(self.blueprint.part_of(node), now, notable);
+        }
     }
 
     /// Queues notable events for the losses, duplicates and conflicts that the ledger has counted and that
@@ -256,6 +269,14 @@ impl Watcher {
         if std::mem::replace(conflicts_reported, ledger.conflicts()) < *conflicts_reported {
             notables.push(Notable::Conflicts { conflicts: *conflicts_reported });
         }
+        let mut events = Vec::new();
+        for (part, store) in self.stores.iter_mut().enumerate() {
+            let writes = ledger.indirect_writes_of_deposed(part);
+            if std::mem::replace(&mut store.indirect_writes_told, writes) < writes {
+                events.push(Event { at: now, part: Some(part), what: Happening::WritesOfDeposed(writes) });
+            }
+        }
+        events.into_iter().for_each(|event| self.queue(event));
         notables.into_iter().for_each(|notable| self.report(now, notable));
     }
 }

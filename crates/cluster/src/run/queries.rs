@@ -8,11 +8,11 @@ use crate::diagnosing::root_cause::Diagnosis;
 use crate::measuring::capacity::Capacity;
 use crate::measuring::flows::{Flow, Flows};
 use crate::measuring::log_backlog::{self, LogNow};
+use crate::measuring::summary;
 use crate::measuring::transactions::{self, Audit};
 use crate::measuring::trouble::{RootCause, Trouble};
 use crate::measuring::user_figures::UserFigures;
 use crate::measuring::view_counts::{self, PartitionNow, StoredOfService};
-use crate::measuring::{membership, replication, summary};
 use crate::role::Role;
 use crate::script::{self, Answer, Runner};
 use faultline_check::history::Operation;
@@ -21,7 +21,6 @@ use faultline_describe::Describe;
 use faultline_describe::status::{DiskGauges, EdgeCounts, Time};
 use faultline_engine::{FaultId, NodeId, PagedVec, SimDuration, SimTime, Touched, World};
 use faultline_ledger::loss::{Loss, LossCause};
-use faultline_measure::convergence::Convergence;
 use faultline_measure::cost::RoleCost;
 use faultline_measure::effort::{Incident, Incidents, Part};
 use faultline_measure::forecast::Forecast;
@@ -30,10 +29,9 @@ use faultline_measure::recorder::{Recorder, operation};
 use faultline_measure::summary::Summary;
 use faultline_node::part;
 use faultline_ring::row::Row;
-use faultline_ring::token_ring::TokenRing;
 use faultline_scenario::kind::Kind;
-use faultline_sql::shard_map::ShardMap;
-use faultline_workload::operation::{KeyId, Number, OperationId, OperationKind};
+use faultline_workload::operation::{DERIVED, KeyId, Number, OperationId, OperationKind};
+use std::collections::BTreeSet;
 
 /// Accessors for a cluster's identity and current state.
 impl ClusterRun {
@@ -122,27 +120,10 @@ impl ClusterRun {
         self.view().could_answer(node)
     }
 
-    /// The current shard map of the main database.
-    pub fn map(&self) -> Option<&ShardMap> {
-        self.view().part(self.blueprint().database?).shard_map()
-    }
-
-    /// The version of the main database's shard map, or else of the main ring's membership.
-    pub fn map_version(&self) -> Option<u32> {
-        let of_ring = || Some(self.view().part(self.blueprint().ring_part?).ring_view()?.number);
-        self.map().map(|map| map.version).or_else(of_ring)
-    }
-
-    /// The newest token ring that any node of the main ring knows.
-    pub fn ring(&self) -> Option<&TokenRing> {
-        Some(self.view().part(self.blueprint().ring_part?).ring_view()?.ring())
-    }
-
-    /// Returns the newest membership that any node of the main ring knows, including a join or leave in
-    /// progress.
-    #[doc(hidden)]
-    pub fn ring_view(&self) -> Option<&faultline_ring::view::View> {
-        self.view().part(self.blueprint().ring_part?).ring_view()
+    /// The age in ms of the oldest transaction that a replica has not executed. `None` for a primary or a node that is down, and while
+    /// no primary is up.
+    pub fn lag_of(&self, node: NodeId) -> Option<f64> {
+        part::replication_lag_ms(self.world(), node)
     }
 
     /// An estimate of the memory that a clone does not share with the original: mostly the gossip state of ring nodes.
@@ -157,14 +138,31 @@ impl ClusterRun {
     pub fn summary(&self, now: SimTime) -> Summary {
         let lost_views = if self.blueprint().counts_writes() { self.view_audit.latest().lost } else { 0 };
         let lost = self.lost_acknowledged_writes() + lost_views;
-        summary::summary(self.bill(), lost, self.lag_ms_max, now)
+        // The recorder knows only the restores of sources of truth.
+        let restores = self.simulation.watcher.stores.iter().map(|store| store.restores).sum();
+        Summary { restores, ..summary::summary(self.bill(), lost, self.lag_ms_max(), now) }
     }
 
-    /// Returns the completed operations, if the history is kept, followed by the operations in flight.
+    /// Returns the completed operations, if the history is kept, followed by the operations in flight. A read
+    /// that found a tombstone has the value zero, like any read of an absent row.
     pub fn history(&self) -> impl Iterator<Item = Operation> + '_ {
-        let open = self.view().nodes().flat_map(|(_, node)| node.open_operations());
-        let open = open.filter(|open| self.blueprint().records.is_judged(open.key));
-        self.recorder().history().copied().chain(open.map(|open| operation(&open, None)))
+        let all = || {
+            let open = self.view().nodes().flat_map(|(_, node)| node.open_operations());
+            let open = open.filter(|open| self.blueprint().records.is_judged(open.key));
+            self.recorder().history().copied().chain(open.map(|open| operation(&open, None)))
+        };
+        let write = |value: u64| OperationId(value & !DERIVED).in_attempt(0).0;
+        let deletes = all().filter(|operation| operation.kind == OperationKind::Delete);
+        let deletes: BTreeSet<(KeyId, u64)> =
+            deletes.map(|delete| (delete.key, write(delete.id.0))).collect();
+        all().map(move |mut operation| {
+            if operation.kind == OperationKind::Read
+                && deletes.contains(&(operation.key, write(operation.result.value)))
+            {
+                operation.result.value = 0;
+            }
+            operation
+        })
     }
 
     /// Returns the number of operations that were invoked and have not completed.
@@ -172,7 +170,7 @@ impl ClusterRun {
         summary::open_operations(self.view())
     }
 
-    /// Whether the rows are replicated counters.
+    /// Whether all rows are replicated counters.
     pub fn has_counters(&self) -> bool {
         self.blueprint().design.has_counters()
     }
@@ -180,35 +178,6 @@ impl ClusterRun {
     /// The value of a row at its primary, or merged over all replicas and hints of a ring. `None` if there is no such row.
     pub fn final_value(&self, key: KeyId) -> Option<Number> {
         script::final_value(self.view(), key)
-    }
-}
-
-/// Queries about replication and membership.
-impl ClusterRun {
-    /// How long replicas took to converge after faults were lifted.
-    pub fn convergence(&self) -> &Convergence {
-        &self.simulation.convergence
-    }
-
-    /// The largest lag of any replica. `None` without replicas, or while no primary is up.
-    pub fn replication_lag_ms(&self) -> Option<f64> {
-        replication::replication_lag_ms(self.view())
-    }
-
-    /// The age in ms of the oldest transaction that a replica has not executed. `None` for a primary or a node that is down, and while
-    /// no primary is up.
-    pub fn lag_of(&self, node: NodeId) -> Option<f64> {
-        part::replication_lag_ms(self.world(), node)
-    }
-
-    /// The number of connected components of the main ring's gossip overlay, and the component of each node that is up.
-    pub fn overlay(&self) -> (u16, Vec<Option<u16>>) {
-        membership::overlay(self.view())
-    }
-
-    /// Returns how often a ring node's failure detector declared a responsive peer dead.
-    pub fn false_convictions(&self) -> u64 {
-        self.membership.false_convictions
     }
 }
 
@@ -377,7 +346,8 @@ impl ClusterRun {
 
     /// The incidents that nodes reported and that need a human operator.
     pub fn reported_incidents(&self) -> Incidents {
-        self.simulation.watcher.incidents.counts()
+        let of_parts = self.simulation.watcher.stores.iter().map(|store| store.incidents.counts());
+        of_parts.fold(Incidents::default(), Incidents::plus)
     }
 
     /// Returns a row of a ring, merged over all members. `None` if the row's source of truth is not a ring.
@@ -395,7 +365,8 @@ impl ClusterRun {
         let (of_rings, others): (Vec<&Loss>, Vec<&Loss>) = self.losses().iter().partition(is_of_ring);
         let is_failure =
             |loss: &&Loss| !loss.cause.is_by_another_write() && loss.cause != LossCause::ReplacedPrimary;
-        let losses = others.into_iter().filter(is_failure).count() + of_rings.len().min(1);
+        let rings: BTreeSet<usize> = of_rings.iter().map(|loss| self.part_of(loss.node)).collect();
+        let losses = others.into_iter().filter(is_failure).count() + rings.len();
         incidents.count(Incident::LostWrites, losses as _);
         let views = self.view_audit.latest();
         if views.lost + views.waiting + views.counted_twice > 0 {

@@ -15,7 +15,7 @@ use faultline_scenario::schema::WorkloadSection;
 use faultline_workload::operation::{DERIVED, KeyId, Number, OperationId};
 
 impl ClusterRun {
-    fn write_ledger(&self) -> Option<&WriteLedger> {
+    pub(super) fn write_ledger(&self) -> Option<&WriteLedger> {
         self.simulation.ledger().map(|(ledger, _)| ledger)
     }
 
@@ -43,12 +43,6 @@ impl ClusterRun {
     /// Whether a write is on its way to its store.
     pub fn is_write_waiting(&self, key: KeyId, write: OperationId) -> bool {
         self.write_ledger().is_some_and(|ledger| ledger.is_waiting(key, write.0))
-    }
-
-    /// Returns the number of writes that were sent after a promotion and acknowledged by a deposed primary.
-    /// Acknowledgements that were merely slow are not counted.
-    pub fn writes_of_deposed(&self) -> u64 {
-        self.simulation.watcher.writes.as_ref().map_or(0, |writes| writes.of_deposed)
     }
 
     /// Whether the run is so long that the record of applied writes was pruned, so that a write applied twice

@@ -59,7 +59,7 @@ use super::gate::Gate;
 use super::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
 use super::multi_step::{MultiStepRequests, Next};
 use super::publishers::Publishers;
-use super::settings::{AppSettings, Callee};
+use super::settings::{AppSettings, Callee, Semantics};
 use admission::Backlog;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::pool::{Admission, ConnectionPool};
@@ -68,7 +68,7 @@ use faultline_engine::custody::Report;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
 use faultline_workload::operation::{
-    Cause, OperationId, OperationKind, Outcome, Request, Response, Selected, ServedBy,
+    Cause, Operand, OperationId, OperationKind, Outcome, Precondition, Request, Response, Selected, ServedBy,
 };
 use faultline_workload::route::{Route, Topology};
 use faultline_workload::steps::{Stepped, Steps};
@@ -414,10 +414,18 @@ impl Application {
         // // The call table has room for every request.
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), id) else { return };
         task.call = Some((ticket, endpoint));
+        let mut request = task.request;
+        // The first store has decided the row's value. A second one with compare-and-set just takes that value.
+        if let Some(number) = task.answer.and_then(|answer| answer.result.number)
+            && self.settings.callees[usize::from(place)].semantics == Semantics::CompareAndSet
+        {
+            (request.kind, request.operand) = (OperationKind::Write, Operand::Set(number));
+            request.precondition = Precondition::None;
+        }
         let route = &mut self.called[usize::from(place)].route;
         match self.batches.get(&id) {
             Some(batch) => route.send_batch(endpoint, batch, ctx),
-            None => route.send(endpoint, task.request, ctx),
+            None => route.send(endpoint, request, ctx),
         }
         self.pin(id, usize::from(place), endpoint);
         if let Some(at) = self.calls.arm() {

@@ -143,7 +143,13 @@ impl Execution {
             None if request.is_write() => {
                 let written =
                     if response.outcome.is_ok() { response.result } else { request.written_blindly(0) };
-                self.accesses.push(Access::Write { key, written, overwrote: None });
+                // A counter answers with its count, which does not identify the write.
+                let value = if request.kind.counts() { request.value } else { written.value };
+                self.accesses.push(Access::Write {
+                    key,
+                    written: Versioned { value, ..written },
+                    overwrote: None,
+                });
                 // // A read with a fencing token changes no value.
                 self.has_effect |=
                     (request.precondition, request.operand) != (Precondition::Fenced, Operand::Add(0));

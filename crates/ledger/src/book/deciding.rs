@@ -100,6 +100,12 @@ impl Book {
         self.row(key).and_then(Row::head).is_some_and(|head| head.effect == Effect::Delete)
     }
 
+    /// Returns whether a cache, a queue or a log has held a write on its way to the store.
+    pub fn was_buffered(&self, key: KeyId, id: u64) -> bool {
+        let entry = self.row(key).and_then(|row| Some(&row.entries[row.position(id)?]));
+        entry.is_some_and(|entry| entry.marks.has(Marks::BUFFERED))
+    }
+
     /// Records that a replica has purged a row's tombstone. From now on, an empty row counts as holding the
     /// delete.
     pub fn purge(&mut self, key: KeyId) {

@@ -6,6 +6,7 @@ mod surveys;
 
 use crate::book::{Balance, Book, Change};
 use crate::copies::{CopyCounts, Deliveries};
+use crate::deposed::DeposedCommits;
 use crate::loss::{Loss, LossCause};
 use crate::nodes::{Authorities, Observed};
 use crate::plan::{Copying, DerivedCopy, Home, Order, Plan, place_of_feed};
@@ -49,6 +50,7 @@ pub struct WriteLedger {
     deliveries: Option<Deliveries>,
     delays: Vec<(usize, SimDuration)>,
     schedule: Schedule,
+    deposed: DeposedCommits,
 }
 
 impl WriteLedger {
@@ -61,6 +63,7 @@ impl WriteLedger {
             deliveries: (!plan.copies.is_empty()).then(|| Deliveries::new(&plan)),
             delays: Vec::new(),
             schedule: Schedule::default(),
+            deposed: DeposedCommits::default(),
             plan: Rc::new(plan),
         }
     }
@@ -191,6 +194,13 @@ impl WriteLedger {
 
     pub fn lost_by(&self, cause: LossCause) -> u64 {
         self.sources.accounts.lost[cause as usize]
+    }
+
+    /// Returns how many writes a store's replaced primaries have committed although they were sent after the
+    /// promotion. Leaves out the writes that such a primary acknowledged to a client: see [`LostAtOnce`].
+    #[doc(hidden)]
+    pub fn indirect_writes_of_deposed(&self, part: usize) -> u64 {
+        self.deposed.counts.get(&part).copied().unwrap_or(0)
     }
 
     pub fn acknowledged(&self) -> u64 {
@@ -360,7 +370,11 @@ impl WriteLedger {
         let are_equal = |parts: [usize; 2], key: KeyId| {
             let [one, other] = match parts.iter().any(|part| plan.counters.contains(part)) {
                 true => parts.map(|part| self.number_at(seen, part, key) as u64),
-                false => parts.map(|part| self.row_at(seen, part, key).value & !DERIVED),
+                false => parts.map(|part| match self.row_at(seen, part, key) {
+                    // A tombstone equals an absent row, so purging it changes nothing.
+                    row if row.number.is_none() && self.sources.is_deleted(key) => 0,
+                    row => row.value & !DERIVED,
+                }),
             };
             one == other
         };

@@ -5,9 +5,10 @@ use crate::book::Applied;
 use crate::loss::{Incident, LossCause};
 use crate::nodes::Observed;
 use crate::plan::{Copying, DerivedCopy, HolderSet, NodeLocation, Order, place_of_feed, place_of_part};
+use crate::survey::Survey;
 use faultline_engine::custody::{Release, Report, Write};
 use faultline_engine::{NodeId, SimTime};
-use faultline_workload::holding::Holder;
+use faultline_workload::holding::{Custody, Holder};
 use faultline_workload::operation::{DERIVED, KeyId};
 
 impl WriteLedger {
@@ -126,7 +127,12 @@ impl WriteLedger {
                     }
                     false => LossCause::Failover,
                 };
+                let is_successor = !self.authorities.speaks_for(seat.part, shard, node);
                 if self.authorities.elect(seat.part, shard, (node, epoch), has_upto, now) {
+                    if is_successor && self.plan.has_indirect_writes(seat.part) {
+                        let survey = Survey::take(&self.plan, &self.authorities, seen, &|_| true);
+                        self.deposed.replace(seat.part, shard, &survey);
+                    }
                     self.changed(seat, true, incident(cause), seen);
                 }
             }
@@ -164,6 +170,15 @@ impl WriteLedger {
         let is_leader = self.authorities.speaks_for(store, shard, node);
         let moved = Incident { at, node, cause: LossCause::Moved };
         let home = plan.home_of(key);
+        if !is_leader && !self.authorities.is_inherited(store, shard, node, applied.version) {
+            // A client's own write is counted when the client gets its acknowledgement.
+            let is_direct = home.stores.contains(&store)
+                && write.id & DERIVED == 0
+                && !self.sources.was_buffered(key, write.id);
+            if !is_direct {
+                self.deposed.commit(store, shard, write.id & !DERIVED);
+            }
+        }
         if home.stores.contains(&store) {
             let original = write.id & !DERIVED;
             let is_from_peer =
@@ -303,7 +318,9 @@ impl WriteLedger {
         for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
             if home.stores.contains(&seat.part) && book.is_deleted(key) {
                 let mut is_there = false;
-                seen.role(incident.node).row(seen.medium(incident.node), key, &mut |_| is_there = true);
+                seen.role(incident.node).row(seen.medium(incident.node), key, &mut |held| {
+                    is_there |= held.custody == Custody::Table;
+                });
                 if !is_there {
                     book.purge(key);
                 }

@@ -20,6 +20,8 @@ pub struct Draft {
     pub from: String,
     pub to: String,
     pub amount: f64,
+    /// The key of the database that a fault on a shard acts on, if a design has several.
+    pub database: Option<String>,
     pub disk_lost: bool,
     /// The zones on one side of a partition by zone.
     pub zones: Vec<String>,
@@ -44,12 +46,8 @@ impl Draft {
     pub fn new(kind: Kind, layout: &Layout, for_ms: Option<f64>) -> Draft {
         let questions = kind.questions();
         let first_zone = layout.zones.first().cloned().unwrap_or_default();
-        let nodes = layout.clusters.iter().flat_map(|cluster| &cluster.nodes);
-        let ring = nodes.filter(|node| node.role == "ring-node");
-        let ring: Vec<String> = ring.map(|node| format!("node:{}", node.name)).collect();
-        let first_of_ring = ring.first().cloned().unwrap_or_default();
-        // Spare nodes are listed last.
-        let spare = ring.last().cloned().unwrap_or_default();
+        let first_of_ring = target::ring_nodes(layout, "").next().unwrap_or_default();
+        let spare = target::spare_beside(layout, &first_of_ring);
         let target = match questions.target_kind {
             TargetKind::Spare => spare.clone(),
             TargetKind::RingNode | TargetKind::RingNodeAndSpare => first_of_ring,
@@ -75,6 +73,7 @@ impl Draft {
             from,
             to: "all".to_string(),
             amount: questions.amounts.map_or(0.0, |amounts| amounts.default),
+            database: target::databases(layout).into_iter().next().map(|(key, _)| key),
             disk_lost: false,
             zones: vec![first_zone],
             cut_nodes: Vec::new(),
@@ -90,7 +89,8 @@ impl Draft {
 
     /// Builds the fault, or returns a message that says which input is missing.
     pub fn fault(&self, layout: &Layout) -> Result<FaultSpec, &'static str> {
-        (self.kind.questions().fault)(self, layout)
+        let fault = (self.kind.questions().fault)(self, layout)?;
+        Ok(self.database.iter().fold(fault, |fault, database| fault.on_database(database)))
     }
 
     /// Returns the nodes that the fault targets.

@@ -83,6 +83,15 @@ fn Form(props: &FaultForm) -> Html {
                     { target_list(text!("faults.sent-by"), true, &draft.from, change(|draft, value| draft.from = value)) }
                     { target_list(text!("faults.meant-for"), true, &draft.to, change(|draft, value| draft.to = value)) }
                 }
+                if let Some(database) = fault.as_ref().ok().and_then(|fault| fault.database()) {
+                    { choices(
+                        "database",
+                        text!("faults.which-database"),
+                        target::databases(&layout).into_iter(),
+                        database,
+                        change(|draft, key| draft.database = Some(key)),
+                    ) }
+                }
                 if let Some(amounts) = questions.amounts {
                     { choices(
                         "amount",

@@ -3,7 +3,7 @@
 use super::kind::Kind;
 use crate::view::View;
 use faultline_scenario::fault::Selector;
-use faultline_session::frame::{ClusterLayout, Layout, NodeLayout};
+use faultline_session::frame::{ClusterLayout, Layout, NodeLayout, PartLayout};
 use faultline_session::titles::{Titles, part_title};
 use faultline_texts::text;
 use yew::prelude::*;
@@ -124,6 +124,39 @@ pub fn by_clusters(layout: &Layout) -> Vec<(Vec<&str>, Vec<String>)> {
         }
     }
     parts
+}
+
+/// Returns the key and the title of each database, if a design has several. Otherwise a fault needs to name
+/// none.
+pub fn databases(layout: &Layout) -> Vec<(String, String)> {
+    let is_database = |part: &&PartLayout| part.kind == "database";
+    let mut all: Vec<(String, String)> = Vec::new();
+    if layout.clusters.iter().any(|cluster| cluster.parts.iter().filter(is_database).count() > 1) {
+        for part in layout.clusters.iter().flat_map(|cluster| &cluster.parts).filter(is_database) {
+            if all.iter().all(|(key, _)| *key != part.key) {
+                all.push((part.key.clone(), part_title(part)));
+            }
+        }
+    }
+    // Databases without a name of their own have the same title. The story calls them by their keys.
+    let distinct = |(key, title): &(String, String)| {
+        let is_shared = all.iter().any(|(other, same)| other != key && same == title);
+        (key.clone(), if is_shared { format!("{title} ({key})") } else { title.clone() })
+    };
+    all.iter().map(distinct).collect()
+}
+
+/// Returns the target values of the ring nodes whose values begin with `prefix`.
+pub fn ring_nodes<'a>(layout: &'a Layout, prefix: &'a str) -> impl Iterator<Item = String> + 'a {
+    let nodes =
+        layout.clusters.iter().flat_map(|cluster| &cluster.nodes).filter(|node| node.role == "ring-node");
+    nodes.map(|node| of_node(&node.name).value).filter(move |value| value.starts_with(prefix))
+}
+
+/// Returns the target value of the last node in the ring of the target `node`. Spare nodes are listed last.
+pub fn spare_beside(layout: &Layout, node: &str) -> String {
+    let ring = node.trim_end_matches(|last: char| last.is_ascii_digit());
+    ring_nodes(layout, ring).last().unwrap_or_default()
 }
 
 /// Returns the default fault target: the first storage node of each cluster.

@@ -7,6 +7,7 @@ use faultline_session::frame::{ClusterLayout, Condition, Layout, NodeFrame, Node
 use faultline_session::frames::cluster_frame;
 use faultline_session::layout::layout;
 use faultline_session::run::Session;
+use faultline_test_runs::only_store::OnlyStore;
 
 /// Picture sizes on a laptop with one, two, three and four designs, in pixels.
 const SIZES: [(f32, f32); 4] = [(960.0, 500.0), (480.0, 470.0), (320.0, 450.0), (480.0, 190.0)];
@@ -143,7 +144,7 @@ fn a_ring_names_the_owners_of_its_keys_and_shows_the_ranges_of_a_node_that_joins
     assert!(keys.len() >= 3, "{keys:?}");
     for [name, owner] in keys.iter().map(|key| &key.lines) {
         let space = &run.blueprint().traffic.keys;
-        let replicas = run.ring().unwrap().replicas(space.token(space.find(name).unwrap()));
+        let replicas = run.only_ring().unwrap().replicas(space.token(space.find(name).unwrap()));
         assert_eq!(*owner, format!("node {}", replicas[0] + 1));
     }
 

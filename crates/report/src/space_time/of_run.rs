@@ -13,7 +13,7 @@ use faultline_session::frames::{fault_frames, message_use};
 use faultline_session::lookback::{Lookback, Stretch, Wanted};
 use faultline_session::state::Mark;
 use faultline_texts::text;
-use faultline_workload::operation::{OperationId, OperationKind, Outcome, ServedBy};
+use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, ServedBy};
 use std::collections::BTreeMap;
 
 /// Maximum number of operations in the diagram of a run.
@@ -284,9 +284,18 @@ fn name(run: &ClusterRun, node: NodeId) -> String {
 /// Formats a written value by its origin: `2#40` is the value that client 2 wrote in its 40th operation. A
 /// counter is shown as its count.
 pub fn value(run: &ClusterRun, value: u64) -> String {
+    written(value, run.has_counters())
+}
+
+/// Like [`value`], in a design that may keep counters beside other rows.
+pub(crate) fn value_of(run: &ClusterRun, key: KeyId, value: u64) -> String {
+    written(value, run.blueprint().has_counters(key))
+}
+
+fn written(value: u64, is_count: bool) -> String {
     let by = OperationId(value);
     match value {
-        _ if run.has_counters() => value.to_string(),
+        _ if is_count => value.to_string(),
         0 => text!("space-time.nothing").to_string(),
         _ => format!("{}#{}", by.client() + 1, by.number()),
     }
@@ -297,7 +306,9 @@ fn asked_words(run: &ClusterRun, operation: &Operation) -> String {
     let key = run.blueprint().traffic.keys.name(operation.key);
     match operation.kind {
         OperationKind::Read => text!("space-time.read", key),
-        OperationKind::Write => text!("space-time.write", key, value = value(run, operation.id.0)),
+        OperationKind::Write => {
+            text!("space-time.write", key, value = value_of(run, operation.key, operation.id.0))
+        }
         kind => text!("space-time.other", kind = kind.name(), key),
     }
 }
@@ -307,7 +318,7 @@ fn operation_words(run: &ClusterRun, operation: &Operation) -> String {
     let asked = asked_words(run, operation);
     match operation.outcome {
         Outcome::Ok if operation.kind == OperationKind::Read => {
-            text!("space-time.saw", asked, value = value(run, operation.result.value))
+            text!("space-time.saw", asked, value = value_of(run, operation.key, operation.result.value))
         }
         Outcome::Ok => asked,
         Outcome::Failed(_) => text!("space-time.failed", asked),
@@ -320,14 +331,14 @@ fn sentence(run: &ClusterRun, tap: &Tap, violation: &Violation) -> String {
     let Some(first) = violation.witnesses.first() else { return String::new() };
     let second = violation.witnesses.get(1);
     let client = |witness: &Witness| witness.operation.client() + 1;
-    let written = |witness: &Witness| value(run, witness.operation.0);
+    let written = |witness: &Witness| value_of(run, violation.key, witness.operation.0);
     let at = |time: SimTime| seconds(time.0, 3);
     let key = run.blueprint().traffic.keys.name(violation.key);
     let (own, own_at) = (client(first), at(first.completed));
     match (violation.broken, second) {
         (Broken::StaleRead { served_by, .. }, Some(missed)) => {
             let read = tap.operations.iter().find(|operation| operation.id == first.operation);
-            let saw = value(run, read.map_or(0, |read| read.result.value));
+            let saw = value_of(run, violation.key, read.map_or(0, |read| read.result.value));
             let why = match served_by {
                 ServedBy::Cache => text!("space-time.from_cache"),
                 ServedBy::Replica => text!("space-time.from_replica"),

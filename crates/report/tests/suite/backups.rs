@@ -6,6 +6,7 @@ use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_session::Session;
 use faultline_sql::mysql::MySql;
+use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_runs::story::tells;
 use faultline_test_worlds::seeds::seeds_asked_for;
 use faultline_workload::operation::{OperationKind, Outcome, Versioned};
@@ -93,7 +94,7 @@ fn what_is_restored_is_what_was_there_at_that_time() {
     let session = run(scenario(cluster(Some(backups)), faults));
     let run = &session.clusters()[0];
     let keys = &run.blueprint().traffic.keys;
-    let map = run.blueprint().map.as_ref().expect("a SQL cluster");
+    let map = run.first_map().expect("a SQL cluster");
     let as_of = |ms: u64| acknowledged_by(run, SimTime::ZERO + SimDuration::from_ms(ms));
     // What was acknowledged a moment before is in it, and nothing that was a moment later.
     let (before, after) = (as_of(11_990), as_of(12_010));

@@ -126,9 +126,9 @@ fn what_cannot_be_is_refused_with_what_would_be_right() {
     });
     assert!(nowhere.contains("gate") && nowhere.contains("accounts"), "{nowhere}");
     let siblings = refused(&|scenario| {
-        scenario["clusters"][0]["design"]["parts"]["photos"]["ring"] = json!({"versions": "g_counter"});
+        scenario["clusters"][0]["design"]["parts"]["photos"]["ring"] = json!({"versions": "siblings"});
     });
-    assert!(siblings.contains("last_write_wins"), "{siblings}");
+    assert!(siblings.contains("siblings"), "{siblings}");
     let no_kinds = refused(&|scenario| scenario["workload"]["data"] = json!({}));
     assert!(no_kinds.contains("workload.data"), "{no_kinds}");
 }

@@ -25,7 +25,7 @@ fn drawn(workload: Value, parts: Value, wires: Value, faults: Value) -> Scenario
 }
 
 fn report(session: &Session) -> Value {
-    serde_json::to_value(RunReport::of(session, None, None)).expect("it is JSON")["clusters"][0].clone()
+    serde_json::to_value(RunReport::of(session, None, None).detailed(session)).expect("it is JSON")["clusters"][0].clone()
 }
 
 /// Returns the counts of failed and unknown operations by cause.
@@ -137,7 +137,9 @@ fn users_a_service_and_one_server_are_a_whole_system() {
     let counts = run.recorder().counts;
     assert_eq!((counts.stale_reads, run.lost_acknowledged_writes()), (0, 0));
     let report = report(&session);
-    assert_eq!(report["parts"]["db"], json!({"kind": "database", "nodes": 1, "handled": 1_970}));
+    let db = &report["parts"]["db"];
+    assert_eq!(json!([db["kind"], db["nodes"], db["handled"]]), json!(["database", 1, 1_970]));
+    assert_eq!(db["shards"], json!([{"primary": "db-mysql-1-1", "range": "A–Z"}]));
     assert_eq!(report["parts"]["people"], json!({"kind": "users", "nodes": 12, "handled": 1_970}));
 }
 

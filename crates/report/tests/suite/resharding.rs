@@ -7,6 +7,7 @@ use faultline_scenario::parse::parse;
 use faultline_scenario::schema::{ClusterSection, FencingMode, ReplicationMode, Scenario};
 use faultline_session::Session;
 use faultline_sql::shard_map::ShardMap;
+use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_worlds::seeds::seeds_asked_for;
 use faultline_workload::operation::Outcome;
 use serde_json::{Value, json};
@@ -29,7 +30,7 @@ pub fn run(scenario: Scenario) -> Session {
 }
 
 fn map(run: &ClusterRun) -> &ShardMap {
-    run.map().expect("there is a configuration service")
+    run.only_map().expect("there is a configuration service")
 }
 
 /// Checks that every acknowledged row is on its own shard's primary, at least as new as acknowledged, and on

@@ -4,6 +4,7 @@ use faultline_engine::SimDuration;
 use faultline_report::run_report::{CauseCount, ClusterReport, RunReport};
 use faultline_scenario::parse::parse;
 use faultline_session::Session;
+use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_runs::{self as runs, merge};
 use faultline_workload::operation::{KeyId, OperationKind};
 use serde_json::{Value, json};
@@ -191,7 +192,7 @@ fn keys_of_a_partition_share_their_replicas() {
         let world = session.clusters()[cluster].world();
         let node = world.process(world.find("ring-1").expect("it is there")).as_ring().expect("a ring node");
         let settings = node.settings();
-        let ring = session.clusters()[cluster].blueprint().ring.as_ref().expect("a ring has tokens");
+        let ring = session.clusters()[cluster].only_ring().expect("a ring has tokens");
         let replicas = |key: &KeyId| ring.replicas(settings.keys.token(*key)).to_vec();
         let partitions = settings.keys.order().chunks(25);
         partitions.filter(|keys| keys.iter().all(|key| replicas(key) == replicas(&keys[0]))).count()

@@ -6,6 +6,7 @@ use faultline_content::presets;
 use faultline_engine::SimDuration;
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_session::Session;
+use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_runs::seeds;
 
 fn run(name: &str, seed: u64) -> Vec<ClusterReport> {
@@ -131,7 +132,7 @@ fn a_join_under_load_costs_while_it_lasts_and_relieves_afterwards() {
             session.run_until(session.now() + SimDuration::from_ms(500));
             looks.push(session.clusters().iter().map(busy).collect());
             for (at, run) in session.clusters().iter().enumerate() {
-                let is_in = run.ring().is_some_and(|ring| ring.tokens_of(6) > 0);
+                let is_in = run.only_ring().is_some_and(|ring| ring.tokens_of(6) > 0);
                 over[at] = over[at].or(is_in.then(|| session.now().as_ms_f64()));
             }
         }
@@ -155,7 +156,7 @@ fn a_join_under_load_costs_while_it_lasts_and_relieves_afterwards() {
                 (0, 0, 0)
             );
             assert_eq!(report.operations.unknown, report.operations.under_way, "nothing times out");
-            assert_eq!(run.ring().map(|ring| ring.tokens_of(6)), Some(32), "it has joined");
+            assert_eq!(run.only_ring().map(|ring| ring.tokens_of(6)), Some(32), "it has joined");
         }
     }
 }

@@ -6,6 +6,7 @@ use faultline_engine::SimTime;
 use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_scenario::parse::parse;
 use faultline_session::Session;
+use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_runs::story::{tells, tells_with};
 use faultline_test_runs::{self as runs, merge};
 use serde_json::{Value, json};
@@ -65,7 +66,7 @@ fn local_quorums_find_replicas_of_every_key_only_if_n_counts_in_each_region() {
                 replicas.len() == 6 && (0..6).all(|zone| replicas.iter().any(|node| node / 2 == zone))
             };
             assert_eq!(
-                run.ring().expect("a ring").all_ranges(in_every_zone),
+                run.only_ring().expect("a ring").all_ranges(in_every_zone),
                 on,
                 "{partitioning}: placement"
             );
@@ -83,8 +84,12 @@ fn a_region_keeps_its_replicas_and_too_many_in_all_are_refused() {
         {"at_ms": 3500, "do": {"replace": {"node": "ring-6", "by": "ring-7"}}},
     ]);
     let session = runs::run(runs::scenario(&in_two_regions(json!({"gossip_ring": ring}), faults)));
-    assert!(told(&session, "said.does_not_leave")[0], "the east would have two nodes for three replicas");
-    assert!(told(&session, "said.replaces_nobody")[0], "the spare stands in the other region");
+    let fails = |reason: &str| {
+        let reason = [("reason", runs::story::template(reason))];
+        session.narration().any(|line| runs::story::tells_with(&line.text, "said.operation.failed", &reason))
+    };
+    assert!(fails("said.operation.too_few"), "the east would have two nodes for three replicas");
+    assert!(fails("said.operation.other_region"), "the spare stands in the other region");
     let many = in_two_regions(json!({"gossip_ring": {"nodes": 20, "n": 8, "n_per_region": true}}), json!([]));
     let error = parse(&many.to_string()).expect_err("there is no room").to_string();
     assert!(error.contains("16 replicas in all regions"), "{error}");
@@ -95,7 +100,11 @@ fn a_data_centre_is_added_while_the_ring_serves() {
     for seed in 1..=3 {
         let session = bundled("add-a-data-centre", seed);
         let [each, in_all] = session.clusters() else { panic!("two clusters") };
-        assert_eq!(each.ring().expect("a ring").replicas_per_key(), 6, "seed {seed}: all three have joined");
+        assert_eq!(
+            each.only_ring().expect("a ring").replicas_per_key(),
+            6,
+            "seed {seed}: all three have joined"
+        );
         assert_eq!((failed_before(each, 26_000), each.lost_acknowledged_writes()), (0, 0), "seed {seed}");
         assert!(failed_before(in_all, 17_000) > 10, "seed {seed}: some keys have no local replica");
         assert!(each.recorder().counts.stale_reads > 30, "seed {seed}: the cut makes reads old");

@@ -96,7 +96,7 @@ fn a_change_that_is_lifted_leaves_the_old_schema_and_every_row() {
             let session = run(scenario(cluster(change), faults));
             let run = &session.clusters()[0];
             every_row_once(run).unwrap_or_else(|why| panic!("lifted after {for_ms} ms: {why}"));
-            let given_up = ["said.schema_change_given_up", "said.move_given_up", "said.switchover_given_up"]
+            let given_up = ["said.schema_change_given_up", "said.move_given_up"]
                 .iter()
                 .map(|key| told(&session, key))
                 .sum::<usize>();
@@ -186,7 +186,8 @@ fn what_is_done_is_over_and_cannot_be_lifted() {
 fn a_shard_that_is_not_there_is_told() {
     let session =
         run(scenario(cluster(json!({})), json!([{"at_ms": 5000, "do": {"schema_change": {"shard": 7}}}])));
+    let reason = [("reason", faultline_test_runs::story::template("said.operation.no_such_shard"))];
     let refusals =
-        session.narration().filter(|line| tells_with(&line.text, "said.no_such_shard", &[("shard", "7")]));
+        session.narration().filter(|line| tells_with(&line.text, "said.operation.failed", &reason));
     assert_eq!(refusals.count(), 1);
 }

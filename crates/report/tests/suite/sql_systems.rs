@@ -88,7 +88,7 @@ fn a_switchover_loses_nothing_and_with_a_buffer_nothing_fails_unlike_in_a_crash(
     assert_told(&planned, &["said.switchover_begins"]);
     let crashed = bundled("planned-switchover", |faults| faults.push(crash(3_000..12_000, "mysql-1-1")));
     assert_eq!(fails(&crashed, 0..12_000), [BOTH, BOTH], "nothing is buffered");
-    assert_told(&crashed, &["said.switchover_refused"]);
+    assert_told(&crashed, &["said.operation.failed"]);
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn a_switchover_is_given_up_if_no_replica_catches_up_in_time() {
     assert_eq!(first_server(&session, MySql::is_primary), [false, true], "the old primary stays");
     assert_eq!(fails(&session, 2_400..8_000), [BOTH, NONE], "and serves again");
     assert_eq!(loses(&session), NONE, "either way");
-    assert_told(&session, &["said.switchover_given_up", "said.move_given_up", "said.schema_change_given_up"]);
+    assert_told(&session, &["said.operation.failed"]);
 }
 
 #[test]

@@ -56,6 +56,9 @@ impl RingNode {
 
     pub fn on_batch<P: RingHost>(&mut self, client: NodeId, batch: &Steps, ctx: &mut Context<P>) {
         let commit = batch.0[0];
+        if !self.admits(client, commit.id, ctx) {
+            return;
+        }
         let count = self.settings.nodes.len() as u16;
         let first = ctx.random().below(count.into()) as u16;
         let members =

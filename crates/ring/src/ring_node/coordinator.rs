@@ -134,6 +134,9 @@ impl RingNode {
     }
 
     pub fn on_request<P: RingHost>(&mut self, client: NodeId, request: Request, ctx: &mut Context<P>) {
+        if !self.admits(client, request.id, ctx) {
+            return;
+        }
         match self.settings.versions {
             _ if request.kind.has_rows() => self.on_scan(client, &request, ctx),
             Versions::CompareAndSet => self.begin_transaction(client, request, ctx),
@@ -457,8 +460,8 @@ impl RingNode {
         }
     }
 
-    /// Handles a write that a replica refused for a stale ring view: adopts the newer view, and resends the
-    /// write.
+    /// Handles a request that a replica refused for a stale ring view: adopts the newer view, and resends the
+    /// request.
     pub fn on_refused<P: RingHost>(
         &mut self,
         from: NodeId,
@@ -467,6 +470,9 @@ impl RingNode {
         ctx: &mut Context<P>,
     ) {
         self.merge_statuses(places, ctx);
+        if self.pending.get(ticket).is_some_and(|request| !request.is_write) {
+            return self.on_read_refused(from, ticket, ctx);
+        }
         self.replan_write(ticket, ctx);
         let (node, view) = (self.member(from), self.view.number);
         let Some(write) = self.pending.get_mut(ticket).filter(|write| write.is_write) else {

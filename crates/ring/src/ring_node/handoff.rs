@@ -5,6 +5,7 @@
 
 use super::RingNode;
 use super::holding::report_stored;
+use super::replica::is_past_grace;
 use crate::commit_log::{Content, RingRecord};
 use crate::event::RingEvent;
 use crate::message::{RingHost, RingMessage};
@@ -69,7 +70,7 @@ impl RingNode {
             let to = self.settings.nodes[usize::from(owner)];
             for (key, row) in self.hints.next(owner, ctx.monotonic(), AGAIN_AFTER, per_tick) {
                 let replicas = view.writers(self.settings.keys.token(key));
-                if handoff.expire && self.is_past_grace(&row, ctx.local_time()) {
+                if handoff.expire && is_past_grace(&self.settings, &row, ctx.local_time()) {
                     self.forget_hint(owner, key, row.stamp(), ctx);
                     expired += 1;
                 } else if !replicas.contains(&owner) {

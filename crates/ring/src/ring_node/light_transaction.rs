@@ -230,10 +230,12 @@ impl RingNode {
             self.finish(ticket, Response::unknown(request.id, Cause::BallotLost), ctx);
             return;
         }
+        // A caller may know a deleted row as absent, or by the delete that it has read.
+        let is_unchanged = value == request.after || current.is_tombstone() && request.after == 0;
         let holds = match request.kind {
             OperationKind::Read => false,
-            OperationKind::Replace => value == request.after,
-            kind => !kind.counts() && request.precondition == Precondition::None || value == request.after,
+            OperationKind::Replace => is_unchanged,
+            kind => !kind.counts() && request.precondition == Precondition::None || is_unchanged,
         };
         if !is_own && holds {
             let cell = new_cell(&request, transaction.ballot);

@@ -45,6 +45,7 @@ impl RingNode {
         let state_bytes = self.settings.state_bytes;
         // Ring statuses are gossiped only once the ring has changed.
         let has_changed = !Rc::ptr_eq(&self.places, &self.settings.atlas.first);
+        let mut has_convicted = false;
         for action in self.actions.drain(..) {
             match action {
                 Action::Send { to, message } => {
@@ -54,6 +55,7 @@ impl RingNode {
                 Action::SetTimer { after, timer } => ctx.set_timer(after, RingTimer::Membership(timer)),
                 Action::Report(change) => {
                     let node = ctx.id();
+                    has_convicted |= matches!(change, Change::Convicted(_));
                     ctx.output(match change {
                         Change::Suspected(peer) => RingEvent::Suspected { node, peer: node_of(peer) },
                         Change::Convicted(peer) => RingEvent::Convicted { node, peer: node_of(peer) },
@@ -63,6 +65,9 @@ impl RingNode {
                     });
                 }
             }
+        }
+        if has_convicted && has_changed && self.dead_movers().next().is_some() {
+            self.arm_change_timer(ctx);
         }
     }
 }

@@ -46,13 +46,19 @@
 //! Gossip also says which nodes belong to the ring, are joining or are leaving. Each node acts on the state of the ring
 //! that it has heard of. Nodes join, leave and replace dead nodes one after the other, while the ring goes on answering.
 //! First, writes go to the old and the new replicas. Then the rows are sent to the new replicas at a limited speed. Then
-//! reads go to the new replicas (the order of Cassandra 5.1). A replica refuses a write if the sender's view of the ring is
-//! too old. If each region has N replicas, spare nodes that join in a new region add a data centre. Each of the first N of
-//! them gets every row.
+//! reads go to the new replicas (the order of Cassandra 5.1). A replica refuses a read or a write if the sender's view of
+//! the ring is too old. If each region has N replicas, spare nodes that join in a new region add a data centre. Each of the
+//! first N of them gets every row.
+//!
+//! A change fails if a node that it needs stays dead for 30 s. If the moving node itself stays dead for that long, the
+//! others cancel its change, or complete it if reads have already moved. A replacement copies from the replicas that are
+//! alive. If that is only one, a write that this replica had missed needs a repair. A node that has left takes requests for
+//! 30 s more, and then refuses them.
 //!
 //! Simplified: the tokens (places on the ring) at the start are fixed by configuration. A spare node already runs and
-//! gossips. The node that was moved tells the clients about the change once, when the move is done. Rows that a node no
-//! longer owns stay on its disk. Rows cannot be moved if the ring is divided into equal shares, or uses compare and set.
+//! gossips, and so does a node that has left. A change that fails is taken back by itself; in Cassandra it waits for an
+//! operator. Rows that a node no longer owns stay on its disk. Rows cannot be moved if the ring is divided into equal
+//! shares, or uses compare and set.
 //! Siblings, counters and rounds of Paxos read before they write, but these reads do not use the disk. Compare and set
 //! reads in its first round; by default, Cassandra needs one more round for that. A region cannot be taken out of the ring.
 
@@ -64,11 +70,13 @@ mod handoff;
 mod holding;
 mod light_transaction;
 mod membership;
+mod outdated;
 mod reads;
 mod repair_job;
 mod replica;
 mod ring_change;
 mod scan;
+mod silence;
 mod storage;
 mod streaming;
 mod versions;
@@ -86,6 +94,7 @@ use super::timer::RingTimer;
 use super::view::View;
 use anti_entropy::Session;
 use coordinator::Coordinated;
+use faultline_describe::operation::Failure;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, Heaviest, NodeId, PendingTable, Sparse, Ticket};
 use faultline_workload::operation::{Cell, KeyId, OperationId};
@@ -140,6 +149,10 @@ pub struct RingNode {
     /// Whether a disk sync of the ring statuses is in progress.
     is_syncing_statuses: bool,
     move_armed: bool,
+    /// Why the ring change failed whose failure this node reported last.
+    failure: Option<Failure>,
+    silence: silence::Silence,
+    outdated: outdated::Outdated,
     streaming: Streaming,
     batches: batch::Batches,
     /// The most frequently read and written keys at this replica, for the load forecast.
@@ -155,6 +168,9 @@ impl RingNode {
             former: VecDeque::new(),
             is_syncing_statuses: false,
             move_armed: false,
+            failure: None,
+            silence: silence::Silence::default(),
+            outdated: outdated::Outdated::default(),
             streaming: Streaming::default(),
             batches: batch::Batches::default(),
             keys_asked: Heaviest::default(),

@@ -8,7 +8,7 @@ use crate::event::RingEvent;
 use crate::message::{RingHost, RingMessage};
 use crate::paxos::ballot_time_us;
 use crate::row::Row;
-use crate::settings::{CommitLogSync, Versions};
+use crate::settings::{CommitLogSync, RingSettings, Versions};
 use crate::timer::{RingTimer, RingToken};
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration, Ticket};
@@ -164,21 +164,13 @@ impl RingNode {
         ctx.set_timer(every, RingTimer::Purge);
     }
 
-    /// Returns whether a row's timestamp is older than the tombstone grace period.
-    pub(super) fn is_past_grace(&self, row: &Row, local_time_ns: u64) -> bool {
-        let version = row.shown().content.version;
-        let is_ballot = self.settings.versions == Versions::CompareAndSet;
-        let written_us = if is_ballot { ballot_time_us(version) } else { version };
-        written_us.saturating_add(self.settings.gc_grace.0 / 1_000) < local_time_ns / 1_000
-    }
-
     /// Drops tombstones whose grace period is over. After that, a replica that missed the delete can
     /// resurrect the row.
     pub(super) fn purge<P: RingHost>(&mut self, ctx: &mut Context<P>) {
         let mut purged = 0;
         for key in 0..self.settings.keys.len() as KeyId {
             let row = self.row(key);
-            if row.is_tombstone() && self.is_past_grace(&row, ctx.local_time()) {
+            if row.is_tombstone() && is_past_grace(&self.settings, &row, ctx.local_time()) {
                 let stamp = row.stamp();
                 *self.rows.entry(key) = Row::default();
                 ctx.disk_append(RingRecord { key, content: Content::Purged { stamp } });
@@ -194,4 +186,12 @@ impl RingNode {
         }
         self.arm_purge(ctx);
     }
+}
+
+/// Returns whether a row's timestamp is older than the tombstone grace period.
+pub(super) fn is_past_grace(settings: &RingSettings, row: &Row, local_time_ns: u64) -> bool {
+    let version = row.shown().content.version;
+    let written_us =
+        if settings.versions == Versions::CompareAndSet { ballot_time_us(version) } else { version };
+    written_us.saturating_add(settings.gc_grace.0 / 1_000) < local_time_ns / 1_000
 }

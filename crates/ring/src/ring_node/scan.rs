@@ -76,6 +76,11 @@ impl SliceRead {
         stamp(&self.rows)
     }
 
+    /// Returns the same read without its replies.
+    pub fn unanswered(self) -> SliceRead {
+        SliceRead { rows: vec![Row::default(); self.rows.len()], answers: Vec::new(), ..self }
+    }
+
     pub fn take_in(&mut self, position: usize, rows: Rc<Vec<Row>>) {
         for (own, other) in self.rows.iter_mut().zip(rows.iter()) {
             own.merge(other);

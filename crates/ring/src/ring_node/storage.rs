@@ -20,6 +20,7 @@
 
 use super::RingNode;
 use super::holding::visit_row;
+use super::replica::is_past_grace;
 use crate::commit_log::{Content, RingRecord};
 use crate::event::RingEvent;
 use crate::message::{RingHost, RingMessage};
@@ -238,9 +239,7 @@ impl RingNode {
     }
 
     pub(super) fn begin_compaction<P: RingHost>(&mut self, ctx: &mut Context<P>) {
-        let grace_us = self.settings.gc_grace.0 / 1_000;
-        let now_us = ctx.local_time() / 1_000;
-        let is_over = |row: &Row| row.shown().content.version.saturating_add(grace_us) < now_us;
+        let is_over = |row: &Row| is_past_grace(&self.settings, row, ctx.local_time());
         let Some(storage) = self.storage.as_mut().filter(|storage| storage.compaction.is_none()) else {
             return;
         };
@@ -331,6 +330,9 @@ impl RingNode {
         is_digest: bool,
         ctx: &mut Context<P>,
     ) {
+        if self.refuses_read(coordinator, ticket, ctx) {
+            return;
+        }
         let Some(storage) = &mut self.storage else {
             self.answer((coordinator, ticket), asked, is_digest, ctx);
             return;

@@ -3,7 +3,7 @@
 //! A new replica gets its rows from the replica that it displaces (Cassandra's `RangeStreamer` with
 //! `consistent.rangemovement`), so a write held by a quorum of the old replicas is held by a quorum of the
 //! new ones. If that replica is dead, the rows come from enough other replicas to cover every acknowledged
-//! write. The receiver pulls, and each source sends chunks at a throttled rate
+//! write, or for a replacement from those that are alive. The receiver pulls, and each source sends chunks at a throttled rate
 //! (`stream_throughput_outbound`). An unanswered pull is retried, and streaming restarts after a crash.
 //!
 //! The first nodes of a new region displace no replica. They pull from all replicas, as if they replaced a
@@ -20,6 +20,7 @@ use crate::timer::{RingTimer, RingToken};
 use crate::view::{Change, View};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_workload::operation::KeyId;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// Maximum number of rows in a streamed chunk. The next two constants limit its bytes and the keys scanned
@@ -39,6 +40,8 @@ struct Session {
     /// The next key to pull, or `None` when the stream is complete.
     next: Option<KeyId>,
     pulled: Option<SimTime>,
+    /// When the session began, or last got a chunk.
+    advanced: SimTime,
 }
 
 /// A node's incoming and outgoing streams during a ring change.
@@ -50,6 +53,8 @@ pub(super) struct Streaming {
     taken_from: Vec<u16>,
     sessions: Vec<Session>,
     received: u32,
+    /// The size of the largest chunk so far.
+    chunk_bytes: u32,
     is_stored: bool,
     /// Other nodes' requests for a chunk of streamed rows that are not yet answered, oldest first.
     pulls: Vec<Pull>,
@@ -62,6 +67,18 @@ pub(super) struct Streaming {
 impl Streaming {
     pub(super) fn is_of(&self, change: u64) -> bool {
         self.change == change
+    }
+
+    /// Returns the sources from which no chunk has come for longer than their throttle explains. A source sends
+    /// `rate` bytes a nanosecond, to at most `receivers` nodes.
+    pub(super) fn slow_sources(&self, now: SimTime, rate: f64, receivers: usize) -> BTreeSet<u16> {
+        let bytes = if self.chunk_bytes == 0 { CHUNK_BYTES_MAX } else { self.chunk_bytes };
+        let is_slow = |one: &&Session| {
+            let streams = receivers * self.sessions.iter().filter(|other| other.source == one.source).count();
+            let throttled = SimDuration((2.0 * streams as f64 * f64::from(bytes) / rate) as u64);
+            one.next.is_some() && now.since(one.advanced) > AGAIN_AFTER + throttled
+        };
+        self.sessions.iter().filter(is_slow).map(|one| one.source).collect()
     }
 
     pub(super) fn received(&self) -> u32 {
@@ -110,9 +127,9 @@ impl RingNode {
         if self.streaming.is_stored {
             return;
         }
-        self.choose_sources(view);
+        self.choose_sources(view, ctx.monotonic());
         let sessions = &self.streaming.sessions;
-        if sessions.iter().all(|one| one.next.is_none()) && self.has_all(view) {
+        if sessions.iter().all(|one| one.next.is_none()) && self.missing_sources(view).is_empty() {
             self.streaming.is_stored = true;
             return ctx.disk_sync(RingToken::RowsStored { change: change.id });
         }
@@ -132,7 +149,7 @@ impl RingNode {
 
     /// Chooses the nodes to stream rows from: the replica whose ranges this node takes over if it is alive,
     /// otherwise all other live members.
-    fn choose_sources(&mut self, view: &View) {
+    fn choose_sources(&mut self, view: &View, now: SimTime) {
         let gossip = &self.gossip;
         // Drop unfinished sessions whose source has died.
         self.streaming.sessions.retain(|one| one.next.is_none() || gossip.believes_alive(one.source));
@@ -146,27 +163,40 @@ impl RingNode {
                     && self.gossip.believes_alive(source)
                     && !self.streaming.sessions.iter().any(has)
                 {
-                    self.streaming.sessions.push(Session { source, of, next: Some(0), pulled: None });
+                    self.streaming.sessions.push(Session {
+                        source,
+                        of,
+                        next: Some(0),
+                        pulled: None,
+                        advanced: now,
+                    });
                 }
             }
         }
     }
 
-    /// Returns whether every key that this node takes over has been streamed from its previous replica, or
-    /// from enough other replicas.
-    fn has_all(&self, view: &View) -> bool {
-        let is_done = |source: u16, of: u16| {
-            let done = |one: &Session| one.source == source && one.of == of && one.next.is_none();
-            self.streaming.sessions.iter().any(done)
+    /// Returns the dead replicas of the keys that this node can stream neither from their previous replica, nor
+    /// from enough others.
+    pub(super) fn missing_sources(&self, view: &View) -> BTreeSet<u16> {
+        let mut missing = BTreeSet::new();
+        let Some(change) = &view.change else { return missing };
+        let is_source = |source: u16, of: u16| {
+            self.streaming.sessions.iter().any(|one| one.source == source && one.of == of)
         };
-        let needed = self.quorum_overlap();
-        (0..self.settings.keys.len() as KeyId).all(|key| {
-            let token = self.settings.keys.token(key);
-            let Some(of) = view.taken_from(token, self.index) else { return true };
+        for token in view.current.ends().chain(change.next.ends()) {
+            let Some(of) = view.taken_from(token, self.index) else { continue };
+            if !self.streaming.taken_from.contains(&of) || is_source(of, of) {
+                continue;
+            }
             let replicas = view.current.replicas(token);
-            let others = replicas.iter().filter(|replica| **replica != of && is_done(**replica, of));
-            is_done(of, of) || others.count() >= needed
-        })
+            let others = replicas.iter().filter(|replica| **replica != of && is_source(**replica, of));
+            if others.count() < self.replicas_needed(change, replicas) {
+                let replaced = self.place(change.mover).replaces;
+                missing
+                    .extend(replicas.iter().filter(|one| !is_source(**one, of) && Some(**one) != replaced));
+            }
+        }
+        missing
     }
 
     pub fn on_stream_chunk<P: RingHost>(
@@ -193,8 +223,10 @@ impl RingNode {
         }
         ctx.disk_sync_background();
         self.streaming.received += rows.len() as u32;
+        let bytes = rows.iter().fold(0_u32, |sum, (_, row)| sum.saturating_add(row.bytes()));
+        self.streaming.chunk_bytes = self.streaming.chunk_bytes.max(bytes);
         let session = &mut self.streaming.sessions[place];
-        (session.next, session.pulled) = (next, None);
+        (session.next, session.pulled, session.advanced) = (next, None, ctx.monotonic());
         let view = Rc::clone(&self.view);
         if view.change.as_ref().is_some_and(|change| change.id == pull.change && !change.is_second) {
             self.stream(&view, ctx);

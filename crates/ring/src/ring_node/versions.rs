@@ -67,6 +67,9 @@ impl RingNode {
         context: Option<Rc<VersionVector>>,
         ctx: &mut Context<P>,
     ) {
+        if !self.admits(client, request.id, ctx) {
+            return;
+        }
         let settings = Rc::clone(&self.settings);
         let replicas = self.view.readers(settings.keys.token(request.key));
         let alive = replicas.iter().filter(|replica| self.gossip.believes_alive(**replica));

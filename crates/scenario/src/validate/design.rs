@@ -397,7 +397,6 @@ pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenar
     };
     let users =
         (0..design.parts.len()).filter(|part| matches!(design.parts[*part].content, Content::Users(_)));
-    let mut records = BTreeSet::new();
     let has_steps = scenario.workload.requests.values().any(|request| request.steps.len() > 1)
         || scenario.has_transactions();
     let behind = (0..design.parts.len()).find(|part| design.behind(*part).is_some());
@@ -438,7 +437,6 @@ pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenar
             return wrong(part, problem);
         }
         let Some(record) = design.record_of(data) else { continue };
-        records.insert(record);
         for users in users.clone() {
             if let Some(other) = design
                 .asked_first(users, data)
@@ -451,17 +449,7 @@ pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenar
             }
         }
     }
-    let merges = |part: &usize| match &design.parts[*part].content {
-        Content::Ring(ring) => ring.versions != VersionsMode::LastWriteWins,
-        _ => false,
-    };
-    match records.iter().copied().find(merges).filter(|_| records.len() > 1) {
-        None => Ok(()),
-        Some(ring) => {
-            let problem = text!("refusal.shared-rows");
-            wrong(ring, problem.to_string())
-        }
-    }
+    Ok(())
 }
 
 /// Checks the number and the names of the workload's kinds of data.

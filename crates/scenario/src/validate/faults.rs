@@ -15,6 +15,7 @@ use crate::schema::{PartitioningMode, RegionSection, Scenario, SqlSection, Versi
 use faultline_setting::{Check, OutOfRange, above_zero, between};
 use faultline_sql::shard_map::hash_point;
 use faultline_texts::text;
+use std::collections::BTreeSet;
 
 pub(super) fn check_schedule(scenario: &Scenario) -> Checked {
     if scenario.faults.is_empty() {
@@ -28,6 +29,9 @@ pub(super) fn check_schedule(scenario: &Scenario) -> Checked {
             let problem = crate::error::translated(within_run.problem(scheduled.at_ms, false));
             return Err(OutOfRange { field: format!("{path}.at_ms"), problem }.into());
         }
+        if scheduled.fault.database().is_some() {
+            check_ranges(&format!("{path}.do"), &scheduled.fault)?;
+        }
         fault(&known, &format!("{path}.do.{}", scheduled.fault.name()), &scheduled.fault)?;
     }
     Ok(())
@@ -38,20 +42,28 @@ pub(super) fn check_command(scenario: &Scenario, spec: &FaultSpec, for_ms: Optio
     if let Some(for_ms) = for_ms.filter(|for_ms| !range.contains(*for_ms)) {
         return Err(OutOfRange { field: "for_ms".to_string(), problem: range.problem(for_ms, false) }.into());
     }
-    Check::all("", spec)?;
+    Check::all("", spec.without_database())?;
     fault(&FaultTargets::of(scenario), spec.name(), spec)
 }
 
 /// Validates a fault. `path` locates the fault in the file.
 pub(super) fn check_at(scenario: &Scenario, path: &str, spec: &FaultSpec) -> Checked {
-    Check::all("", spec)
-        .map_err(|error| ScenarioError::from(error).moved(|field| format!("{path}.{field}")))?;
+    check_ranges(path, spec)?;
     fault(&FaultTargets::of(scenario), &format!("{path}.{}", spec.name()), spec)
+}
+
+fn check_ranges(path: &str, spec: &FaultSpec) -> Checked {
+    Check::all("", spec.without_database())
+        .map_err(|error| ScenarioError::from(error).moved(|field| format!("{path}.{field}")))
 }
 
 fn fault(known: &FaultTargets, path: &str, fault: &FaultSpec) -> Checked {
     let at = |field: &str| format!("{path}.{field}");
     match fault {
+        FaultSpec::OnDatabase { database, fault } => {
+            known.check_database(&at("database"), database)?;
+            self::fault(known, path, fault)
+        }
         FaultSpec::Crash { nodes, .. }
         | FaultSpec::Kill { nodes }
         | FaultSpec::Restart { nodes }
@@ -100,7 +112,7 @@ fn fault(known: &FaultTargets, path: &str, fault: &FaultSpec) -> Checked {
                 let problem = text!("refusal.same-node", by);
                 return Err(ScenarioError::wrong(at("by"), problem));
             }
-            Ok(())
+            known.check_same_ring(&at("by"), node, by)
         }
         FaultSpec::Promote { node } => known.check_server(&at("node"), node, |sql| {
             let problem = text!("refusal.promote-by-hand");
@@ -214,6 +226,32 @@ impl FaultTargets<'_> {
     fn may_be_gone(&self, name: &str) -> bool {
         let is_of_name = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
         self.is_drawn() && !name.is_empty() && name.bytes().all(is_of_name)
+    }
+
+    /// Checks that a part with this key is a database, unless the part may have been removed.
+    fn check_database(&self, path: &str, key: &str) -> Checked {
+        let keys = |design: &'_ Design| {
+            Vec::from_iter(design.databases().map(|(part, _)| design.parts[part].key.clone()))
+        };
+        let databases: BTreeSet<String> = self.designs.iter().flat_map(keys).collect();
+        let is_part = self.designs.iter().flat_map(|design| &design.parts).any(|part| part.key == key);
+        if databases.contains(key) || !is_part && self.may_be_gone(key) {
+            return Ok(());
+        }
+        Err(ScenarioError::unknown(path, "database", key, Vec::from_iter(databases)))
+    }
+
+    /// Checks that a dead ring node and its replacement are nodes of one ring.
+    fn check_same_ring(&self, path: &str, node: &str, by: &str) -> Checked {
+        let are_apart = |cluster: &Vec<(String, NodeSlot, u8)>| {
+            let part =
+                |wanted: &str| cluster.iter().find(|(name, ..)| name == wanted).map(|(_, seat, _)| seat.part);
+            part(node).zip(part(by)).is_some_and(|(one, other)| one != other)
+        };
+        if self.clusters.iter().any(are_apart) {
+            return Err(ScenarioError::wrong(path, text!("refusal.other-ring", node, by)));
+        }
+        Ok(())
     }
 
     /// Checks that some cluster has workers that count events.

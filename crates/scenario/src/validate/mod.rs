@@ -202,10 +202,13 @@ fn queries(scenario: &Scenario) -> Checked {
             design::queries(&part_path(index, &design, place), sql, scans + tops > 0.0)?;
         }
         let has_users = design.parts.iter().any(|part| matches!(part.content, Content::Users(_)));
-        let asks_sql =
-            design.service().is_some_and(|service| design.ring().is_none() || service.metadata.is_some());
+        let asks_sql = design
+            .service()
+            .is_some_and(|service| design.ring_of_counts().is_none() || service.metadata.is_some());
         let readers = design.parts.iter().position(|part| matches!(part.content, Content::Readers(_)));
-        if let Some(readers) = readers.filter(|_| has_users && asks_sql && design.sql().is_none()) {
+        if let Some(readers) =
+            readers.filter(|_| has_users && asks_sql && design.databases().next().is_none())
+        {
             return Err(ScenarioError::wrong(
                 part_path(index, &design, readers),
                 text!("refusal.counts-no-store"),

@@ -64,7 +64,7 @@ fn whole(
         machine(&at(field), part, prices)?;
     }
     if let Some(sql) = &service.metadata {
-        if design.ring().is_none() {
+        if design.ring_of_counts().is_none() {
             let problem = "is a second SQL cluster beside the first one; it belongs to a gossip ring";
             return Err(ScenarioError::wrong(at("metadata"), problem));
         }
@@ -111,7 +111,7 @@ pub(super) fn spares(field: &str, workers: &WorkersSection) -> Checked {
 fn modes(path: &str, service: &ServiceSection, design: &Design) -> Checked {
     let wrong = |field: &str, problem: &str| Err(ScenarioError::wrong(format!("{path}.{field}"), problem));
     let exactly = service.workers.delivery == Delivery::EffectivelyOnce;
-    if let Some(ring) = design.ring() {
+    if let Some((_, ring)) = design.ring_of_counts() {
         let is_counter = design.has_counters();
         if ring.versions != VersionsMode::LastWriteWins && !is_counter {
             return wrong("workers.delivery", text!("refusal.counting-versions"));

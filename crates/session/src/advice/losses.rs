@@ -18,10 +18,11 @@ pub(crate) fn against_losses(run: &ClusterRun) -> Option<String> {
     };
     let loss = run.losses().iter().max_by_key(of_cause)?;
     let (design, part) = (&run.blueprint().design, run.part_of(loss.node));
+    // A write that another replaces is lost in its source of truth, whichever node acknowledged it.
+    let ring = loss.example.and_then(|write| run.blueprint().ring_of(write.key)).or(Some(part));
+    let ring = ring.and_then(|ring| design.ring_at(ring));
     Some(match (loss.cause, &design.parts[part].content) {
-        (LossCause::Overwritten, _) if design.record_ring().is_none() => {
-            text!("ending.next.replaced").to_string()
-        }
+        (LossCause::Overwritten, _) if ring.is_none() => text!("ending.next.replaced").to_string(),
         (LossCause::Retention, Content::EventLog(_)) => text!("ending.next.lost-retention").to_string(),
         (LossCause::DeadLetter, Content::Queue(queue)) if queue.redelivery == Redelivery::Connection => {
             text!("advice.rejected-too-often").to_string()
@@ -30,7 +31,7 @@ pub(crate) fn against_losses(run: &ClusterRun) -> Option<String> {
         (LossCause::Skipped, _) | (_, Content::Workers(_)) => against_skipping(design),
         (LossCause::Restore, _) => text!("ending.next.lost-restore").to_string(),
         (LossCause::Resurrected, _) => text!("ending.next.lost-delete").to_string(),
-        (cause, _) if cause.is_by_another_write() => match design.record_ring() {
+        (cause, _) if cause.is_by_another_write() => match ring {
             Some(ring) => against_ring_loss(ring, cause),
             None => {
                 let is_unordered = design

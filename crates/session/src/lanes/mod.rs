@@ -223,7 +223,8 @@ impl Leader {
     }
 
     fn lanes_for(&self, session: &Session) -> usize {
-        let has_operation = session.script().faults().iter().any(|fault| fault.fault.operation().is_some());
+        let has_operation =
+            session.script().faults().iter().any(|fault| crate::active::is_operation(&fault.fault));
         let is_together = self.run.lanes == 1 || self.run.is_saved || has_operation || session.is_recorded();
         if is_together { 1 } else { self.cores.min(session.clusters().len()) }
     }

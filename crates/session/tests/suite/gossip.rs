@@ -12,6 +12,7 @@ use faultline_ring::membership::{GossipMode, MembershipSettings};
 use faultline_ring::overlay::{joined, parts};
 use faultline_ring::rumour::{Liveness, Rumour};
 use faultline_session::Session;
+use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_runs::story::{tells, tells_with};
 use serde_json::{Value, json};
 use std::rc::Rc;
@@ -436,7 +437,7 @@ fn after_a_long_cut(gossip: Value) -> (u16, String) {
     let mut session = Session::open(scenario, None, Vec::new(), None).expect("valid");
     session.run_until(SimTime::from_ms(90_000));
     let said: Vec<&str> = session.narration().map(|line| line.text.as_str()).collect();
-    (session.clusters()[0].overlay().0, said.join("\n"))
+    (session.clusters()[0].overlay_parts().expect("a ring"), said.join("\n"))
 }
 
 #[test]
@@ -459,7 +460,7 @@ fn an_overlay_that_broke_in_two_is_told_and_seeds_or_the_dead_mend_it() {
     // With one neighbour each there are pairs that never hear of each other.
     let mut ring = SmallRing::new(json!({"gossip": {"neighbours": 1, "seeds": 0}}), 1);
     ring.run_ms(3_000);
-    assert_eq!(ring.run.overlay().0, 3);
+    assert_eq!(ring.run.overlay_parts().expect("a ring"), 3);
     assert_eq!(ring.member(1).heard_of(), 2);
 }
 
@@ -475,7 +476,7 @@ fn a_ring_of_a_thousand_nodes_holds_together() {
         assert!(member.overlay().now().count() <= 3);
         assert!(member.memory_bytes() <= 64_000);
     }
-    assert_eq!(ring.run.overlay().0, 1);
+    assert_eq!(ring.run.overlay_parts().expect("a ring"), 1);
     println!("a thousand nodes: {} KB of beliefs each", ring.member(1).memory_bytes() / 1_000);
 }
 

@@ -80,7 +80,8 @@ fn what_a_crash_of_the_worker_costs_is_as_it_was_set() {
             "db": {"database": slow}, "workers": {"workers": {"delivery": delivery, "nodes": 2, "start_ms": 0}}
         });
         let workload = json!({"keys": keys, "reads": 0.5, "rate_per_s": 200});
-        let quiet = json!({"at_ms": 5_000, "do": {"load_spike": {"factor": 0.0}}});
+        // The restarted workers get their partitions when their former sessions expire, 3 s after the crash.
+        let quiet = json!({"at_ms": 8_000, "do": {"load_spike": {"factor": 0.0}}});
         let session = ran(workload, settings, json!([crash("workers", 3_000, 200), quiet]));
         let run = &session.clusters()[0];
         (run.lost_acknowledged_writes(), run.recorder().sessions.broken.monotonic_reads)

@@ -11,6 +11,7 @@ use faultline_scenario::schema::{
     RingSection, Scenario, SyncPolicy,
 };
 use faultline_session::Session;
+use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_runs::{self as runs, run};
 use faultline_test_worlds::seeds::seeds_asked_for;
 use faultline_workload::operation::Outcome;
@@ -65,7 +66,7 @@ fn members(run: &ClusterRun) -> Result<Vec<u16>, String> {
 /// Checks that at least `least` current replicas of every key hold its latest acknowledged write.
 fn replicas_have_what_was_acknowledged(run: &ClusterRun, least: usize) -> Result<(), String> {
     let nodes = nodes(run);
-    let ring = run.ring().expect("a ring");
+    let ring = run.only_ring().expect("a ring");
     let keys = &run.blueprint().traffic.keys;
     for key in 0..keys.len() as u32 {
         let Some(newest) = run.recorder().acknowledged().newest(key) else { continue };
@@ -85,7 +86,7 @@ fn replicas_have_what_was_acknowledged(run: &ClusterRun, least: usize) -> Result
 
 fn replicas_are_equal(run: &ClusterRun) -> Result<(), String> {
     let nodes = nodes(run);
-    let ring = run.ring().expect("a ring");
+    let ring = run.only_ring().expect("a ring");
     let keys = &run.blueprint().traffic.keys;
     for key in 0..keys.len() as u32 {
         let of = |node: &u16| nodes[usize::from(*node)].cell(key).content;
@@ -123,7 +124,7 @@ fn a_spare_joins_while_the_ring_serves() {
         sound(&session, &[1, 2, 3, 4, 5, 6]);
         let run = &session.clusters()[0];
         assert_eq!(failed(run), 0, "{partitioning}: nothing fails");
-        assert!(run.ring().expect("a ring").share(5) > 0.02, "{partitioning}: it owns something");
+        assert!(run.only_ring().expect("a ring").share(5) > 0.02, "{partitioning}: it owns something");
     }
 }
 
@@ -148,8 +149,10 @@ fn a_dead_node_is_replaced_and_is_no_part_of_the_ring_when_it_comes_back() {
     ));
     sound(&session, &[1, 2, 4, 5, 6]);
     let run = &session.clusters()[0];
-    let before = run.blueprint().ring.as_ref().expect("a ring");
-    let share = run.ring().expect("a ring").share(5);
+    let atlas = &nodes(run)[0].settings().atlas;
+    let first = atlas.view(atlas.first());
+    let before = first.ring();
+    let share = run.only_ring().expect("a ring").share(5);
     assert!((share - before.share(2)).abs() < 1e-9, "its tokens are taken over as they are");
 }
 
@@ -355,7 +358,7 @@ fn quorums_of_all_regions_show_nothing_old_while_a_region_is_added() {
         }
         let session = run(scenario);
         let run = &session.clusters()[0];
-        assert_eq!(run.ring().expect("a ring").replicas_per_key(), replicas, "seed {seed}");
+        assert_eq!(run.only_ring().expect("a ring").replicas_per_key(), replicas, "seed {seed}");
         assert_eq!(
             (run.lost_acknowledged_writes(), run.recorder().counts.stale_reads),
             (0, 0),

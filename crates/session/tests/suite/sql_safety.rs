@@ -11,6 +11,7 @@ use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use faultline_scenario::parse::parse;
 use faultline_scenario::schema::{ClusterSection, FencingMode, ReplicationMode, Scenario};
 use faultline_session::Session;
+use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_worlds::seeds::{Dice, seeds_asked_for};
 use faultline_workload::operation::{OperationKind, Outcome, ServedBy};
 
@@ -91,7 +92,7 @@ fn check_moment(run: &ClusterRun) -> Result<(), String> {
             return Err(format!("two maps of version {}", one.map().version));
         }
     }
-    let shards = &run.blueprint().map.as_ref().expect("a SQL cluster has a map").shards;
+    let shards = &run.first_map().expect("a SQL cluster has a map").shards;
     for (shard, entry) in shards.iter().enumerate() {
         let takes_writes = |node: &NodeId| {
             let server = world.process(*node).as_mysql().filter(|_| !world.body(*node).is_down());
@@ -132,7 +133,7 @@ fn check(seed: u64, fencing: FencingMode) {
     assert_eq!(lost_by_replication(run), [], "{}", say("acknowledged writes are lost by the ledger"));
     // And by what the rows hold: the newest acknowledged write of each key, or a later one.
     let world = run.world();
-    let map = run.blueprint().map.as_ref().expect("a SQL cluster has a map");
+    let map = run.first_map().expect("a SQL cluster has a map");
     let acknowledged = run.recorder().acknowledged();
     for shard in &map.shards {
         let primary = shard.nodes.iter().filter_map(|node| world.process(*node).as_mysql());

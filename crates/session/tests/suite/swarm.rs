@@ -23,6 +23,7 @@ use faultline_scenario::schema::{
     StorageSection, SwimSection, SyncPolicy, TimeOutSection, VersionsMode, WorkloadSection,
 };
 use faultline_session::Session;
+use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_worlds::seeds::{Dice, seeds_asked_for};
 use faultline_workload::operation::{Cause, OperationKind, Outcome};
 use faultline_workload::recorded::{Account, Format, RecordedOperation, Recording};
@@ -490,7 +491,7 @@ fn run_scenario(seed: u64, scenario: Scenario, groups: &mut Groups) -> Result<u6
             "sharded_sql" => {
                 replicas_hold_what_the_primary_holds(run, keys)?;
                 let lost = crate::sql_safety::lost_by_replication(run);
-                if !lost.is_empty() && run.blueprint().design.sql().is_some_and(SqlSection::has_raft) {
+                if !lost.is_empty() && run.sql_section().is_some_and(SqlSection::has_raft) {
                     return Err(format!("acknowledged writes are lost: {lost:?}"));
                 }
             }
@@ -537,7 +538,7 @@ fn every_operation_ended(run: &ClusterRun) -> Result<(), String> {
 
 fn replicas_hold_what_the_primary_holds(run: &ClusterRun, keys: u32) -> Result<(), String> {
     let world = run.world();
-    for shard in &run.blueprint().map.as_ref().expect("a SQL cluster has a map").shards {
+    for shard in &run.first_map().expect("a SQL cluster has a map").shards {
         let servers: Vec<_> = shard.nodes.iter().filter_map(|node| world.process(*node).as_mysql()).collect();
         let primaries: Vec<_> = servers.iter().filter(|server| server.is_primary()).collect();
         let [primary] = primaries.as_slice() else {
@@ -560,7 +561,7 @@ fn replicas_hold_what_the_primary_holds(run: &ClusterRun, keys: u32) -> Result<(
             }
             // A crash can leave the binlog ahead of a redo log that commits do not wait for: the
             // transaction counts as executed, and its row is missing. Nothing in MySQL mends that.
-            let Some(sql) = run.blueprint().design.sql() else { continue };
+            let Some(sql) = run.sql_section() else { continue };
             if sql.redo_log_sync != LogSyncPolicy::EveryWrite && !sql.has_raft() {
                 continue;
             }
@@ -573,7 +574,7 @@ fn replicas_hold_what_the_primary_holds(run: &ClusterRun, keys: u32) -> Result<(
 }
 
 fn reads_return_what_was_written_to_their_key(run: &ClusterRun) -> Result<(), String> {
-    if let Some(ring) = run.blueprint().design.ring()
+    if let Some(ring) = run.ring_section()
         && matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter)
     {
         return Ok(());
@@ -591,7 +592,7 @@ fn reads_return_what_was_written_to_their_key(run: &ClusterRun) -> Result<(), St
 
 /// Checks that a ring has lost no write, if it syncs every write and does not use last-write-wins.
 fn nothing_that_is_promised_is_lost(run: &ClusterRun) -> Result<(), String> {
-    let Some(ring) = run.blueprint().design.ring() else { return Ok(()) };
+    let Some(ring) = run.ring_section() else { return Ok(()) };
     let promised =
         ring.versions != VersionsMode::LastWriteWins && ring.commit_log_sync == SyncPolicy::EveryWrite;
     match run.lost_acknowledged_writes() {
@@ -604,7 +605,7 @@ fn nothing_that_is_promised_is_lost(run: &ClusterRun) -> Result<(), String> {
 
 fn ring_replicas_agree(run: &ClusterRun, keys: u32) -> Result<(), String> {
     let world = run.world();
-    let ring = run.ring().expect("a ring has tokens");
+    let ring = run.only_ring().expect("a ring has tokens");
     let nodes: Vec<_> = world.node_ids().filter_map(|node| world.process(node).as_ring()).collect();
     for node in &nodes {
         if let Some(dead) = node.gossip().believed_dead().next() {

@@ -20,7 +20,7 @@
 //!
 //! When an operator asks for it, the service moves a range of keys to another shard. It copies the rows, catches up with
 //! new writes, pauses writes for a limited time, compares the rows, and publishes a new shard map. A cancelled move leaves
-//! nothing behind. The service also passes schema changes on to primaries. It has a shard restored from its backups when an
+//! nothing behind. A move starts again after a failover, and fails after five pauses that took too long. The service also passes schema changes on to primaries. It has a shard restored from its backups when an
 //! operator asks, or when nothing is left of the shard.
 //!
 //! Simplified: the service reaches the power switches in a tenth of a second, over a management network that never fails. A
@@ -53,6 +53,7 @@ use super::record::ConfigDisk;
 use super::settings::{Fencing, SqlSettings};
 use super::shard_map::{ShardEntry, ShardMap};
 use failover::{Failover, Phase};
+use faultline_describe::operation::Failure;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_workload::route::Topology;
 use member::Member;
@@ -88,6 +89,8 @@ pub struct ConfigService {
     schema_changes: Vec<Option<u64>>,
     /// Each shard's pending restore request, if any.
     restores: Vec<Option<restoring::RestoreRequest>>,
+    /// Why the range move or switchover failed that this node has reported on last.
+    pub(crate) failure: Option<Failure>,
     operation_timer_set: bool,
     round: u32,
     /// The Raft term in which this node last began to act as leader.
@@ -123,6 +126,7 @@ impl ConfigService {
             resharding: Resharding::default(),
             schema_changes: vec![None; map.shards.len()],
             restores: vec![None; map.shards.len()],
+            failure: None,
             operation_timer_set: false,
             round: 0,
             acts_in: 0,

@@ -10,7 +10,8 @@
 //! and its binlog is replayed on top. Then the source pauses writes to the range for a bounded time, both
 //! sides are compared (VDiff) at the same transaction, and the map is changed. The move is committed to the
 //! configuration state before it begins, so a later leader can abort a half-done move. Aborting loses
-//! nothing, because the source owns the range until the new map is committed.
+//! nothing, because the source owns the range until the new map is committed. A move that a failover or a new
+//! leader has aborted starts again, as a VReplication stream is retried.
 //!
 //! Simplified: the comparison happens within the pause (each side reads its rows and reports a digest), and
 //! one range moves at a time. Rows are copied from the primary, and the source deletes them at once. Vitess
@@ -23,6 +24,7 @@ use super::state::Moving;
 use crate::event::{Admin, SqlEvent, SqlHost};
 use crate::message::{ImportProgress, SqlMessage};
 use crate::shard_map::{KeyRange, ShardEntry, Sharding};
+use faultline_describe::operation::{Failure, Wait};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 
 /// When a key range moves between shards, the source pauses writes once the target lags by at most this many
@@ -32,19 +34,27 @@ const NEARLY_THERE: u64 = 1_000;
 const THAW_FOR: SimDuration = SimDuration::from_ms(1_000);
 const PAUSES_MAX: u32 = 5;
 
+/// A copy that has not advanced for this long, beyond the pause between its chunks, counts as waiting.
+const STALLED_AFTER: SimDuration = SimDuration::from_ms(2_000);
+
 /// The requested range move and the leader's progress with it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Resharding {
     /// The operator's split or merge request, kept until it is done or cancelled.
     wanted: Option<Admin>,
+    /// Whether the move in the configuration state was begun for `wanted`.
+    is_begun: bool,
     stage: MovePhase,
     pauses: u32,
     not_before: SimTime,
+    /// The target's latest progress that differed from the one before, and when it was reported.
+    progress: Option<ImportProgress>,
+    advanced: SimTime,
 }
 
 impl Resharding {
     pub fn want(&mut self, wanted: Option<Admin>) {
-        self.wanted = wanted;
+        (self.wanted, self.is_begun) = (wanted, false);
     }
 }
 
@@ -88,8 +98,7 @@ impl ConfigService {
             }
             return;
         };
-        if self.resharding.wanted.is_none() && !matches!(self.resharding.stage, MovePhase::CuttingOver { .. })
-        {
+        if !self.resharding.is_begun && !matches!(self.resharding.stage, MovePhase::CuttingOver { .. }) {
             self.abort_move(ctx);
             return;
         }
@@ -126,31 +135,38 @@ impl ConfigService {
         let Some(wanted) = self.resharding.wanted else {
             return;
         };
-        let Some((source, target, range)) = self.planned(wanted) else {
-            self.resharding.wanted = None;
-            ctx.output(SqlEvent::MoveRefused { source: wanted.shard() as u8 });
-            return;
+        let (source, target, range) = match self.planned(wanted) {
+            Ok(plan) => plan,
+            Err(failure) => {
+                self.resharding.want(None);
+                self.failure = Some(failure);
+                return ctx.output(SqlEvent::MoveRefused { source: wanted.shard() as u8 });
+            }
         };
-        let is_free = |shard: u16| self.is_quiet(usize::from(shard)) && !self.is_altered(usize::from(shard));
-        if !is_free(source) || !is_free(target) {
+        if !self.is_free(source) || !self.is_free(target) {
             return;
         }
-        self.resharding.stage = MovePhase::Copying;
-        self.resharding.pauses = 0;
-        self.resharding.not_before = SimTime::ZERO;
         let id = self.member.newest().number + 1;
         let proposed =
             self.member.propose(|state| state.moving = Some(Moving { id, source, target, range }), ctx);
         if proposed.is_some() {
+            let (wanted, advanced) = (Some(wanted), ctx.monotonic());
+            self.resharding = Resharding { wanted, is_begun: true, advanced, ..Resharding::default() };
             ctx.output(SqlEvent::MoveBegins { source: source as u8, target: target as u8 });
         }
     }
 
-    /// Returns the source shard, target shard and key range of a request, or `None` if the move is impossible
-    /// or already done.
-    fn planned(&self, wanted: Admin) -> Option<(u16, u16, KeyRange)> {
+    fn is_free(&self, shard: u16) -> bool {
+        self.is_quiet(usize::from(shard)) && !self.is_altered(usize::from(shard))
+    }
+
+    /// Returns the source shard, target shard and key range of a request, or why the move is impossible. A
+    /// move that is already done is impossible too.
+    fn planned(&self, wanted: Admin) -> Result<(u16, u16, KeyRange), Failure> {
         let map = self.map();
-        let range_of = |shard: u16| map.shards.get(usize::from(shard))?.range;
+        let range_of = |shard: u16| {
+            map.shards.get(usize::from(shard)).and_then(|entry| entry.range).ok_or(Failure::NoSuchShard)
+        };
         match wanted {
             Admin::Split { shard, name_point, hash_point } => {
                 let range = range_of(shard)?;
@@ -158,29 +174,48 @@ impl ConfigService {
                     Sharding::ByName => name_point,
                     Sharding::ByHash => hash_point,
                 };
-                let target = map.shards.iter().position(|entry| entry.range.is_none())? as u16;
-                (range.from < at && at <= range.to).then_some((
-                    shard,
-                    target,
-                    KeyRange { from: at, to: range.to },
-                ))
+                if at <= range.from || range.to < at {
+                    return Err(Failure::OutsideRange);
+                }
+                let spare = map.shards.iter().position(|entry| entry.range.is_none());
+                Ok((shard, spare.ok_or(Failure::NoSpareShard)? as u16, KeyRange { from: at, to: range.to }))
             }
             Admin::Merge { shard, into } => {
                 let (range, other) = (range_of(shard)?, range_of(into)?);
                 let adjacent = other.to.checked_add(1) == Some(range.from)
                     || range.to.checked_add(1) == Some(other.from);
-                (shard != into && adjacent).then_some((shard, into, range))
+                (shard != into && adjacent).then_some((shard, into, range)).ok_or(Failure::NotAdjacent)
             }
-            Admin::GiveUpMove
-            | Admin::ChangeSchema { .. }
-            | Admin::GiveUpSchemaChange { .. }
-            | Admin::Restore { .. }
-            | Admin::SwitchOver { .. }
-            | Admin::Rebuild { .. }
-            | Admin::HandOver { .. }
-            | Admin::LongTransaction { .. }
-            | Admin::GiveUpRestore { .. } => None,
+            _ => unreachable!("{wanted:?} moves no range"),
         }
+    }
+
+    /// Returns what the requested range move is waiting for, if it does not advance.
+    pub(crate) fn move_wait(&self, now: SimTime) -> Option<Wait> {
+        let wanted = self.resharding.wanted?;
+        let Some(moving) = self.moving() else {
+            let (source, target, _) = self.planned(wanted).ok()?;
+            let unwell = [source, target].into_iter().filter(|shard| !self.is_quiet(usize::from(*shard)));
+            let primaries: Vec<NodeId> = unwell.map(|shard| self.primary_of(shard)).collect();
+            let is_altered = !self.is_free(source) || !self.is_free(target);
+            return if primaries.is_empty() {
+                is_altered.then_some(Wait::Turn(None))
+            } else {
+                Some(Wait::Nodes(primaries))
+            };
+        };
+        let (source, target) = (self.primary_of(moving.source), self.primary_of(moving.target));
+        let is_stalled =
+            now.since(self.resharding.advanced) > STALLED_AFTER + self.settings.resharding.chunk_every;
+        let silent: Vec<NodeId> =
+            [source, target].into_iter().filter(|node| self.missed(*node) > 0).collect();
+        match self.resharding.stage {
+            _ if !silent.is_empty() => Some(silent),
+            MovePhase::Copying => is_stalled.then(|| vec![source, target]),
+            MovePhase::Freezing { .. } => Some(vec![source]),
+            MovePhase::Frozen { .. } | MovePhase::CuttingOver { .. } => Some(vec![target]),
+        }
+        .map(Wait::Nodes)
     }
 
     /// Aborts the current range move. The source shard keeps the range.
@@ -189,10 +224,18 @@ impl ConfigService {
             return;
         };
         if self.member.propose(|state| state.moving = None, ctx).is_some() {
-            self.resharding.stage = MovePhase::Copying;
+            (self.resharding.stage, self.resharding.is_begun) = (MovePhase::Copying, false);
+            self.failure = None;
             let Moving { source, target, .. } = moving;
             ctx.output(SqlEvent::MoveAborted { source: source as u8, target: target as u8 });
         }
+    }
+
+    /// Aborts the current range move, and does not start it again.
+    fn fail_move<P: SqlHost>(&mut self, failure: Failure, ctx: &mut Context<P>) {
+        self.resharding.want(None);
+        self.abort_move(ctx);
+        self.failure = Some(failure);
     }
 
     /// Resumes writes at the source shard after a pause has timed out.
@@ -204,8 +247,9 @@ impl ConfigService {
         self.resharding.stage = MovePhase::Copying;
         let (source, target) = (moving.source as u8, moving.target as u8);
         ctx.output(SqlEvent::MoveThaws { source, target });
+        self.resharding.advanced = self.resharding.not_before;
         if self.resharding.pauses >= PAUSES_MAX {
-            self.resharding.wanted = None;
+            self.fail_move(Failure::PausesTooLong, ctx);
         }
     }
 
@@ -232,10 +276,13 @@ impl ConfigService {
         let Some(moving) = self.moving().filter(|moving| moving.id == id) else {
             return;
         };
-        if from != self.primary_of(moving.target) {
+        if !self.resharding.is_begun || from != self.primary_of(moving.target) {
             return;
         }
         let now = ctx.monotonic();
+        if self.resharding.progress.replace(progress) != Some(progress) {
+            self.resharding.advanced = now;
+        }
         match (self.resharding.stage, progress) {
             (MovePhase::Copying, ImportProgress::CatchingUp { behind })
                 if behind <= NEARLY_THERE && now >= self.resharding.not_before =>
@@ -249,9 +296,7 @@ impl ConfigService {
                 if digest == found {
                     self.cut_over(moving, since, ctx);
                 } else {
-                    // // The copy differs from the source, so the move is abandoned.
-                    self.resharding.wanted = None;
-                    self.abort_move(ctx);
+                    self.fail_move(Failure::CopyDiffers, ctx);
                 }
             }
             _ => {}
@@ -307,7 +352,11 @@ impl ConfigService {
             ctx.output(SqlEvent::RangeMoved { source, target, range, pause });
         }
         self.resharding.stage = MovePhase::Copying;
-        self.resharding.wanted = None;
+        // A move that was cancelled too late completes, and leaves the next request alone.
+        self.failure = (!self.resharding.is_begun).then_some(Failure::Cancelled);
+        if self.resharding.is_begun {
+            self.resharding.want(None);
+        }
     }
 
     /// Tells a server to forget a range move that has ended without its knowledge.

@@ -11,7 +11,7 @@
 //! one of the others has every acknowledged write.
 //!
 //! Simplified: the first replica that catches up takes over; an operator cannot choose it. A switchover
-//! requested while the service has no leader is dropped. Vitess also lets the replica catch up once before
+//! fails if the service has no leader when it is requested. Vitess also lets the replica catch up once before
 //! the primary stops.
 
 use super::failover::Phase;
@@ -19,6 +19,7 @@ use super::{ConfigService, Health};
 use crate::binlog::Position;
 use crate::event::{SqlEvent, SqlHost};
 use crate::message::{Pong, SqlMessage};
+use faultline_describe::operation::Failure;
 use faultline_engine::{Context, NodeId};
 
 impl Health {
@@ -40,17 +41,42 @@ impl ConfigService {
         };
         let primary = entry.primary;
         let is_free = entry.serving
-            && self.missed(primary) == 0
             && self.failovers[shard].phase == Phase::Watched
             && !self.is_altered(shard)
             && self.member.newest().moving.is_none_or(|moving| !moving.takes_part(shard));
-        match self.health.iter().find(|health| self.can_take_over(shard, health)) {
-            Some(replica) if is_free => {
+        let replica = self.health.iter().find(|health| self.can_take_over(shard, health));
+        self.failure = Some(match replica.map(|replica| replica.node) {
+            _ if self.missed(primary) > 0 => Failure::Silent(vec![primary]),
+            _ if !is_free => Failure::ShardBusy,
+            None => Failure::NoReplica,
+            Some(replica) => {
                 ctx.output(SqlEvent::SwitchoverBegins { node: primary });
-                self.intend(shard, replica.node, true, ctx);
+                return self.intend(shard, replica, true, ctx);
             }
-            _ => ctx.output(SqlEvent::SwitchoverRefused { shard: shard as u8 }),
-        }
+        });
+        ctx.output(SqlEvent::SwitchoverRefused { shard: shard as u8 });
+    }
+
+    /// Returns the nodes that the change of a shard's primary waits for, or `None` if the shard has a primary.
+    pub(crate) fn awaited_by_promotion(&self, shard: usize) -> Option<Vec<NodeId>> {
+        let entry = self.map().shards.get(shard)?;
+        let servers = self.health.iter().filter(|health| health.shard == shard);
+        Some(match self.failovers[shard].phase {
+            Phase::Watched if entry.serving => return None,
+            Phase::Watched => servers.filter(|health| health.missed > 0).map(|health| health.node).collect(),
+            Phase::Holding { epoch, .. } => {
+                let position = |health: &Health| health.held_at(epoch).filter(|_| health.held.1);
+                let last = servers.clone().find(|health| health.node == entry.primary).and_then(position);
+                match last {
+                    None => vec![entry.primary],
+                    _ => {
+                        servers.filter(|health| position(health) != last).map(|health| health.node).collect()
+                    }
+                }
+            }
+            Phase::Promoting { target, .. } | Phase::Restoring { target, .. } => vec![target],
+            Phase::Intent { .. } | Phase::Fencing { .. } | Phase::Concluding { .. } => Vec::new(),
+        })
     }
 
     /// Resends the requests that servers pause for a change of primary, while answers are expected soon.
@@ -62,6 +88,7 @@ impl ConfigService {
             let (primary, waited) = (entry.primary, ctx.monotonic().since(since));
             let is_dead = self.missed(primary) >= self.threshold();
             if entry.switches_over && (is_dead || waited >= self.settings.failover.switchover_max) {
+                self.failure = self.awaited_by_promotion(shard).map(Failure::Silent);
                 ctx.output(SqlEvent::SwitchoverGivenUp { shard: shard as u8 });
                 // // If the old primary does not answer, a failover follows.
                 self.request_promotion(shard, primary, epoch, ctx);

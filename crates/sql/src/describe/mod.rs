@@ -14,6 +14,7 @@ use faultline_describe::Describe;
 use faultline_describe::activity::{Activity, BrokenShards};
 use faultline_describe::fact::{Count, Fact, hit_share};
 use faultline_describe::faults::{Fault, Faults};
+use faultline_describe::operation::{Failure, Wait};
 use faultline_describe::status::{Belief, Gauges, Need, Pool, Profile, Time};
 use faultline_engine::{NodeId, SimTime};
 
@@ -129,6 +130,18 @@ impl Describe for ConfigService {
             threshold,
         }));
         facts
+    }
+
+    fn operation_wait(&self, time: Time) -> Option<Wait> {
+        self.move_wait(time.now)
+    }
+
+    fn promotion_wait(&self, shard: usize) -> Option<Vec<NodeId>> {
+        self.awaited_by_promotion(shard)
+    }
+
+    fn operation_failure(&self) -> Option<Failure> {
+        self.failure.clone()
     }
 
     fn leads(&self, clock: SimTime) -> bool {

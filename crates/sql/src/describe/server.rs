@@ -141,6 +141,10 @@ impl Describe for MySql {
         })
     }
 
+    fn promotion_wait(&self, _shard: usize) -> Option<Vec<NodeId>> {
+        Some(vec![self.servers()[self.raft()?.transferee()?]])
+    }
+
     fn leads(&self, clock: SimTime) -> bool {
         self.is_primary() && self.holds_lease(clock)
     }

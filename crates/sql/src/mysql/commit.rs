@@ -148,7 +148,9 @@ impl MySql {
     fn rejection(&self, request: &Request) -> Option<Cause> {
         match (request.kind, request.precondition) {
             (OperationKind::Replace, _) => {
-                (self.value_before(request.key) != request.after).then_some(Cause::ConditionFailed)
+                // A caller may know a deleted row as absent, or by the delete that it has read.
+                let known_as = [self.value_before(request.key), self.row(request.key).content.value];
+                (!known_as.contains(&request.after)).then_some(Cause::ConditionFailed)
             }
             (_, Precondition::None) => None,
             _ => request.rejection_at(&self.row(request.key)),

@@ -28,7 +28,17 @@ impl MySql {
             let point = self.settings.point(key);
             first.is_some_and(|range| range.contains(point))
                 && !self.range.is_some_and(|range| range.contains(point))
+                // The row can be moving back, and the server may not yet know that it has arrived.
+                && !self.import.as_ref().is_some_and(|import| import.range().contains(point))
         }
+    }
+
+    /// Returns whether the server takes a row for its shard's own. `None` if it does not know its range, or if
+    /// the row may become its own at any moment, because a range move has reached the cut-over.
+    pub fn claims(&self, key: KeyId) -> Option<bool> {
+        let is_arriving = || self.import.as_ref().is_some_and(|import| import.is_cutting_over());
+        let owns = self.owns(key);
+        (self.knows_range && (owns || !is_arriving())).then_some(owns)
     }
 
     /// Returns whether the binlog has purged entries after `version`, so that a connector resuming there

@@ -90,6 +90,11 @@ impl Import {
     pub fn range(&self) -> KeyRange {
         self.range
     }
+
+    /// Returns whether the copy is complete, and is being compared with the source or has been.
+    pub fn is_cutting_over(&self) -> bool {
+        !matches!(self.comparison, Comparison::NotBegun)
+    }
 }
 
 impl MySql {

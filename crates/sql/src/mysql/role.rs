@@ -13,6 +13,9 @@ use crate::shard_map::{KeyRange, ShardEntry};
 use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 
+/// A primary without a lease asks for one at least this often.
+const LEASE_RETRY_EVERY: SimDuration = SimDuration::from_ms(1_000);
+
 impl MySql {
     pub fn pong(&self, round: u32) -> Option<Pong> {
         if self.is_recovering() {
@@ -267,9 +270,11 @@ impl MySql {
             if self.holds_lease(now) {
                 // // Wake up in time to report the expiry promptly.
                 wait = wait.min(self.lease_until.since(now));
-            } else if !self.lease_expiry_reported {
-                self.lease_expiry_reported = true;
-                ctx.output(SqlEvent::LeaseRanOut { shard: self.shard as u8, node: ctx.id() });
+            } else {
+                wait = wait.min(LEASE_RETRY_EVERY);
+                if !std::mem::replace(&mut self.lease_expiry_reported, true) {
+                    ctx.output(SqlEvent::LeaseRanOut { shard: self.shard as u8, node: ctx.id() });
+                }
             }
             self.ask_for_lease(ctx);
         }

@@ -2,6 +2,7 @@
 
 use super::QueryProxy;
 use crate::event::{Part, SqlEvent, SqlHost, SqlTimer};
+use crate::settings::Buffering;
 use faultline_engine::{Context, SimDuration, Ticket};
 use faultline_workload::operation::{Cause, Outcome};
 
@@ -20,15 +21,7 @@ impl QueryProxy {
         if !is_meant || !self.buffers[shard].accepts(now, &settings) {
             return false;
         }
-        if self.buffered() >= settings.size as usize {
-            // // Evict the oldest query of any shard.
-            let fullest = (0..self.buffers.len())
-                .filter(|shard| !self.buffers[*shard].is_empty())
-                .min_by_key(|shard| self.buffers[*shard].oldest());
-            if let Some(query) = fullest.and_then(|shard| self.buffers[shard].give_up_oldest()) {
-                self.give_up(query, ctx);
-            }
-        }
+        self.make_room(&settings, ctx);
         if let Some(query) = self.queries.get_mut(part.query)
             && let Some(drained) = query.drains.take()
         {
@@ -37,11 +30,27 @@ impl QueryProxy {
         if self.buffers[shard].keep(now, part.query) {
             ctx.output(SqlEvent::BufferingBegan { shard: part.shard as u8, node: ctx.id() });
         }
-        if !self.buffer_timer_set {
-            self.buffer_timer_set = true;
+        self.set_buffer_timer(ctx);
+        true
+    }
+
+    /// Evicts the oldest buffered query if the buffers are full.
+    pub(super) fn make_room<P: SqlHost>(&mut self, settings: &Buffering, ctx: &mut Context<P>) {
+        if self.buffered() < settings.size as usize {
+            return;
+        }
+        let of_failover =
+            self.buffers.iter_mut().filter(|buffer| !buffer.is_empty()).min_by_key(|buffer| buffer.oldest());
+        let oldest = of_failover.and_then(|buffer| buffer.give_up_oldest());
+        if let Some(query) = oldest.or_else(|| self.paused.pop_front().map(|(_, part)| part.query)) {
+            self.give_up(query, ctx);
+        }
+    }
+
+    pub(super) fn set_buffer_timer<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        if !std::mem::replace(&mut self.buffer_timer_set, true) {
             ctx.set_timer(BUFFER_LOOK_EVERY, SqlTimer::Buffer);
         }
-        true
     }
 
     pub(super) fn give_up<P: SqlHost>(&mut self, query: Ticket, ctx: &mut Context<P>) {
@@ -68,7 +77,9 @@ impl QueryProxy {
                 self.drain_buffer(shard, ctx);
             }
         }
-        self.buffer_timer_set = self.buffers.iter().any(|buffer| buffer.is_on() || !buffer.is_empty());
+        self.expire_paused(now, ctx);
+        self.buffer_timer_set =
+            !self.paused.is_empty() || self.buffers.iter().any(|buffer| buffer.is_on() || !buffer.is_empty());
         if self.buffer_timer_set {
             ctx.set_timer(BUFFER_LOOK_EVERY, SqlTimer::Buffer);
         }

@@ -9,8 +9,8 @@
 //! join reads a row, and then the row that the first one refers to.
 //!
 //! Each query carries its deadline. The wait before a retry grows exponentially and varies at random (jitter), and a budget
-//! limits the retries. Each shard has a circuit breaker. A buffer keeps writes while a shard has no primary, and afterwards
-//! sends a set number of them at a time. VTGate buffers only during planned changes, and also holds back reads from the
+//! limits the retries. Each shard has a circuit breaker. A buffer keeps writes while a shard has no primary or hands keys
+//! over to another shard, and afterwards sends a set number of them at a time. VTGate buffers only during planned changes, and also holds back reads from the
 //! primary; a setting does the same here. If each server has its own proxy, the query proxy chooses the server, as VTGate
 //! does.
 //!
@@ -29,6 +29,7 @@ mod buffer;
 mod buffering;
 mod connection;
 mod coordinator;
+mod cut_over;
 mod decisions;
 pub mod gather;
 mod routing;
@@ -49,7 +50,7 @@ use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{Cause, OperationId, OperationKind, Outcome, Request, Response};
 use faultline_workload::transaction::TransactionId;
 use gather::{Gathered, answer_with_rows};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 /// Maximum number of times that a query is rerouted after a stale shard map. The delay starts at
@@ -81,6 +82,8 @@ struct Query {
     /// The shard whose failover buffer released this query. Until it is answered, the query counts toward
     /// that buffer's limit on released queries.
     drains: Option<u16>,
+    /// When the query was first buffered for the cut-over of a range move.
+    paused_since: Option<SimTime>,
     gathered: Gathered,
 }
 
@@ -107,6 +110,8 @@ pub struct QueryProxy {
     budget: RetryBudget,
     breakers: Vec<CircuitBreaker>,
     buffers: Vec<ShardBuffer>,
+    /// The writes that wait for the cut-over of a range move, oldest first, each with its arrival there.
+    paused: VecDeque<(SimTime, Part)>,
     buffer_timer_set: bool,
     next_proxy: usize,
     /// Unresponsive nodes, each with the time until which it is avoided.
@@ -133,6 +138,7 @@ impl QueryProxy {
             budget: RetryBudget::default(),
             breakers: vec![CircuitBreaker::default(); shards],
             buffers: vec![ShardBuffer::default(); shards],
+            paused: VecDeque::new(),
             buffer_timer_set: false,
             next_proxy: 0,
             avoided: Vec::new(),
@@ -151,9 +157,9 @@ impl QueryProxy {
         self.queries.len() + self.transactions.len()
     }
 
-    /// Returns the number of queries in the failover buffers.
+    /// Returns the number of queries that are buffered for a failover or a cut-over.
     pub fn buffered(&self) -> usize {
-        self.buffers.iter().map(ShardBuffer::len).sum()
+        self.buffers.iter().map(ShardBuffer::len).sum::<usize>() + self.paused.len()
     }
 
     /// Returns the number of retries so far.
@@ -213,6 +219,7 @@ impl QueryProxy {
             failure: None,
             may_be_done: false,
             drains: None,
+            paused_since: None,
             gathered: Gathered::default(),
         };
         match self.queries.insert(now, query) {
@@ -370,7 +377,11 @@ impl QueryProxy {
                 query.open_parts -= 1;
                 self.finish_gathering(part.query, ctx);
             }
-            _ => self.answer(part.query, response, ctx),
+            _ => {
+                let was_paused = query.paused_since.is_some();
+                self.answer(part.query, response, ctx);
+                self.resume_paused(was_paused.into(), ctx);
+            }
         }
     }
 
@@ -417,7 +428,11 @@ impl QueryProxy {
         if waits_for_primary || outcome == Outcome::Failed(Cause::StaleMap) {
             self.request_map(ctx);
         }
-        if waits_for_primary && is_write && self.keep(part, is_write, ctx) {
+        let is_paused = outcome == Outcome::Failed(Cause::StaleMap);
+        if is_write
+            && (waits_for_primary && self.keep(part, is_write, ctx)
+                || is_paused && self.keep_for_cut_over(part, ctx))
+        {
             return;
         }
         let retries = self.settings.retries.clone();
@@ -557,6 +572,7 @@ impl QueryProxy {
                 self.end_buffering(shard, ctx);
             }
         }
+        self.resume_paused(self.settings.buffering.map_or(0, |settings| settings.drain), ctx);
     }
 
     fn request_map<P: SqlHost>(&mut self, ctx: &mut Context<P>) {

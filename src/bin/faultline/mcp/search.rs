@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 /// The default number of fault schedules that are tried after all single faults.
 const SCHEDULES: u32 = 200;
 
-/// Searches for the fewest faults that break one promise of one design; the scenario's own faults are left out. The verdict is
+/// Searches for the fewest faults that break one promise of one design; the scenario's own faults are left out, and its operations (join, split) stay. The verdict is
 /// broken, held (which is no proof) or unknown (some runs could not be judged, or the time is up). A break comes with its faults, its story, and an id and a link that replay it.
 /// When its time is up, the search answers with what it has.
 #[derive(Deserialize, JsonSchema)]

@@ -11,6 +11,7 @@ use faultline_describe::Describe;
 use faultline_describe::activity::{Activity, Membership};
 use faultline_describe::fact::{Count, Fact, PeerBelief, Rumour, hit_share};
 use faultline_describe::faults::Faults;
+use faultline_describe::operation::{Failure, Wait};
 use faultline_describe::status::{Belief, Gauges, Profile, StorageStatus, Time, Work, WorkKind};
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::operation::KeyId;
@@ -74,6 +75,14 @@ impl Describe for RingNode {
 
     fn awaited(&self, _own: NodeId) -> Vec<NodeId> {
         self.awaited().collect()
+    }
+
+    fn operation_wait(&self, time: Time) -> Option<Wait> {
+        self.change_wait(time.now)
+    }
+
+    fn operation_failure(&self) -> Option<Failure> {
+        self.failure.clone()
     }
 
     fn is_replaying(&self) -> bool {
