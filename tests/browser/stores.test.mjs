@@ -35,6 +35,7 @@ for (const [name, screen, colorScheme] of views) {
     await page.getByRole("button", { name: /^Split a shard/ }).click();
     const form = page.getByRole("dialog");
     const choices = form.getByRole("group", { name: "Which database?" }).locator("label");
+    assert.deepEqual(await choices.allTextContents(), ["Database (orders)", "Database (stock)"]);
     await choices.nth(1).click();
     await opened.takeScreenshot(`two-databases-form-${name}`);
     await form.getByRole("button", { name: "Break it" }).click();
