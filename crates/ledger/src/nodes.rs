@@ -47,6 +47,8 @@ struct Leader {
 /// placement of rows on nodes.
 #[derive(Clone, Default)]
 pub(crate) struct Authorities {
+    /// For each node that has been elected, the leader that it last replaced.
+    predecessors: BTreeMap<NodeId, NodeId>,
     /// The latest leader of each shard, by store and shard.
     leaders: BTreeMap<(usize, u16), Leader>,
     /// For each store, the newest version of its row-to-node placement, and the first node that learned of
@@ -74,13 +76,20 @@ impl Authorities {
             }
             return false;
         }
-        self.leaders
-            .insert((part, shard), Leader { node, epoch, since: now, is_in_office: true, rival: None });
+        let leader = Leader { node, epoch, since: now, is_in_office: true, rival: None };
+        if let Some(replaced) = self.leaders.insert((part, shard), leader).filter(|old| old.node != node) {
+            self.predecessors.insert(node, replaced.node);
+        }
         for (_, upto) in self.inherited.iter_mut().filter(|(of, _)| (of.0, of.1) == (part, shard)) {
             *upto = has_upto.min(*upto);
         }
         self.inherited.insert((part, shard, node), u64::MAX);
         true
+    }
+
+    /// Returns the leader that a node last replaced.
+    pub fn predecessor(&self, node: NodeId) -> Option<NodeId> {
+        self.predecessors.get(&node).copied()
     }
 
     /// Returns whether a node was the last leader of a shard, in the same epoch.

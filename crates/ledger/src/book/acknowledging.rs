@@ -7,6 +7,7 @@ use super::row::Row;
 use super::{Book, Intent};
 use crate::ledger::{Acknowledgement, LostAtOnce};
 use crate::loss::{Incident, LossCause};
+use crate::nodes::Authorities;
 use crate::plan::{Home, Order};
 use faultline_engine::SimTime;
 use faultline_engine::custody::Effect;
@@ -46,7 +47,13 @@ impl Book {
 
     /// Records a write's acknowledgement to its client. Returns the cause if the write is already lost.
     #[inline]
-    pub fn acknowledge(&mut self, home: &Home, told: Acknowledgement, now: SimTime) -> Option<LostAtOnce> {
+    pub fn acknowledge(
+        &mut self,
+        home: &Home,
+        told: Acknowledgement,
+        authorities: &Authorities,
+        now: SimTime,
+    ) -> Option<LostAtOnce> {
         let Acknowledgement { write, version, invoked, node } = told;
         let key = write.key;
         let row = self.row(key);
@@ -65,7 +72,11 @@ impl Book {
         }
         let is_direct = !entry.marks.has(Marks::BUFFERED);
         let late = |incident: Incident| match incident.cause {
-            LossCause::Failover => Incident { cause: LossCause::ReplacedPrimary, ..incident },
+            // A failover names the new primary, but the old one has acknowledged the write.
+            LossCause::Failover => {
+                let node = authorities.predecessor(incident.node).unwrap_or(incident.node);
+                Incident { cause: LossCause::ReplacedPrimary, node, ..incident }
+            }
             _ => incident,
         };
         match entry.loss_state() {

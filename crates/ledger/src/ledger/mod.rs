@@ -76,7 +76,11 @@ impl WriteLedger {
     #[inline]
     pub fn acknowledge(&mut self, told: Acknowledgement, now: SimTime) -> Option<LostAtOnce> {
         let home = self.plan.home_of(told.write.key);
-        let lost = if home.stores.is_empty() { None } else { self.sources.acknowledge(home, told, now) };
+        let lost = if home.stores.is_empty() {
+            None
+        } else {
+            self.sources.acknowledge(home, told, &self.authorities, now)
+        };
         self.pass_on_changes(now);
         if let Some(deliveries) = &mut self.deliveries
             && lost.is_none_or(|lost| lost.cause.is_by_another_write())

@@ -409,3 +409,26 @@ fn the_ledger_of_a_cut_finds_the_lost_writes_of_a_second_database() {
     assert!(lost > 0);
     assert_eq!(lost as u64, session.clusters()[0].lost_acknowledged_writes());
 }
+
+#[test]
+fn a_write_that_is_acknowledged_just_after_a_failover_is_blamed_on_the_old_primary() {
+    let y = json!({"database": {
+        "shards": [{"from": "A", "to": "Z"}], "query_proxies": 2, "config_nodes": 3, "spare_shards": 1, "replicas": 2,
+        "replication": "asynchronous", "health_check": {"interval_ms": 300, "timeout_ms": 200, "threshold": 2},
+    }});
+    let rest =
+        ["mysql-1-1", "mysql-1-2", "mysql-1-3", "mysql-2-2", "mysql-2-3", "config-1", "config-2", "config-3"];
+    let sides = json!([{"nodes": ["y-mysql-2-1", "y-query-proxy-1"]}, {"nodes": rest.map(|node| format!("y-{node}"))}]);
+    let more = json!({
+        "seed": 1, "duration_ms": 4000, "workload": {"rate_per_s": 300, "reads": 0.1, "clients": 3},
+        "faults": [
+            {"at_ms": 2000, "do": {"split": {"database": "y", "shard": 1, "at": "N"}}},
+            {"at_ms": 2200, "do": {"partition": {"groups": sides}}},
+        ],
+    });
+    let (session, _) = run(&two_stores(json!({"database": {}}), y, more));
+    let run = &session.clusters()[0];
+    let blamed = run.losses().iter().map(|loss| run.world().body(loss.node).name());
+    // First the promotion, then the writes that the old primary has acknowledged since.
+    assert_eq!(Vec::from_iter(blamed), ["y-mysql-2-2", "y-mysql-2-1"]);
+}
