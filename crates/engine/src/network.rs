@@ -18,7 +18,7 @@ use super::process::{Message, Transport};
 use super::random::{Purpose, Stream, mix};
 use super::time::{SimDuration, SimTime};
 use std::collections::VecDeque;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// First retransmission time-out, doubled each time: Linux's `TCP_RTO_MIN`.
 pub const RETRANSMIT_FIRST: SimDuration = SimDuration::from_ms(200);
@@ -198,7 +198,7 @@ pub struct Network<M> {
     names: Vec<u64>,
     zones: Vec<u8>,
     /// For each sender, the delays that replace the `spec`'s by message class. Empty if no sender has its own.
-    pub(super) class_delays: Vec<Option<Rc<ClassDelays>>>,
+    pub(super) class_delays: Vec<Option<Arc<ClassDelays>>>,
     /// Link lookup table: entry `from * nodes + to` is the link's index in `links` plus one, or zero if
     /// unused.
     index: Vec<u32>,

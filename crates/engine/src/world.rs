@@ -119,7 +119,7 @@ impl<P: Process> World<P> {
         delays: Vec<Option<crate::Distribution>>,
         zone_extras: Vec<Option<crate::Distribution>>,
     ) {
-        let own = std::rc::Rc::new(crate::network::ClassDelays { delays, zone_extras });
+        let own = std::sync::Arc::new(crate::network::ClassDelays { delays, zone_extras });
         let all = &mut self.kernel.network.class_delays;
         all.resize(self.nodes.len(), None);
         senders.iter().for_each(|sender| all[sender.index()] = Some(own.clone()));
