@@ -11,8 +11,7 @@
 //!                          ├──── time until replicas agree ───┤
 //! ```
 //!
-//! A replica that is down is waited for once it is back. Goals are polled once per time-series bucket, so
-//! times are rounded up to the bucket length.
+//! A replica that is down is waited for once it is back. Times are rounded up to a millisecond.
 
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_sql::binlog::Position;
@@ -60,6 +59,20 @@ impl Convergence {
             return;
         }
         Rc::make_mut(&mut self.goals).retain(|goal| !is_reached(goal));
+        self.record_if_done(now);
+    }
+
+    /// Like [`look`](Self::look), but stops at the first goal that is not reached. That is enough to notice
+    /// convergence, and cheap enough to be called often.
+    pub fn look_briefly(&mut self, now: SimTime, is_reached: impl Fn(&Goal) -> bool) {
+        let open = self.goals.iter().rposition(|goal| !is_reached(goal)).map_or(0, |last| last + 1);
+        if open < self.goals.len() {
+            Rc::make_mut(&mut self.goals).truncate(open);
+            self.record_if_done(now);
+        }
+    }
+
+    fn record_if_done(&mut self, now: SimTime) {
         if self.goals.is_empty() {
             let took = now.since(self.lifted);
             self.longest = Some(self.longest.map_or(took, |longest| longest.max(took)));

@@ -11,7 +11,7 @@ use crate::building::blueprint::Blueprint;
 use crate::building::view::ClusterView;
 use crate::message::{Control, Message, Output};
 use crate::role::Role;
-use faultline_engine::{FaultId, FaultKind, NodeId, NodeSet, SimTime, Touched, World};
+use faultline_engine::{FaultId, FaultKind, NodeId, NodeSet, SimDuration, SimTime, Touched, World};
 use faultline_ledger::plan::Plan;
 use faultline_ledger::{Observed, WriteLedger};
 use faultline_measure::convergence::Convergence;
@@ -105,6 +105,7 @@ impl Simulation {
         while self.world.step_until(until, &mut |now, node, output| self.watcher.output(now, node, output)) {
             self.watcher.follow_writes(&mut self.world, &self.held_back);
             self.follow_operations();
+            self.follow_convergence();
         }
         // This only moves the clock.
         self.world.run_until(until, &mut |_, _, _| {});
@@ -126,6 +127,7 @@ impl Simulation {
     ) -> T {
         let result = self.change_world(listener, change);
         self.follow_operations();
+        self.follow_convergence();
         result
     }
 
@@ -204,9 +206,31 @@ impl Simulation {
             all.extend(goals);
         }
         self.convergence.begins(now, all);
+        self.check_convergence();
     }
 
-    /// Checks whether the replicas have converged since a fault was lifted.
+    /// Called after every change of the world. Looks at the replicas after the last event of each millisecond.
+    #[inline]
+    fn follow_convergence(&mut self) {
+        if self.convergence.open() > 0 {
+            self.look_at_end_of_millisecond();
+        }
+    }
+
+    #[cold]
+    fn look_at_end_of_millisecond(&mut self) {
+        let end = SimTime(self.world.now().0.next_multiple_of(SimDuration::from_ms(1).0));
+        if self.world.next_event_time().is_some_and(|next| next <= end) {
+            return;
+        }
+        let view = ClusterView { world: &self.world, blueprint: &self.blueprint };
+        let of_stores = self.watcher.stores.iter_mut().map(|store| &mut store.convergence);
+        for convergence in of_stores.chain([&mut self.convergence]) {
+            convergence.look_briefly(end, |goal| replication::is_reached(view, goal));
+        }
+    }
+
+    /// Checks every replica that has not caught up since a fault was lifted.
     pub fn check_convergence(&mut self) {
         let view = ClusterView { world: &self.world, blueprint: &self.blueprint };
         let of_stores = self.watcher.stores.iter_mut().map(|store| &mut store.convergence);
