@@ -28,13 +28,14 @@ use crate::measuring::utilization::Utilization;
 use crate::measuring::watcher::Notable;
 use crate::script::{Focus, Runner};
 use faultline_check::sessions::{Sessions, Versions};
-use faultline_engine::{FaultId, PagedVec, SimDuration, SimTime, Touched};
+use faultline_engine::{FaultId, NodeId, PagedVec, SimDuration, SimTime, Touched};
 use faultline_measure::cost::PaidUse;
 use faultline_measure::recorder::{BucketLatency, Counts};
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::prices::PriceSheet;
 use faultline_scenario::schema::{ClusterSection, Scenario};
 use faultline_workload::generator::Traffic;
+use faultline_workload::operation::OperationId;
 use std::cell::OnceCell;
 use std::rc::Rc;
 use views::ViewAudit;
@@ -145,7 +146,15 @@ impl ClusterRun {
 
     /// Starts to capture messages and operations.
     pub fn begin_tap(&mut self, wanted: Wanted) {
+        self.simulation.watcher.acceptors = (wanted == Wanted::Writes).then(Default::default);
         self.simulation.tap = Some(OpenTap::new(wanted));
+    }
+
+    /// Returns the node that accepted a write after a capture of [`Wanted::Writes`] began: the first that stored
+    /// it, or buffered it for its store.
+    #[doc(hidden)]
+    pub fn acceptor_of(&self, write: OperationId) -> Option<NodeId> {
+        self.simulation.watcher.acceptors.as_ref()?.get(&write.in_attempt(0).0).copied()
     }
 
     /// Ends the capture, and returns it.

@@ -76,8 +76,13 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
     let side_of = |node: faultline_engine::NodeId| {
         groups.get(node.index()).copied().filter(|group| *group != GROUP_NONE)
     };
+    // A ring's coordinator accepts a write itself. A proxy or a service only passes it on.
+    let acceptor = |operation: &Operation| match run.token_ring(run.part_of(operation.endpoint)) {
+        Some(_) => operation.endpoint,
+        None => run.acceptor_of(operation.id).unwrap_or(operation.endpoint),
+    };
     let writes = tap.operations.iter().filter(during);
-    let writes: Vec<_> = writes.map(|operation| (*operation, side_of(operation.endpoint))).collect();
+    let writes: Vec<_> = writes.map(|operation| (*operation, side_of(acceptor(operation)))).collect();
     let keeps_siblings = |key| match run.row_left(key) {
         Some(Row::Siblings(siblings)) => {
             Some(siblings.versions().iter().map(|version| version.cell.content.value).collect())

@@ -25,7 +25,7 @@ use faultline_service::message::ServiceEvent;
 use faultline_sql::event::SqlEvent;
 use faultline_workload::client_event::{ClientEvent, Completed};
 use faultline_workload::operation::{Cause, DERIVED, KeyId, Number, OperationId, OperationKind};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 /// Capacity of the queue of notable events. When the queue is full, the oldest event is dropped.
@@ -229,6 +229,8 @@ pub(crate) struct Watcher {
     pub views: Option<Box<Views>>,
     /// Buffer for the current event's reports that a node began or ceased to hold a write.
     pub(super) reports: Vec<(NodeId, Report)>,
+    /// The node that first stored or buffered each write. `None` unless writes are being captured.
+    pub acceptors: Option<BTreeMap<u64, NodeId>>,
     /// Number of reads that returned a value derived by workers. No client wrote such a value, so the history
     /// cannot explain it.
     pub derived_reads: u64,
@@ -255,6 +257,7 @@ impl Watcher {
             notable: VecDeque::new(),
             writes: writes.map(Box::new),
             reports: Vec::new(),
+            acceptors: None,
             derived_reads: 0,
             last_kept: [None; Findings::KINDS],
             found: [0; Findings::KINDS],

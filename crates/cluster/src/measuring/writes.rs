@@ -115,6 +115,16 @@ impl Watcher {
     fn observe_reports(&mut self, world: &mut World<Role>, held_back: &[(NodeId, Message)]) {
         self.reports.clear();
         world.take_reports(&mut self.reports);
+        if let Some(acceptors) = &mut self.acceptors {
+            for (node, report) in &self.reports {
+                if let Report::Stored { write, .. }
+                | Report::Counted { write, .. }
+                | Report::Buffered { write, .. } = report
+                {
+                    acceptors.entry(OperationId(write.id).in_attempt(0).0).or_insert(*node);
+                }
+            }
+        }
         if let Some(views) = &mut self.views {
             views.observe(&self.reports, ClusterView { world, blueprint: &self.blueprint });
         }
