@@ -42,8 +42,8 @@ for (const [name, screen, colorScheme] of views) {
     const moved = page.getByText(/belongs to shard 2 of/).first();
     await moved.waitFor({ state: "attached" });
     await opened.takeScreenshot(`two-databases-split-${name}`);
-    assert.match(await moved.textContent(), /shard 2 of stock/i);
-    assert.equal(await page.getByText(/shard 2 of orders/i).count(), 0);
+    assert.match(await moved.textContent(), /shard 2 of Database \(stock\)/i);
+    assert.equal(await page.getByText(/shard 2 of Database \(orders\)/i).count(), 0);
     await opened.close();
   });
 }

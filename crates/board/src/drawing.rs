@@ -51,6 +51,11 @@ pub struct Added {
     pub unwired: Option<String>,
 }
 
+/// Returns the display name of a part that shares its name with another: *Database (orders)*.
+pub fn name_with_key(name: &str, key: &str) -> String {
+    format!("{} ({key})", faultline_texts::name(name))
+}
+
 impl Drawing {
     /// Creates a drawing from the `design` section of a cluster.
     pub fn new(design: Value) -> Drawing {
@@ -87,9 +92,12 @@ impl Drawing {
         part.kind.name_of(key, given.unwrap_or_default())
     }
 
-    /// Returns a part's [`name`](Self::name) in the current language. Text fields and files keep the name itself.
+    /// Returns a part's [`name`](Self::name) in the current language, with its key if another part has the same
+    /// name. Text fields and files keep the name itself.
     pub fn shown_name(&self, key: &str) -> String {
-        faultline_texts::name(&self.name(key)).to_string()
+        let name = self.name(key);
+        let is_shared = self.parts().iter().any(|other| other.key != key && self.name(other.key) == name);
+        if is_shared { name_with_key(&name, key) } else { faultline_texts::name(&name).to_string() }
     }
 
     /// Returns the drawing's wires as pairs of part keys (from, to), in file order.

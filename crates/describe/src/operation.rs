@@ -47,6 +47,8 @@ pub enum Failure {
     CopyDiffers,
     /// The configuration service, or the Raft shard, has no leader.
     NoLeader,
+    /// The database has no configuration service that could carry out the operation.
+    NoConfigService,
     /// The shard has no healthy replica that may become its primary.
     NoReplica,
     /// The shard is in a failover, a range move or a schema change.

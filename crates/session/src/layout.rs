@@ -303,10 +303,19 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
         let nodes = seats.iter().enumerate().filter(move |(_, seat)| usize::from(seat.part) == part);
         nodes.map(|(node, _)| node as u16).collect()
     };
+    let title = |part: &Part| part.content.kind().name_of(&part.key, part.name());
+    let name = |part: &Part| match design
+        .parts
+        .iter()
+        .any(|other| other.key != part.key && title(other) == title(part))
+    {
+        true if design.system() == "design" => faultline_board::name_with_key(&title(part), &part.key),
+        _ => part.name().to_string(),
+    };
     let parts = design.parts.iter().enumerate().map(|(place, part)| PartLayout {
         key: part.key.clone(),
         kind: part.content.kind().to_string(),
-        name: part.name().to_string(),
+        name: name(part),
         nodes: of_part(place),
         place: board.places.get(&part.key).map(|[x, y]| (*x as f32, *y as f32)),
         is_open: board.open.contains(&part.key),

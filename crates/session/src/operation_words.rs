@@ -124,6 +124,7 @@ pub fn reason(run: &ClusterRun, failure: &Failure) -> String {
         Failure::PausesTooLong => text!("said.operation.pauses"),
         Failure::CopyDiffers => text!("said.operation.copy_differs"),
         Failure::NoLeader => text!("said.operation.no_leader"),
+        Failure::NoConfigService => text!("said.operation.no_config"),
         Failure::NoReplica => text!("said.operation.no_replica"),
         Failure::ShardBusy => text!("said.operation.busy"),
         Failure::NoBackup => text!("said.operation.no_backup"),

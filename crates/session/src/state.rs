@@ -127,8 +127,12 @@ impl State {
                 {
                     self.forget_beliefs(nodes);
                 }
+                let operations =
+                    |clusters: &[ClusterRun]| clusters.iter().flat_map(ClusterRun::operations).count();
+                let before = operations(&self.clusters);
                 self.begun.push(BegunFault::begin(fault, &mut self.clusters));
-                if !self.has_target(&fault.fault) {
+                // An operation that nobody can carry out says so itself.
+                if !self.has_target(&fault.fault) && operations(&self.clusters) == before {
                     self.announce(text!("said.no_target", fault = fault.fault.describe()));
                 } else if !matches!(fault.fault, FaultSpec::Restart { .. }) {
                     self.announce(text!("said.fault.sentence", fault = fault.fault.describe()));

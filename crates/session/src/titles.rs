@@ -87,15 +87,11 @@ pub fn role_title(role: &str) -> Option<&'static str> {
 
 const BOLD: &str = "**";
 
-/// Returns a cluster's databases and rings that have another of their kind beside them, each with whether its
-/// title is its own.
-fn stores_among_several(cluster: &ClusterLayout) -> impl Iterator<Item = (&PartLayout, bool)> {
-    let is_store = |part: &&PartLayout| matches!(Kind::of(&part.kind), Some(Kind::Database | Kind::Ring));
-    cluster.parts.iter().filter(is_store).filter_map(|part| {
-        let mut others =
-            cluster.parts.iter().filter(|other| other.kind == part.kind && other.key != part.key).peekable();
-        others.peek()?;
-        Some((part, others.all(|other| part_title(other) != part_title(part))))
+/// Returns a cluster's databases and rings that have another of their kind beside them.
+fn stores_among_several(cluster: &ClusterLayout) -> impl Iterator<Item = &PartLayout> {
+    cluster.parts.iter().filter(|part| {
+        matches!(Kind::of(&part.kind), Some(Kind::Database | Kind::Ring))
+            && cluster.parts.iter().any(|other| other.kind == part.kind && other.key != part.key)
     })
 }
 
@@ -117,8 +113,8 @@ impl Titles {
         let clusters = || layout.clusters.iter().rev().chain(preferred);
         let nodes = clusters().flat_map(|cluster| &cluster.nodes);
         // A store's key can be an ordinary word, so it is replaced only where a sentence has it in bold.
-        let stores = clusters().flat_map(stores_among_several).filter(|(_, is_distinct)| *is_distinct);
-        let stores = stores.map(|(part, _)| (format!("{BOLD}{}", part.key), part_title(part)));
+        let stores = clusters().flat_map(stores_among_several);
+        let stores = stores.map(|part| (format!("{BOLD}{}", part.key), part_title(part)));
         Titles(nodes.map(|node| (node.name.clone(), node.title.clone())).chain(stores).collect())
     }
 
@@ -150,12 +146,8 @@ impl Titles {
         let Titles(mut titles) = Titles::of(layout, None);
         let drawn = layout.clusters.iter().rev().filter(|cluster| cluster.kind == "design");
         titles.extend(
-            drawn.clone().flat_map(|cluster| &cluster.parts).map(|part| (part.key.clone(), part_title(part))),
+            drawn.flat_map(|cluster| &cluster.parts).map(|part| (part.key.clone(), part_title(part))),
         );
-        // Only their keys tell apart stores that have the same title.
-        for (part, _) in drawn.flat_map(stores_among_several).filter(|(_, is_distinct)| !is_distinct) {
-            titles.remove(&part.key);
-        }
         for (role, title) in names::roles().into_iter().filter_map(|role| Some((role, role_title(role)?))) {
             titles.entry(role.to_string()).or_insert_with(|| title.to_string());
         }

@@ -218,11 +218,17 @@ impl Simulation {
     /// fault is no operation, or reaches no store.
     pub(super) fn request_operation(&mut self, fault: &FaultSpec) -> Option<FaultId> {
         let task = Task::of(fault)?;
-        let commands = Some(self.blueprint().directory.commands(fault)).filter(|all| !all.is_empty())?;
-        // The commands come and go by themselves, so the id is that of an empty fault.
         let nodes = NodeSet::new(self.world.node_count(), std::iter::empty());
-        let id =
-            self.put_in_force(FaultKind::Control { nodes, begin: Control::Nothing, lift: Control::Nothing });
+        let nothing = FaultKind::Control { nodes, begin: Control::Nothing, lift: Control::Nothing };
+        let mut commands = self.blueprint().directory.commands(fault);
+        if commands.is_empty() {
+            commands.extend(self.databases_meant_by(fault).map(|part| (part, nothing.clone())));
+        }
+        if commands.is_empty() {
+            return None;
+        }
+        // The commands come and go by themselves, so the id is that of an empty fault.
+        let id = self.put_in_force(nothing);
         self.withdraw(id);
         let (fault, began) = (Rc::new(fault.clone()), self.world.now());
         for (part, command) in commands {
@@ -253,9 +259,30 @@ impl Simulation {
                 stuck_since: None,
                 told: Vec::new(),
             });
+            let index = self.operator.jobs.len() - 1;
+            if self.operator.jobs[index].executors.is_empty() {
+                self.end(index, Err(self.why_no_executor(task, part)));
+            }
         }
         self.attend();
         Some(id)
+    }
+
+    fn databases_meant_by(&self, fault: &FaultSpec) -> impl Iterator<Item = usize> {
+        let design = &self.blueprint().design;
+        design.databases().map(|(part, _)| part).filter(|part| {
+            fault.is_on_shard() && fault.database().is_none_or(|key| key == design.parts[*part].key)
+        })
+    }
+
+    fn why_no_executor(&self, task: Task, database: usize) -> Failure {
+        let has_raft =
+            self.blueprint().design.databases().any(|(part, sql)| part == database && sql.has_raft());
+        match task {
+            // The servers of a Raft shard switch over by themselves.
+            Task::Switchover(_) if has_raft => Failure::NoSuchShard,
+            _ => Failure::NoConfigService,
+        }
     }
 
     /// Cancels the operations of a fault, as far as that is still possible. Returns `false` if the fault has

@@ -75,14 +75,14 @@ impl Scope {
     /// Returns a group of settings for each component of a user-drawn design.
     fn parts(design: &Value, number: usize) -> Vec<Scope> {
         let Some(parts) = design["parts"].as_object() else { return Vec::new() };
-        let counts_views = Drawing::new(design.clone()).counts_views();
+        let drawing = Drawing::new(design.clone());
+        let counts_views = drawing.counts_views();
         let part = |(key, part): (&String, &Value)| {
             let (kind, section) = part.as_object()?.iter().next()?;
             let path = ["design", "parts", key.as_str(), kind.as_str()].map(str::to_string).to_vec();
-            let given = section["name"].as_str().unwrap_or_default();
             let kind = Kind::of(kind)?;
             let (of, stem) = switches_of(kind);
-            let name = faultline_texts::name(&kind.name_of(key, given)).to_string();
+            let name = drawing.shown_name(key);
             let without = match kind {
                 Kind::Workers if counts_views => &NOT_OF_COUNTING_SERVICE[..],
                 Kind::Workers if section_adds_up(section) => &NOT_OF_AGGREGATORS[..],

@@ -138,12 +138,7 @@ pub fn databases(layout: &Layout) -> Vec<(String, String)> {
             }
         }
     }
-    // Databases without a name of their own have the same title. The story calls them by their keys.
-    let distinct = |(key, title): &(String, String)| {
-        let is_shared = all.iter().any(|(other, same)| other != key && same == title);
-        (key.clone(), if is_shared { format!("{title} ({key})") } else { title.clone() })
-    };
-    all.iter().map(distinct).collect()
+    all
 }
 
 /// Returns the target values of the ring nodes whose values begin with `prefix`.

@@ -117,8 +117,7 @@ fn a_fault_whose_nodes_are_not_there_says_so() {
     let report = RunReport::of(&session, None, None);
     let has_target: Vec<bool> = report.faults.iter().map(|fault| fault.has_target).collect();
     assert_eq!(has_target, [false, true, true]);
-    let line =
-        "0.1 s to the end: db-mysql-9-9 crashed; it had no effect, because this design has no such machine";
+    let line = "0.1 s to the end: db-mysql-9-9 crashed; it had no effect, because no machine of this design can be its target";
     assert_eq!(fault_line(&report.faults[0]), line);
 }
 

@@ -267,6 +267,21 @@ fn a_copy_has_its_own_lag_and_convergence() {
 }
 
 #[test]
+fn the_time_to_converge_does_not_depend_on_the_length_of_the_run() {
+    let times = [8_000, 240_000].map(|duration_ms| {
+        let pause = json!({"pause": {"nodes": {"nodes": ["y-mysql-1-2"]}}});
+        let more =
+            json!({"duration_ms": duration_ms, "faults": [{"at_ms": 2000, "for_ms": 3000, "do": pause}]});
+        let replicated = json!({"database": {"replicas": 1}});
+        let (_, report) = run(&two_stores(replicated.clone(), replicated, more));
+        ["x", "y"].map(|part| report["clusters"][0]["parts"][part]["convergence_ms_max"].as_f64().unwrap())
+    });
+    assert_eq!(times[0], times[1]);
+    let [untouched, paused] = times[0];
+    assert!(untouched < paused && paused < 500.0, "{times:?}");
+}
+
+#[test]
 fn the_shares_of_each_ring_add_up_to_one() {
     let (_, report) =
         run(&two_stores(json!({"ring": {}}), json!({"ring": {"nodes": 4}}), json!({"duration_ms": 500})));
@@ -381,7 +396,20 @@ fn the_copy_of_a_stalled_split_hides_no_lost_write() {
 }
 
 #[test]
-fn the_page_calls_a_store_by_its_title_unless_another_has_the_same() {
+fn a_split_without_a_configuration_service_fails_and_says_why() {
+    let faults = json!([{"at_ms": 500, "do": {"split": {"database": "x", "shard": 1, "at": "N"}}}]);
+    let more = json!({"duration_ms": 1000, "faults": faults});
+    let (session, report) = run(&two_stores(json!({"database": {}}), sharded(&[("A", "Z")]), more));
+    let parts = &report["clusters"][0]["parts"];
+    assert_eq!(parts["x"]["operations"][0]["state"], "failed");
+    assert!(parts["x"]["operations"][0]["reason"].as_str().unwrap().contains("no configuration service"));
+    assert!(parts["y"]["operations"][0].is_null());
+    assert!(session.narration().any(|line| runs::story::tells(&line.text, "said.operation.failed")));
+    assert!(!session.narration().any(|line| runs::story::tells(&line.text, "said.no_target")));
+}
+
+#[test]
+fn the_page_calls_a_store_by_its_title_and_adds_its_key_if_another_has_the_same() {
     let shown = |y: Value| {
         let (session, _) = run(&two_stores(json!({"database": {}}), y, json!({"duration_ms": 1000})));
         let layout = layout(&session);
@@ -394,7 +422,10 @@ fn the_page_calls_a_store_by_its_title_unless_another_has_the_same() {
         shown(json!({"database": {"name": "Stock"}})),
         ["shard 2 of **Stock**, row y", "shard 1 split at N in Stock"]
     );
-    assert_eq!(shown(json!({"database": {}})), ["shard 2 of **y**, row y", "shard 1 split at N in y"]);
+    assert_eq!(
+        shown(json!({"database": {}})),
+        ["shard 2 of **Database (y)**, row y", "shard 1 split at N in Database (y)"]
+    );
 }
 
 #[test]
@@ -408,6 +439,10 @@ fn the_ledger_of_a_cut_finds_the_lost_writes_of_a_second_database() {
     let lost = ledger.lines.iter().filter(|line| line[4] == "lost with the old primary").count();
     assert!(lost > 0);
     assert_eq!(lost as u64, session.clusters()[0].lost_acknowledged_writes());
+    // The service and the query proxy are on neither side. The old primary accepted what was lost.
+    let mut lost =
+        ledger.writes.iter().zip(&ledger.lines).filter(|(_, line)| line[4] == "lost with the old primary");
+    assert!(lost.all(|(write, _)| write.side == Some(0)));
 }
 
 #[test]
