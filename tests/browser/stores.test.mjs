@@ -35,15 +35,15 @@ for (const [name, screen, colorScheme] of views) {
     await page.getByRole("button", { name: /^Split a shard/ }).click();
     const form = page.getByRole("dialog");
     const choices = form.getByRole("group", { name: "Which database?" }).locator("label");
-    assert.deepEqual(await choices.allTextContents(), ["Database (orders)", "Database (stock)"]);
+    assert.deepEqual(await choices.allTextContents(), ["Orders", "Stock"]);
     await choices.nth(1).click();
     await opened.takeScreenshot(`two-databases-form-${name}`);
     await form.getByRole("button", { name: "Break it" }).click();
     const moved = page.getByText(/belongs to shard 2 of/).first();
     await moved.waitFor({ state: "attached" });
     await opened.takeScreenshot(`two-databases-split-${name}`);
-    assert.match(await moved.textContent(), /shard 2 of Database \(stock\)/i);
-    assert.equal(await page.getByText(/shard 2 of Database \(orders\)/i).count(), 0);
+    assert.match(await moved.textContent(), /shard 2 of Stock/);
+    assert.equal(await page.getByText(/shard 2 of orders/i).count(), 0);
     await opened.close();
   });
 }

@@ -51,9 +51,14 @@ pub struct Added {
     pub unwired: Option<String>,
 }
 
-/// Returns the display name of a part that shares its name with another: *Database (orders)*.
-pub fn name_with_key(name: &str, key: &str) -> String {
-    format!("{} ({key})", faultline_texts::name(name))
+/// Returns the display name of a part whose `name` another part has too: *Orders* for an unnamed part with
+/// the key `orders`, or *Posts (db-2)* for a named one.
+pub fn distinct_name(kind: Kind, key: &str, name: &str) -> String {
+    match key.split_at_checked(1) {
+        _ if name != kind.title() => format!("{} ({key})", faultline_texts::name(name)),
+        Some((first, rest)) if key != kind.key() => first.to_uppercase() + rest,
+        _ => name.to_string(),
+    }
 }
 
 impl Drawing {
@@ -92,12 +97,15 @@ impl Drawing {
         part.kind.name_of(key, given.unwrap_or_default())
     }
 
-    /// Returns a part's [`name`](Self::name) in the current language, with its key if another part has the same
-    /// name. Text fields and files keep the name itself.
+    /// Returns a part's [`name`](Self::name) in the current language, made distinct if another part has
+    /// the same. Text fields and files keep the name itself.
     pub fn shown_name(&self, key: &str) -> String {
         let name = self.name(key);
         let is_shared = self.parts().iter().any(|other| other.key != key && self.name(other.key) == name);
-        if is_shared { name_with_key(&name, key) } else { faultline_texts::name(&name).to_string() }
+        match self.kind(key).filter(|_| is_shared) {
+            Some(kind) => distinct_name(kind, key, &name),
+            None => faultline_texts::name(&name).to_string(),
+        }
     }
 
     /// Returns the drawing's wires as pairs of part keys (from, to), in file order.

@@ -35,7 +35,7 @@ mod workload_defaults;
 
 pub use clipping::Clipping;
 pub use designs::{DESIGNS_MAX, duplicate_design, remove_design, rename_design};
-pub use drawing::{Added, Drawing, NAME_CHARS_MAX, Part, Position, name_with_key};
+pub use drawing::{Added, Drawing, NAME_CHARS_MAX, Part, Position, distinct_name};
 use faultline_scenario::kind;
 pub use faultline_scenario::limits::{NOTES_MAX, PARTS_MAX};
 pub use history::{HISTORY_BYTES_MAX, History};

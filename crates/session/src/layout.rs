@@ -99,7 +99,7 @@ pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
     let part = |part: &faultline_board::Part| PartLayout {
         key: part.key.to_string(),
         kind: part.kind.name().to_string(),
-        name: drawing.name(part.key),
+        name: drawing.shown_name(part.key),
         nodes: running(part.key).map(|part| part.nodes.clone()).unwrap_or_default(),
         assistants: running(part.key).map_or(0, |part| part.assistants),
         why_idle: running(part.key).map(|part| part.why_idle.clone()).unwrap_or_default(),
@@ -309,7 +309,9 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
         .iter()
         .any(|other| other.key != part.key && title(other) == title(part))
     {
-        true if design.system() == "design" => faultline_board::name_with_key(&title(part), &part.key),
+        true if design.system() == "design" => {
+            faultline_board::distinct_name(part.content.kind(), &part.key, &title(part))
+        }
         _ => part.name().to_string(),
     };
     let parts = design.parts.iter().enumerate().map(|(place, part)| PartLayout {

@@ -409,7 +409,7 @@ fn a_split_without_a_configuration_service_fails_and_says_why() {
 }
 
 #[test]
-fn the_page_calls_a_store_by_its_title_and_adds_its_key_if_another_has_the_same() {
+fn the_page_calls_a_store_by_its_title_or_by_its_key_if_another_has_the_same() {
     let shown = |y: Value| {
         let (session, _) = run(&two_stores(json!({"database": {}}), y, json!({"duration_ms": 1000})));
         let layout = layout(&session);
@@ -422,10 +422,7 @@ fn the_page_calls_a_store_by_its_title_and_adds_its_key_if_another_has_the_same(
         shown(json!({"database": {"name": "Stock"}})),
         ["shard 2 of **Stock**, row y", "shard 1 split at N in Stock"]
     );
-    assert_eq!(
-        shown(json!({"database": {}})),
-        ["shard 2 of **Database (y)**, row y", "shard 1 split at N in Database (y)"]
-    );
+    assert_eq!(shown(json!({"database": {}})), ["shard 2 of **Y**, row y", "shard 1 split at N in Y"]);
 }
 
 #[test]
