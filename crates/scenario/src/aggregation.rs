@@ -219,25 +219,6 @@ impl Design {
         }
     }
 
-    /// Returns a group of users whose requests reach only aggregated sums of other users' events, as on a
-    /// dashboard. Such users only read.
-    pub(super) fn readers_of_sums(&self) -> Option<usize> {
-        let takes_writes = |workers: &usize| {
-            let mut wires = self.channels_read_by(*workers).flat_map(|channel| self.wires_to(channel));
-            wires.any(|wire| wire.meaning == Meaning::Instead)
-        };
-        let with_sums: Vec<usize> =
-            self.aggregators().filter(takes_writes).flat_map(|workers| self.sum_stores(workers)).collect();
-        self.parts_of(Kind::Users).filter(|_| !with_sums.is_empty()).find(|users| {
-            let reached = self.reach(*users, |_| true);
-            let mut stores = reached.iter().filter(|part| self.is_store(**part)).peekable();
-            self.called_by(*users).all(|wire| wire.on.is_none() && wire.meaning == Meaning::Asks)
-                && !reached.iter().any(|part| self.kind_of(*part).is_channel())
-                && stores.peek().is_some()
-                && stores.all(|store| with_sums.contains(store))
-        })
-    }
-
     /// Returns whether a cache or CDN serves aggregated totals to users and no wire invalidates those totals.
     fn keeps_totals(&self, part: usize) -> bool {
         let has_sums = |data: &str| {

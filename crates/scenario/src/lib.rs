@@ -12,7 +12,6 @@
 //!   decides whether an edit changes a run.
 //! - [`file_checker`] validates the other JSON files, such as challenges.
 
-mod active_parts;
 pub mod aggregation;
 #[cfg(not(target_arch = "wasm32"))]
 mod choices;
@@ -30,9 +29,11 @@ pub mod fault_model;
 pub mod file_checker;
 mod flow;
 pub mod idle;
+mod inference;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod json_schema;
 pub mod kind;
+mod legacy;
 pub mod limits;
 pub mod meaning;
 mod membership_schema;
@@ -40,13 +41,11 @@ mod migration;
 pub mod names;
 pub mod parse;
 mod parts_schema;
-mod pipelines;
 pub mod prices;
 pub mod promise;
 mod regions;
 pub mod requests;
 mod ring_schema;
-mod routing;
 pub mod schema;
 pub mod script;
 mod service_schema;
@@ -64,7 +63,6 @@ pub mod switches;
 pub mod systems;
 mod traffic_schema;
 pub mod typos;
-mod usual_meanings;
 pub mod validate;
 
 pub use error::ScenarioError;

@@ -61,7 +61,7 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     let tree = written_out.as_ref().unwrap_or(tree);
     let mut scenario: Scenario = read_closed(tree).map_err(|error| reworded(&error, json, tree))?;
     scenario.add_named_regions();
-    super::usual_meanings::keep_legacy_meanings(&mut scenario);
+    super::legacy::keep_legacy_meanings(&mut scenario);
     validate(&scenario)?;
     super::aggregation::shorten_ttls(&mut scenario, tree);
     if let Some(draft) = &mut scenario.draft {

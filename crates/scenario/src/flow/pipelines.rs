@@ -1,11 +1,10 @@
-//! Event logs and queues in a design: their publishers, their consuming workers, and the wires that close a
-//! loop.
+//! Event logs and queues in a design: their publishers and their consuming workers.
 
 use crate::design::{Design, Wire};
 use crate::flow::closure;
 use crate::kind::Kind;
 use crate::meaning::Meaning;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 
 impl Design {
     /// Returns the log or queue to which a part writes a kind of data instead of writing to a store. `None`
@@ -62,7 +61,7 @@ impl Design {
 
     /// Returns the workers that carry a log's or queue's writes to the stores, including the workers of later
     /// stages.
-    pub(super) fn pipeline(&self, channel: usize, data: &str) -> Vec<usize> {
+    pub(crate) fn pipeline(&self, channel: usize, data: &str) -> Vec<usize> {
         let next_stage = |channel: usize| {
             self.writers(channel).filter_map(|workers| self.published_to(workers, data)).collect()
         };
@@ -70,7 +69,7 @@ impl Design {
     }
 
     /// Returns the parts written to by the pipeline of workers that starts at a log or queue.
-    pub(super) fn written_from(&self, channel: usize, data: &str) -> Vec<usize> {
+    pub(crate) fn written_from(&self, channel: usize, data: &str) -> Vec<usize> {
         let written = |workers: usize| match self.adds_up(workers) {
             true => self.sum_stores(workers),
             false => self.asked_for(workers, data).collect(),
@@ -106,7 +105,7 @@ impl Design {
 
     /// Returns a part that writes a kind of data directly to its source of truth, bypassing the log or queue
     /// that takes such writes. With such a part, the writes have no well-defined order.
-    pub(super) fn competing_writer(&self, channel: usize, data: &str) -> Option<usize> {
+    pub(crate) fn competing_writer(&self, channel: usize, data: &str) -> Option<usize> {
         let record = self.record_of(data)?;
         let written_later =
             closure(self.pipeline(channel, data), |part| self.asked_for(part, data).collect());
@@ -135,7 +134,7 @@ impl Design {
     }
 
     /// Returns the parts to which a part passes requests or events directly.
-    pub(super) fn downstream(&self, part: usize) -> Vec<usize> {
+    pub(crate) fn downstream(&self, part: usize) -> Vec<usize> {
         let goes_on = |wire: &&Wire| match wire.meaning {
             Meaning::Reads | Meaning::Replicates | Meaning::Invalidates | Meaning::Requeues => false,
             // A connector does not send on what was made of another write, and a read leaves nothing to send.
@@ -147,33 +146,21 @@ impl Design {
         self.called_by(part).filter(goes_on).map(|wire| wire.to).chain(self.readers(part)).collect()
     }
 
-    /// Returns the index of a wire that leads from workers back to their own input. If a loop has several
-    /// such wires, returns the last one along an event's path.
-    pub(super) fn closing_wire(&self) -> Option<usize> {
-        let closes = |(_, wire): &(usize, &Wire)| {
-            self.kind_of(wire.from) == Kind::Workers
-                && !self.is_store(wire.to)
-                && !matches!(wire.meaning, Meaning::Reads | Meaning::Requeues)
-                && self.downstream(wire.from).contains(&wire.to)
-                && closure([wire.to], |part| self.downstream(part)).contains(&wire.from)
-        };
-        let closing: Vec<(usize, &Wire)> = self.wires.iter().enumerate().filter(closes).collect();
-        let hops = if closing.is_empty() { Vec::new() } else { self.hops_from_users() };
-        let rank = |wire: &Wire| (hops[wire.to], usize::MAX - hops[wire.from]);
-        closing.into_iter().min_by_key(|(_, wire)| rank(wire)).map(|(place, _)| place)
-    }
-
-    /// Returns, for each part, the length of the shortest path from any users; the number of parts if there
-    /// is no path.
-    fn hops_from_users(&self) -> Vec<usize> {
-        let mut hops = vec![self.parts.len(); self.parts.len()];
-        let mut next: VecDeque<(usize, usize)> = self.parts_of(Kind::Users).map(|users| (users, 0)).collect();
-        while let Some((part, distance)) = next.pop_front() {
-            if distance < hops[part] {
-                hops[part] = distance;
-                next.extend(self.downstream(part).into_iter().map(|part| (part, distance + 1)));
-            }
+    /// Returns whether workers would write, over this wire, rows that users' requests also write.
+    pub(crate) fn would_overwrite(&self, wire: &Wire) -> bool {
+        let is_fed = self
+            .source_of(wire.from)
+            .is_some_and(|source| self.wires_to(source).any(|other| other.meaning != Meaning::Reads));
+        if !is_fed || self.is_writer(wire.from) || self.sends_sums(wire.from) {
+            return false;
         }
-        hops
+        let owners =
+            (0..self.parts.len()).filter(|part| self.kind_of(*part) == Kind::Users || self.is_writer(*part));
+        let owned: BTreeSet<usize> = owners
+            .flat_map(|owner| self.reach(owner, |wire| wire.meaning.asks() && wire.applies_to(true)))
+            .collect();
+        self.reach(wire.to, |wire| wire.meaning.asks())
+            .into_iter()
+            .any(|part| self.is_store(part) && owned.contains(&part))
     }
 }

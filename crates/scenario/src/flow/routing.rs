@@ -90,7 +90,7 @@ impl Design {
 
     /// Returns the next hops of a read or write from a part. For a service that publishes writes, the next
     /// hop is the workers rather than the log or queue.
-    pub(super) fn passed_from(&self, part: usize, data: &str, is_write: bool) -> Vec<usize> {
+    pub(crate) fn passed_from(&self, part: usize, data: &str, is_write: bool) -> Vec<usize> {
         match self.kind_of(part) {
             kind if kind.is_router() => self.routes(part, data, is_write),
             kind if kind.is_channel() => self.writers(part).collect(),
@@ -126,7 +126,7 @@ impl Design {
 
     /// Returns the part at which a read or write finds no wire, although that part has routes for other
     /// requests.
-    pub(super) fn stops_at(&self, start: usize, data: &str, is_write: bool) -> Option<usize> {
+    pub(crate) fn stops_at(&self, start: usize, data: &str, is_write: bool) -> Option<usize> {
         let passes_on = |wire: &Wire| {
             wire.meaning == Meaning::Instead && self.carries(wire, data)
                 || wire.meaning == Meaning::Notifies && wire.data.iter().any(|named| named == data)
@@ -150,28 +150,5 @@ impl Design {
             && self.wires_to(store).any(|wire| wire.meaning == Meaning::Writes && !self.is_writer(wire.from))
             && is_asked(false)
             && !is_asked(true)
-    }
-
-    /// Returns, for each part, the share of users' requests that arrives there. Plain wires split equally
-    /// what the wires with a `share` leave over.
-    pub(super) fn arriving_shares(&self) -> Vec<f64> {
-        let mut arrived = vec![0.0; self.parts.len()];
-        let mut moving: Vec<f64> = (0..self.parts.len())
-            .map(|part| f64::from(u8::from(self.kind_of(part) == Kind::Users)))
-            .collect();
-        // A valid design has no longer path than it has parts.
-        for _ in 0..self.parts.len() {
-            let mut next = vec![0.0; self.parts.len()];
-            for (part, share) in moving.into_iter().enumerate().filter(|(_, share)| *share > 0.0) {
-                arrived[part] += share;
-                let stated = |to: usize| self.called_by(part).find(|wire| wire.to == to)?.share;
-                let further = self.asked_next(part, "");
-                let rest = (1.0 - further.iter().filter_map(|to| stated(*to)).sum::<f64>()).max(0.0);
-                let plain = further.iter().filter(|to| stated(**to).is_none()).count() as f64;
-                further.iter().for_each(|to| next[*to] += share * stated(*to).unwrap_or(rest / plain));
-            }
-            moving = next;
-        }
-        arrived
     }
 }

@@ -2,6 +2,7 @@
 //! the derived copies.
 
 use crate::design::{Content, Design, Wire};
+use crate::flow::closure;
 use crate::kind::Kind;
 use crate::meaning::Meaning;
 use crate::requests::programs;
@@ -49,7 +50,7 @@ impl Design {
     }
 
     /// Returns `part` and all parts reachable from it over the wires that `follows` accepts.
-    pub(super) fn reach(&self, part: usize, follows: impl Fn(&Wire) -> bool) -> BTreeSet<usize> {
+    pub(crate) fn reach(&self, part: usize, follows: impl Fn(&Wire) -> bool) -> BTreeSet<usize> {
         closure([part], |part| {
             self.called_by(part).filter(|wire| follows(wire)).map(|wire| wire.to).collect()
         })
@@ -109,7 +110,7 @@ impl Design {
 
     /// Returns the stores that a part reaches for a kind of data, directly or indirectly. Includes the part
     /// itself if it is a store.
-    pub(super) fn stores_behind(&self, part: usize, data: &str) -> Vec<usize> {
+    pub(crate) fn stores_behind(&self, part: usize, data: &str) -> Vec<usize> {
         closure([part], |part| self.asked_for(part, data).collect())
             .into_iter()
             .filter(|part| self.is_store(*part))
@@ -125,7 +126,7 @@ impl Design {
             && self.called_by(service).all(is_for_reads)
     }
 
-    pub(super) fn leads_to_searches(&self, part: usize, data: &str) -> bool {
+    pub(crate) fn leads_to_searches(&self, part: usize, data: &str) -> bool {
         let ends = self.asked_first(part, data);
         !ends.is_empty() && ends.into_iter().all(|end| self.only_searches(end))
     }
@@ -194,7 +195,7 @@ impl Design {
     }
 
     /// Returns the next hops on the request paths from a part to its first stores.
-    pub(super) fn asked_next(&self, part: usize, data: &str) -> Vec<usize> {
+    pub(crate) fn asked_next(&self, part: usize, data: &str) -> Vec<usize> {
         let wire = |to: usize| self.called_by(part).find(|wire| wire.to == to);
         let answers_some = |to: &usize| {
             wire(*to).is_some_and(|wire| {
@@ -231,7 +232,7 @@ impl Design {
     }
 
     /// Returns whether a store replicates the writes of another store and sends none back.
-    pub(super) fn is_follower(&self, store: usize, data: &str) -> bool {
+    pub(crate) fn is_follower(&self, store: usize, data: &str) -> bool {
         let repeats = |wire: &Wire| wire.meaning == Meaning::Replicates && self.carries(wire, data);
         self.wires_to(store).any(|wire| repeats(wire) && !self.reach(store, repeats).contains(&wire.from))
     }
@@ -273,85 +274,6 @@ impl Design {
     /// Returns whether a kind of data is kept in a store. The checkers ignore all other data.
     pub fn is_judged(&self, data: &str) -> bool {
         self.record_of(data).is_some() || self.has_audited_sums(data)
-    }
-
-    /// Infers which kinds of data the wires of a router, such as a load balancer, carry. If its paths end at
-    /// different stores, and a later wire on one path names a kind, that kind takes that path. For example,
-    /// timelines go to the feed service that reads them, and other data to its sibling service.
-    pub(super) fn route_named_data(&mut self) {
-        let kinds = |wire: &Wire| -> Vec<String> {
-            let is_plain = self.called_by(wire.from).all(|other| other.data.is_empty());
-            if !self.kind_of(wire.from).is_router() || !wire.meaning.asks() || !is_plain {
-                return wire.data.clone();
-            }
-            let further = self.reach(wire.to, |wire| wire.meaning.asks());
-            let asking =
-                self.wires.iter().filter(|other| further.contains(&other.from) && other.meaning.asks());
-            let named: BTreeSet<&String> = asking.flat_map(Wire::data).collect();
-            let is_disputed = |part: usize, data: &str| {
-                let mut ends = self.asked_first(part, data);
-                ends.retain(|end| !self.only_searches(*end));
-                let has_store = ends.iter().any(|end| self.is_store(*end));
-                has_store && ends.iter().any(|one| ends.iter().any(|other| !self.are_peers(*one, *other)))
-            };
-            let parts_here =
-                named.iter().any(|data| is_disputed(wire.from, data) && !is_disputed(wire.to, data));
-            if parts_here { named.into_iter().cloned().collect() } else { Vec::new() }
-        };
-        let named: Vec<Vec<String>> = self.wires.iter().map(kinds).collect();
-        self.wires.iter_mut().zip(named).for_each(|(wire, data)| wire.data = data);
-    }
-
-    /// Divides the rows among the stores if requests end at several stores and no wire names a kind of data.
-    /// The shares are equal unless wires state them.
-    pub(super) fn divide_data(&mut self) {
-        if self.service().is_some()
-            || self.wires.iter().any(|wire| !wire.data.is_empty() || wire.into.is_some())
-        {
-            return;
-        }
-        let mut ends: Vec<usize> = Vec::new();
-        for end in self.parts_of(Kind::Users).flat_map(|users| self.asked_first(users, "")) {
-            if !self.only_searches(end)
-                && !self.is_read_model(end)
-                && !ends.iter().any(|other| self.are_peers(*other, end))
-            {
-                ends.push(end);
-            }
-        }
-        if ends.len() < 2 {
-            return;
-        }
-        // A service writes to another one's store only what belongs there, as it uploads the photos that a CDN serves.
-        for place in 0..self.wires.len() {
-            let wire = &self.wires[place];
-            let is_further = wire.meaning == Meaning::Asks
-                && wire.on.is_none()
-                && self.kind_of(wire.from) == Kind::Service
-                && !self.asked_first(wire.from, "").contains(&wire.to);
-            if is_further && ends.contains(&wire.to) {
-                self.wires[place].meaning = Meaning::OwnData;
-            }
-        }
-        let kinds = |wire: &Wire| -> Vec<String> {
-            let divides = self.chooses(wire.from)
-                || self.called_by(wire.from).any(|other| {
-                    other.meaning == Meaning::OwnData || other.meaning.asks() && other.on.is_some()
-                });
-            let reached =
-                if divides && self.is_route(wire) { self.asked_first(wire.to, "") } else { BTreeSet::new() };
-            let is_for_all = !reached.is_empty() && self.leads_to_searches(wire.to, "");
-            let own = ends
-                .iter()
-                .filter(|end| is_for_all || reached.iter().any(|other| self.are_peers(**end, *other)));
-            own.map(|end| self.parts[*end].key.clone()).collect()
-        };
-        let named: Vec<Vec<String>> = self.wires.iter().map(kinds).collect();
-        let has_shares = self.wires.iter().any(|wire| self.is_route(wire) && wire.share.is_some());
-        let arriving = if has_shares { self.arriving_shares() } else { vec![1.0; self.parts.len()] };
-        self.own_shares = ends.iter().map(|end| arriving[*end]).collect();
-        self.wires.iter_mut().zip(named).for_each(|(wire, data)| wire.data = data);
-        self.own_kinds = ends.into_iter().map(|end| self.parts[end].key.clone()).collect();
     }
 
     // Derived copies.
@@ -404,18 +326,4 @@ impl Design {
         };
         self.wires.iter().filter(is_reached).filter(sends).filter(is_copy).collect()
     }
-}
-
-/// Returns the transitive closure of the parts in `first` under the successor function `further`.
-pub(super) fn closure(
-    first: impl IntoIterator<Item = usize>,
-    further: impl Fn(usize) -> Vec<usize>,
-) -> BTreeSet<usize> {
-    let (mut reached, mut next) = (BTreeSet::new(), Vec::from_iter(first));
-    while let Some(part) = next.pop() {
-        if reached.insert(part) {
-            next.extend(further(part));
-        }
-    }
-    reached
 }

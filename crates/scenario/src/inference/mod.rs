@@ -1,11 +1,12 @@
 //! Infers the default meaning of each plain wire from the kinds of its two parts and from their other wires.
 
-use crate::design::{Content, Design, Wire};
+mod kinds;
+mod loops;
+
+use crate::design::{Design, Wire};
 use crate::flow::closure;
-use crate::kind::{Kind, is_basic};
+use crate::kind::Kind;
 use crate::meaning::{Meaning, Operations, meanings};
-use crate::schema::{ClusterSection, Scenario};
-use crate::validate::validate;
 use std::collections::BTreeSet;
 
 /// A rule that infers what a wire does, such as caching or notifying. Returns the new meaning, or `None` to
@@ -15,7 +16,7 @@ type Rule = fn(&Design, &Wire) -> Option<Meaning>;
 impl Design {
     /// Infers what each wire does and which data it carries. Whenever a correction decides some wires,
     /// inference restarts for the others.
-    pub(super) fn interpret_wires(&mut self) {
+    pub(crate) fn interpret_wires(&mut self) {
         let mut drawn = self.wires.clone();
         loop {
             self.find_meanings();
@@ -129,7 +130,7 @@ impl Design {
         }
     }
 
-    fn ends(&self, wire: &Wire) -> (Kind, Kind) {
+    pub(crate) fn ends(&self, wire: &Wire) -> (Kind, Kind) {
         (self.kind_of(wire.from), self.kind_of(wire.to))
     }
 
@@ -386,69 +387,5 @@ impl Design {
     /// the row in its source of truth.
     fn of_workers(&self, wire: &Wire) -> Option<Meaning> {
         (wire.meaning == Meaning::Writes && self.would_overwrite(wire)).then_some(Meaning::Derives)
-    }
-
-    /// Returns whether workers would write, over this wire, rows that users' requests also write.
-    pub(super) fn would_overwrite(&self, wire: &Wire) -> bool {
-        let is_fed = self
-            .source_of(wire.from)
-            .is_some_and(|source| self.wires_to(source).any(|other| other.meaning != Meaning::Reads));
-        if !is_fed || self.is_writer(wire.from) || self.sends_sums(wire.from) {
-            return false;
-        }
-        let owners =
-            (0..self.parts.len()).filter(|part| self.kind_of(*part) == Kind::Users || self.is_writer(*part));
-        let owned: BTreeSet<usize> = owners
-            .flat_map(|owner| self.reach(owner, |wire| wire.meaning.asks() && wire.applies_to(true)))
-            .collect();
-        self.reach(wire.to, |wire| wire.meaning.asks())
-            .into_iter()
-            .any(|part| self.is_store(part) && owned.contains(&part))
-    }
-}
-
-/// Keeps older designs working as before. Before `notify` existed, a log always took the writes. An older
-/// design in which nothing reads the logged data would now be inferred as `notify`, so its wire is given
-/// `instead` explicitly.
-pub(super) fn keep_legacy_meanings(scenario: &mut Scenario) {
-    if scenario.workload.requests.is_empty() {
-        return;
-    }
-    for index in 0..scenario.clusters.len() {
-        let design = Design::of(&scenario.clusters[index]);
-        let is_former = design.wires.iter().all(|wire| {
-            let (from, to) = design.ends(wire);
-            is_basic(from, to)
-                && !wire.is_fixed
-                && wire.fan_out.is_none()
-                && wire.into.is_none()
-                && wire.on.is_none()
-                && wire.share.is_none()
-        });
-        let is_log = |part: usize| matches!(design.parts[part].content, Content::EventLog(_));
-        let told = design
-            .wires
-            .iter()
-            .filter(|wire| is_former && wire.meaning == Meaning::Notifies && is_log(wire.to));
-        let told: Vec<[&str; 2]> =
-            told.map(|wire| [wire.from, wire.to].map(|end| design.parts[end].key.as_str())).collect();
-        if told.is_empty() {
-            continue;
-        }
-        let mut former = scenario.clone();
-        if let ClusterSection::Design(drawn) = &mut former.clusters[index] {
-            let wires = drawn.wires.iter_mut().filter(|wire| told.contains(&[&wire.from, &wire.to]));
-            wires.for_each(|wire| wire.meaning = Some(Meaning::Instead));
-        }
-        if validate(&Scenario {
-            clusters: vec![former.clusters[index].clone()],
-            faults: Vec::new(),
-            script: None,
-            ..former.clone()
-        })
-        .is_ok()
-        {
-            *scenario = former;
-        }
     }
 }
