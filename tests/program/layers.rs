@@ -56,6 +56,39 @@ fn each_module_of_cluster_uses_only_those_before_it() {
 }
 
 #[test]
+fn the_scenario_format_uses_nothing_that_is_derived_from_it() {
+    // Each layer may use the format and the layers before it.
+    let layers: [&[&str]; 3] = [
+        &[
+            "design",
+            "inference",
+            "flow",
+            "aggregation",
+            "names",
+            "regions",
+            "script_clients",
+            "service_tables",
+            "compat",
+        ],
+        &["validate"],
+        &["legacy", "parse", "idle", "draft", "file_checker", "wiring"],
+    ];
+    let layer = |module: &str| layers.iter().position(|layer| layer.contains(&module));
+    let folder = root().join("crates/scenario/src");
+    for (path, code) in sources(&folder).iter().filter(|(path, _)| !path.ends_with("lib.rs")) {
+        let inside = path.strip_prefix(&folder).unwrap();
+        let own = layer(inside.iter().next().unwrap().to_str().unwrap().trim_end_matches(".rs"));
+        let is_nested = inside.iter().count() > 1 && !inside.ends_with("mod.rs");
+        let code = String::from_iter(code.lines().filter(|line| !line.trim_start().starts_with("//")));
+        let roots = if is_nested { ["crate::", "super::super::"] } else { ["crate::", "super::"] };
+        for rest in roots.iter().flat_map(|root| code.split(root).skip(1)) {
+            let used = rest.split(|letter: char| !letter.is_alphanumeric() && letter != '_').next().unwrap();
+            assert!(layer(used) <= own, "{path:?} uses `{used}`");
+        }
+    }
+}
+
+#[test]
 fn code_above_node_asks_parts_to_describe_themselves() {
     let node = root().join("crates/node/src");
     let declared = |file: &str| fs::read_to_string(node.join(file)).expect(file);

@@ -2,8 +2,9 @@
 //! their sums, and the writes that count as their events.
 
 use crate::design::{Content, Design, Wire};
+pub use crate::drawn_defaults::section_adds_up;
 use crate::flow::closure;
-use crate::kind::{Kind, OF_COUNTING_WORKERS};
+use crate::kind::Kind;
 use crate::meaning::Meaning;
 use crate::schema::{ClusterSection, PartSection, Scenario, Stored, WorkersSection};
 use crate::service_schema::WorkersTask;
@@ -14,19 +15,6 @@ use std::collections::BTreeSet;
 
 /// The default time to live of an aggregated total in a cache or CDN.
 const TOTAL_TTL_MS: f64 = 1_000.0;
-
-/// Returns whether a `workers` section of a file describes an aggregator. Without a `task`, a `window_ms`
-/// implies aggregation. The exception is a file saved before `task` existed, which lists every setting:
-/// there, only a non-default `window_ms` counts.
-pub fn section_adds_up(workers: &Value) -> bool {
-    let is_optional = |field: &&str| ["hot_windows", "enrichment"].contains(field);
-    let lists_all = OF_COUNTING_WORKERS.iter().all(|field| is_optional(field) || !workers[*field].is_null());
-    match workers["task"].as_str() {
-        Some(task) => task == "add_up",
-        None if lists_all => workers["window_ms"].as_f64() != Some(WorkersSection::default().window_ms),
-        None => !workers["window_ms"].is_null(),
-    }
-}
 
 /// Gives a short time to live to caches and CDNs that serve aggregated totals, because no event invalidates a
 /// total. A `ttl_ms` stated in the file (`tree`) is kept.
@@ -48,6 +36,11 @@ pub(crate) fn shorten_ttls(scenario: &mut Scenario, tree: &Value) {
 }
 
 impl Scenario {
+    /// Returns whether any design of the scenario has a counting service.
+    pub fn counts_views(&self) -> bool {
+        self.clusters.iter().any(|cluster| Design::of(cluster).service().is_some())
+    }
+
     /// Returns the simulated time that the aggregators' tables of time windows must cover. A script runs
     /// beyond `duration_ms`, for its waits and up to a minute of other steps. Its length is rounded up to a
     /// power of two minutes, so that adding a step seldom resizes the tables.

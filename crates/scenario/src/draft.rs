@@ -8,38 +8,19 @@
 //! number. Validation checks only that the board can display it.
 
 use super::document::{parse_tree, read_closed};
+pub use super::draft_schema::Draft;
 use super::error::{ScenarioError, shortened};
 use super::idle::without_idle;
 use super::kind::kind_and_section;
 use super::limits::{PARTS_MAX, TEXT_BYTES_MAX};
 use super::parse::from_tree;
 use super::schema::{BoardSection, Scenario};
-use faultline_setting::{Check, Settings};
-#[cfg(not(target_arch = "wasm32"))]
-use faultline_setting::{Shape, Type};
-use serde::{Deserialize, Serialize};
+use faultline_setting::Check;
 use serde_json::{Map, Value};
 
 /// Maximum number of wires per design in a draft (an unfinished drawing). This is more than a runnable design
 /// may have.
 pub const DRAFT_WIRES_MAX: usize = PARTS_MAX * PARTS_MAX;
-
-/// Fields that replace the scenario's own fields on the board; null marks a field that is left out.
-/// `clusters` is always present, with a `design` for each cluster of the scenario.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
-#[serde(transparent)]
-pub struct Draft(Map<String, Value>);
-
-/// A draft contains no settings, so there are no ranges to check.
-impl Settings for Draft {
-    fn check(&self, _: &mut Check) {}
-
-    #[cfg(not(target_arch = "wasm32"))]
-    fn described() -> Type {
-        Type::plain(Shape::Section(Vec::new()))
-    }
-}
 
 impl Draft {
     /// Returns the unfinished drawing of each cluster's design, in order.

@@ -4,8 +4,8 @@
 //! is deserialized, this module fills in each omitted field whose simplest value differs from that default.
 //! It also expands wires that are written as pairs into objects.
 
-use crate::aggregation::section_adds_up;
 use crate::kind::OF_COUNTING_WORKERS;
+use crate::schema::WorkersSection;
 use serde_json::{Map, Value, json};
 
 /// Returns the scenario with the defaults of drawn parts filled in; `None` if no cluster is a drawn design.
@@ -90,5 +90,18 @@ fn as_object(wire: &mut Value) {
         && let [from @ Value::String(_), to @ Value::String(_)] = ends.as_slice()
     {
         *wire = json!({"from": from, "to": to});
+    }
+}
+
+/// Returns whether a `workers` section of a file describes an aggregator. Without a `task`, a `window_ms`
+/// implies aggregation. The exception is a file saved before `task` existed, which lists every setting:
+/// there, only a non-default `window_ms` counts.
+pub fn section_adds_up(workers: &Value) -> bool {
+    let is_optional = |field: &&str| ["hot_windows", "enrichment"].contains(field);
+    let lists_all = OF_COUNTING_WORKERS.iter().all(|field| is_optional(field) || !workers[*field].is_null());
+    match workers["task"].as_str() {
+        Some(task) => task == "add_up",
+        None if lists_all => workers["window_ms"].as_f64() != Some(WorkersSection::default().window_ms),
+        None => !workers["window_ms"].is_null(),
     }
 }

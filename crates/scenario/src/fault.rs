@@ -6,7 +6,7 @@
 pub(crate) mod database;
 
 use super::limits::*;
-use super::names::ring_node_number;
+use super::roles::ring_node_number;
 use faultline_engine::Distribution;
 use faultline_setting::{Settings, above_zero, entries};
 use faultline_texts::{separator, text};

@@ -24,7 +24,7 @@ use super::document::read;
 use super::error::UnknownName;
 use super::fault::FaultSpec;
 use super::kind::Kind as PartKind;
-use super::names;
+use super::roles;
 use faultline_texts::{separator, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -210,7 +210,7 @@ impl FaultModel {
 /// Joins names of parts, nodes and roles for display. A role that stands for a kind of part gets that kind's
 /// title on the board.
 fn in_words(list: &[String]) -> String {
-    let untitled = [names::CLIENT, names::COLLECTOR, names::READER, names::OBJECT_STORE, names::INDEX_NODE];
+    let untitled = [roles::CLIENT, roles::COLLECTOR, roles::READER, roles::OBJECT_STORE, roles::INDEX_NODE];
     let title = |name: &str| {
         let kind = PartKind::ALL.into_iter().find(|kind| kind.spec().role == name);
         kind.filter(|_| !untitled.contains(&name)).map(PartKind::title)

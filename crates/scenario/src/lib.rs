@@ -21,6 +21,7 @@ pub mod design;
 mod design_schema;
 pub mod document;
 pub mod draft;
+mod draft_schema;
 pub mod drawn_defaults;
 pub mod equivalence;
 pub mod error;
@@ -46,8 +47,10 @@ pub mod promise;
 mod regions;
 pub mod requests;
 mod ring_schema;
+mod roles;
 pub mod schema;
 pub mod script;
+mod script_clients;
 mod service_schema;
 pub mod service_tables;
 #[cfg(not(target_arch = "wasm32"))]

@@ -2,10 +2,19 @@
 
 use crate::design::Design;
 use crate::kind::Kind;
-use crate::names::{NodeRole, NodeSlot};
+use crate::names::{NodeRole, NodeSlot, zone_among};
 use crate::schema::{ClusterSection, RegionSection, Scenario};
 
 impl Scenario {
+    /// Returns the index of a node's zone.
+    pub fn zone_of(&self, design: &Design, seat: NodeSlot) -> u8 {
+        zone_among(design, seat, &self.zones, self.zones_of_region(design, seat).as_deref())
+    }
+
+    pub fn region_of(&self, design: &Design, seat: NodeSlot) -> u8 {
+        self.region_of_zone(self.zone_of(design, seat))
+    }
+
     /// Adds the regions that designs and user groups name but the scenario does not define. The first region
     /// takes the existing zones, and each later one gets two new zones.
     pub(super) fn add_named_regions(&mut self) {
@@ -35,7 +44,7 @@ impl Scenario {
     /// Returns the zones over which a node is assigned round-robin, or `None` if no region applies to the
     /// node. In a design with regions, a part that no region names goes to the first region; users and CDN
     /// edges go to all regions.
-    pub(super) fn zones_of_region(&self, design: &Design, seat: NodeSlot) -> Option<Vec<u8>> {
+    fn zones_of_region(&self, design: &Design, seat: NodeSlot) -> Option<Vec<u8>> {
         let part = usize::from(seat.part);
         let group = self.workload.clients_of_groups().find(
             |(.., clients)| matches!(seat.post, NodeRole::Client(number) if clients.contains(&(number - 1))),

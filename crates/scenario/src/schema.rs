@@ -4,13 +4,11 @@
 //! Unknown fields are errors. An omitted field takes the default that is declared at the field.
 
 pub use super::cost_schema::*;
-use super::design::Design;
 pub use super::design_schema::*;
-use super::draft::Draft;
+use super::draft_schema::Draft;
 use super::fault::ScheduledFault;
 use super::limits::*;
 pub use super::membership_schema::*;
-use super::names::{NodeSlot, zone_among};
 pub use super::parts_schema::*;
 use super::promise::Promise;
 pub use super::ring_schema::*;
@@ -119,11 +117,6 @@ pub struct Scenario {
 }
 
 impl Scenario {
-    /// Returns whether any design of the scenario has a counting service.
-    pub fn counts_views(&self) -> bool {
-        self.clusters.iter().any(|cluster| Design::of(cluster).service().is_some())
-    }
-
     /// Returns whether any request compiles to a program, or the scenario's script has a transaction.
     pub fn has_transactions(&self) -> bool {
         super::requests::programs(&self.workload).next().is_some()
@@ -134,15 +127,6 @@ impl Scenario {
     pub fn region_of_zone(&self, zone: u8) -> u8 {
         let name = &self.zones[usize::from(zone)];
         self.regions.iter().position(|region| region.zones.contains(name)).unwrap_or(0) as u8
-    }
-
-    /// Returns the index of a node's zone.
-    pub fn zone_of(&self, design: &Design, seat: NodeSlot) -> u8 {
-        zone_among(design, seat, &self.zones, self.zones_of_region(design, seat).as_deref())
-    }
-
-    pub fn region_of(&self, design: &Design, seat: NodeSlot) -> u8 {
-        self.region_of_zone(self.zone_of(design, seat))
     }
 }
 

@@ -1,19 +1,27 @@
 //! The properties of a part that depend on its settings: its name, its nodes, and their machines.
 
-use crate::design::Design;
-use crate::names::NodeRole;
+use crate::roles::NodeRole;
 use crate::schema::*;
 
 /// The number of HTTP proxies in front of an event log that users call. With two, one can fail.
 const INGEST_PROXIES: u32 = 2;
+
+/// The properties of a part that follow from its wires, and that add nodes to it.
+#[derive(Clone, Copy)]
+pub(crate) struct Wired {
+    pub is_store: bool,
+    pub has_connector: bool,
+    pub has_ingest_proxies: bool,
+    pub needs_checkpoint_store: bool,
+}
 
 /// The settings of one part of a design, as written in a scenario file.
 pub(crate) trait Section {
     /// Returns the part's display name from the file; empty if there is none.
     fn name(&self) -> &str;
 
-    /// Returns the part's nodes in build order. `part` is the part's index in the design.
-    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole>;
+    /// Returns the part's nodes in build order.
+    fn posts(&self, wired: Wired) -> Vec<NodeRole>;
 
     /// Returns the host that the part's nodes run on. By default, nodes have no machine and start
     /// immediately.
@@ -74,9 +82,9 @@ impl Section for UsersSection {
         &self.name
     }
 
-    /// Returns no nodes: clients come from the workload, and [`seats`](crate::names::seats) divides them
+    /// Returns no nodes: clients come from the workload, and `seats` divides them
     /// among the users parts.
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         Vec::new()
     }
 }
@@ -86,7 +94,7 @@ impl Section for BalancerSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::LoadBalancer).collect()
     }
 
@@ -100,7 +108,7 @@ impl Section for AppSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         let most = self.autoscaling.as_ref().map_or(0, |scaling| scaling.nodes_max);
         // Machines that can replace dead ones while the greatest number runs.
         let spares = most.min(8);
@@ -120,8 +128,8 @@ impl Section for CachePartSection {
         &self.name
     }
 
-    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole> {
-        let copies = 1 + u32::from(self.replica && design.is_store(part));
+    fn posts(&self, wired: Wired) -> Vec<NodeRole> {
+        let copies = 1 + u32::from(self.replica && wired.is_store);
         (1..=self.nodes * copies).map(NodeRole::Cache).collect()
     }
 
@@ -139,7 +147,7 @@ impl Section for SqlSection {
         &self.name
     }
 
-    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole> {
+    fn posts(&self, wired: Wired) -> Vec<NodeRole> {
         let mut posts: Vec<NodeRole> = (1..=self.query_proxies).map(NodeRole::QueryProxy).collect();
         posts.extend((1..=self.config_nodes_in_effect()).map(NodeRole::Config));
         posts.extend(self.backups.iter().map(|_| NodeRole::BackupStore));
@@ -147,7 +155,7 @@ impl Section for SqlSection {
             posts.extend((1..=self.proxies_per_shard()).map(|member| NodeRole::ShardProxy { shard, member }));
             posts.extend((1..=self.replicas + 1).map(|member| NodeRole::Mysql { shard, member }));
         }
-        posts.extend(design.has_connector(part).then_some(NodeRole::Connector));
+        posts.extend(wired.has_connector.then_some(NodeRole::Connector));
         posts
     }
 
@@ -172,7 +180,7 @@ impl Section for RingSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes + self.spares).map(NodeRole::RingNode).collect()
     }
 
@@ -190,7 +198,7 @@ impl Section for CollectorsSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::Collector).collect()
     }
 
@@ -204,8 +212,8 @@ impl Section for LogSection {
         &self.name
     }
 
-    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole> {
-        let proxies = if design.has_ingest_proxies(part) { INGEST_PROXIES } else { 0 };
+    fn posts(&self, wired: Wired) -> Vec<NodeRole> {
+        let proxies = if wired.has_ingest_proxies { INGEST_PROXIES } else { 0 };
         (1..=self.brokers).map(NodeRole::Broker).chain((1..=proxies).map(NodeRole::Service)).collect()
     }
 
@@ -219,10 +227,9 @@ impl Section for WorkersSection {
         &self.name
     }
 
-    fn posts(&self, design: &Design, part: usize) -> Vec<NodeRole> {
+    fn posts(&self, wired: Wired) -> Vec<NodeRole> {
         // Checkpoints need a place, also if none is drawn.
-        let store =
-            (design.adds_up(part) && design.archive_of(part).is_none()).then_some(NodeRole::ObjectStore);
+        let store = wired.needs_checkpoint_store.then_some(NodeRole::ObjectStore);
         (1..=self.nodes + self.spares).map(NodeRole::Worker).chain(store).collect()
     }
 
@@ -236,7 +243,7 @@ impl Section for ReadersSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::Reader).collect()
     }
 
@@ -250,7 +257,7 @@ impl Section for ObjectStoreSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         vec![NodeRole::ObjectStore]
     }
 }
@@ -260,7 +267,7 @@ impl Section for CdnSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::Edge).collect()
     }
 
@@ -278,7 +285,7 @@ impl Section for QueueSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         vec![NodeRole::Queue]
     }
 
@@ -292,7 +299,7 @@ impl Section for SearchIndexSection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::IndexNode).collect()
     }
 
@@ -310,7 +317,7 @@ impl Section for ThirdPartySection {
         &self.name
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         vec![NodeRole::ThirdParty]
     }
 }
@@ -321,7 +328,7 @@ impl Section for String {
         self
     }
 
-    fn posts(&self, _: &Design, _: usize) -> Vec<NodeRole> {
+    fn posts(&self, _: Wired) -> Vec<NodeRole> {
         Vec::new()
     }
 }

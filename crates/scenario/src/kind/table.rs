@@ -6,7 +6,7 @@ use super::declare::kinds;
 use super::section::Section;
 use super::spec::{Class, Count, Shape, Spec};
 use crate::meaning::Meaning::*;
-use crate::names;
+use crate::roles;
 use crate::schema::*;
 use Kind::*;
 use faultline_setting::Settings;
@@ -59,7 +59,7 @@ const NODES: Count = Count { field: "nodes", least: 1, most: 64, usual: 1, copie
 const USERS: Spec = Spec {
     name: "users",
     key: "people",
-    role: names::CLIENT,
+    role: roles::CLIENT,
     rank: 0,
     title: || text!("board.users"),
     about: || text!("board.about-users"),
@@ -75,7 +75,7 @@ const USERS: Spec = Spec {
 const LOAD_BALANCER: Spec = Spec {
     name: "load_balancer",
     key: "balancer",
-    role: names::LOAD_BALANCER,
+    role: roles::LOAD_BALANCER,
     rank: 8,
     title: || text!("board.load-balancer"),
     about: || text!("board.about-load-balancer"),
@@ -108,7 +108,7 @@ const SERVICE: Spec = Spec {
     // In the list of switches, `service` is the counting service.
     settings: Some("service_part"),
     key: "app",
-    role: names::SERVICE,
+    role: roles::SERVICE,
     rank: 9,
     title: || text!("board.service"),
     about: || text!("board.about-service"),
@@ -129,7 +129,7 @@ const SERVICE: Spec = Spec {
 const CACHE: Spec = Spec {
     name: "cache",
     key: "memory",
-    role: names::CACHE,
+    role: roles::CACHE,
     rank: 10,
     title: || text!("board.cache"),
     about: || text!("board.about-cache"),
@@ -154,7 +154,7 @@ const DATABASE: Spec = Spec {
     name: "database",
     settings: Some("sharded_sql"),
     key: "db",
-    role: names::MYSQL,
+    role: roles::MYSQL,
     rank: 2,
     title: || text!("board.database"),
     about: || text!("board.about-database"),
@@ -191,7 +191,7 @@ const RING: Spec = Spec {
     name: "ring",
     settings: Some("gossip_ring"),
     key: "ring",
-    role: names::RING_NODE,
+    role: roles::RING_NODE,
     rank: 1,
     title: || text!("board.ring"),
     about: || text!("board.about-ring"),
@@ -215,7 +215,7 @@ const RING: Spec = Spec {
 const COLLECTORS: Spec = Spec {
     name: "collectors",
     key: "collectors",
-    role: names::COLLECTOR,
+    role: roles::COLLECTOR,
     rank: 3,
     title: || text!("board.collectors"),
     about: || text!("board.about-counting"),
@@ -231,7 +231,7 @@ const COLLECTORS: Spec = Spec {
 const EVENT_LOG: Spec = Spec {
     name: "event_log",
     key: "log",
-    role: names::BROKER,
+    role: roles::BROKER,
     rank: 4,
     title: || text!("board.event-log"),
     about: || text!("board.about-event-log"),
@@ -255,7 +255,7 @@ const EVENT_LOG: Spec = Spec {
 const WORKERS: Spec = Spec {
     name: "workers",
     key: "workers",
-    role: names::WORKER,
+    role: roles::WORKER,
     rank: 5,
     title: || text!("board.workers"),
     about: || text!("board.about-workers"),
@@ -271,7 +271,7 @@ const WORKERS: Spec = Spec {
 const READERS: Spec = Spec {
     name: "readers",
     key: "readers",
-    role: names::READER,
+    role: roles::READER,
     rank: 6,
     title: || text!("board.readers"),
     about: || text!("board.about-counting"),
@@ -287,7 +287,7 @@ const READERS: Spec = Spec {
 const OBJECT_STORE: Spec = Spec {
     name: "object_store",
     key: "objects",
-    role: names::OBJECT_STORE,
+    role: roles::OBJECT_STORE,
     rank: 7,
     title: || text!("board.object-store"),
     about: || text!("board.about-object-store"),
@@ -308,7 +308,7 @@ const OBJECT_STORE: Spec = Spec {
 const CDN: Spec = Spec {
     name: "cdn",
     key: "cdn",
-    role: names::EDGE,
+    role: roles::EDGE,
     rank: 11,
     title: || text!("board.cdn"),
     about: || text!("board.about-cdn"),
@@ -326,7 +326,7 @@ const CDN: Spec = Spec {
 const QUEUE: Spec = Spec {
     name: "queue",
     key: "queue",
-    role: names::QUEUE,
+    role: roles::QUEUE,
     rank: 12,
     title: || text!("board.queue"),
     about: || text!("board.about-queue"),
@@ -348,7 +348,7 @@ const QUEUE: Spec = Spec {
 const SEARCH_INDEX: Spec = Spec {
     name: "search_index",
     key: "search",
-    role: names::INDEX_NODE,
+    role: roles::INDEX_NODE,
     rank: 13,
     title: || text!("board.search-index"),
     about: || text!("board.about-search-index"),
@@ -367,7 +367,7 @@ const SEARCH_INDEX: Spec = Spec {
 const THIRD_PARTY: Spec = Spec {
     name: "third_party",
     key: "provider",
-    role: names::THIRD_PARTY,
+    role: roles::THIRD_PARTY,
     rank: 14,
     title: || text!("board.third-party"),
     about: || text!("board.about-third-party"),

@@ -2,12 +2,10 @@
 //!
 //! `docs/scripts.md` describes the format. [`Step`] is one entry, and [`Request`] one that a client sends.
 
-mod clients;
 mod request;
 mod step;
 
 #[doc(hidden)]
-pub use clients::Player;
 pub use request::{Label, Request, Verb, verb_names};
 pub use step::{Action, Lifted, Messages, Step};
 
@@ -179,4 +177,15 @@ fn most_users(tree: &Value) -> usize {
         parts.into_iter().flatten().filter(|(_, part)| part.get("users").is_some()).count()
     };
     tree["clusters"].as_array().into_iter().flatten().map(users).fold(1, usize::max)
+}
+
+/// A script's client, with the client node that it is mapped to in one design.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct Player<'s> {
+    pub label: &'s Label,
+    /// The number (from 1) of the client's node among all clients.
+    pub number: u32,
+    /// The index of the users part that the client's node belongs to.
+    pub users: usize,
 }

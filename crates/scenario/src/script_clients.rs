@@ -1,20 +1,9 @@
 //! Maps the clients of a script to client nodes, in a design with one or more users parts.
 
-use super::{Label, Script};
 use crate::design::Design;
 use crate::kind::Kind;
 use crate::schema::WorkloadSection;
-
-/// A script's client, with the client node that it is mapped to in one design.
-#[derive(Clone, Copy)]
-#[non_exhaustive]
-pub struct Player<'s> {
-    pub label: &'s Label,
-    /// The number (from 1) of the client's node among all clients.
-    pub number: u32,
-    /// The index of the users part that the client's node belongs to.
-    pub users: usize,
-}
+use crate::script::{Label, Player, Script};
 
 impl Script {
     /// Assigns a client node to each client of the script. A client named after a users part gets that part's
