@@ -67,6 +67,27 @@ fn no_node_hides_another_or_a_line_in_either_direction() {
     }
 }
 
+/// Numbers the ballots of some sentences from 1, in their order. A ballot's number is its rank in the whole script, so
+/// a later ballot from a clock that runs behind renumbers the earlier ones.
+fn with_ranked_ballots(sentences: Vec<String>) -> Vec<String> {
+    let number =
+        |piece: &str| piece.split(|letter: char| !letter.is_ascii_digit()).next()?.parse::<usize>().ok();
+    let all = sentences.iter().flat_map(|sentence| sentence.split('#').skip(1)).filter_map(number);
+    let all = std::collections::BTreeSet::from_iter(all);
+    let ranked = |(place, piece): (usize, &str)| match number(piece).filter(|_| place > 0) {
+        Some(own) => format!(
+            "{}{}",
+            all.range(..=own).count(),
+            piece.trim_start_matches(|letter: char| letter.is_ascii_digit())
+        ),
+        None => piece.to_string(),
+    };
+    sentences
+        .iter()
+        .map(|sentence| Vec::from_iter(sentence.split('#').enumerate().map(ranked)).join("#"))
+        .collect()
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
 
@@ -102,7 +123,7 @@ proptest! {
             scenario.script = scenario.script.map(|script| edit::with_step(&script, &playback, scene.place, action));
             let new = play(&mut player, scenario.clone()).expect("a press makes a valid script");
             let sentences = |playback: &Playback| -> Vec<String> {
-                playback.designs[0].scenes.iter().take(shown + 1).map(|scene| scene.sentence.clone()).collect()
+                with_ranked_ballots(playback.designs[0].scenes.iter().take(shown + 1).map(|scene| scene.sentence.clone()).collect())
             };
             prop_assert_eq!(sentences(&new), sentences(&playback), "{}", json!(scenario.script));
             prop_assert!(new.designs[0].scenes.iter().all(|scene| !scene.sentence.is_empty()), "{}", json!(scenario.script));
