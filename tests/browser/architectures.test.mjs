@@ -19,11 +19,11 @@ test("idle workers leave the rest running, a queue gives them work, and its wire
   assert.equal(await page.locator(".questions.outdated").count(), 0);
 
   await addParts(page, "Queue");
-  await label(/^takes/);
+  await label("writes own");
   await partIn(page, "Service").click();
   await page.locator(".board-called").getByText("Queue", { exact: true }).click();
-  await page.getByLabel("What it does").selectOption("notify");
-  await label("writes own");
+  await page.getByRole("radio", { name: "Let it take the writes" }).check();
+  await label(/^takes/);
 
   await partIn(page, "Database").click();
   await page.getByRole("textbox", { name: "Region" }).fill("Europe");

@@ -98,7 +98,7 @@ export async function enact(page, design) {
     if (!(as || cache || rows || into || data)) continue;
     await select(from);
     await edits(to).click();
-    if (as || rows || into) await panel.getByLabel("What it does").selectOption(as ?? "derive");
+    if (as || rows || into) await panel.locator(`.board-choices [value="${as ?? "fan_out"}"]`).check();
     if (cache) await panel.getByLabel("How the cache is used").selectOption(cache);
     if (rows) await type(panel.getByRole("textbox", { name: "Rows for each event" }), rows);
     if (into) await type(panel.getByRole("textbox", { name: "Users read these rows as" }), into);

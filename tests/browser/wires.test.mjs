@@ -42,8 +42,7 @@ test("a wire to a log can be for a share of the reads", async () => {
   await addParts(page, "Users", "Service", "Event log", "Workers", "Database");
   await partIn(page, "Service").click();
   await page.getByRole("button", { name: "Edit the wire to Event log", exact: true }).click();
-  await page.getByLabel("What it does").selectOption("notify");
-  await page.getByLabel("Applies to").selectOption("reads");
+  await page.getByRole("radio", { name: "Tell it of each read" }).check();
   await type(page.getByRole("textbox", { name: "Share", exact: true }), "150");
   await page.getByText("Type a percentage above 0 and at most 100").waitFor();
   await type(page.getByRole("textbox", { name: "Share", exact: true }), "10 %");

@@ -40,6 +40,7 @@ mod whole_numbers;
 
 #[path = "../../crates/search/tests/suite/known_designs.rs"]
 pub mod known_designs;
+mod paths;
 #[path = "../../crates/learn/tests/suite/sample_class.rs"]
 pub mod sample_class;
 #[path = "../../crates/learn/tests/suite/sample_hand_ins.rs"]

@@ -7,6 +7,7 @@ use super::PARTS_MAX;
 use super::drawing::{Added, Drawing, Part};
 use super::kind::{Kind, is_basic};
 use super::wire::{may_call, why_not};
+use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 use serde_json::{Map, Value};
 
@@ -173,8 +174,9 @@ impl Drawing {
 
     /// Inserts a part into the wire between two other parts.
     fn insert(&mut self, new: &str, (from, to): (&str, &str)) {
+        let replaced = self.written_wire((from, to)).clone();
         self.unwire(from, to);
-        self.push_wire(from, new);
+        self.push_wire_like((from, new), &replaced);
         self.push_wire(new, to);
     }
 
@@ -184,14 +186,14 @@ impl Drawing {
     }
 
     /// Wires new workers. They consume the log or queue that they were added beside, or else one that has no
-    /// consumer. They write to the store that they were added beside, and to the stores that the log's
-    /// publishers read.
+    /// consumer. They write to the store that they were added beside, and to the stores of the services whose
+    /// writes the log takes.
     fn join_workers(&mut self, workers: &str, there: &str) {
         let is_store = |key: &&str| self.keeps_rows(key);
         let is_unread = |part: &Part| part.kind.is_channel() && !self.is_read(part.key);
         let log = Some(there).filter(|there| self.kind(there).is_some_and(Kind::is_channel));
         let log = log.or_else(|| self.parts().into_iter().find(is_unread).map(|part| part.key));
-        let writers = log.map_or_else(Vec::new, |log| self.callers(log, |caller| caller == Kind::Service));
+        let writers = log.map_or_else(Vec::new, |log| self.services_handing_over(log));
         // A second group would write the same rows again.
         let is_first = log.is_none_or(|log| !self.is_read(log));
         let stores =
@@ -208,11 +210,18 @@ impl Drawing {
     /// the workers write.
     fn wire_publishers_to_store(&mut self, workers: &str, store: &str) {
         let logs = self.sources_of(workers);
-        let writers = logs.iter().flat_map(|log| self.callers(log, |caller| caller == Kind::Service));
+        let writers = logs.iter().flat_map(|log| self.services_handing_over(log));
         let has_store =
             |writer: &String| self.called(writer).into_iter().any(|called| self.keeps_rows(called));
         let readers: Vec<String> = writers.filter(|writer| !has_store(writer)).collect();
         readers.iter().for_each(|reader| self.push_wire(reader, store));
+    }
+
+    /// Returns the services that publish to a log or queue, except those that only notify it.
+    fn services_handing_over(&self, channel: &str) -> Vec<String> {
+        let mut services = self.callers(channel, |caller| caller == Kind::Service);
+        services.retain(|service| self.written_wire((service, channel))["as"] != Meaning::Notifies.name());
+        services
     }
 
     pub(super) fn keeps_rows(&self, key: &str) -> bool {

@@ -35,7 +35,7 @@ impl Drawing {
             parts: parts
                 .map(|part| (part.key.to_string(), part.kind, part.section_of_copy(), self.place(part.key)))
                 .collect(),
-            wires: self.design()["wires"]
+            wires: self.with_stated_meanings().design()["wires"]
                 .as_array()
                 .into_iter()
                 .flatten()

@@ -29,7 +29,7 @@ fn data_in<'d>(design: &'d Value, wire: (&str, &str)) -> Vec<&'d str> {
 impl Drawing {
     /// Returns the caching strategy that a wire states, as named in files; `None` for the default.
     pub fn caching(&self, wire: (&str, &str)) -> Option<&str> {
-        self.design()["wires"].as_array()?.iter().find(|other| ends(other) == Some(wire))?["cache"].as_str()
+        self.written_wire(wire)["cache"].as_str()
     }
 
     pub fn set_caching(&mut self, wire: (&str, &str), caching: Option<&str>) {
@@ -76,7 +76,7 @@ impl Drawing {
 
     /// Returns a field of a wire, such as `as` or `fan_out`, if the wire sets it.
     pub fn said_on(&self, wire: (&str, &str), field: &str) -> Option<&Value> {
-        self.design()["wires"].as_array()?.iter().find(|other| ends(other) == Some(wire))?.get(field)
+        self.written_wire(wire).get(field)
     }
 
     /// Sets the number of derived rows that workers write over a wire for each event.
@@ -216,6 +216,76 @@ pub fn forget_lost_kinds(before: &Value, scenario: &mut Value) {
     }
 }
 
+/// Returns the kind of data of a wire's derived rows, unless that is the implicit kind of the wire's target.
+fn derived_kind(wire: &Value) -> Option<&str> {
+    wire["into"].as_str().filter(|_| wire["into"] != wire["to"])
+}
+
+/// Names a kind of data on each wire that leads to data of its own, once a design names any. Rows are then no longer
+/// divided by themselves. A wire gets the kinds that are named behind it, and one for the rest: a kind of the workload
+/// that no wire names, or with `can_add_kinds` a new one.
+pub(super) fn claim_kinds(scenario: &mut Value, cluster: usize, can_add_kinds: bool) {
+    let mut drawing = Drawing::new(scenario["clusters"][cluster]["design"].clone());
+    let wires = || scenario["clusters"][cluster]["design"]["wires"].as_array().into_iter().flatten();
+    if wires().all(|wire| named(wire).is_empty() && derived_kind(wire).is_none()) {
+        return;
+    }
+    let is_route = |wire: &&Value| ["ask", "own_data", "store"].iter().any(|meaning| wire["as"] == *meaning);
+    let routes: Vec<(&str, &str)> = wires().filter(is_route).filter_map(ends).collect();
+    let behind = |part: &str| {
+        let mut parts = vec![part.to_string()];
+        for _ in &routes {
+            let next = routes.iter().find(|(from, to)| {
+                parts.iter().any(|part| part == from) && parts.iter().all(|part| part != to)
+            });
+            parts.extend(next.map(|(_, to)| to.to_string()));
+        }
+        parts
+    };
+    let is_feed = |wire: &Value| wire["on"] == "reads" && wires().any(|other| other["into"] == wire["to"]);
+    let unnamed =
+        wires().filter(|wire| (wire["as"] == "own_data" || is_feed(wire)) && named(wire).is_empty());
+    let mut unnamed: Vec<(&str, &str)> = unnamed.filter_map(ends).collect();
+    unnamed.sort_by_key(|(_, to)| behind(to).len());
+    let known = scenario["workload"]["data"].as_object().into_iter().flatten().map(|(kind, _)| kind.clone());
+    let mut free =
+        Vec::from_iter(known.filter(|kind| wires().all(|wire| !named(wire).contains(&kind.as_str()))));
+    let mut is_changed = false;
+    for (from, to) in unnamed {
+        let has_sibling =
+            routes.iter().any(|wire| wire.0 == from && wire.1 != to && drawing.data_of(*wire).is_empty());
+        let further =
+            Vec::from_iter(routes.iter().filter(|wire| behind(to).iter().any(|part| part == wire.0)));
+        let mut kinds =
+            Vec::from_iter(further.iter().flat_map(|wire| drawing.data_of(**wire)).map(str::to_string));
+        let next = || routes.iter().filter(|wire| wire.0 == to);
+        let has_rest = next().next().is_none() || next().any(|wire| drawing.data_of(*wire).is_empty());
+        // The last wire without a name has all that is left.
+        if !has_sibling {
+            continue;
+        }
+        let rest = if can_add_kinds { Some(kind(to)) } else { (free.len() > 1).then(|| free.remove(1)) };
+        kinds.extend(rest.filter(|_| has_rest));
+        kinds.sort();
+        kinds.dedup();
+        let is_before = |wire: &&(&str, &str)| {
+            !drawing.data_of(**wire).is_empty() && behind(wire.1).iter().any(|part| part == from)
+        };
+        for wire in Vec::from_iter(routes.iter().filter(is_before).copied().chain([(from, to)])) {
+            let own = drawing.data_of(wire).into_iter().map(str::to_string);
+            let all = std::collections::BTreeSet::from_iter(own.chain(kinds.iter().cloned()));
+            set_on_wire(drawing.design_mut(), wire, "data", (!all.is_empty()).then(|| json!(all)));
+        }
+        is_changed = true;
+    }
+    if is_changed {
+        scenario["clusters"][cluster]["design"] = drawing.design().clone();
+        if can_add_kinds {
+            sync_workload_kinds(scenario);
+        }
+    }
+}
+
 fn named(wire: &Value) -> Vec<&str> {
     wire["data"].as_array().into_iter().flatten().filter_map(Value::as_str).collect()
 }
@@ -229,7 +299,7 @@ pub(super) fn sync_workload_kinds(scenario: &mut Value) {
         kinds.extend(
             wires
                 .iter()
-                .flat_map(|wire| named(wire).into_iter().chain(wire["into"].as_str()))
+                .flat_map(|wire| named(wire).into_iter().chain(derived_kind(wire)))
                 .map(str::to_string),
         );
         let caller = |wire: &Value| ends(wire).map(|(from, _)| from.to_string());

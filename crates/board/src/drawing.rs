@@ -3,9 +3,8 @@
 use super::PARTS_MAX;
 use super::kind::Kind;
 use super::wire::why_not;
-use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 /// The position of a part's centre, measured from the top left of the [`BOARD`](super::BOARD).
 pub type Position = (f32, f32);
@@ -180,15 +179,16 @@ impl Drawing {
         if let Some((x, y)) = self.place(key) {
             self.move_to(&copy, (x, y + BESIDE / 2.0));
         }
-        let is_shared =
-            |from: &str| self.kind(from).is_some_and(|from| from == Kind::LoadBalancer || from.is_channel());
-        let wires = self.wires().into_iter().filter_map(|(from, to)| match () {
-            () if from == key => Some((copy.clone(), to.to_string())),
-            () if to == key && is_shared(from) => Some((from.to_string(), copy.clone())),
-            () => None,
-        });
-        let wires: Vec<(String, String)> = wires.collect();
-        wires.iter().for_each(|(from, to)| self.push_wire(from, to));
+        let is_shared = |from: Kind| from == Kind::LoadBalancer || from.is_channel();
+        let stated = self.with_stated_meanings();
+        for (from, to) in self.clone().wires() {
+            let model = stated.written_wire((from, to));
+            if from == key {
+                self.push_wire_like((&copy, to), model);
+            } else if to == key && self.kind(from).is_some_and(is_shared) {
+                self.push_wire_like((from, &copy), model);
+            }
+        }
         Ok(copy)
     }
 
@@ -280,7 +280,11 @@ impl Drawing {
     /// Renames a part. An empty name restores the default, which is made from the part's kind.
     pub fn rename(&mut self, key: &str, name: &str) {
         let Some(kind) = self.kind(key) else { return };
-        let name: String = name.trim().chars().take(NAME_CHARS_MAX).collect();
+        let mut name: String = name.trim().chars().take(NAME_CHARS_MAX).collect();
+        // In a file, a name that equals the key stands for no name. The space is not shown.
+        if name == key {
+            name.push(' ');
+        }
         let section = fields(inner(inner(inner(&mut self.design, "parts"), key), kind.name()));
         section.remove("title");
         if name.is_empty() {
@@ -369,32 +373,26 @@ impl Drawing {
         {
             self.set(to, "query_proxies", 1.into());
         }
-        if self.has_wire(from, to) {
-            return;
+        if !self.has_wire(from, to) {
+            list(inner(&mut self.design, "wires")).push(json!([from, to]));
         }
-        // In a file, a service writes every row to each service that it calls. People who draw a second one mean it to have its own.
-        let is_service = |key: &str| self.kind(key) == Some(Kind::Service);
-        let has_store =
-            |key: &str| is_service(key) && self.called(key).into_iter().any(|called| self.keeps_rows(called));
-        let gateways = if self.keeps_rows(to) && is_service(from) && !has_store(from) {
-            self.callers(from, |kind| kind == Kind::Service)
-        } else {
-            Vec::new()
-        };
-        let gateway = Some((from.to_string(), to)).filter(|_| is_service(from) && has_store(to));
-        let mut owners: Vec<(String, &str)> =
-            gateways.into_iter().map(|gateway| (gateway, from)).chain(gateway).collect();
-        owners.retain(|(gateway, own)| {
-            self.called(gateway)
-                .into_iter()
-                .any(|other| other != *own && (has_store(other) || self.keeps_rows(other)))
-        });
-        let names_data = self.wires().into_iter().any(|wire| !self.data_of(wire).is_empty());
-        let wire = [from, to].map(|end| Value::String(end.to_string())).to_vec();
-        list(inner(&mut self.design, "wires")).push(Value::Array(wire));
-        for (gateway, own) in owners.iter().filter(|_| !names_data) {
-            self.set_meaning((gateway, own), Some(Meaning::OwnData));
+    }
+
+    /// Adds a wire that has the meaning and the options of another.
+    pub(super) fn push_wire_like(&mut self, (from, to): (&str, &str), model: &Value) {
+        self.push_wire(from, to);
+        let added =
+            list(inner(&mut self.design, "wires")).last_mut().filter(|wire| ends(wire) == Some((from, to)));
+        if let Some(added) = added.filter(|_| model.is_object()) {
+            *added = model.clone();
+            (added["from"], added["to"]) = (from.into(), to.into());
         }
+    }
+
+    /// Returns a wire as the file has it; null if there is no such wire.
+    pub(super) fn written_wire(&self, wire: (&str, &str)) -> &Value {
+        let mut wires = self.design["wires"].as_array().into_iter().flatten();
+        wires.find(|other| ends(other) == Some(wire)).unwrap_or(&Value::Null)
     }
 
     pub(super) fn keep_wires(&mut self, is_kept: impl Fn(&str, &str) -> bool) {

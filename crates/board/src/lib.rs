@@ -4,6 +4,8 @@
 //! edit does not touch.
 //!
 //! - [`Kind`] describes the kinds of part, and [`wire`] decides which may call which.
+//! - [`meanings`] writes what each wire does into the drawing, and [`paths`] says what each request does.
+//! - [`products`] is the palette's search, [`patterns`] adds common patterns, and [`conversion`] changes a part's kind.
 //! - [`data`] edits the kinds of data on wires, [`requests`] the kinds of request, and [`load`] the request
 //!   rate.
 //! - [`Clipping`] implements copy and paste, and [`History`] undo and redo.
@@ -15,13 +17,18 @@
 
 mod auto_wiring;
 mod clipping;
+pub mod conversion;
 pub mod data;
 mod designs;
 mod drawing;
 mod history;
 pub mod layout;
 pub mod load;
+pub mod meanings;
 mod notes;
+pub mod paths;
+pub mod patterns;
+pub mod products;
 pub mod ready_made;
 pub mod refusal;
 pub mod regions;

@@ -361,7 +361,8 @@ pub struct WireSection {
     #[setting(range = 1..=FAN_OUT_MAX)]
     #[serde(default)]
     pub fan_out: Option<u32>,
-    /// The kind of data that the workers' derived rows belong to. Without it, no user reads those rows.
+    /// The kind of data that the workers' derived rows belong to. Without it, no user reads those rows. If no
+    /// wire names kinds of data, the key of the called store stands for the rows that users read there.
     #[serde(default)]
     pub into: Option<String>,
     /// Whether the wire applies to reads, writes or both. The default depends on the wire's meaning.

@@ -9,12 +9,13 @@
 
 use super::document::{parse_tree, read_closed};
 pub use super::draft_schema::Draft;
+use super::drawn_defaults::written_out;
 use super::error::{ScenarioError, shortened};
 use super::idle::without_idle;
 use super::kind::kind_and_section;
 use super::limits::{PARTS_MAX, TEXT_BYTES_MAX};
 use super::parse::from_tree;
-use super::schema::{BoardSection, Scenario};
+use super::schema::{BoardSection, PartSection, Scenario};
 use faultline_setting::Check;
 use serde_json::{Map, Value};
 
@@ -83,6 +84,25 @@ pub fn as_on_board(scenario: &Value) -> Value {
         fields.retain(|_, field| !field.is_null());
     }
     scenario
+}
+
+/// Returns a scenario (JSON) in which each part that can be read lists all its settings. The board shows them also
+/// while the scenario cannot run.
+pub fn with_defaults(scenario: &Value) -> Value {
+    let (mut complete, Some(filled)) = (scenario.clone(), written_out(scenario)) else {
+        return scenario.clone();
+    };
+    for (index, cluster) in complete["clusters"].as_array_mut().into_iter().flatten().enumerate() {
+        let parts = cluster.pointer_mut("/design/parts").and_then(Value::as_object_mut);
+        for (key, part) in parts.into_iter().flatten() {
+            let section = read_closed::<PartSection>(&filled["clusters"][index]["design"]["parts"][key]);
+            let text = section.ok().and_then(|section| serde_json::to_string(&section).ok());
+            if let Some(section) = text.and_then(|text| parse_tree(&text).ok()) {
+                *part = section;
+            }
+        }
+    }
+    complete
 }
 
 impl Scenario {

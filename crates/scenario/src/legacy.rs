@@ -2,9 +2,10 @@
 
 use crate::design::{Content, Design};
 use crate::kind::is_basic;
-use crate::meaning::Meaning;
+use crate::meaning::{Meaning, Operations};
 use crate::schema::{ClusterSection, Scenario};
 use crate::validate::validate;
+use faultline_setting::Check;
 
 /// Keeps older designs working as before. Before `notify` existed, a log always took the writes. An older
 /// design in which nothing reads the logged data would now be inferred as `notify`, so its wire is given
@@ -50,4 +51,24 @@ pub(crate) fn keep_legacy_meanings(scenario: &mut Scenario) {
             *scenario = former;
         }
     }
+}
+
+/// Returns the scenario with the wires of users who never write restricted to reads, if that makes it valid. A wire
+/// is otherwise taken to carry writes, and those may conflict with a log or queue.
+pub(super) fn with_read_only_users(scenario: &Scenario) -> Option<Scenario> {
+    let mut restricted = scenario.clone();
+    Check::all("", scenario).ok().filter(|()| scenario.script.is_none())?;
+    for cluster in &mut restricted.clusters {
+        let design = Design::of(cluster);
+        let ClusterSection::Design(drawn) = cluster else { continue };
+        for users in design.users_that_only_read(&scenario.workload) {
+            let asking =
+                design.called_by(users).filter(|wire| wire.meaning == Meaning::Asks && wire.on.is_none());
+            for ends in asking.map(|wire| [users, wire.to].map(|end| &design.parts[end].key)) {
+                let wires = drawn.wires.iter_mut().filter(|wire| [&wire.from, &wire.to] == ends);
+                wires.for_each(|wire| wire.on = Some(Operations::Reads));
+            }
+        }
+    }
+    (restricted != *scenario && validate(&restricted).is_ok()).then_some(restricted)
 }

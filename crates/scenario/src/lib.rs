@@ -5,7 +5,7 @@
 //! - [`parse::parse`] reads a file, and [`validate`] checks the constraints between settings. Both return an
 //!   [`error::ScenarioError`].
 //! - [`design`] is the normalized form of a cluster, [`meaning`] says what its wires do, and [`names`] names
-//!   its nodes.
+//!   its nodes. [`flow`] follows requests through it, and [`wiring`] proposes meanings for new wires.
 //! - [`fault`] defines faults, [`requests`] parses the steps of requests, [`script`] sends single requests,
 //!   and [`prices`] has the price sheets.
 //! - [`draft`] keeps drawings that cannot run yet, and [`idle`] removes their invalid parts. [`equivalence`]
@@ -28,7 +28,7 @@ pub mod error;
 pub mod fault;
 pub mod fault_model;
 pub mod file_checker;
-mod flow;
+pub mod flow;
 pub mod idle;
 mod inference;
 #[cfg(not(target_arch = "wasm32"))]
@@ -67,6 +67,7 @@ pub mod systems;
 mod traffic_schema;
 pub mod typos;
 pub mod validate;
+pub mod wiring;
 
 pub use error::ScenarioError;
 pub use parse::parse;

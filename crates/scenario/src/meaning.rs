@@ -201,7 +201,7 @@ impl Meaning {
     /// writes.
     pub fn takes_operations(self, from: Kind) -> bool {
         match self {
-            Meaning::Asks => true,
+            Meaning::Asks | Meaning::Stores => true,
             Meaning::Consults | Meaning::Notifies => from == Kind::Service,
             _ => false,
         }

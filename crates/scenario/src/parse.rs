@@ -62,7 +62,9 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     let mut scenario: Scenario = read_closed(tree).map_err(|error| reworded(&error, json, tree))?;
     scenario.add_named_regions();
     super::legacy::keep_legacy_meanings(&mut scenario);
-    validate(&scenario)?;
+    if let Err(error) = validate(&scenario) {
+        scenario = super::legacy::with_read_only_users(&scenario).ok_or(error)?;
+    }
     super::aggregation::shorten_ttls(&mut scenario, tree);
     if let Some(draft) = &mut scenario.draft {
         // Read again, so that its numbers stay as they are written.

@@ -274,7 +274,7 @@ pub struct SqlSection {
     pub proxy_machine: MachineSection,
     /// The machine that each primary and each replica runs on; a larger machine costs more.
     #[setting(
-        default = MachineSection::with_volume("RDS MySQL Single-AZ db.m6i.large"), label = "Machine of MySQL",
+        default = MachineSection::with_volume("RDS MySQL Single-AZ db.m6i.large"), label = "Machine of the servers",
         choices(super::choices::rds_machines()), without = &["provisioned_mb_per_s"]
     )]
     pub mysql_machine: MachineSection,

@@ -114,6 +114,11 @@ pub fn correctness(figures: &Figures) -> Correctness {
     let right =
         if figures.service.is_some() { text!("question.none-twice") } else { text!("question.none-old") };
     let tone_of_wrong = if twice > 0 { Tone::Bad } else { Tone::Watch };
+    // Only writes that a checker follows can be said not to be lost.
+    let none_lost = match figures.checked {
+        Checked::All => text!("question.none-lost"),
+        _ => text!("question.rest-unchecked"),
+    };
     // The worst finding comes first.
     let inconsistency = super::ending::inconsistency(figures);
     let (value, note, tone) = match (now.lost, wrong) {
@@ -124,13 +129,7 @@ pub fn correctness(figures: &Figures) -> Correctness {
         ),
         (0, _) if let Some((words, ..)) = inconsistency => {
             let is_of_transactions = figures.transactions.is_some_and(|of| of.wrong().is_some());
-            let note = if is_of_transactions {
-                text!("question.in-transactions")
-            } else if figures.checked == Checked::Nothing {
-                text!("question.rest-unchecked")
-            } else {
-                text!("question.none-lost")
-            };
+            let note = if is_of_transactions { text!("question.in-transactions") } else { none_lost };
             (words, note.to_string(), Tone::Bad)
         }
         (0, None) if figures.checked == Checked::Nothing => (
@@ -139,15 +138,15 @@ pub fn correctness(figures: &Figures) -> Correctness {
             Tone::Neutral,
         ),
         (0, None) if figures.checked == Checked::Part => (
-            text!("question.nothing-lost").to_string(),
-            text!("question.part-checked").to_string(),
+            text!("question.partly-checked").to_string(),
+            text!("question.partly-checked-why").to_string(),
             Tone::Neutral,
         ),
         (0, None) if figures.transactions.is_some() => {
             (text!("question.nothing-lost").to_string(), text!("question.no-anomaly").to_string(), Tone::Good)
         }
         (0, None) => (text!("question.nothing-lost").to_string(), right.to_string(), Tone::Good),
-        (0, Some(wrong)) => (wrong, text!("question.none-lost").to_string(), tone_of_wrong),
+        (0, Some(wrong)) => (wrong, none_lost.to_string(), tone_of_wrong),
         (lost, wrong) => (
             text!("question.lost", count = whole(lost)),
             wrong.unwrap_or_else(|| right.to_string()),

@@ -287,6 +287,9 @@ impl<'a> Conditions<'a> {
             return (Condition::Calm, text!("part.unreached").to_string());
         }
         let words = self.hits(part).or_else(|| self.work(part)).or_else(|| Some(self.threads(part, load)?.1));
+        // Most parts of a small design are hardly busy, and saying so of each tells nothing.
+        let rate = Some(self.arriving(part)).filter(|rate| *rate >= 1.0 && load < HARDLY_BUSY);
+        let words = words.or_else(|| rate.map(|rate| text!("part.handles", rate = rounded(rate))));
         (Condition::Calm, words.unwrap_or_else(|| busy(load)))
     }
 
@@ -374,3 +377,6 @@ pub fn busy(load: f32) -> String {
         percent => text!("part.busy", percent),
     }
 }
+
+/// The utilization below which [`busy`] no longer gives a percentage.
+const HARDLY_BUSY: f32 = 0.025;

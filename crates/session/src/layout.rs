@@ -8,6 +8,7 @@ pub use compat::{all_arcs, labels};
 use super::frame::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
 use super::run::Session;
 use super::titles::assign_titles;
+use crate::wire_words::wire_scopes;
 use faultline_board::Drawing;
 use faultline_cluster::blueprint::Blueprint;
 use faultline_cluster::effective_faults;
@@ -18,7 +19,7 @@ use faultline_ring::view::View;
 use faultline_scenario::design::{Content, Design, Part, Wire};
 use faultline_scenario::draft::Draft;
 use faultline_scenario::kind::Kind;
-use faultline_scenario::meaning::{Meaning, Operations};
+use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_scenario::schema::{
     FencingMode, GossipPeers, LevelName, ReadFrom, RegionSection, ReplicationMode, WorkloadSection,
@@ -133,7 +134,7 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
             .iter()
             .map(|wire| Some(wire.meaning).filter(|_| design.service().is_none()))
             .collect(),
-        wire_scopes: design.wires.iter().map(scope).collect(),
+        wire_scopes: wire_scopes(design, session.scenario()),
         regions: design
             .regions
             .iter()
@@ -145,18 +146,6 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
         board.names.iter().map(|given| (given.node.as_str(), given.name.as_str())).collect();
     assign_titles(&mut cluster, &given);
     cluster
-}
-
-/// Returns a label for the operations and the share of requests that a wire is restricted to. Empty for an
-/// unrestricted wire.
-fn scope(wire: &Wire) -> String {
-    let is_usual = |on: &Operations| {
-        *on == if wire.meaning == Meaning::Notifies { Operations::Writes } else { Operations::Both }
-    };
-    let operations = wire.on.filter(|on| !is_usual(on)).map(|on| on.words().to_string());
-    let share = wire.sampled_share();
-    let percent = (share < 1.0).then(|| format!("{} %", (share * 1e4).round() / 1e2));
-    Vec::from_iter(operations.into_iter().chain(percent)).join(separator())
 }
 
 impl ClusterLayout {

@@ -68,3 +68,4 @@ pub use run::Session;
 pub use schedule as script;
 #[doc(hidden)]
 pub use warnings as unknown_names;
+mod wire_words;

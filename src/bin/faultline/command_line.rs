@@ -25,6 +25,7 @@ mod mcp;
 mod on_call;
 mod output;
 mod pack;
+mod paths;
 mod plan;
 mod questions;
 mod right_size;
@@ -143,6 +144,8 @@ enum Command {
     Explain(ExplainOptions),
     /// Looks for a smaller run that still breaks the same promise.
     Shrink(ShrinkOptions),
+    /// Says what each request does: its path, when it is confirmed, and what follows later.
+    Paths(paths::PathsOptions),
     /// Says what became of the writes that both sides of a cut had accepted.
     Ledger(LedgerOptions),
     /// Checks a recorded history of any store: whether it is linearizable, or keeps an isolation level.
@@ -534,6 +537,7 @@ pub fn main() -> ExitCode {
         Command::RightSize(options) => right_size::right_size(&options),
         Command::Check(options) => check::check(&options),
         Command::Explain(options) => explain::explain(&options),
+        Command::Paths(options) => paths::paths(&options),
         Command::Ledger(options) => ledger::ledger(&options),
         Command::Shrink(options) => shrink::shrink(&options),
         Command::Lesson(command) => lesson::carry_out(&command),

@@ -2,9 +2,12 @@
 
 mod clipping;
 mod load;
+mod meanings;
+mod palette;
 mod refusal;
 mod replication;
 mod requests;
 mod routes;
+mod sheet;
 mod typed_numbers;
 mod user_groups;

@@ -139,7 +139,11 @@ fn delivery(plan: &Plan, wire: &Wire) -> Delivery {
         Meaning::Derives => {
             let kind = wire.into.as_ref().and_then(|data| workload.data.keys().position(|kind| kind == data));
             let keys = plan.traffic.keys.drawn() as u32;
+            let own_kind = plan.design.own_kinds().iter().position(|own| wire.into.as_ref() == Some(own));
+            let own_rows =
+                own_kind.map(|own| Rc::from_iter((0..keys).filter(|key| plan.data.of(*key) == own)));
             let among: Rc<[_]> = match kind {
+                _ if let Some(rows) = own_rows.filter(|rows: &Rc<[u32]>| !rows.is_empty()) => rows,
                 Some(kind) => rows_by_kind(workload).of(kind).iter().map(|key| key % keys).collect(),
                 None => plan.traffic.derived.clone().collect(),
             };

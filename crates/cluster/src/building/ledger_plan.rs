@@ -111,7 +111,7 @@ fn derived_copies(flows: &[Flow]) -> Vec<DerivedCopy> {
         let events = design.read_events(flow.data);
         let with_events = flow.reached_from(events.iter().map(|wire| wire.to));
         let reached = &flow.reached_from(design.parts_of(Kind::Users)) | &with_events;
-        let dual = reached.into_iter().flat_map(|part| flow.wires_from(part)).filter(is_dual);
+        let dual = reached.into_iter().flat_map(|part| design.forwarding(part, flow.data)).filter(is_dual);
         for (wire, is_dual) in wires.iter().map(|wire| (*wire, false)).chain(dual.map(|wire| (wire, true))) {
             let reports_itself = is_dual || design.kind_of(wire.to).is_sink();
             let (part, via) = (wire.to, Some(wire.from).filter(|_| !reports_itself));
@@ -156,7 +156,7 @@ struct Flow<'d> {
     data: &'d str,
 }
 
-impl<'d> Flow<'d> {
+impl Flow<'_> {
     /// Returns the sources of truth for this kind of data. Aggregated events have none.
     fn sources(&self) -> Vec<usize> {
         match self.design.aggregator_of(self.data) {
@@ -165,45 +165,9 @@ impl<'d> Flow<'d> {
         }
     }
 
-    /// Returns the wires along which a part forwards a write.
-    fn wires_from(&self, part: usize) -> Vec<&'d Wire> {
-        let Flow { design, data } = *self;
-        let routes = design.kind_of(part).is_router().then(|| design.routes(part, data, true));
-        let is_published = design.published_to(part, data).is_some();
-        let sends = |wire: &&Wire| match wire.meaning {
-            _ if !design.carries(wire, data) || !design.passes_writes(wire) => false,
-            Meaning::Invalidates => false,
-            Meaning::Caches => design.behind(wire.to).is_some(),
-            _ if let Some(routes) = &routes => routes.contains(&wire.to),
-            meaning => !(meaning.asks() && is_published),
-        };
-        design.called_by(part).filter(sends).collect()
-    }
-
     /// Returns the parts that a write can reach from `parts`, including `parts`.
     fn reached_from(&self, parts: impl Iterator<Item = usize>) -> BTreeSet<usize> {
-        let (mut reached, mut next) = (BTreeSet::new(), Vec::from_iter(parts));
-        while let Some(part) = next.pop() {
-            if reached.insert(part) {
-                let unchanged =
-                    self.wires_from(part).into_iter().filter(|wire| wire.meaning != Meaning::Derives);
-                next.extend(unchanged.map(|wire| wire.to).chain(self.readers(part)));
-            }
-        }
-        reached
-    }
-
-    /// Returns the worker parts that consume a write from a log or queue.
-    fn readers(&self, channel: usize) -> impl Iterator<Item = usize> + '_ {
-        let Flow { design, data } = *self;
-        let reads = move |wire: &&Wire| {
-            wire.meaning == Meaning::Reads && (design.carries(wire, data) || design.is_writer(wire.from))
-        };
-        design
-            .wires_to(channel)
-            .filter(reads)
-            .map(|wire| wire.from)
-            .filter(move |workers| !design.adds_up(*workers))
+        self.design.written_from_parts(parts, self.data, |_| true)
     }
 
     /// Returns the sender of a wire's writes, as the write ledger identifies it: the calling part, or its
@@ -219,10 +183,13 @@ impl<'d> Flow<'d> {
         let mut steps: Vec<(HolderSet, HolderSet)> = Vec::new();
         for part in 0..design.parts.len() {
             let (own, feed) = (place_of_part(part), place_of_feed(part));
-            let unchanged = self.wires_from(part).into_iter().filter(|wire| wire.meaning != Meaning::Derives);
+            let unchanged = design
+                .forwarding(part, self.data)
+                .into_iter()
+                .filter(|wire| wire.meaning != Meaning::Derives);
             steps.extend(unchanged.map(|wire| (self.sender(wire), place_of_part(wire.to))));
             steps.extend(design.has_connector(part).then_some((own, feed)));
-            for reader in self.readers(part) {
+            for reader in design.forwarding_readers(part, self.data) {
                 match design.kind_of(part) {
                     Kind::EventLog => steps.extend([
                         (own, place_of_feed(reader)),
@@ -262,11 +229,11 @@ impl<'d> Flow<'d> {
         known[part] = Some(Owed::default());
         // A router sends a write one way, and a queue gives it to one of its readers.
         let (mut alternatives, mut branches): (Vec<Owed>, Vec<Owed>) = Default::default();
-        for reader in self.readers(part) {
+        for reader in design.forwarding_readers(part, self.data) {
             let owed = self.owed_beyond(reader, walk, known);
             if design.kind_of(part) == Kind::Queue { &mut alternatives } else { &mut branches }.push(owed);
         }
-        for wire in self.wires_from(part).into_iter().filter(|wire| wire.applies_to(true)) {
+        for wire in design.forwarding(part, self.data).into_iter().filter(|wire| wire.applies_to(true)) {
             let is_fed = |copy: &DerivedCopy| {
                 copy.part == wire.to && copy.via.is_none_or(|via| via == part) && copy.kinds.has(walk.kind)
             };

@@ -91,8 +91,10 @@ pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traf
     };
     let shares: Vec<f64> = workload.data.values().map(|data| data.share).collect();
     let derives = |cluster| {
-        let has_own_rows =
-            |wire: &Wire| matches!(wire.meaning, Meaning::Derives | Meaning::Requeues) && wire.into.is_none();
+        let has_own_rows = |wire: &Wire| {
+            matches!(wire.meaning, Meaning::Derives | Meaning::Requeues)
+                && wire.into.as_ref().is_none_or(|kind| !workload.data.contains_key(kind))
+        };
         Design::of(cluster).wires.iter().any(has_own_rows)
     };
     let derived = if scenario.clusters.iter().any(derives) { DERIVED_ROWS } else { 0 };

@@ -3,18 +3,25 @@
 use super::compared::Toast;
 use super::drag::DragItem;
 use super::in_place::Typing;
+use super::palette::NewPart;
 use super::selection::Selected;
 use super::state::Editor;
 use super::{BoardCommand, BoardEditor, BoardEditors, saving, start};
+use crate::app::Message;
 use crate::design::{Change, SwitchId};
 use faultline_board::Kind;
+use faultline_board::conversion::Detour;
 use faultline_board::load::type_load;
+use faultline_board::meanings::Choice;
+use faultline_board::patterns::Pattern;
+use faultline_board::products::Product;
 use faultline_board::refusal::Fix;
 use faultline_board::user_groups::{toggle_request, type_load_of};
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::as_on_board;
+use faultline_scenario::fault::Selector;
 use faultline_scenario::limits::FAN_OUT_MAX;
-use faultline_scenario::meaning::{Meaning, Operations};
+use faultline_scenario::meaning::Operations;
 use faultline_texts::text;
 use web_sys::{KeyboardEvent, MouseEvent, PointerEvent};
 
@@ -24,7 +31,23 @@ pub enum Act {
     Touch(u8),
     BoardCommand(BoardCommand),
     /// Adds a part next to the selected part.
-    Add(Kind),
+    Add(Kind, Option<Product>),
+    /// The defaults of a product have loaded, or could not be.
+    AddLoaded(Result<NewPart, String>),
+    /// Searches the palette.
+    SeekPart(String),
+    AddPattern(String, Pattern),
+    ChangeKind(String, Kind),
+    TakeDetour(Detour),
+    /// Changes what a wire does.
+    Choose(String, String, Choice),
+    /// Hides the choices of the new wire.
+    KeepWire,
+    /// Cuts the network between the two parts of a wire.
+    Cut(String, String),
+    TogglePaths,
+    /// Numbers the steps of the path with this title, or of none.
+    ShowPath(Option<String>),
     Select(Selected),
     /// Adds a part to the selection, or removes it.
     Toggle(String),
@@ -36,7 +59,6 @@ pub enum Act {
     NameData(String, String, String),
     /// Sets a service's caching strategy, named as in scenario files.
     SetCaching(String, String, String),
-    SetMeaning(String, String, Option<Meaning>),
     SetOperations(String, String, Option<Operations>),
     /// Sets the percentage of operations sent over a connection between two components, from typed text.
     SetShare(String, String, String),
@@ -98,7 +120,8 @@ impl Act {
         matches!(
             self,
             Act::BoardCommand(_)
-                | Act::Add(_)
+                | Act::Add(..)
+                | Act::AddLoaded(_)
                 | Act::Wire(..)
                 | Act::Unwire(..)
                 | Act::NameData(..)
@@ -119,9 +142,41 @@ impl Editor {
             Act::Resized => self.measure(&all.layout),
             Act::Touch(cluster) => return self.touch(cluster),
             Act::BoardCommand(order) => self.execute(all, props, order),
-            Act::Add(_) | Act::Select(_) | Act::Toggle(_) | Act::Type(Some(_)) if self.take_drag_click() => {}
-            Act::Add(kind) => self.add(props, kind, self.selected.one().map(str::to_string), None),
-            Act::Select(selected) => self.selected = selected,
+            Act::Add(..) | Act::Select(_) | Act::Toggle(_) | Act::Type(Some(_)) if self.take_drag_click() => {
+            }
+            Act::Add(kind, product) => {
+                let (product, beside) =
+                    (product.map(|product| (product, None)), self.selected.one().map(str::to_string));
+                self.take_from_palette(props, NewPart { kind, product, beside, at: None });
+            }
+            Act::AddLoaded(Ok(part)) => self.add(props, part),
+            Act::AddLoaded(Err(why)) => self.refuse(self.touched, "", why),
+            Act::SeekPart(words) => self.sought_part = words,
+            Act::AddPattern(key, pattern) => self.add_pattern(props, &key, pattern),
+            Act::ChangeKind(key, kind) => self.change_kind(props, &key, kind),
+            Act::TakeDetour(detour) => {
+                self.draw(props, "", |drawing| {
+                    detour.make(drawing).map(|()| text!("board.detour.taken").to_string())
+                });
+            }
+            Act::Choose(from, to, choice) => self.draw(props, &to, |drawing| {
+                drawing.choose((&from, &to), choice);
+                let does = drawing.words_of((&from, &to), choice).0;
+                Ok(text!(
+                    "board.chosen",
+                    from = drawing.shown_name(&from),
+                    to = drawing.shown_name(&to),
+                    does
+                ))
+            }),
+            Act::KeepWire => self.new_wire = None,
+            Act::Cut(from, to) => {
+                let side = |key: String| Selector { parts: vec![key], ..Selector::default() };
+                props.send.emit(Message::CutBetween([from, to].map(side)));
+            }
+            Act::TogglePaths => self.shows_paths = !self.shows_paths,
+            Act::ShowPath(title) => self.shown_path = title,
+            Act::Select(selected) => (self.selected, self.new_wire) = (selected, None),
             Act::Toggle(key) => self.selected.toggle(key),
             Act::Menu(key, at) => self.open_menu(props, key, Some(at)),
             Act::Wire(from, to) => self.wire(props, &from, &to),
@@ -129,10 +184,6 @@ impl Editor {
             Act::NameData(from, to, typed) => self.name_data(props, (&from, &to), &typed),
             Act::SetCaching(from, to, caching) => self.draw(props, &to, |drawing| {
                 drawing.set_caching((&from, &to), Some(&caching));
-                Ok(text!("board.set").to_string())
-            }),
-            Act::SetMeaning(from, to, meaning) => self.draw(props, &to, |drawing| {
-                drawing.set_meaning((&from, &to), meaning);
                 Ok(text!("board.set").to_string())
             }),
             Act::SetOperations(from, to, operations) => self.draw(props, &to, |drawing| {
@@ -191,7 +242,7 @@ impl Editor {
             }
             Act::StartOver => {
                 let opened = self.opened_draft.as_ref().unwrap_or(&self.design.as_opened).clone();
-                self.apply(props, opened, text!("board.started-over").to_string());
+                self.replace(props, opened, text!("board.started-over").to_string());
             }
             Act::Begin(kinds) => self.draw(props, "", |drawing| {
                 start::put(drawing, kinds);
@@ -202,7 +253,7 @@ impl Editor {
                 yew::platform::spawn_local(async move { act.emit(Act::Fetched(start::read(&name).await)) });
             }
             Act::Fetched(Ok(text)) => {
-                self.apply(props, as_on_board(&parse_tree(&text).unwrap_or_default()), String::new());
+                self.replace(props, as_on_board(&parse_tree(&text).unwrap_or_default()), String::new());
             }
             Act::Fetched(Err(why)) => self.toast = Some(Toast::refusal(self.touched, "", why)),
             Act::KeptElsewhere => return self.follow_other_tab(all).is_some(),

@@ -3,6 +3,7 @@
 
 use crate::design::SwitchId;
 use crate::number;
+use faultline_board::conversion::Detour;
 use faultline_board::refusal::Fix;
 use faultline_session::frame::Figures;
 use faultline_texts::{separator, text};
@@ -22,6 +23,8 @@ pub struct Toast {
     /// Suggested edits that would fix the problem.
     pub fixes: Vec<Fix>,
     pub setting: Option<SwitchId>,
+    /// An edit that would make a rejected wire possible.
+    pub detour: Option<Detour>,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -39,7 +42,15 @@ pub enum Tone {
 
 impl Toast {
     pub fn remark(cluster: u8, words: String) -> Toast {
-        Toast { cluster, at: String::new(), words, tone: Tone::Remark, fixes: Vec::new(), setting: None }
+        Toast {
+            cluster,
+            at: String::new(),
+            words,
+            tone: Tone::Remark,
+            fixes: Vec::new(),
+            setting: None,
+            detour: None,
+        }
     }
 
     /// Creates a message that explains why an edit was rejected.

@@ -8,7 +8,7 @@ use crate::name_field::{NameField, name_field};
 use faultline_board::Drawing;
 use faultline_board::Kind;
 use faultline_board::data::{data_as_typed, data_of, name_data, name_derived};
-use faultline_texts::{separator, text};
+use faultline_texts::text;
 use yew::prelude::*;
 
 impl Editor {
@@ -53,6 +53,7 @@ impl Editor {
         }
         let data = |to: &str| data_of(&self.design.draft, usize::from(props.cluster), (from, to));
         let is_split = asked.len() > 1 && asked.iter().any(|to| !data(to).is_empty());
+        let kinds = self.kinds_of_data();
         let row = |to: &&str| {
             let (caller, called) = (from.to_string(), to.to_string());
             let is_copy = |kind: Kind| kind.is_channel() || kind.is_sink();
@@ -64,19 +65,29 @@ impl Editor {
                 text: data_as_typed(&self.design.draft, usize::from(props.cluster), (from, to)),
                 done: self.act.reform(move |typed| Act::NameData(caller.clone(), called.clone(), typed)),
             };
+            let kind = |kind: &&str| {
+                let (own, (caller, called)) = (data(to), (from.to_string(), to.to_string()));
+                let toggled = kinds.iter().copied().filter(|other| own.contains(other) != (other == kind));
+                let typed = Vec::from_iter(toggled).join(", ");
+                let onchange = self
+                    .act
+                    .reform(move |_: Event| Act::NameData(caller.clone(), called.clone(), typed.clone()));
+                html! { <label class="chip-choice"><input type="checkbox" checked={own.contains(kind)} {onchange} /><span>{ kind.to_string() }</span></label> }
+            };
             html! {
-                <label class="board-data" key={to.to_string()}>
-                    <span>{ drawing.shown_name(to) }</span>
-                    { name_field(format!("data-{from}-{to}"), field) }
-                </label>
+                <div key={to.to_string()}>
+                    <label class="board-data">
+                        <span>{ drawing.shown_name(to) }</span>
+                        { name_field(format!("data-{from}-{to}"), field) }
+                    </label>
+                    if kinds.len() > 1 { <div class="chips" role="group" aria-label={drawing.shown_name(to)}>{ for kinds.iter().map(kind) }</div> }
+                </div>
             }
         };
-        let kinds = self.kinds_of_data();
         html! {
             <fieldset class="board-kinds">
                 <legend>{ text!("board.data") }</legend>
                 <p>{ about }</p>
-                if kinds.len() > 1 { <p>{ text!("board.data-kinds", kinds = kinds.join(separator())) }</p> }
                 { for asked.iter().map(row) }
             </fieldset>
         }

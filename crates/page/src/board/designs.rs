@@ -61,7 +61,7 @@ impl Editor {
             return false;
         }
         self.show(all, next);
-        self.apply(&all.one(next), draft, String::new());
+        self.replace(&all.one(next), draft, String::new());
         true
     }
 }

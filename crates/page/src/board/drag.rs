@@ -1,10 +1,12 @@
 //! Drag and drop on the board, for mouse, pen and touch.
 
+use super::palette::NewPart;
 use super::selection::Selected;
 use super::state::Editor;
 use super::{BoardEditor, BoardEditors};
 use faultline_board::Kind;
 use faultline_board::layout::{Pair, Placed, place_seen};
+use faultline_board::products::Product;
 use faultline_board::wire::may_call;
 use faultline_texts::text;
 use wasm_bindgen::JsCast;
@@ -16,7 +18,7 @@ const MOVED_MIN: f32 = 6.0;
 #[derive(Clone, PartialEq, Debug)]
 pub enum DragItem {
     /// A new part dragged from the palette.
-    New(Kind),
+    New(Kind, Option<Product>),
     /// The part with this key. Parts selected with it move too.
     Part(String),
     /// A new wire that starts at the part with this key.
@@ -91,7 +93,7 @@ impl Editor {
     fn move_drag(&mut self, event: &PointerEvent) -> bool {
         let Some(held) = self.drag.as_ref().map(|drag| &drag.held) else { return false };
         // A new part goes to the design that it is dragged over.
-        if matches!(held, DragItem::New(_))
+        if matches!(held, DragItem::New(..))
             && let Some(below) = self.surface_below(event)
         {
             self.touch(below);
@@ -115,11 +117,12 @@ impl Editor {
         let is_on_board = self.surface(props.cluster).is_some_and(|surface| surface.has(drag.at));
         let onto = self.part_at(props, drag.at);
         match &drag.held {
-            DragItem::New(kind) if is_on_board => {
+            DragItem::New(kind, product) if is_on_board => {
                 let place = onto.is_none().then(|| place_seen(drag.at, self.size(props.cluster)));
-                self.add(props, *kind, onto, place);
+                let product = product.map(|product| (product, None));
+                self.take_from_palette(props, NewPart { kind: *kind, product, beside: onto, at: place });
             }
-            DragItem::New(_) => {}
+            DragItem::New(..) => {}
             DragItem::Part(key) => {
                 match (onto.filter(|onto| onto != key), self.selected.with(key).as_slice()) {
                     (Some(onto), [_]) => self.join(props, key, &onto),

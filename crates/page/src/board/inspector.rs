@@ -46,7 +46,10 @@ impl Editor {
                 (Selected::Nothing, _) if props.boards.sought.is_some() => self.scenario(props),
                 (Selected::Nothing, _) => Html::default(),
             };
-        create_portal(content, side)
+        create_portal(
+            html! { <>{ self.paths_panel(props) }{ self.new_wire_panel(drawing) }{ content }</> },
+            side,
+        )
     }
 
     fn part_panel(&self, props: &BoardEditor, key: &str, kind: Kind, drawing: &Drawing) -> Html {
@@ -62,6 +65,7 @@ impl Editor {
                 if kind == Kind::Users && !is_interview { { super::requests::requests(&self.design.draft, true, &self.act) } }
                 { self.action_buttons(props, key, drawing) }
                 { self.wires(key, drawing) }
+                <div class="board-wires">{ self.pattern_list(key, drawing) }{ self.kind_list(key, drawing) }</div>
                 { self.data_rows(props, key, drawing) }
                 if !kind.counts_views() { { self.regions(key, kind, drawing) } }
                 // In an interview the traffic is fixed, except for the steps of its requests.

@@ -67,6 +67,7 @@ impl<'l> Layer<'l> {
                 if width > 0.0 && height > 0.0 {
                     <svg width={width.to_string()} height={height.to_string()} role="group" aria-label={text!("board.parts")}>
                         <g aria-hidden="true">{ for (0..cluster.wires.len()).zip(&plan.wires).map(|(number, wire)| self.wire(cluster, number, wire)) }</g>
+                        <g aria-hidden="true">{ self.steps(self.editor, cluster) }</g>
                         <g>{ for parts.iter().map(|(part, place)| self.grip(part, place)) }</g>
                         <g>{ for notes.iter().enumerate().map(|note| self.note(note)) }</g>
                         <g class="board-hand">{ for self.drag().map(|drag| self.held(drag, &parts)) }</g>
@@ -214,7 +215,7 @@ impl<'l> Layer<'l> {
         let (targets, shown) = match &drag.held {
             DragItem::Note(_) => return Html::default(),
             DragItem::Area => (targets(drag.area(), ""), outline("board-area", drag.area())),
-            DragItem::New(_) => (targets(tip, ""), outline("board-ghost", Placed { size: NEW, ..tip })),
+            DragItem::New(..) => (targets(tip, ""), outline("board-ghost", Placed { size: NEW, ..tip })),
             DragItem::Wire(key) => {
                 let line = |from: Placed| {
                     format!(

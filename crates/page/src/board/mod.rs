@@ -2,7 +2,7 @@
 //!
 //! The picture shows the running design with any later edits. This module adds the controls: the [`palette`],
 //! handles on the parts ([`layer`]), commands on the [`selection`], the selected part's settings
-//! ([`inspector`]) and the scenario's settings ([`scenario`]). [`state`] holds the drawing and [`act`] lists
+//! ([`inspector`]), a wire's [`choices`], the [`paths`] of requests and the scenario's settings ([`scenario`]). [`state`] holds the drawing and [`act`] lists
 //! the editor's messages; [`run`] sends edits to the worker, and [`compared`] reports their effect. An edit
 //! applies at once: the run restarts with the same seed and traffic, and continues from the time that was
 //! shown.
@@ -17,6 +17,7 @@
 //! loaded when the first board is shown.
 
 mod act;
+mod choices;
 mod compared;
 mod data;
 mod designs;
@@ -25,8 +26,11 @@ mod in_place;
 mod inspector;
 mod keys;
 mod layer;
+mod memo;
 mod notes;
 mod palette;
+mod paths;
+mod patterns;
 pub mod persistence;
 mod refused;
 mod requests;

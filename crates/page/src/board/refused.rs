@@ -1,6 +1,7 @@
 //! Explains why a design cannot run, using the names on the board, and suggests fixes.
 
 use super::compared::{Toast, Tone};
+use super::palette::NewPart;
 use super::run::has_users;
 use super::selection::Selected;
 use super::state::{Editor, designs};
@@ -98,7 +99,9 @@ impl Editor {
         match fix {
             Fix::Wire { from, to } => self.wire(props, &from, &to),
             Fix::Unwire { from, to } => self.unwire(props, &from, &to),
-            Fix::Add { kind, beside } => self.add(props, kind, Some(beside), None),
+            Fix::Add { kind, beside } => {
+                self.add(props, NewPart { kind, product: None, beside: Some(beside), at: None })
+            }
             Fix::QueryProxy(ref key) => self.draw(props, key, |drawing| {
                 fix.make(drawing).map(|()| text!("board.proxy-added").to_string())
             }),

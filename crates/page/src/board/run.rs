@@ -9,7 +9,7 @@ use crate::route::Route;
 use crate::shared::Shared;
 use faultline_board::Drawing;
 use faultline_scenario::document::parse_tree;
-use faultline_scenario::draft::as_on_board;
+use faultline_scenario::draft::{as_on_board, with_defaults};
 use faultline_scenario::equivalence::run_alike;
 use faultline_session::frame::Layout;
 use faultline_session::layout::lay_out;
@@ -21,6 +21,7 @@ impl Editor {
     /// Shows an edited scenario immediately and asks the worker to run it.
     pub(super) fn run(&mut self, props: &BoardEditor, draft: Value, what: String) {
         self.report_change(props, &draft, what);
+        self.wire_changes.clear();
         let scenario = text_of(&draft);
         self.awaited += 1;
         self.follows_other_tab = false;
@@ -98,14 +99,12 @@ impl Editor {
             running: written_out(&all.running.text),
             as_opened: written_out(&all.running.as_opened),
         });
-        design.change(Change::Drafted(as_on_board(
-            &parse_tree(&written_out(&all.running.kept)).unwrap_or_default(),
-        )));
+        design.change(Change::Drafted(kept_draft(all)));
         if design.draft != self.design.draft {
             persistence::keep(&self.home, &all.running.kept);
         }
         self.know(&all.send, design);
-        (self.toast, self.before, self.typing) = (None, None, None);
+        (self.toast, self.before, self.typing, self.new_wire) = (None, None, None, None);
         self.settle(all);
     }
 
@@ -123,10 +122,14 @@ impl Editor {
         let (running, as_opened) = (&all.running.text, &all.running.as_opened);
         let mut design = (*self.design).clone();
         design.change(Change::Opened { running: written_out(running), as_opened: written_out(as_opened) });
-        if !all.running.has_draft() || design.running_text == self.design.running_text {
+        if !all.running.has_draft() {
             return self.know(&all.send, design);
         }
-        let draft = as_on_board(&parse_tree(&written_out(&all.running.kept)).unwrap_or_default());
+        if design.running_text == self.design.running_text {
+            design.change(Change::Drafted(with_defaults(&design.draft)));
+            return self.know(&all.send, design);
+        }
+        let draft = kept_draft(all);
         if self.design.draft.is_null() {
             self.opened_draft = Some(draft.clone());
         }
@@ -137,6 +140,12 @@ impl Editor {
             self.run(&all.one(self.touched), draft, String::new());
         }
     }
+}
+
+/// Returns the scenario with all edits, including those that cannot run.
+fn kept_draft(all: &BoardEditors) -> Value {
+    let kept = start::written_out(&all.running.kept).unwrap_or_default();
+    with_defaults(&as_on_board(&parse_tree(&kept).unwrap_or_default()))
 }
 
 /// Returns whether a design has a source of traffic.

@@ -1,10 +1,14 @@
 //! The editor component: the drawing's state and the basic edits.
 
 use super::act::Act;
+use super::choices::Offered;
 use super::compared::{Baseline, Toast};
 use super::drag::Drag;
 use super::in_place::Typing;
 use super::layer::Layer;
+use super::memo::Memo;
+use super::palette::NewPart;
+use super::paths::Paths;
 use super::selection::Selected;
 use super::surface::Surface;
 use super::{BoardEditor, BoardEditors, Boards, persistence, scenario};
@@ -13,11 +17,12 @@ use crate::design::{self, Change, Design, SwitchId};
 use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::{gallery, instance, route};
+use faultline_board::conversion::Detour;
 use faultline_board::data::forget_lost_kinds;
 use faultline_board::replication::{RAFT_FOLLOWERS, add_raft_followers};
 use faultline_board::user_groups::{follow_drawing, scale_load_of};
 use faultline_board::wire::is_way_of_events;
-use faultline_board::{Drawing, Kind, Position};
+use faultline_board::{Drawing, Kind};
 use faultline_scenario::equivalence::run_alike;
 use faultline_session::frame::ClusterLayout;
 use faultline_texts::text;
@@ -48,6 +53,17 @@ pub struct Editor {
     pub too_early: Vec<Act>,
     pub selected: Selected,
     pub typing: Option<Typing>,
+    /// The wire that was drawn last, while its choices are shown.
+    pub new_wire: Option<(String, String)>,
+    /// A sentence for each wire that the last edit has changed besides.
+    pub wire_changes: Vec<String>,
+    pub offered: Memo<Offered>,
+    pub paths: Memo<Paths>,
+    /// Whether the list of what each request does is unfolded, and the title of the path whose steps are numbered.
+    pub shows_paths: bool,
+    pub shown_path: Option<String>,
+    /// The text in the palette's search field.
+    pub sought_part: String,
     /// CSS selector of the element to focus once it is rendered.
     pub to_focus: Option<String>,
     pub drag: Option<Drag>,
@@ -99,6 +115,13 @@ impl Component for Editor {
             too_early: Vec::new(),
             selected: Selected::Nothing,
             typing: None,
+            new_wire: None,
+            wire_changes: Vec::new(),
+            offered: Memo::new(),
+            paths: Memo::new(),
+            shows_paths: false,
+            shown_path: None,
+            sought_part: String::new(),
             to_focus: None,
             drag: None,
             has_dropped: false,
@@ -143,7 +166,7 @@ impl Component for Editor {
         }
         // After a new fault, clear the side panel so that the narration is visible.
         if all.faults_begun != old.faults_begun {
-            self.selected = Selected::Nothing;
+            (self.selected, self.new_wire) = (Selected::Nothing, None);
             self.toast.take_if(|toast| !toast.is_refusal());
         }
         self.is_edit_last &= all.interventions == old.interventions;
@@ -237,16 +260,22 @@ impl Editor {
     pub fn touch(&mut self, cluster: u8) -> bool {
         let is_another = self.touched != cluster;
         if is_another {
-            (self.touched, self.selected, self.typing) = (cluster, Selected::Nothing, None);
+            (self.touched, self.selected, self.typing, self.new_wire) =
+                (cluster, Selected::Nothing, None, None);
         }
         is_another
     }
 
     /// Puts a part on the board, and selects it.
-    pub fn add(&mut self, props: &BoardEditor, kind: Kind, beside: Option<String>, at: Option<Position>) {
+    pub fn add(&mut self, props: &BoardEditor, NewPart { kind, product, beside, at }: NewPart) {
         let (mut added, scenario) = (None, self.design.draft.clone());
         self.draw(props, "", |drawing| {
+            // The wires that a new part gets depend on what the others mean.
+            *drawing = drawing.with_stated_meanings();
             let new = drawing.add(kind, beside.as_deref(), at)?;
+            if let Some((product, system)) = &product {
+                drawing.make_product(&new.key, product, system.as_deref());
+            }
             drawing.fit(&new.key, &scenario);
             let what = text!("board.added", part = faultline_texts::name(&drawing.name(&new.key)));
             added = Some(new);
@@ -302,20 +331,14 @@ impl Editor {
     }
 
     pub(super) fn wire(&mut self, props: &BoardEditor, from: &str, to: &str) {
+        let detour = Detour::of(&self.drawing(props), from, to);
         self.draw(props, to, |drawing| {
             drawing.wire(from, to)?;
             let (is_read, from, to) =
-                (is_way_of_events(drawing, from, to), drawing.name(from), drawing.name(to));
-            Ok(if is_read {
-                text!(
-                    "board.wired-source",
-                    from = faultline_texts::name(&from),
-                    to = faultline_texts::name(&to)
-                )
-            } else {
-                text!("board.wired", from = faultline_texts::name(&from), to = faultline_texts::name(&to))
-            })
+                (is_way_of_events(drawing, from, to), drawing.shown_name(from), drawing.shown_name(to));
+            Ok(if is_read { text!("board.wired-source", from, to) } else { text!("board.wired", from, to) })
         });
+        self.toast.iter_mut().for_each(|toast| toast.detour.clone_from(&detour));
     }
 
     pub(super) fn unwire(&mut self, props: &BoardEditor, from: &str, to: &str) {
@@ -352,7 +375,7 @@ impl Editor {
                     *design = drawing.design().clone();
                     forget_lost_kinds(&self.design.draft, &mut draft);
                     faultline_board::regions::forget_lost_regions(&self.design.draft, &mut draft);
-                    if !matches!(self.home, route::Route::Challenge(_) | route::Route::Interview(_)) {
+                    if self.can_change_workload() {
                         follow_drawing(&self.design.draft, &mut draft, props.cluster.into());
                     }
                     // Traffic is edited on the users part. Reset it when the board is emptied, or hidden
@@ -370,15 +393,27 @@ impl Editor {
         }
     }
 
+    /// Returns whether edits may change the traffic. In challenges and interviews it is given.
+    pub(super) fn can_change_workload(&self) -> bool {
+        !matches!(self.home, route::Route::Challenge(_) | route::Route::Interview(_))
+    }
+
     /// Shows why an edit was rejected. Cancels the pending before-and-after comparison, which would overwrite
     /// the message.
-    fn refuse(&mut self, cluster: u8, at: &str, why: String) {
-        (self.before, self.toast_timer) = (None, None);
+    pub(super) fn refuse(&mut self, cluster: u8, at: &str, why: String) {
+        (self.before, self.toast_timer, self.wire_changes) = (None, None, Vec::new());
         self.toast = Some(Toast::refusal(cluster, at, why));
     }
 
+    /// Completes an edit of the draft scenario with the meanings of its wires, and reruns it.
+    pub fn apply(&mut self, props: &BoardEditor, mut draft: Value, what: String) {
+        let changes = self.settle_wires(props, &mut draft);
+        self.replace(props, draft, what);
+        self.wire_changes = changes;
+    }
+
     /// Replaces the draft scenario and reruns it, unless it is unchanged.
-    pub fn apply(&mut self, props: &BoardEditor, draft: Value, what: String) {
+    pub fn replace(&mut self, props: &BoardEditor, draft: Value, what: String) {
         if draft != *self.design.draft {
             self.run(props, draft, what);
         }

@@ -20,7 +20,7 @@ pub struct Props {
     pub change: Callback<Change>,
 }
 
-type Loaded = Result<Vec<Rc<System>>, String>;
+pub type Loaded = Result<Vec<Rc<System>>, String>;
 
 /// A collapsible list of the real systems that a part models, loaded when expanded.
 pub struct RealSystems(Loaded);
@@ -52,7 +52,7 @@ impl Component for RealSystems {
     }
 }
 
-async fn load(kind: &str) -> Loaded {
+pub async fn load(kind: &str) -> Loaded {
     let file = format!("static/systems/{kind}.json");
     let tree = parse_tree(&site::read(&file).await?).map_err(|error| format!("{file}: {error}"))?;
     read(&tree).map_err(|error| format!("{file}: {error}"))

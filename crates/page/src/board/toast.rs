@@ -4,15 +4,21 @@
 use super::BoardEditor;
 use super::act::Act;
 use super::compared::{Toast, Tone};
+use super::drag::touches;
 use super::state::Editor;
 use crate::app::Message;
 use crate::icon::icon;
 use crate::number;
 use crate::playground::marked;
+use faultline_board::PARTS_MAX;
+use faultline_board::layout::{Pair, Placed};
 use faultline_board::refusal::Fix;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use yew::prelude::*;
+
+/// The size of a message of two lines, in pixels.
+const TOAST: Pair = (736.0, 80.0);
 
 impl Editor {
     pub(super) fn words(&self, props: &BoardEditor) -> Html {
@@ -29,6 +35,22 @@ impl Editor {
                 }
             </>
         }
+    }
+
+    /// Returns whether a message hides less at the bottom of the board than at its top. The part that it is about,
+    /// or else the selected part, counts most.
+    fn is_better_below(&self, props: &BoardEditor, toast: &Toast) -> bool {
+        let (width, height) = self.size(props.cluster);
+        let hidden = |y: f32| -> usize {
+            let message = Placed { at: (width / 2.0, y), size: (TOAST.0.min(width), TOAST.1) };
+            let weight = |key: &str| if key == toast.at || self.selected.has(key) { PARTS_MAX } else { 1 };
+            self.boxes(props)
+                .iter()
+                .filter(|(_, place)| touches(place, &message))
+                .map(|(key, _)| weight(key))
+                .sum()
+        };
+        hidden(height - TOAST.1 / 2.0) < hidden(TOAST.1 / 2.0)
     }
 
     fn toast(&self, props: &BoardEditor, toast: &Toast) -> Html {
@@ -67,9 +89,16 @@ impl Editor {
         });
         let can_go_back =
             self.is_edit_last && matches!(toast.tone, Tone::Changed | Tone::Stuck | Tone::Unfinished);
+        let detour = toast.detour.clone().map(|detour| {
+            let words = detour.words(&drawing);
+            html! { <button onclick={act.reform(move |_| Act::TakeDetour(detour.clone()))}>{ words }</button> }
+        });
+        let changes = self.wire_changes.iter().filter(|_| self.is_edit_last);
         html! {
-            <div class={classes!("board-toast", (toast.is_refusal() && toast.tone != Tone::Unfinished).then_some("refusal"))}>
+            <div class={classes!("board-toast", self.is_better_below(props, toast).then_some("below"), (toast.is_refusal() && toast.tone != Tone::Unfinished).then_some("refusal"))}>
                 <p role={if toast.is_refusal() { "alert" } else { "status" }}>{ marked(&toast.words) }</p>
+                { for changes.map(|change| html! { <p class="board-changed" role="status">{ change.clone() }</p> }) }
+                { for detour }
                 { for setting }
                 { for toast.fixes.iter().map(fix) }
                 if can_go_back { <button class="plain" onclick={props.send.reform(|_| Message::Send(ToWorker::Undo))}>{ text!("board.take-back") }</button> }

@@ -31,55 +31,28 @@ impl Editor {
         let stated = drawing
             .said_on((from, to), "as")
             .and_then(|name| meanings_of((from, to), drawing).iter().find(|meaning| name == meaning.name()));
-        // A wire that closes a loop can only requeue.
-        let closes_loop = running == Some(Meaning::Requeues) && stated != Some(&Meaning::Requeues);
-        let meaning = stated.copied().filter(|_| !closes_loop).or(running);
-        let possible = if closes_loop { &[] } else { meanings_of((from, to), drawing) };
+        let meaning = stated.copied().or(running);
         // Offer the scope fields even for an idle wire, since narrowing it may let it run.
         let scoped = meaning.or(meanings_of((from, to), drawing).first().copied());
+        let ends = (from.to_string(), to.to_string());
+        let cut = self.act.reform(move |_: MouseEvent| Act::Cut(ends.0.clone(), ends.1.clone()));
         html! {
             <section key={format!("{from} {to}")} class="board-part" aria-label={title.clone()}>
                 <div class="section-head"><h3>{ title }</h3>{ self.closes() }</div>
-                { for meaning.map(|meaning| self.meaning((from, to), meaning, possible, drawing)) }
-                if meaning == Some(Meaning::Derives) { { self.fan_out((from, to), drawing) }{ self.derived_kind((from, to), drawing) } }
+                { self.choices((from, to), drawing) }
+                if meaning == Some(Meaning::Derives) { { self.fan_out((from, to), drawing) } }
                 if drawing.kind(to) == Some(Kind::Cache) && meaning.is_none_or(|meaning| meaning == Meaning::Caches) {
                     { self.caching((from, to), drawing) }
                 }
                 { for scoped.zip(drawing.kind(from)).map(|(meaning, kind)| self.scope((from, to), meaning, kind, drawing)) }
+                if meaning == Some(Meaning::Derives) { { self.derived_kind((from, to), drawing) } }
                 { self.data_of_wire(props, (from, to), drawing) }
                 <div class="board-ways">
+                    if running.is_some() || drawing.counts_views() { <button onclick={cut}>{ text!("board.cut-wire") }</button> }
                     { self.order(text!("board.remove-wire"), BoardCommand::Remove) }
                     { self.order(text!("board.settings-of", part = faultline_texts::name(&drawing.name(from))), BoardCommand::Settings(from.to_string())) }
                 </div>
             </section>
-        }
-    }
-
-    /// Renders what a connection between two components does, with a list of the alternatives.
-    fn meaning(
-        &self,
-        wire: (&str, &str),
-        chosen: Meaning,
-        possible: &'static [Meaning],
-        drawing: &Drawing,
-    ) -> Html {
-        let (from, to) = (wire.0.to_string(), wire.1.to_string());
-        let onchange = self.act.reform(move |event: Event| {
-            let name = event.target_unchecked_into::<HtmlSelectElement>().value();
-            Act::SetMeaning(
-                from.clone(),
-                to.clone(),
-                possible.iter().copied().find(|meaning| meaning.name() == name),
-            )
-        });
-        let option = |meaning: &Meaning| html! { <option value={meaning.name()} selected={*meaning == chosen}>{ meaning.words().0 }</option> };
-        html! {
-            <>
-                if possible.len() > 1 {
-                    <label class="board-field"><span>{ text!("board.meaning") }</span><select {onchange}>{ for possible.iter().map(option) }</select></label>
-                }
-                if possible != [Meaning::Asks] { <p class="hint">{ chosen.words_from(drawing.kind(wire.0)).1 }</p> }
-            </>
         }
     }
 
@@ -118,16 +91,12 @@ impl Editor {
             text: share.map(|share| format!("{} %", (share * 1e4).round() / 1e2)).unwrap_or_default(),
             done: self.act.reform(move |typed| Act::SetShare(from.clone(), to.clone(), typed)),
         };
-        // A wire that sends writes to a log or queue becomes a notification once it is limited to reads or to
-        // a share.
-        let can_notify =
-            meaning == Meaning::Instead && kind == Kind::Service && drawing.said_on(wire, "as").is_none();
         html! {
             <>
-                if meaning.takes_operations(kind) || can_notify {
+                if meaning.takes_operations(kind) {
                     <label class="board-field"><span>{ text!("board.operations") }</span><select {onchange}>{ for Operations::ALL.map(option) }</select></label>
                 }
-                if meaning.takes_share(kind) || can_notify {
+                if meaning.takes_share(kind) {
                     <label class="board-field"><span>{ text!("board.share") }</span>{ name_field(format!("share-{}-{}", wire.0, wire.1), field) }</label>
                 }
             </>

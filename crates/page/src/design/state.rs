@@ -102,7 +102,9 @@ impl Design {
                 section.into_iter().for_each(|section| system.set(section));
             }
             Change::Opened { running, as_opened } => self.opened(running, &as_opened),
-            Change::Drafted(draft) => self.draft = Rc::new(draft),
+            Change::Drafted(draft) => {
+                (self.scopes, self.draft) = (Rc::new(Scope::all(&draft)), Rc::new(draft))
+            }
             Change::Refused { field, problem } => self.refused(&field, &problem),
         }
         self.count();

@@ -1,13 +1,15 @@
 //! A freehand line across a picture, which splits the nodes into the two sides of a network partition.
 
 use super::curve::Point;
-use faultline_picture::Cards;
+use faultline_picture::{Cards, Wire, WireUse};
 use std::fmt::Write;
 
 /// Minimum length of a stroke, in pixels. Shorter strokes are treated as accidental.
 const LENGTH_MIN: f32 = 36.0;
 /// Maximum distance between a stroke's ends, in pixels, for it to count as a loop.
 const LOOP_GAP_MAX: f32 = 40.0;
+/// Maximum length of a stroke that cuts only the wire that it crosses, in pixels.
+const SHORT_MAX: f32 = 120.0;
 /// Maximum number of points stored for a stroke.
 const POINTS_MAX: usize = 400;
 
@@ -40,6 +42,18 @@ impl Stroke {
 
     fn length(&self) -> f32 {
         self.0.windows(2).map(|pair| pair[0].distance(pair[1])).sum()
+    }
+
+    /// Returns the indices of the two parts of the only drawn wire that a short stroke crosses.
+    pub fn crossed_wire(&self, picture: &Cards) -> Option<(usize, usize)> {
+        let is_crossed = |wire: &&Wire| {
+            let crosses = |own: &[Point]| {
+                wire.path.windows(2).any(|piece| cross(own[0], own[1], piece[0].into(), piece[1].into()))
+            };
+            matches!(wire.use_for, WireUse::Drawn { .. }) && self.0.windows(2).any(crosses)
+        };
+        let mut crossed = picture.wires.iter().filter(is_crossed);
+        Some(crossed.next()?.ends).filter(|_| crossed.next().is_none() && self.length() <= SHORT_MAX)
     }
 
     /// Returns the nodes on each side of the stroke, or `None` if it is too short or all nodes are on one

@@ -16,6 +16,7 @@ use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::view::{draw, draw_keyed};
 use faultline_picture::{Card, Cards, Form};
+use faultline_scenario::fault::Selector;
 use faultline_session::frame::{ClusterLayout, Layout};
 use faultline_texts::text;
 use std::rc::Rc;
@@ -296,7 +297,13 @@ impl Picture {
         else {
             return false;
         };
-        if let Some(sides) = stroke.sides(picture, cluster.nodes.len() as u16) {
+        if let Some(ends) = stroke.crossed_wire(picture) {
+            let side = |part: usize| Selector {
+                parts: vec![cluster.parts[part].key.clone()],
+                ..Selector::default()
+            };
+            props.send.emit(Message::CutBetween(<[usize; 2]>::from(ends).map(side)));
+        } else if let Some(sides) = stroke.sides(picture, cluster.nodes.len() as u16) {
             props.send.emit(Message::CutBetween(faultline_picture::drawn_sides(
                 &props.layout,
                 cluster,

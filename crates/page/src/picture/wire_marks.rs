@@ -57,7 +57,7 @@ impl WireMarks {
         let rate = now.map(|now| text!("board.a-second", count = brief(now.per_second)));
         let width = WIDTH_OF_TENFOLD * libm::log10f(now.map_or(0.0, |now| now.per_second) + 1.0);
         let label = wire.label.iter().flat_map(|label| {
-            label.lines.iter().chain(&rate).enumerate().map(|(row, line)| {
+            label.lines.iter().chain(rate.as_ref().filter(|_| label.has_rate)).enumerate().map(|(row, line)| {
                 let y = label.rect.y + Label::LINE_HEIGHT * (row as f32 + 0.8);
                 html! { <text x={label.rect.centre().0.to_string()} y={y.to_string()}>{ line.clone() }</text> }
             })

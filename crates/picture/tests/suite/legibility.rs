@@ -146,6 +146,24 @@ fn every_bundled_scenario_with_one_design_fits_a_laptop_without_panning() {
 }
 
 #[test]
+fn nearly_every_wire_of_a_bundled_design_shows_what_it_does() {
+    let (mut wires, mut bare) = (0, Vec::new());
+    for preset in PRESETS {
+        let layout = layout_of(preset.name);
+        for cluster in layout.clusters.iter().filter(|cluster| cluster.kind == "design") {
+            let picture = Cards::of(&layout, cluster, true, LAPTOP);
+            let drawn = &picture.wires[..cluster.wires.len()];
+            wires += drawn.len();
+            let is_bare = |wire: &&faultline_picture::Wire| {
+                wire.label.as_ref().is_none_or(|label| label.lines.is_empty())
+            };
+            bare.extend(drawn.iter().filter(is_bare).map(|wire| (preset.name, wire.ends)));
+        }
+    }
+    assert!(wires > 150 && bare.is_empty(), "of {wires}: {bare:?}");
+}
+
+#[test]
 fn every_figure_of_a_lesson_can_be_read() {
     let bundled =
         |name: &str| Ok(PRESETS.iter().find(|preset| preset.name == name).unwrap().scenario().unwrap());

@@ -22,6 +22,7 @@ mod known_failures;
 mod lanes;
 mod lost_writes;
 mod operations;
+mod paths;
 mod pbs;
 mod quorums;
 mod raft;

@@ -1,9 +1,17 @@
 //! Data flow through a design whose wires have their meanings.
+//!
+//! `graph.rs` says where each part sends what arrives at it, and `paths.rs` follows requests along that. The other
+//! modules answer what the graph needs to know: the routes among which a part chooses, the workers behind a log or
+//! queue, and the source of truth of each kind of data.
 
-mod active_parts;
+mod graph;
+mod paths;
 mod pipelines;
 mod routing;
 mod stores;
+
+pub use graph::{Hop, Reason, Traffic};
+pub use paths::{Flows, Gap, Path, Request, Step};
 
 use std::collections::BTreeSet;
 

@@ -107,10 +107,12 @@ impl Design {
     }
 
     /// Returns whether a users part sends reads, or writes, of a kind of data. Users send no operations that
-    /// their own wires exclude. With implicit kinds of data, they also send none that would reach a dead end.
+    /// their own wires exclude. Of implicit kinds of data, they also send none that would reach a dead end, and
+    /// neither such writes of rows that workers derive.
     pub fn sends(&self, users: usize, data: &str, is_write: bool) -> bool {
+        let is_derived = || is_write && self.wires.iter().any(|wire| wire.into.as_deref() == Some(data));
         self.asked(users, data, is_write).next().is_some()
-            && !(self.has_own_kinds() && self.stops_at(users, data, is_write).is_some())
+            && !((self.has_own_kinds() || is_derived()) && self.stops_at(users, data, is_write).is_some())
     }
 
     /// Returns a part that receives requests for a kind of data but has wires only for other kinds. Data that

@@ -278,6 +278,12 @@ impl Design {
 
     // Derived copies.
 
+    /// Returns whether a wire's `into` names the store that the wire leads to. That stands for the store's implicit
+    /// kind of data.
+    pub(crate) fn derives_into_own_rows(&self, wire: &Wire) -> bool {
+        wire.into.as_ref() == Some(&self.parts[wire.to].key)
+    }
+
     /// Returns whether a write (or an event that reports a read) is still the same write after it travels
     /// along a wire, rather than a new derived one.
     pub fn passes_writes(&self, wire: &Wire) -> bool {
@@ -296,34 +302,16 @@ impl Design {
 
     /// Returns the wires over which every write to a kind of data must reach a derived copy.
     pub fn copies_of<'d>(&'d self, data: &'d str) -> Vec<&'d Wire> {
-        let sends = |wire: &&Wire| {
-            self.carries(wire, data) && self.passes_writes(wire) && wire.meaning != Meaning::Caches
-        };
-        let further = |part: usize| -> Vec<usize> {
-            if self.kind_of(part).is_router() {
-                return self.routes(part, data, true);
-            }
-            let is_replaced = |wire: &Wire| wire.meaning.asks() && self.published_to(part, data).is_some();
-            // A derived write is not propagated further.
-            let wires = self.called_by(part).filter(sends).filter(|wire| {
-                !is_replaced(wire)
-                    && !matches!(wire.meaning, Meaning::Derives | Meaning::Replicates | Meaning::Invalidates)
-            });
-            wires
-                .map(|wire| wire.to)
-                .chain(self.readers(part).filter(|workers| {
-                    self.called_by(*workers).any(|wire| wire.to == part && self.carries(wire, data))
-                }))
-                .collect()
-        };
         let events = self.read_events(data);
-        let reached = closure(self.parts_of(Kind::Users).chain(events.iter().map(|wire| wire.to)), further);
-        let is_reached = |wire: &&Wire| reached.contains(&wire.from) || events.contains(wire);
+        let starts = self.parts_of(Kind::Users).chain(events.iter().map(|wire| wire.to));
+        let reached = self.written_from_parts(starts, data, |wire| wire.meaning != Meaning::Replicates);
+        let taken: Vec<&Wire> =
+            reached.into_iter().flat_map(|part| self.forwarding(part, data)).chain(events).collect();
         let is_copy = |wire: &&Wire| match wire.meaning {
             Meaning::Derives | Meaning::Replicates | Meaning::Indexes => true,
             Meaning::Writes => !self.is_writer(wire.from),
             _ => self.kind_of(wire.to).is_sink(),
         };
-        self.wires.iter().filter(is_reached).filter(sends).filter(is_copy).collect()
+        self.wires.iter().filter(|wire| taken.contains(wire)).filter(is_copy).collect()
     }
 }

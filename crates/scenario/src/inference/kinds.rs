@@ -37,7 +37,10 @@ impl Design {
     /// The shares are equal unless wires state them.
     pub(super) fn divide_data(&mut self) {
         if self.service().is_some()
-            || self.wires.iter().any(|wire| !wire.data.is_empty() || wire.into.is_some())
+            || self
+                .wires
+                .iter()
+                .any(|wire| !wire.data.is_empty() || wire.into.is_some() && !self.derives_into_own_rows(wire))
         {
             return;
         }
@@ -69,8 +72,16 @@ impl Design {
                 || self.called_by(wire.from).any(|other| {
                     other.meaning == Meaning::OwnData || other.meaning.asks() && other.on.is_some()
                 });
-            let reached =
+            let mut reached =
                 if divides && self.is_route(wire) { self.asked_first(wire.to, "") } else { BTreeSet::new() };
+            // The second store of a dual write gets the rows of the store that is read.
+            let is_second = self.kind_of(wire.from) == Kind::Service
+                && !wire.applies_to(false)
+                && !reached.is_empty()
+                && !ends.iter().any(|end| reached.iter().any(|other| self.are_peers(*end, *other)));
+            if is_second && let Some(first) = self.asked_next(wire.from, "").first() {
+                reached = self.asked_first(*first, "");
+            }
             let is_for_all = !reached.is_empty() && self.leads_to_searches(wire.to, "");
             let own = ends
                 .iter()

@@ -215,7 +215,7 @@ impl Design {
 
     /// Infers that an aggregator's first object store archives the raw events. If the sums have no other
     /// destination, that store gets them too.
-    fn to_archive(&self, wire: &Wire) -> Option<Meaning> {
+    pub(crate) fn to_archive(&self, wire: &Wire) -> Option<Meaning> {
         let mut stores =
             self.called_by(wire.from).filter(|other| self.kind_of(other.to) == Kind::ObjectStore);
         let takes_sums = |other: &Wire| {

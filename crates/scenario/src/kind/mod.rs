@@ -124,7 +124,7 @@ impl Kind {
     /// `db-2` becomes *Database 2*.
     pub fn name_of(self, key: &str, given: &str) -> String {
         if !given.is_empty() && given != key {
-            return given.to_string();
+            return given.trim_end().to_string();
         }
         let number = key.strip_prefix(self.key()).and_then(|rest| rest.strip_prefix('-'));
         number.map_or(self.title().to_string(), |number| format!("{} {number}", self.title()))

@@ -421,7 +421,16 @@ pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenar
         let mut asking = users
             .clone()
             .filter(|users| !design.has_own_kinds() || design.asked_for(*users, data).next().is_some());
-        if let Some(part) = asking.find_map(|users| design.dead_end(users, data, is_read)) {
+        // Users leave out only the writes of a plain workload, and not the steps of a request.
+        let is_written = !design.has_own_kinds() && asks_for(scenario, Act::Write, data);
+        let refused_step = |users: usize| {
+            design
+                .stops_at(users, data, true)
+                .filter(|_| is_written && design.asked(users, data, true).next().is_some())
+        };
+        if let Some(part) =
+            asking.find_map(|users| design.dead_end(users, data, is_read).or_else(|| refused_step(users)))
+        {
             let lacks = |is_write: bool| design.asked(part, data, is_write).next().is_none();
             let problem = match data {
                 _ if lacks(false) != lacks(true) && design.called_by(part).any(|wire| wire.on.is_some()) => {

@@ -21,6 +21,8 @@ mod traffic;
 mod transactions;
 mod wires;
 
+pub(crate) use wires::is_consistent;
+
 use super::design::{Content, Design};
 use super::error::{ScenarioError, translated};
 use super::fault::FaultSpec;

@@ -12,7 +12,7 @@ use faultline_texts::{separator, text};
 
 pub(super) fn check(index: usize, design: &Design, scenario: &Scenario) -> Checked {
     for (place, wire) in design.wires.iter().enumerate() {
-        if let Some(problem) = wrong_with(design, wire, scenario) {
+        if let Some(problem) = wrong_with(design, wire).or_else(|| wrong_kind(design, wire, scenario)) {
             let [from, to] = <[usize; 2]>::from(wire.drawn()).map(|end| &design.parts[end].key);
             return Err(ScenarioError::wrong(
                 format!("clusters[{index}].design.wires[{place}]"),
@@ -50,8 +50,13 @@ fn wrong_shares(design: &Design, part: usize, scenario: &Scenario) -> Option<Str
     (most > 1.0 + 1e-9).then(|| text!("refusal.shares", percent = format!("{:.0}", most * 100.0)))
 }
 
+/// Returns whether a wire's meaning is valid beside the other wires of its design.
+pub(crate) fn is_consistent(design: &Design, wire: &Wire) -> bool {
+    wrong_with(design, wire).is_none()
+}
+
 /// Returns why a wire is invalid, if it is. The text continues "leads from A to B, ".
-fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<String> {
+fn wrong_with(design: &Design, wire: &Wire) -> Option<String> {
     let (from, to) = (design.kind_of(wire.from), design.kind_of(wire.to));
     let (tail, head) = wire.drawn();
     let possible = meanings(design.kind_of(tail), design.kind_of(head));
@@ -161,7 +166,6 @@ fn wrong_with(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<Strin
         {
             text!("refusal.wire-ring")
         }
-        Meaning::Derives if let Some(data) = &wire.into => return wrong_kind(data, scenario),
         _ => return None,
     };
     Some(problem.to_string())
@@ -179,9 +183,11 @@ fn merges(design: &Design, part: usize) -> bool {
     matches!(&design.parts[part].content, Content::Ring(ring) if ring.versions != VersionsMode::LastWriteWins)
 }
 
-fn wrong_kind(data: &str, scenario: &Scenario) -> Option<String> {
-    let workload = &scenario.workload;
+/// Returns why the kind of data that a wire's derived rows belong to is invalid, if it is.
+fn wrong_kind(design: &Design, wire: &Wire, scenario: &Scenario) -> Option<String> {
+    let (workload, data) = (&scenario.workload, wire.into.as_deref()?);
     match workload.data.keys().position(|kind| kind == data) {
+        None if design.derives_into_own_rows(wire) => None,
         None => Some(text!("refusal.wire-unknown-data", data = crate::error::shortened(data))),
         Some(kind) if rows_by_kind(workload).of(kind).is_empty() => {
             Some(text!("refusal.wire-empty-data", data))

@@ -48,8 +48,7 @@ pub struct ClusterLayout {
     /// What each wire does, such as caching or notifying. `None` for a wire that is left out of the run, and
     /// in a counting service.
     pub wire_meanings: Vec<Option<Meaning>>,
-    /// For each wire, the operations and the share of requests that it is restricted to. Empty for an
-    /// unrestricted wire.
+    /// For each wire, the operations and the share of requests that take it. Empty if its meaning says all.
     #[serde(default)]
     pub wire_scopes: Vec<String>,
     /// The name of each region, with the indexes of its parts.

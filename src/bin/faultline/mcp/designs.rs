@@ -3,7 +3,7 @@
 
 use super::call::{CallContext, Outcome, Refusal};
 use super::tools::Tool;
-use crate::command_line::{input, scenarios, systems};
+use crate::command_line::{input, paths, scenarios, systems};
 use faultline::engine::SimTime;
 use faultline::scenario::design::{Design, draw};
 use faultline::scenario::document::{Step, at};
@@ -257,6 +257,21 @@ impl Tool for Import {
         answer["design"] = imported.scenario["clusters"][0]["design"].clone();
         (answer["guessed"], answer["left_out"]) = (imported.guessed.into(), imported.left_out.into());
         work.answer(answer)
+    }
+}
+
+/// Says what each request does in a design: its path, when a write is confirmed, and what follows later. It points out
+/// stale copies, writes without a store and idle parts. Use it to check that the wires mean what you intend.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Paths {
+    scenario: ScenarioArgument,
+}
+
+impl Tool for Paths {
+    fn call(self, work: &mut CallContext) -> Outcome {
+        let run = self.scenario.open(work)?;
+        work.answer(paths::as_text(&run.scenario, None))
     }
 }
 

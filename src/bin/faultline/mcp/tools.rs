@@ -23,6 +23,7 @@ const TOOLS: &[Entry] = &[
     entry::<designs::Read>("read_scenario"),
     entry::<designs::Make>("make_design"),
     entry::<designs::Import>("import_compose"),
+    entry::<designs::Paths>("get_paths"),
     entry::<runs::Run>("run_scenario"),
     entry::<runs::PlayScript>("run_script"),
     entry::<search::FindBreak>("find_break"),

@@ -1,0 +1,127 @@
+//! The palette's search: real products, and the roles by which people look for a kind of part.
+
+use super::drawing::Drawing;
+use super::kind::Kind;
+use faultline_scenario::systems::System;
+use faultline_texts::text;
+
+/// A real product that the palette offers.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Product {
+    pub name: &'static str,
+    pub kind: Kind,
+    /// The entry of `static/systems/` whose defaults the product brings. Empty for the defaults of its kind.
+    pub system: &'static str,
+    /// Whether only a relative of the product is simulated: `system`, or else the plain kind of part.
+    pub is_relative: bool,
+}
+
+const fn modelled(name: &'static str, kind: Kind, system: &'static str) -> Product {
+    Product { name, kind, system, is_relative: false }
+}
+
+const fn relative(name: &'static str, kind: Kind, system: &'static str) -> Product {
+    Product { name, kind, system, is_relative: true }
+}
+
+pub const PRODUCTS: [Product; 31] = [
+    modelled("PostgreSQL", Kind::Database, "PostgreSQL 17"),
+    modelled("MySQL", Kind::Database, "MySQL 8.4"),
+    modelled("Vitess", Kind::Database, "Vitess 20"),
+    relative("MariaDB", Kind::Database, "MySQL 8.4"),
+    relative("Aurora", Kind::Database, "MySQL 8.4"),
+    relative("MongoDB", Kind::Database, "MySQL 8.4"),
+    modelled("Cassandra", Kind::Ring, "Cassandra 5"),
+    modelled("ScyllaDB", Kind::Ring, "ScyllaDB"),
+    relative("DynamoDB", Kind::Ring, ""),
+    modelled("Redis", Kind::Cache, "Redis 8"),
+    modelled("Memcached", Kind::Cache, "Memcached"),
+    modelled("Kafka", Kind::EventLog, "Kafka 4"),
+    modelled("Redpanda", Kind::EventLog, "Redpanda"),
+    relative("Kinesis", Kind::EventLog, "Kafka 4"),
+    modelled("RabbitMQ", Kind::Queue, "RabbitMQ 4"),
+    modelled("SQS", Kind::Queue, "Amazon SQS"),
+    modelled("S3", Kind::ObjectStore, ""),
+    modelled("Elasticsearch", Kind::SearchIndex, "Elasticsearch 8"),
+    relative("OpenSearch", Kind::SearchIndex, "Elasticsearch 8"),
+    modelled("Stripe", Kind::ThirdParty, "Stripe"),
+    modelled("SES", Kind::ThirdParty, "Amazon SES"),
+    relative("Twilio", Kind::ThirdParty, ""),
+    modelled("nginx", Kind::LoadBalancer, "nginx"),
+    modelled("HAProxy", Kind::LoadBalancer, "HAProxy"),
+    relative("API gateway", Kind::Service, ""),
+    modelled("Tomcat", Kind::Service, "Tomcat 11"),
+    relative("Lambda", Kind::Service, ""),
+    modelled("CloudFront", Kind::Cdn, "CloudFront"),
+    relative("Sidekiq", Kind::Workers, ""),
+    relative("Celery", Kind::Workers, ""),
+    relative("Flink", Kind::Workers, ""),
+];
+
+impl Product {
+    /// Returns the line under the product's name: its kind of part, or the relative that stands in for it.
+    pub fn caption(&self) -> String {
+        match (self.is_relative, self.system) {
+            (false, _) => self.kind.title().to_string(),
+            (true, "") => text!("board.product.relative", relative = self.kind.title()),
+            (true, relative) => text!("board.product.relative", relative),
+        }
+    }
+}
+
+/// The words for the roles that a kind of part can play.
+fn roles(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Users => text!("board.roles.users"),
+        Kind::LoadBalancer => text!("board.roles.load-balancer"),
+        Kind::Service => text!("board.roles.service"),
+        Kind::Cache => text!("board.roles.cache"),
+        Kind::Database => text!("board.roles.database"),
+        Kind::Ring => text!("board.roles.ring"),
+        Kind::EventLog => text!("board.roles.event-log"),
+        Kind::Workers => text!("board.roles.workers"),
+        Kind::ObjectStore => text!("board.roles.object-store"),
+        Kind::Cdn => text!("board.roles.cdn"),
+        Kind::Queue => text!("board.roles.queue"),
+        Kind::SearchIndex => text!("board.roles.search-index"),
+        Kind::ThirdParty => text!("board.roles.third-party"),
+        Kind::Collectors | Kind::Readers => "",
+    }
+}
+
+/// Returns the products whose names fit a query, and the kinds of part whose titles, roles or further products do.
+/// An empty query finds every kind and no product.
+pub fn find(query: &str) -> (Vec<Product>, Vec<Kind>) {
+    let query = query.trim().to_lowercase();
+    let query = ["amazon ", "aws ", "apache "]
+        .iter()
+        .fold(query.as_str(), |query, maker| query.trim_start_matches(maker));
+    let fits = |words: &str| {
+        let words = words.to_lowercase();
+        let begins_word =
+            |(at, _): (usize, &str)| !words[..at].ends_with(|letter: char| letter.is_ascii_alphanumeric());
+        words.match_indices(query).any(begins_word)
+    };
+    let products =
+        Vec::from_iter(PRODUCTS.into_iter().filter(|product| !query.is_empty() && fits(product.name)));
+    let is_found = |kind: &Kind| {
+        let has_product = products.iter().any(|product| product.kind == *kind);
+        fits(kind.title())
+            || fits(roles(*kind))
+            || !has_product && kind.spec().products.iter().any(|name| fits(name))
+    };
+    let kinds = Kind::ALL.into_iter().filter(|kind| !kind.counts_views()).filter(is_found).collect();
+    (products, kinds)
+}
+
+impl Drawing {
+    /// Gives a part a product's name, and the defaults of the system that models it.
+    pub fn make_product(&mut self, key: &str, product: &Product, system: Option<&System>) {
+        for (path, value) in system.iter().flat_map(|system| &system.defaults) {
+            self.set(key, path, value.clone());
+        }
+        self.rename(key, product.name);
+        self.make_name_unique(key);
+    }
+}

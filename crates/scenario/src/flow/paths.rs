@@ -1,0 +1,393 @@
+//! The path of each kind of request through the flow graph, and the gaps that these paths show.
+
+use super::graph::{Hop, Reason, Traffic};
+use crate::design::{Content, Design, Wire};
+use crate::kind::Kind;
+use crate::meaning::Meaning;
+use crate::requests;
+use crate::schema::{GroupSection, RequestSection, Scenario, WorkloadSection};
+use faultline_workload::program::Verb;
+use faultline_workload::steps::Act;
+use std::collections::BTreeSet;
+
+/// What the requests of a scenario do in one design.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Flows {
+    /// The kinds of request that users send.
+    pub requests: Vec<Request>,
+    /// The parts that no request reaches.
+    pub idle: Vec<usize>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Request {
+    /// The request's name in the workload, or else `read` or `write`.
+    pub name: String,
+    /// Whether the workload names the request. Its paths are then its steps, and not alternatives.
+    pub is_named: bool,
+    pub paths: Vec<Path>,
+}
+
+/// The way of one read or write. Kinds of data that take the same way share a path.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Path {
+    pub is_write: bool,
+    /// The kinds of data. Implicit kinds have the key of their store, and the only kind has an empty name.
+    pub data: Vec<String>,
+    /// The hops before the answer in their order, and then those after it.
+    pub steps: Vec<Step>,
+    /// The parts that have a write when it is confirmed. Each entry is one of several possible outcomes.
+    pub holders: Vec<Vec<usize>>,
+    pub gaps: Vec<Gap>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Step {
+    pub from: usize,
+    pub to: usize,
+    /// The index of the wire in the design.
+    pub wire: usize,
+    pub reason: Reason,
+    pub traffic: Traffic,
+    /// Whether the step happens after the request was answered.
+    pub is_later: bool,
+}
+
+/// Something that a write leaves undone.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub enum Gap {
+    /// The write reaches no store.
+    NoStore,
+    /// The write has no source of truth, so no checker follows it.
+    Unchecked,
+    /// These parts answer reads of the data, and nothing tells them of a write.
+    NotUpdated(Vec<usize>),
+}
+
+impl Path {
+    /// Returns the parts that the path reaches, at once or later.
+    pub fn parts(&self) -> impl Iterator<Item = usize> + '_ {
+        self.steps.iter().map(|step| step.to)
+    }
+}
+
+impl Request {
+    pub fn parts(&self) -> BTreeSet<usize> {
+        self.paths.iter().flat_map(Path::parts).collect()
+    }
+}
+
+/// The number of different outcomes of a write that [`Path::holders`] lists.
+const OUTCOMES_MAX: usize = 8;
+
+/// A depth-first traversal of the flow graph.
+struct Walk<'d> {
+    design: &'d Design,
+    workload: &'d WorkloadSection,
+    seen: BTreeSet<(usize, &'d str, Traffic)>,
+    steps: Vec<Step>,
+    /// The hops that wait until the steps before them are complete, each with its sender and its data.
+    deferred: Vec<(usize, Hop<'d>, &'d str)>,
+}
+
+impl<'d> Walk<'d> {
+    fn visit(&mut self, part: usize, data: &'d str, traffic: Traffic, is_later: bool) {
+        if !self.seen.insert((part, data, traffic)) {
+            return;
+        }
+        for hop in self.design.hops(part, data, traffic) {
+            match hop.is_later && !is_later {
+                true => self.deferred.push((part, hop, data)),
+                false => self.take(part, hop, data, is_later),
+            }
+        }
+    }
+
+    fn take(&mut self, from: usize, hop: Hop<'d>, data: &'d str, is_later: bool) {
+        let wire = self.design.wires.iter().position(|wire| std::ptr::eq(wire, hop.wire)).unwrap_or_default();
+        let step = Step { from, to: hop.to, wire, reason: hop.reason, traffic: hop.traffic, is_later };
+        if !self.steps.contains(&step) {
+            self.steps.push(step);
+        }
+        for data in self.design.kinds_after(&hop, data, self.workload) {
+            self.visit(hop.to, data, hop.traffic, is_later);
+        }
+    }
+}
+
+/// What one part of users sends.
+struct Mix<'w> {
+    users: usize,
+    /// The groups that the users' clients belong to. `None` stands for the workload as a whole.
+    groups: Vec<Option<&'w GroupSection>>,
+}
+
+impl Mix<'_> {
+    fn has(&self, workload: &WorkloadSection, is_write: bool) -> bool {
+        let mut reads =
+            self.groups.iter().map(|group| group.and_then(|group| group.reads).unwrap_or(workload.reads));
+        reads.any(|reads| if is_write { reads < 1.0 } else { reads > 0.0 })
+    }
+
+    fn has_request(&self, name: &String) -> bool {
+        let mut groups = self.groups.iter();
+        groups
+            .any(|group| group.is_none_or(|group| group.requests.is_empty() || group.requests.contains(name)))
+    }
+}
+
+impl Design {
+    /// Returns the path of each kind of request that a scenario's users send.
+    pub fn flows(&self, scenario: &Scenario) -> Flows {
+        let workload = &scenario.workload;
+        let mixes = self.mixes(workload);
+        let mut requests: Vec<Request> = match workload.requests.is_empty() || scenario.script.is_some() {
+            true => Vec::from([false, true].map(|is_write| self.plain_request(scenario, &mixes, is_write))),
+            false => workload
+                .requests
+                .iter()
+                .map(|request| self.named_request(workload, &mixes, request))
+                .collect(),
+        };
+        let all: Vec<Path> = requests.iter().flat_map(|request| request.paths.clone()).collect();
+        for request in &mut requests {
+            request
+                .paths
+                .iter_mut()
+                .filter(|path| path.is_write)
+                .for_each(|path| path.gaps = self.gaps(path, &all));
+            request.paths = merged(std::mem::take(&mut request.paths));
+        }
+        requests.retain(|request| !request.paths.is_empty());
+        let is_idle = |part: &usize| {
+            self.kind_of(*part) != Kind::Users && all.iter().flat_map(Path::parts).all(|other| other != *part)
+        };
+        Flows { idle: (0..self.parts.len()).filter(is_idle).collect(), requests }
+    }
+
+    /// Returns the paths of all reads and writes that the wires accept, whatever users send.
+    pub(super) fn paths_of_any_workload(&self, workload: &WorkloadSection) -> Vec<Path> {
+        let users = Vec::from_iter(self.parts_of(Kind::Users));
+        let of_kind =
+            |data| [Traffic::Read, Traffic::Write].map(|traffic| self.path(workload, &users, data, traffic));
+        self.kinds(workload).flat_map(of_kind).flatten().collect()
+    }
+
+    /// Returns the users that never write, because all their groups only read.
+    pub(crate) fn users_that_only_read(&self, workload: &WorkloadSection) -> Vec<usize> {
+        let writes = |mix: &Mix| match workload.requests.is_empty() {
+            true => mix.has(workload, true),
+            false => workload.requests.iter().any(|(name, request)| {
+                mix.has_request(name)
+                    && accesses(request, workload).iter().any(|(_, traffic)| traffic.is_write())
+            }),
+        };
+        self.mixes(workload).iter().filter(|mix| !writes(mix)).map(|mix| mix.users).collect()
+    }
+
+    fn mixes<'w>(&self, workload: &'w WorkloadSection) -> Vec<Mix<'w>> {
+        let mix = |(users, clients): (usize, Vec<u32>)| {
+            let own = workload
+                .clients_of_groups()
+                .filter(|(.., all)| clients.iter().any(|client| all.contains(&(client - 1))));
+            let whole = (workload.groups.is_empty() && !clients.is_empty()).then_some(None);
+            Mix { users, groups: own.map(|(_, group, _)| Some(group)).chain(whole).collect() }
+        };
+        self.parts_of(Kind::Users).zip(self.clients(workload)).map(mix).collect()
+    }
+
+    fn plain_request(&self, scenario: &Scenario, mixes: &[Mix], is_write: bool) -> Request {
+        let workload = &scenario.workload;
+        // Users whose wires accept only one of the two send all their requests as that.
+        let is_only = |users: usize| self.kinds(workload).all(|data| !self.sends(users, data, !is_write));
+        // Probes read what was written.
+        let has_probes =
+            workload.probes.is_some() || self.service().is_some_and(|service| service.follow_every > 0);
+        let sends = |mix: &&Mix| {
+            scenario.script.is_some()
+                || has_probes && !is_write
+                || mix.has(workload, is_write)
+                || mix.has(workload, !is_write) && is_only(mix.users)
+        };
+        let users = Vec::from_iter(mixes.iter().filter(sends).map(|mix| mix.users));
+        let (name, traffic) = if is_write { ("write", Traffic::Write) } else { ("read", Traffic::Read) };
+        let paths = self.kinds(workload).filter_map(|data| self.path(workload, &users, data, traffic));
+        Request { name: name.to_string(), is_named: false, paths: paths.collect() }
+    }
+
+    fn named_request(
+        &self,
+        workload: &WorkloadSection,
+        mixes: &[Mix],
+        (name, request): (&String, &RequestSection),
+    ) -> Request {
+        let users = Vec::from_iter(mixes.iter().filter(|mix| mix.has_request(name)).map(|mix| mix.users));
+        let mut paths = Vec::new();
+        for (kind, traffic) in accesses(request, workload) {
+            let kinds =
+                self.kinds(workload).enumerate().filter(|(own, _)| *own == kind || self.has_own_kinds());
+            paths.extend(kinds.filter_map(|(_, data)| self.path(workload, &users, data, traffic)));
+        }
+        Request { name: name.clone(), is_named: true, paths }
+    }
+
+    /// Follows a read or write from some users. `None` if none of them sends it.
+    fn path(
+        &self,
+        workload: &WorkloadSection,
+        users: &[usize],
+        data: &str,
+        traffic: Traffic,
+    ) -> Option<Path> {
+        let mut walk =
+            Walk { design: self, workload, seen: BTreeSet::new(), steps: Vec::new(), deferred: Vec::new() };
+        let mut holders = Vec::new();
+        for users in users.iter().copied().filter(|users| self.sends(*users, data, traffic.is_write())) {
+            let first = walk.steps.len();
+            walk.visit(users, data, traffic, false);
+            walk.steps
+                .iter_mut()
+                .skip(first)
+                .take(first.min(1))
+                .for_each(|step| step.reason = Reason::Alternative);
+            if traffic.is_write() {
+                holders.extend(self.holders(users, data, &mut vec![None; self.parts.len()]));
+            }
+        }
+        for (from, hop, data) in std::mem::take(&mut walk.deferred) {
+            walk.take(from, hop, data, true);
+        }
+        let (is_write, data, steps) = (traffic.is_write(), vec![data.to_string()], walk.steps);
+        (!steps.is_empty()).then(|| Path {
+            is_write,
+            data,
+            steps,
+            holders: distinct(holders),
+            gaps: Vec::new(),
+        })
+    }
+
+    /// Returns the sets of parts that can have a write when `part` confirms it. `known` memoizes the answers.
+    fn holders(&self, part: usize, data: &str, known: &mut [Option<Vec<Vec<usize>>>]) -> Vec<Vec<usize>> {
+        if let Some(outcomes) = &known[part] {
+            return outcomes.clone();
+        }
+        let kind = self.kind_of(part);
+        let holds = self.is_store(part) || kind.is_channel() || kind.is_sink() || self.behind(part).is_some();
+        known[part] = Some(vec![Vec::from_iter(holds.then_some(part))]);
+        let (mut routed, mut told) = (Vec::new(), vec![Vec::from_iter(holds.then_some(part))]);
+        for hop in
+            self.hops(part, data, Traffic::Write).iter().filter(|hop| hop.traffic.is_write() && !hop.is_later)
+        {
+            let further = self.holders(hop.to, data, known);
+            match hop.reason {
+                Reason::Route | Reason::Alternative => routed.extend(further),
+                Reason::DualWrite => routed = combined(&routed, &further),
+                _ => told = combined(&told, &further),
+            }
+        }
+        known[part].insert(if routed.is_empty() { told } else { combined(&routed, &told) }).clone()
+    }
+
+    /// Returns the gaps of a write. `all` has every path of the design, each for one kind of data.
+    fn gaps(&self, write: &Path, all: &[Path]) -> Vec<Gap> {
+        if self.service().is_some() {
+            return Vec::new();
+        }
+        let mut gaps = Vec::new();
+        if !write.steps.iter().any(|step| step.traffic.is_write() && self.is_store(step.to)) {
+            gaps.push(Gap::NoStore);
+        } else if !self.is_judged(&write.data[0]) {
+            gaps.push(Gap::Unchecked);
+        }
+        let is_copy = |part: &usize| {
+            self.is_store(*part) || matches!(self.kind_of(*part), Kind::Cache | Kind::Cdn | Kind::SearchIndex)
+        };
+        let updates = |path: &Path, part: usize| {
+            // An index is searched for all kinds of data, and derived rows can be of any.
+            let is_of_row = |step: &Step| {
+                path.data == write.data || step.traffic == Traffic::Derived || self.kind_of(part).is_index()
+            };
+            path.steps.iter().any(|step| step.to == part && is_of_row(step) && self.is_update(step))
+        };
+        let reads =
+            all.iter().filter(|path| !path.is_write && path.data == write.data).flat_map(|path| &path.steps);
+        let answering = reads
+            .filter(|step| !step.is_later && !step.traffic.is_write() && step.reason != Reason::RateLimit);
+        let stale: BTreeSet<usize> = answering
+            .map(|step| step.to)
+            .filter(|part| is_copy(part) && !all.iter().any(|path| updates(path, *part)))
+            .collect();
+        gaps.extend((!stale.is_empty()).then(|| Gap::NotUpdated(stale.into_iter().collect())));
+        gaps
+    }
+
+    /// Returns whether a step brings a row to a part, or removes the part's old copy of it.
+    fn is_update(&self, step: &Step) -> bool {
+        let wire: &Wire = &self.wires[step.wire];
+        match &self.parts[step.to].content {
+            Content::Cdn(cdn) => wire.meaning == Meaning::Invalidates || cdn.purge && step.traffic.is_write(),
+            _ => step.traffic.is_write() || step.reason == Reason::CacheUpdate,
+        }
+    }
+}
+
+/// Returns the reads and writes of a request's steps, each with the index of its kind of data.
+fn accesses(request: &RequestSection, workload: &WorkloadSection) -> Vec<(usize, Traffic)> {
+    let Ok(Some(program)) = requests::program("", request, workload) else {
+        let steps = requests::steps("", request, workload).unwrap_or_default();
+        return steps
+            .iter()
+            .map(|step| (step.data, if step.act == Act::Read { Traffic::Read } else { Traffic::Write }))
+            .collect();
+    };
+    let (mut accesses, mut is_in_transaction) = (Vec::new(), false);
+    for instruction in &program.instructions {
+        is_in_transaction =
+            instruction.verb == Verb::Begin || is_in_transaction && instruction.verb != Verb::Commit;
+        let traffic = match instruction.verb {
+            Verb::Read if !is_in_transaction => Traffic::ProgramRead,
+            Verb::Read | Verb::ReadForUpdate => Traffic::LockedRead,
+            _ => Traffic::Write,
+        };
+        accesses.extend(instruction.row.map(|row| (row.data, traffic)));
+    }
+    accesses
+}
+
+/// Joins the paths that differ only in their kind of data.
+fn merged(paths: Vec<Path>) -> Vec<Path> {
+    let mut merged: Vec<Path> = Vec::new();
+    for path in paths {
+        match merged.iter_mut().find(|other| **other == Path { data: other.data.clone(), ..path.clone() }) {
+            Some(other) if other.data.contains(&path.data[0]) => {}
+            Some(other) => other.data.extend(path.data),
+            None => merged.push(path),
+        }
+    }
+    merged
+}
+
+/// Returns every outcome of `first` joined with every outcome of `second`.
+fn combined(first: &[Vec<usize>], second: &[Vec<usize>]) -> Vec<Vec<usize>> {
+    let joined = |one: &Vec<usize>, other: &Vec<usize>| {
+        one.iter().chain(other.iter().filter(|part| !one.contains(part))).copied().collect()
+    };
+    distinct(first.iter().flat_map(|one| second.iter().map(move |other| joined(one, other))).collect())
+}
+
+fn distinct(outcomes: Vec<Vec<usize>>) -> Vec<Vec<usize>> {
+    let is_first = |(place, outcome): &(usize, &Vec<usize>)| !outcomes[..*place].contains(outcome);
+    outcomes
+        .iter()
+        .enumerate()
+        .filter(is_first)
+        .map(|(_, outcome)| outcome.clone())
+        .take(OUTCOMES_MAX)
+        .collect()
+}
