@@ -46,6 +46,7 @@ mod ledger;
 pub mod loss;
 mod nodes;
 pub mod plan;
+mod purged;
 mod survey;
 pub mod views;
 

@@ -31,6 +31,13 @@ impl<'w> Observed<'w> {
     pub(crate) fn medium(self, node: NodeId) -> Medium<'w, Image> {
         if self.world.body(node).is_running() { Medium::Memory } else { self.disk(node) }
     }
+
+    /// Returns whether a node's table has a value or a tombstone for a row.
+    pub(crate) fn has_row(self, node: NodeId, key: KeyId) -> bool {
+        let mut is_there = false;
+        self.role(node).row(self.medium(node), key, &mut |held| is_there |= held.custody == Custody::Table);
+        is_there
+    }
 }
 
 #[derive(Clone, Copy)]

@@ -174,6 +174,12 @@ pub trait Holder {
     /// Visits the replicas of a row according to this node's view of the placement.
     fn replicas(&self, _key: KeyId, _visit: &mut dyn FnMut(NodeId)) {}
 
+    /// Returns whether a replica of a row answers its reads, according to this node's view of the placement.
+    /// A pending replica only receives writes.
+    fn is_read(&self, _key: KeyId, _replica: NodeId) -> bool {
+        true
+    }
+
     /// Returns whether the given node is a member of the store according to this node's view of the
     /// placement.
     fn has_member(&self, _node: NodeId) -> bool {

@@ -115,6 +115,12 @@ impl Book {
         }
     }
 
+    /// Returns the version of a row's newest write, if that is a delete whose tombstone a replica has purged.
+    #[inline]
+    pub fn purged_version(&self, key: KeyId) -> Option<u64> {
+        self.row(key)?.head().filter(|head| head.marks.has(Marks::PURGED)).map(|head| head.version)
+    }
+
     /// Compares a row's write history with what its stores now contain. Writes that are neither present nor
     /// superseded become possibly lost.
     pub fn examine(&mut self, home: &Home, key: KeyId, mut tables: Vec<Versioned>, incident: Incident) {

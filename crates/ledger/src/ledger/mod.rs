@@ -10,6 +10,7 @@ use crate::deposed::DeposedCommits;
 use crate::loss::{Loss, LossCause};
 use crate::nodes::{Authorities, Observed};
 use crate::plan::{Copying, DerivedCopy, Home, Order, Plan, place_of_feed};
+use crate::purged::Apart;
 use crate::survey::{Found, Survey};
 use faultline_engine::custody::Write;
 use faultline_engine::{NodeId, SimDuration, SimTime};
@@ -51,6 +52,7 @@ pub struct WriteLedger {
     delays: Vec<(usize, SimDuration)>,
     schedule: Schedule,
     deposed: DeposedCommits,
+    apart: Apart,
 }
 
 impl WriteLedger {
@@ -64,6 +66,7 @@ impl WriteLedger {
             delays: Vec::new(),
             schedule: Schedule::default(),
             deposed: DeposedCommits::default(),
+            apart: Apart::default(),
             plan: Rc::new(plan),
         }
     }

@@ -8,7 +8,7 @@ use crate::plan::{Copying, DerivedCopy, HolderSet, NodeLocation, Order, place_of
 use crate::survey::Survey;
 use faultline_engine::custody::{Release, Report, Write};
 use faultline_engine::{NodeId, SimTime};
-use faultline_workload::holding::{Custody, Holder};
+use faultline_workload::holding::Holder;
 use faultline_workload::operation::{DERIVED, KeyId};
 
 impl WriteLedger {
@@ -24,6 +24,9 @@ impl WriteLedger {
         for (node, report) in reports {
             self.handle_report(*node, *report, seen, &mut examined);
             self.pass_on_changes(now);
+        }
+        if !self.apart.is_empty() {
+            self.examine_reunited(seen);
         }
         self.schedule_doubts(now);
         self.survey_if_due(seen);
@@ -187,7 +190,10 @@ impl WriteLedger {
                 () if is_from_peer => self.sources.is_unsettled(key),
                 () if is_leader => {
                     self.sources.store(home, applied);
-                    self.authorities.is_misplaced(plan, seen, (store, node), key)
+                    // A hint or a stream can bring an older value to a replica that has purged the delete.
+                    home.order != Order::Applied
+                        && self.sources.purged_version(key).is_some_and(|deleted_at| applied.version < deleted_at)
+                        || self.authorities.is_misplaced(plan, seen, (store, node), key)
                 }
                 () if self.authorities.is_inherited(store, shard, node, applied.version) => {
                     self.sources.inherit(applied);
@@ -199,7 +205,7 @@ impl WriteLedger {
                 }
             };
             if is_unclear {
-                self.sources.examine(home, key, self.authorities.tables(plan, seen, home, key), moved);
+                self.apart.examine((&mut self.sources, home), (key, &[]), (plan, &self.authorities, seen), moved);
             }
             match self.deliveries.as_mut().filter(|_| home.stores.len() > 1 && is_leader) {
                 Some(deliveries) if write.id == original => {
@@ -295,7 +301,7 @@ impl WriteLedger {
         for key in self.written_rows() {
             for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
                 if has_rows && home.stores.contains(&seat.part) {
-                    book.examine(home, key, self.authorities.tables(&self.plan, seen, home, key), incident);
+                    self.apart.examine((book, home), (key, &[]), (&self.plan, &self.authorities, seen), incident);
                 }
                 book.discard(home, key, places, incident);
             }
@@ -307,24 +313,35 @@ impl WriteLedger {
     fn row_changed(&mut self, seat: NodeLocation, key: KeyId, incident: Incident, seen: Observed) {
         for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
             if home.stores.contains(&seat.part) {
-                book.examine(home, key, self.authorities.tables(&self.plan, seen, home, key), incident);
+                self.apart.examine((book, home), (key, &[]), (&self.plan, &self.authorities, seen), incident);
                 book.discard(home, key, seat.place, incident);
             }
         }
+    }
+
+    /// Examines the purged rows again if a replica with older values has come back.
+    fn examine_reunited(&mut self, seen: Observed) {
+        if let Some(node) = self.apart.take_reunited(seen) {
+            let incident = Incident { at: seen.world.now(), node, cause: LossCause::Resurrected };
+            for key in self.written_rows() {
+                for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
+                    if book.purged_version(key).is_some() {
+                        self.apart.examine((book, home), (key, &[]), (&self.plan, &self.authorities, seen), incident);
+                    }
+                }
+            }
+        }
+        self.pass_on_changes(seen.world.now());
     }
 
     fn purged(&mut self, key: KeyId, incident: Incident, seen: Observed) {
         let seat = self.plan.seats[incident.node.index()];
         for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
             if home.stores.contains(&seat.part) && book.is_deleted(key) {
-                let mut is_there = false;
-                seen.role(incident.node).row(seen.medium(incident.node), key, &mut |held| {
-                    is_there |= held.custody == Custody::Table;
-                });
-                if !is_there {
+                if !seen.has_row(incident.node, key) {
                     book.purge(key);
                 }
-                book.examine(home, key, self.authorities.tables(&self.plan, seen, home, key), incident);
+                self.apart.examine((book, home), (key, &[]), (&self.plan, &self.authorities, seen), incident);
             }
         }
     }

@@ -9,6 +9,7 @@ use crate::book::{Book, Pins};
 use crate::loss::{Incident, LossCause};
 use crate::nodes::{Authorities, Observed};
 use crate::plan::{Home, Order, Plan};
+use crate::purged::Apart;
 use crate::survey::{Found, Survey, unread_on_disks};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::holding::{Custody, Held, Holder, Span};
@@ -67,7 +68,7 @@ impl WriteLedger {
     /// Returns whether [`WriteLedger::observe`] has work to do even if no node has reported anything.
     #[inline]
     pub fn is_due(&self, now: SimTime) -> bool {
-        now >= self.schedule.due
+        now >= self.schedule.due || !self.apart.is_empty()
     }
 
     #[inline]
@@ -83,7 +84,7 @@ impl WriteLedger {
 
     #[inline]
     pub(super) fn survey_if_due(&mut self, seen: Observed) {
-        if self.is_due(seen.world.now()) {
+        if seen.world.now() >= self.schedule.due {
             self.settle_doubts(seen);
         }
         let added = self.sources.added + self.deliveries.as_ref().map_or(0, |deliveries| deliveries.added);
@@ -124,8 +125,8 @@ impl WriteLedger {
                 if let Some(node) = book.accounts.doubted.get(&key).copied() {
                     cost += book.row_len(key);
                     settle_row(
-                        book,
-                        home,
+                        (book, home),
+                        &mut self.apart,
                         (key, node),
                         (plan, &self.authorities, seen),
                         &survey,
@@ -196,8 +197,8 @@ impl WriteLedger {
 /// Decides which of a row's suspect writes are lost or safe, as far as the search of all nodes and messages
 /// allows.
 fn settle_row(
-    book: &mut Book,
-    home: &Home,
+    (book, home): (&mut Book, &Home),
+    apart: &mut Apart,
     (key, node): (KeyId, NodeId),
     (plan, authorities, seen): (&Plan, &Authorities, Observed),
     survey: &Survey,
@@ -218,14 +219,13 @@ fn settle_row(
     book.find_holders(home, key, &found);
     // Replicas apply what was in flight without a report. A write that only now turns out to be gone was overwritten there.
     let incident = Incident { at: seen.world.now(), node, cause: LossCause::Overwritten };
-    let mut states = authorities.tables(plan, seen, home, key);
     let is_hint = |found: &&Found| {
         home.order == Order::Timestamp
             && found.custody == Custody::Unapplied
             && found.place & home.places() != 0
     };
-    states.extend(survey.of_row(key).iter().filter(is_hint).map(|hint| hint.content));
-    book.examine(home, key, states, incident);
+    let hints: Vec<Versioned> = survey.of_row(key).iter().filter(is_hint).map(|hint| hint.content).collect();
+    apart.examine((book, home), (key, &hints), (plan, authorities, seen), incident);
     book.find_holders(home, key, &found);
     if !book.conclude(home, key, &found, can_return) {
         book.accounts.doubted.remove(&key);

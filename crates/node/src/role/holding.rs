@@ -114,6 +114,10 @@ impl Holder for Role {
         ask!(self, RUNNING, |holder, own| Holder::replicas(only(holder, own), key, visit))
     }
 
+    fn is_read(&self, key: KeyId, replica: NodeId) -> bool {
+        ask!(self, RUNNING, |holder, own| Holder::is_read(only(holder, own), key, replica))
+    }
+
     fn has_member(&self, node: NodeId) -> bool {
         ask!(self, RUNNING, |holder, own| Holder::has_member(only(holder, own), node))
     }

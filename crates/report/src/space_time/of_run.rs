@@ -331,7 +331,13 @@ fn sentence(run: &ClusterRun, tap: &Tap, violation: &Violation) -> String {
     let Some(first) = violation.witnesses.first() else { return String::new() };
     let second = violation.witnesses.get(1);
     let client = |witness: &Witness| witness.operation.client() + 1;
-    let written = |witness: &Witness| value_of(run, violation.key, witness.operation.0);
+    let is_delete = |witness: &Witness| {
+        tap.operations.iter().any(|own| own.id == witness.operation && own.kind == OperationKind::Delete)
+    };
+    let written = |witness: &Witness| match is_delete(witness) {
+        true => text!("space-time.deletion").to_string(),
+        false => value_of(run, violation.key, witness.operation.0),
+    };
     let at = |time: SimTime| seconds(time.0, 3);
     let key = run.blueprint().traffic.keys.name(violation.key);
     let (own, own_at) = (client(first), at(first.completed));
@@ -391,6 +397,7 @@ fn sentence(run: &ClusterRun, tap: &Tap, violation: &Violation) -> String {
         (Broken::SplitBrain, _) => {
             text!("space-time.split_brain", client = own, value = written(first), key, at = own_at)
         }
+        _ if is_delete(first) => text!("space-time.lost_delete", client = own, key, at = own_at),
         _ => text!("space-time.lost", client = own, value = written(first), key, at = own_at),
     }
 }

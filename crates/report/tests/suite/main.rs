@@ -24,6 +24,7 @@ mod lost_writes;
 mod operations;
 mod paths;
 mod pbs;
+mod purged_deletes;
 mod quorums;
 mod raft;
 mod resharding;

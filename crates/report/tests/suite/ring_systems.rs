@@ -221,6 +221,7 @@ fn hints_that_outlive_tombstones_bring_rows_back_unless_they_are_dropped() {
     let session = runs::pair("gossip_ring", workload, rings, faults, 9_000);
     let [kept, dropped] = reports(&session).map(|ring| ring.reads_of_deleted_rows);
     assert!(kept > 0 && dropped == 0, "{kept} reads of deleted rows, and {dropped} if old hints are dropped");
+    assert_eq!(reports(&session).map(|ring| ring.lost_acknowledged_writes > 0), [true, false]);
     assert_eq!(told(&session, "said.hints_expired"), [false, true]);
 }
 

@@ -103,6 +103,11 @@ impl Holder for RingNode {
         replicas.iter().for_each(|place| visit(self.settings.nodes[usize::from(*place)]));
     }
 
+    fn is_read(&self, key: KeyId, replica: NodeId) -> bool {
+        let readers = self.view.readers(self.settings.keys.token(key));
+        readers.iter().any(|place| self.settings.nodes[usize::from(*place)] == replica)
+    }
+
     fn has_member(&self, node: NodeId) -> bool {
         self.member(node).is_some_and(|place| self.view.is_member(place))
     }
