@@ -181,9 +181,9 @@ test("a wire is cut alone, by its button or by a short stroke", long, async () =
   await page.keyboard.press("Control+z");
   await page.locator(".wire.severed").waitFor({ state: "detached" });
 
+  const [one, other] = [await middle(partIn(page, "Service")), await middle(partIn(page, "Database"))];
   await page.getByRole("button", { name: /^Cut the network/ }).click();
   await button(page, "Draw a line instead").click();
-  const [one, other] = [await middle(partIn(page, "Service")), await middle(partIn(page, "Database"))];
   const x = (one.x + other.x) / 2;
   await drag(page, { x, y: one.y - 25 }, { x, y: one.y + 25 });
   await page.locator(".fault-list li", { hasText: /^(?!.*Users).*Service.*Database/ }).waitFor();

@@ -120,6 +120,17 @@ impl Drawing {
     /// Adds a part to the board, and wires it to the part `beside` if possible. On error, the drawing is
     /// unchanged.
     pub fn add(&mut self, kind: Kind, beside: Option<&str>, at: Option<Position>) -> Result<Added, String> {
+        self.add_prepared(kind, beside, at, |_, _| {})
+    }
+
+    /// Adds a part like [`Drawing::add`]. `prepare` gets its key, and sets it up before it is wired.
+    pub fn add_prepared(
+        &mut self,
+        kind: Kind,
+        beside: Option<&str>,
+        at: Option<Position>,
+        prepare: impl FnOnce(&mut Drawing, &str),
+    ) -> Result<Added, String> {
         if kind.counts_views() {
             return self.add_counting(kind, beside);
         }
@@ -127,6 +138,7 @@ impl Drawing {
             return Err(text!("board.has-its-own", part = kind.title()));
         }
         let key = self.put(kind, kind.at_first())?;
+        prepare(self, &key);
         let place = at.or_else(|| beside.and_then(|beside| self.place(beside)).map(|(x, y)| (x + BESIDE, y)));
         if let Some(place) = place {
             self.move_to(&key, place);

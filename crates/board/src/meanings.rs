@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 pub struct Settled {
     /// The ends of the wires that the edit added.
     pub new_wires: Vec<(String, String)>,
-    /// A sentence for each other wire whose meaning had to change.
+    /// A sentence for each other wire that the edit has removed, or whose meaning or requests it has changed.
     pub changes: Vec<String>,
 }
 
@@ -82,14 +82,22 @@ pub fn settle(before: &Value, after: &mut Value, cluster: usize, can_add_kinds: 
         Vec::from_iter(places.iter().map(|place| sensible[*place]).chain(added.iter().map(|_| false)));
     let wiring = wiring.adapted(&was_sensible, &pinned);
 
+    let carried = [old.carried(), wiring.carried()];
     let change = |wire: usize| {
         let (WireSection { from, to, .. }, before, now) =
             (kept[wire], old.choice(places[wire]), wiring.choice(wire));
         let [before, now] = [before, now].map(|choice| drawing.words_of((from, to), choice).0);
         let [from, to] = [from, to].map(|key| drawing.shown_name(key));
-        (before != now).then(|| text!("wiring.changed", from, to, before, now))
+        match before == now {
+            true => rerouted([&from, &to], carried[0][places[wire]], carried[1][wire]),
+            false => Some(text!("wiring.changed", from, to, before, now)),
+        }
     };
-    let changes = (0..kept.len()).filter(|wire| !pinned.contains(wire)).filter_map(change).collect();
+    let gone = old.wires().iter().filter(|wire| !added.is_empty() && place_in(&edited, wire).is_none());
+    let changes = gone
+        .filter_map(|wire| removed(&drawing, wire, &added))
+        .chain((0..kept.len()).filter(|wire| !pinned.contains(wire)).filter_map(change))
+        .collect();
     let has_moved = |wire: usize| {
         places.get(wire).is_none_or(|place| rank(&old.wires()[*place]) != rank(&wiring.wires()[wire]))
     };
@@ -97,6 +105,36 @@ pub fn settle(before: &Value, after: &mut Value, cluster: usize, can_add_kinds: 
     after["clusters"][cluster]["design"] = drawing.design().clone();
     claim_kinds(after, cluster, can_add_kinds);
     Settled { new_wires: added.iter().map(|wire| (wire.from.clone(), wire.to.clone())).collect(), changes }
+}
+
+/// Describes a wire that was removed for the sake of the `added` wires. `None` if one of its ends is gone too.
+fn removed(
+    drawing: &Drawing,
+    WireSection { from, to, .. }: &WireSection,
+    added: &[&WireSection],
+) -> Option<String> {
+    drawing.kind(from).and(drawing.kind(to))?;
+    let leads_on = |part: &String| added.iter().any(|wire| wire.from == *part && wire.to == *to);
+    let between = added.iter().find(|wire| wire.from == *from && leads_on(&wire.to));
+    let [from, to] = [from, to].map(|key| drawing.shown_name(key));
+    Some(match between {
+        Some(wire) => text!("wiring.between", part = drawing.shown_name(&wire.to), from, to),
+        None => text!("wiring.removed", from, to),
+    })
+}
+
+/// Describes a wire that has kept its meaning, if its caller now sends reads or writes another way.
+fn rerouted([from, to]: [&str; 2], before: [Option<bool>; 2], now: [Option<bool>; 2]) -> Option<String> {
+    let differs = |(before, now): (&Option<bool>, Option<bool>)| {
+        before.zip(now).is_some_and(|(one, other)| one != other)
+    };
+    (before.contains(&Some(true)) && before.iter().zip(now).any(differs)).then(|| {
+        match now.map(|carries| carries == Some(true)) {
+            [true, true] => text!("wiring.carries-both", from, to),
+            [false, false] => text!("wiring.carries-nothing", from, to),
+            [_, is_write] => text!("wiring.carries-one", from, to, is_write),
+        }
+    })
 }
 
 /// The position of a wire in the file. A part calls its stores before it tells anybody else.

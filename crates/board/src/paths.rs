@@ -1,7 +1,8 @@
 //! Puts the paths of requests into words, for the page, the command line and assistants.
 
-use faultline_scenario::design::Design;
-use faultline_scenario::flow::{Flows, Gap, Path, Reason, Request, Step};
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::flow::{Flows, Gap, Path, Reason, Request, Step, Traffic};
+use faultline_scenario::schema::ReadFrom;
 use faultline_texts::{separator, text};
 
 /// One sentence about consecutive steps of a path.
@@ -36,7 +37,14 @@ impl<'d> PathWords<'d> {
             }
             data => text!("paths.title.data", is_write, data = data.join(separator())),
         };
-        if request.is_named { text!("paths.title.named", request = request.name, what) } else { what }
+        let step = request.paths.iter().position(|own| std::ptr::eq(own, path)).unwrap_or_default() + 1;
+        match request.paths.len() {
+            _ if !request.is_named => what,
+            steps if steps > 1 && !self.design.has_own_kinds() => {
+                text!("paths.title.step", request = request.name, step, steps, what)
+            }
+            _ => text!("paths.title.named", request = request.name, what),
+        }
     }
 
     /// Returns the sentences of a path: its steps, when a write is confirmed, and what follows later.
@@ -62,8 +70,16 @@ impl<'d> PathWords<'d> {
     }
 
     fn sentence(&self, steps: &[Step], is_first: bool, is_first_later: bool) -> String {
-        let parts = std::iter::once(steps[0].from).chain(steps.iter().map(|step| step.to));
-        let chain = Vec::from_iter(parts.map(|part| self.names[part].as_str())).join(" → ");
+        let target = |step: &Step| match &self.design.parts[step.to].content {
+            Content::Database(sql)
+                if step.traffic == Traffic::Read && sql.replicas > 0 && sql.reads != ReadFrom::Primary =>
+            {
+                text!("paths.replica", part = self.names[step.to])
+            }
+            _ => self.names[step.to].clone(),
+        };
+        let parts = std::iter::once(self.names[steps[0].from].clone()).chain(steps.iter().map(target));
+        let chain = Vec::from_iter(parts).join(" → ");
         let sentence = match steps[0].reason {
             _ if is_first => chain,
             Reason::CacheUpdate if is_first_later => text!("paths.later-cache-update", chain),
@@ -104,6 +120,7 @@ impl<'d> PathWords<'d> {
             Gap::NotUpdated(parts) => {
                 text!("paths.gap.not-updated", parts = self.list(parts.iter().copied()), count = parts.len())
             }
+            Gap::AnnouncedTwice(part) => text!("paths.gap.twice", part = self.names[*part]),
             Gap::NoStore => text!("paths.gap.no-store").to_string(),
             _ => text!("paths.gap.unchecked").to_string(),
         };

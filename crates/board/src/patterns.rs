@@ -118,14 +118,27 @@ impl Pattern {
             }
             Pattern::SearchIndex => search_index(&mut drawing, &site, &store)?,
             Pattern::Outbox => {
+                let was_notified = site.called(&drawing, Kind::is_channel);
                 let channel = outbox(&mut drawing, &site, &store)?;
                 scenario["clusters"][cluster]["design"] = drawing.design().clone();
                 let has_table = outbox_table(scenario, &drawing, can_change_workload);
                 if has_table {
                     name_data(scenario, cluster, (&store, &channel), OUTBOX);
                 }
+                let others = site.called(&drawing, |kind| kind.is_store() || kind == Kind::ObjectStore);
+                let other = others.iter().find(|(service, other)| {
+                    *other != store && was_notified.contains(&(service.clone(), channel.clone()))
+                });
                 let [database, channel] = [&store, &channel].map(|key| drawing.shown_name(key));
                 return Ok(match has_table {
+                    _ if let Some((_, other)) = other => {
+                        text!(
+                            "board.pattern.outbox.only",
+                            database,
+                            channel,
+                            other = drawing.shown_name(other)
+                        )
+                    }
                     true => text!("board.pattern.outbox.done", database, channel),
                     false => text!("board.pattern.outbox.capture", database, channel),
                 });

@@ -25,7 +25,7 @@ const fn relative(name: &'static str, kind: Kind, system: &'static str) -> Produ
     Product { name, kind, system, is_relative: true }
 }
 
-pub const PRODUCTS: [Product; 31] = [
+pub const PRODUCTS: [Product; 34] = [
     modelled("PostgreSQL", Kind::Database, "PostgreSQL 17"),
     modelled("MySQL", Kind::Database, "MySQL 8.4"),
     modelled("Vitess", Kind::Database, "Vitess 20"),
@@ -42,7 +42,9 @@ pub const PRODUCTS: [Product; 31] = [
     relative("Kinesis", Kind::EventLog, "Kafka 4"),
     modelled("RabbitMQ", Kind::Queue, "RabbitMQ 4"),
     modelled("SQS", Kind::Queue, "Amazon SQS"),
+    relative("Gearman", Kind::Queue, ""),
     modelled("S3", Kind::ObjectStore, ""),
+    relative("Swift", Kind::ObjectStore, ""),
     modelled("Elasticsearch", Kind::SearchIndex, "Elasticsearch 8"),
     relative("OpenSearch", Kind::SearchIndex, "Elasticsearch 8"),
     modelled("Stripe", Kind::ThirdParty, "Stripe"),
@@ -54,6 +56,7 @@ pub const PRODUCTS: [Product; 31] = [
     modelled("Tomcat", Kind::Service, "Tomcat 11"),
     relative("Lambda", Kind::Service, ""),
     modelled("CloudFront", Kind::Cdn, "CloudFront"),
+    relative("Varnish", Kind::Cdn, ""),
     relative("Sidekiq", Kind::Workers, ""),
     relative("Celery", Kind::Workers, ""),
     relative("Flink", Kind::Workers, ""),

@@ -230,9 +230,7 @@ fn first_clients(scenario: &Scenario) -> Vec<Label> {
 
 /// Whether every design aggregates all of the users' writes into sums.
 pub fn has_only_sums(scenario: &Scenario) -> bool {
-    let adds_up =
-        |design: Design| design.kinds(&scenario.workload).all(|data| design.aggregator_of(data).is_some());
-    scenario.counts_views() || scenario.clusters.iter().map(Design::of).all(adds_up)
+    scenario.clusters.iter().all(|cluster| Design::of(cluster).has_only_sums(&scenario.workload))
 }
 
 /// Converts the user's commands of a run into scheduled faults.

@@ -83,6 +83,7 @@ fn readers(
 /// Returns whether two nodes run, and a message can pass between them in at least one direction.
 fn are_in_touch(seen: Observed, one: NodeId, other: NodeId) -> bool {
     let runs = |node: NodeId| seen.world.body(node).is_running() && !seen.world.body(node).is_paused();
-    let is_cut = |from: NodeId, to: NodeId| seen.world.active_faults().iter().any(|fault| fault.kind.cuts(from, to));
+    let is_cut =
+        |from: NodeId, to: NodeId| seen.world.active_faults().iter().any(|fault| fault.kind.cuts(from, to));
     runs(one) && runs(other) && !(is_cut(one, other) && is_cut(other, one))
 }

@@ -17,7 +17,7 @@ use faultline_texts::text;
 /// changes.
 const RATE: &str = "0,000/s";
 /// The widths at which a wire's label is wrapped, in pixels, in the order in which they are tried.
-const WRAPS: [f32; 3] = [84.0, 170.0, 40.0];
+const WRAPS: [f32; 3] = [96.0, 170.0, 40.0];
 /// The distances from its wire at which a label is tried, in pixels. Between two close cards, it has to move past
 /// their corners.
 const DISTANCES: [f32; 5] = [4.0, 11.0, 20.0, 30.0, 42.0];
@@ -50,6 +50,7 @@ impl Label {
             // The requests that take the wire say more.
             (None | Some(Meaning::Asks), ..) => "",
             (Some(Meaning::OwnData), ..) if !cluster.wire_data[wire].is_empty() => "",
+            (Some(Meaning::Stores), ..) if !cluster.wire_scopes[wire].is_empty() => "",
             (Some(does), ..) => does.words().0,
         };
         [meaning, &cluster.wire_scopes[wire], &cluster.wire_data[wire]]

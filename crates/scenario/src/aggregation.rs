@@ -6,7 +6,7 @@ pub use crate::drawn_defaults::section_adds_up;
 use crate::flow::closure;
 use crate::kind::Kind;
 use crate::meaning::Meaning;
-use crate::schema::{ClusterSection, PartSection, Scenario, Stored, WorkersSection};
+use crate::schema::{ClusterSection, PartSection, Scenario, Stored, WorkersSection, WorkloadSection};
 use crate::service_schema::WorkersTask;
 use faultline_engine::SimDuration;
 use faultline_workload::sums::SumTable;
@@ -132,6 +132,11 @@ impl Design {
         self.aggregators().next()?;
         let mut workers = self.publishers(data).flat_map(|(_, channel)| self.pipeline(channel, data));
         workers.find(|workers| self.adds_up(*workers))
+    }
+
+    /// Returns whether users' writes to all kinds of data are stored as sums, so that they read no rows.
+    pub fn has_only_sums(&self, workload: &WorkloadSection) -> bool {
+        self.service().is_some() || self.kinds(workload).all(|data| self.aggregator_of(data).is_some())
     }
 
     /// Returns whether writes to a kind of data are the input events of the aggregator whose sums are

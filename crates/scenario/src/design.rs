@@ -78,6 +78,8 @@ pub struct Wire {
     /// Whether the wire's meaning is final and must not be inferred: the file, the arrow's direction or a
     /// correction (such as for a loop) has decided it.
     pub(super) is_fixed: bool,
+    /// Whether the caller's settings leave the wire without traffic.
+    pub(super) is_unused: bool,
 }
 
 impl Wire {
@@ -154,6 +156,7 @@ impl Design {
                 share,
                 is_reversed,
                 is_fixed: is_reversed || meaning.is_some(),
+                is_unused: false,
             })
         });
         let mut design = Design {

@@ -1,8 +1,8 @@
 //! The meanings of wires. A wire's default meaning depends on the two parts that it joins, and on their other
 //! wires.
 //!
-//! **To add a meaning of a wire.** Add its variant, and list it in `kind/table.rs`; `inference/`
-//! decides when a plain wire takes it. `flow/graph.rs` follows data along it, and
+//! **To add a meaning of a wire.** Add its variant, and list it in `kind/table.rs`; `wiring/`
+//! says when the board offers it. `inference/` is frozen, so that old files keep their meaning. `flow/graph.rs` follows data along it, and
 //! `crates/cluster/src/building/front_settings.rs` or `consumer_settings.rs` configures the nodes. Test:
 //! `crates/report/tests/suite/architectures.rs`.
 

@@ -86,9 +86,11 @@ pub fn lay_out(cluster: &mut ClusterLayout, drawing: &Drawing) {
     };
     let drawn = drawing.wires().into_iter().filter(|(from, to)| place(from).and(place(to)).is_some());
     let as_run = |wire| {
-        ran(wire).map_or((None, String::new()), |place| {
-            (cluster.wire_meanings[place], cluster.wire_scopes[place].clone())
-        })
+        let stated = drawing.said_on(wire, "as").and_then(|name| serde_json::from_value(name.clone()).ok());
+        match ran(wire).filter(|place| stated.is_none() || stated == cluster.wire_meanings[*place]) {
+            Some(place) => (cluster.wire_meanings[place], cluster.wire_scopes[place].clone()),
+            None => (stated, String::new()),
+        }
     };
     let (meanings, scopes) = drawn.map(as_run).unzip();
     let regions = drawing
@@ -129,11 +131,7 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
             .iter()
             .map(|wire| if design.has_own_kinds() { String::new() } else { wire.data().join(separator()) })
             .collect(),
-        wire_meanings: design
-            .wires
-            .iter()
-            .map(|wire| Some(wire.meaning).filter(|_| design.service().is_none()))
-            .collect(),
+        wire_meanings: design.wires.iter().map(|wire| Some(wire.meaning)).collect(),
         wire_scopes: wire_scopes(design, session.scenario()),
         regions: design
             .regions
@@ -249,7 +247,7 @@ fn ring_keys(blueprint: &Blueprint) -> Vec<(String, f32)> {
         rings.clone().next().is_some() && rings.clone().all(|(ring, _)| blueprint.records.stores(ring, *key))
     };
     let popular = (0..keys.drawn().min(RING_KEYS_MAX) as u32)
-        .filter(|key| blueprint.service.is_none() && is_of_rings(key));
+        .filter(|key| !blueprint.is_summed(*key) && is_of_rings(key));
     popular.map(|key| (keys.name(key), ((keys.token(key) as u64 ^ 1 << 63) as f64 / WHOLE) as f32)).collect()
 }
 
@@ -285,7 +283,9 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
     let assists = |seat: &NodeSlot| {
         matches!(
             (design.kind_of(seat.part.into()), seat.post),
-            (Kind::Workers, NodeRole::ObjectStore) | (Kind::EventLog, NodeRole::Service(_))
+            (Kind::Workers, NodeRole::ObjectStore)
+                | (Kind::EventLog, NodeRole::Service(_))
+                | (Kind::Database, NodeRole::Connector)
         )
     };
     let of_part = |part: usize| {

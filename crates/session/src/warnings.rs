@@ -58,7 +58,8 @@ pub fn warnings(session: &Session) -> Vec<String> {
         } else if directories().all(|directory| directory.is_order_to_nobody(fault)) {
             let is_of_raft = matches!(fault, FaultSpec::RemoveVoter { .. });
             let mut designs = session.clusters().iter().map(|run| &run.blueprint().design);
-            let has_raft = !is_of_raft && designs.any(|design| design.databases().any(|(_, sql)| sql.has_raft()));
+            let has_raft =
+                !is_of_raft && designs.any(|design| design.databases().any(|(_, sql)| sql.has_raft()));
             warnings.push(text!("said.useless_fault.order", fault = fault.describe(), is_of_raft, has_raft));
         }
         let mut designs = session.clusters().iter().map(|run| &run.blueprint().design);

@@ -16,6 +16,11 @@ pub(crate) fn wire_scopes(design: &Design, scenario: &Scenario) -> Vec<String> {
             Meaning::Asks => {
                 Some(carried(design, &Vec::from_iter(steps.clone().filter(|step| step.wire == place))))
             }
+            // The wire's rate includes the rows that are put into the cache, and those that are evicted.
+            Meaning::Caches => Some(text!("wire.carries.fills")),
+            Meaning::Consults if steps.clone().all(|step| step.wire != place) => {
+                Some(text!("wire.carries.nothing"))
+            }
             Meaning::Notifies => wire.on.filter(|on| *on != Operations::Writes).map(Operations::words),
             _ => wire.on.filter(|on| *on != Operations::Both).map(Operations::words),
         };

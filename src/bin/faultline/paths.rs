@@ -6,7 +6,7 @@ use super::{input, output};
 use clap::Args;
 use faultline::board::paths::PathWords;
 use faultline::scenario::Scenario;
-use faultline::scenario::design::Design;
+use faultline::scenario::design::{Design, Part};
 use faultline::scenario::flow::{Path, Request, Step};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -54,7 +54,9 @@ fn designs(scenario: &Scenario, only: Option<usize>) -> impl Iterator<Item = Des
 pub fn as_text(scenario: &Scenario, only: Option<usize>) -> String {
     let mut out = String::new();
     for design in designs(scenario, only) {
-        let (flows, words) = (design.flows(scenario), PathWords::new(&design, str::to_string));
+        let name =
+            |key: &str| design.parts.iter().find(|part| part.key == key).map_or(key, Part::name).to_string();
+        let (flows, words) = (design.flows(scenario), PathWords::new(&design, name));
         let _ = writeln!(out, "{}{}", if out.is_empty() { "" } else { "\n" }, design.name);
         for (request, path) in
             flows.requests.iter().flat_map(|request| request.paths.iter().map(move |path| (request, path)))
@@ -78,7 +80,7 @@ fn as_json(scenario: &Scenario, only: Option<usize>) -> Value {
         let key = |part: usize| design.parts[part].key.as_str();
         let keys = |parts: &[usize]| Vec::from_iter(parts.iter().copied().map(key));
         let step = |step: &Step| {
-            let does = design.service().is_none().then(|| design.wires[step.wire].meaning);
+            let does = design.wires[step.wire].meaning;
             json!({"from": key(step.from), "to": key(step.to), "as": does, "later": step.is_later})
         };
         let path = |request: &Request, path: &Path| {

@@ -4,6 +4,7 @@ use crate::sheet::{Sheet, paths};
 use faultline_board::Kind;
 use faultline_board::data::name_data;
 use faultline_board::paths::PathWords;
+use faultline_board::patterns::Pattern;
 use faultline_scenario::flow::Gap;
 use serde_json::{Value, json};
 
@@ -193,4 +194,47 @@ fn the_same_wires_and_choices_in_another_order_give_the_same_paths() {
             assert_eq!(sheet.flows().1, first.flows().1, "{wires:?}: {}", sheet.scenario["clusters"][0]);
         }
     }
+}
+
+#[test]
+fn the_board_says_when_a_new_wire_takes_requests_from_an_old_one() {
+    let parts = "people=users app=service db=database log=event_log w=workers view=ring";
+    let mut sheet = Sheet::of(parts, "people>app app>db db>log log>w w>view");
+    assert_eq!(sheet.wire("app", "view"), ["The wire Service → Database now carries only writes."]);
+    assert_eq!(
+        sheet.edit(|drawing| drawing.unwire("app", "view")),
+        ["The wire Service → Database now carries reads and writes."]
+    );
+    assert_eq!(sheet.add(Kind::Cdn, "people"), ["CDN now stands between Users and Service."]);
+}
+
+#[test]
+fn an_outbox_says_which_wire_it_removes_and_which_writes_it_leaves_out() {
+    let parts = "people=users app=service db=database files=object_store q=queue w=workers mail=third_party";
+    let mut sheet = Sheet::of(parts, "people>app app>db app>files app>q q>w w>mail");
+    let mut said = String::new();
+    let changes = sheet.change(|scenario| said = Pattern::Outbox.add(scenario, 0, "db", true).unwrap());
+    assert_eq!(changes, ["This removed the wire Service → Queue."]);
+    assert!(said.ends_with("Writes to Object store no longer get there"), "{said}");
+}
+
+#[test]
+fn the_paths_point_out_a_write_that_is_announced_twice_and_a_cache_of_derived_rows() {
+    let gaps = |parts: &str, wires: &str| {
+        let (design, flows) =
+            Sheet::of(&format!("people=users app=service db=database {parts}"), wires).flows();
+        let words = PathWords::new(&design, str::to_string);
+        Vec::from_iter(flows.requests[1].paths.iter().flat_map(|path| words.gaps(path)))
+    };
+    assert_eq!(
+        gaps("q=queue w=workers mail=third_party", "people>app app>db app>q db>q q>w w>mail"),
+        ["q gets this write twice: from a service, and from the database."]
+    );
+    assert_eq!(
+        gaps(
+            "memory=cache q=queue w=workers feeds=cache",
+            "people>app app>db app>memory app>q q>w w>feeds app>feeds"
+        ),
+        ["Nothing tells memory of this write, so it answers reads without it."]
+    );
 }

@@ -192,7 +192,10 @@ impl WriteLedger {
                     self.sources.store(home, applied);
                     // A hint or a stream can bring an older value to a replica that has purged the delete.
                     home.order != Order::Applied
-                        && self.sources.purged_version(key).is_some_and(|deleted_at| applied.version < deleted_at)
+                        && self
+                            .sources
+                            .purged_version(key)
+                            .is_some_and(|deleted_at| applied.version < deleted_at)
                         || self.authorities.is_misplaced(plan, seen, (store, node), key)
                 }
                 () if self.authorities.is_inherited(store, shard, node, applied.version) => {
@@ -205,7 +208,12 @@ impl WriteLedger {
                 }
             };
             if is_unclear {
-                self.apart.examine((&mut self.sources, home), (key, &[]), (plan, &self.authorities, seen), moved);
+                self.apart.examine(
+                    (&mut self.sources, home),
+                    (key, &[]),
+                    (plan, &self.authorities, seen),
+                    moved,
+                );
             }
             match self.deliveries.as_mut().filter(|_| home.stores.len() > 1 && is_leader) {
                 Some(deliveries) if write.id == original => {
@@ -301,7 +309,12 @@ impl WriteLedger {
         for key in self.written_rows() {
             for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
                 if has_rows && home.stores.contains(&seat.part) {
-                    self.apart.examine((book, home), (key, &[]), (&self.plan, &self.authorities, seen), incident);
+                    self.apart.examine(
+                        (book, home),
+                        (key, &[]),
+                        (&self.plan, &self.authorities, seen),
+                        incident,
+                    );
                 }
                 book.discard(home, key, places, incident);
             }
@@ -326,7 +339,12 @@ impl WriteLedger {
             for key in self.written_rows() {
                 for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
                     if book.purged_version(key).is_some() {
-                        self.apart.examine((book, home), (key, &[]), (&self.plan, &self.authorities, seen), incident);
+                        self.apart.examine(
+                            (book, home),
+                            (key, &[]),
+                            (&self.plan, &self.authorities, seen),
+                            incident,
+                        );
                     }
                 }
             }

@@ -72,8 +72,7 @@ impl Editor {
         if paths.paths.is_empty() {
             return Html::default();
         }
-        let line =
-            |line: &Line| html! { <li><span>{ line.numbers.clone() }</span>{ line.text.clone() }</li> };
+        let line = |line: &Line| html! { <li class={line.numbers.is_empty().then_some("confirmed")}><span>{ line.numbers.clone() }</span>{ line.text.clone() }</li> };
         let card = |card: &PathCard| {
             let is_chosen = self.shown_path.as_ref() == Some(&card.title);
             let title = (!is_chosen).then(|| card.title.clone());
@@ -123,7 +122,17 @@ impl Layer<'_> {
                 .filter(|(_, own)| own.each_ref() == ends)
                 .map(|(number, _)| number.to_string());
             let numbers = Some(Vec::from_iter(numbers).join(", ")).filter(|numbers| !numbers.is_empty())?;
-            let ((x, y), width) = (point_on(&wire.path, 0.5), 13.0 + 7.0 * numbers.len() as f32);
+            let width = 13.0 + 7.0 * numbers.len() as f32;
+            let is_free = |(x, y): &(f32, f32)| {
+                let mut labels =
+                    self.surface.plan.wires.iter().flat_map(|wire| &wire.label).map(|label| label.rect);
+                labels.all(|rect| {
+                    (rect.centre().0 - x).abs() * 2.0 > rect.width + width
+                        || (rect.centre().1 - y).abs() * 2.0 > rect.height + 20.0
+                })
+            };
+            let points = [0.5, 0.35, 0.65, 0.2, 0.8].map(|share| point_on(&wire.path, share));
+            let (x, y) = points.into_iter().find(is_free).unwrap_or(points[0]);
             Some(html! {
                 <g class="board-numbered">
                     <path d={Curve::through(wire.path.iter().copied()).path()} />

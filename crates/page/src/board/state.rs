@@ -272,10 +272,11 @@ impl Editor {
         self.draw(props, "", |drawing| {
             // The wires that a new part gets depend on what the others mean.
             *drawing = drawing.with_stated_meanings();
-            let new = drawing.add(kind, beside.as_deref(), at)?;
-            if let Some((product, system)) = &product {
-                drawing.make_product(&new.key, product, system.as_deref());
-            }
+            let new = drawing.add_prepared(kind, beside.as_deref(), at, |drawing, key| {
+                product
+                    .iter()
+                    .for_each(|(product, system)| drawing.make_product(key, product, system.as_deref()))
+            })?;
             drawing.fit(&new.key, &scenario);
             let what = text!("board.added", part = faultline_texts::name(&drawing.name(&new.key)));
             added = Some(new);

@@ -4,21 +4,30 @@
 use super::BoardEditor;
 use super::act::Act;
 use super::compared::{Toast, Tone};
-use super::drag::touches;
 use super::state::Editor;
 use crate::app::Message;
 use crate::icon::icon;
 use crate::number;
 use crate::playground::marked;
 use faultline_board::PARTS_MAX;
-use faultline_board::layout::{Pair, Placed};
+use faultline_board::layout::Placed;
 use faultline_board::refusal::Fix;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// The size of a message of two lines, in pixels.
-const TOAST: Pair = (736.0, 80.0);
+/// The greatest width of a message, the height of its lines, and the mean width of a letter, in pixels.
+const WIDTH: f32 = 736.0;
+const LINE: f32 = 26.0;
+const LETTER: f32 = 7.0;
+
+/// Returns the area that two boxes share.
+fn overlap(one: &Placed, other: &Placed) -> f32 {
+    let shared =
+        |apart: f32, one: f32, other: f32| ((one + other) / 2.0 - apart.abs()).clamp(0.0, one.min(other));
+    shared(one.at.0 - other.at.0, one.size.0, other.size.0)
+        * shared(one.at.1 - other.at.1, one.size.1, other.size.1)
+}
 
 impl Editor {
     pub(super) fn words(&self, props: &BoardEditor) -> Html {
@@ -37,20 +46,28 @@ impl Editor {
         }
     }
 
-    /// Returns whether a message hides less at the bottom of the board than at its top. The part that it is about,
-    /// or else the selected part, counts most.
+    /// Returns whether a message hides less at the bottom of the board than at its top. Names count most, and so
+    /// does the part that the message is about, or else the selected part.
     fn is_better_below(&self, props: &BoardEditor, toast: &Toast) -> bool {
         let (width, height) = self.size(props.cluster);
-        let hidden = |y: f32| -> usize {
-            let message = Placed { at: (width / 2.0, y), size: (TOAST.0.min(width), TOAST.1) };
-            let weight = |key: &str| if key == toast.at || self.selected.has(key) { PARTS_MAX } else { 1 };
-            self.boxes(props)
-                .iter()
-                .filter(|(_, place)| touches(place, &message))
-                .map(|(key, _)| weight(key))
-                .sum()
+        let wide = WIDTH.min(width);
+        let lines = |words: &str, more: f32| ((words.chars().count() as f32 * LETTER + more) / wide).ceil();
+        let buttons = if toast.fixes.is_empty() { 150.0 } else { 400.0 };
+        let changes: f32 = self.wire_changes.iter().map(|change| lines(change, 150.0)).sum();
+        let high = 14.0 + LINE * (lines(&toast.words, buttons) + changes);
+        let hidden = |y: f32| -> f32 {
+            let message = Placed { at: (width / 2.0, y), size: (wide, high) };
+            let of_part = |key: &str, card: &Placed| {
+                let name = Placed {
+                    at: (card.at.0, card.at.1 - (card.size.1 - LINE) / 2.0),
+                    size: (card.size.0, LINE),
+                };
+                let weight = if key == toast.at || self.selected.has(key) { PARTS_MAX as f32 } else { 1.0 };
+                weight * (overlap(card, &message) + 4.0 * overlap(&name, &message))
+            };
+            self.boxes(props).iter().map(|(key, card)| of_part(key, card)).sum()
         };
-        hidden(height - TOAST.1 / 2.0) < hidden(TOAST.1 / 2.0)
+        hidden(height - high / 2.0) < hidden(high / 2.0)
     }
 
     fn toast(&self, props: &BoardEditor, toast: &Toast) -> Html {

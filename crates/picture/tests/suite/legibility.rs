@@ -146,7 +146,7 @@ fn every_bundled_scenario_with_one_design_fits_a_laptop_without_panning() {
 }
 
 #[test]
-fn nearly_every_wire_of_a_bundled_design_shows_what_it_does() {
+fn every_wire_of_a_bundled_design_shows_what_it_does() {
     let (mut wires, mut bare) = (0, Vec::new());
     for preset in PRESETS {
         let layout = layout_of(preset.name);

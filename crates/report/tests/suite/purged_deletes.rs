@@ -14,7 +14,8 @@ fn outcome(more: Value, faults: Value) -> (Vec<Value>, u64) {
     let more = json!({"duration_ms": 24000, "workload": workload, "faults": faults});
     let report = report(&runs::run(runs::scenario(&drawn(parts, json!([["u", "r"]]), more))));
     let cluster = &report["clusters"][0];
-    let mut causes: Vec<Value> = cluster["losses"].as_array().into_iter().flatten().map(|loss| loss["cause"].clone()).collect();
+    let mut causes: Vec<Value> =
+        cluster["losses"].as_array().into_iter().flatten().map(|loss| loss["cause"].clone()).collect();
     causes.dedup();
     (causes, cluster["reads_of_deleted_rows"].as_u64().expect("a count"))
 }

@@ -6,7 +6,7 @@
 use crate::design::{Content, Design, Wire};
 use crate::kind::Kind;
 use crate::meaning::Meaning;
-use crate::schema::{Caching, ModelMode, WorkloadSection};
+use crate::schema::{Caching, WorkloadSection};
 use std::collections::BTreeSet;
 
 /// Shares that add up to this much leave nothing for the other wires.
@@ -101,9 +101,15 @@ impl Design {
     pub fn hops<'d>(&'d self, part: usize, data: &'d str, traffic: Traffic) -> Vec<Hop<'d>> {
         match self.kind_of(part) {
             _ if traffic == Traffic::End => Vec::new(),
-            _ if self.service().is_some() => self.hops_of_counting_service(part, traffic),
             kind if kind.is_router() => self.hops_of_router(part, data, traffic),
             Kind::Service => self.hops_of_service(part, data, traffic),
+            Kind::Collectors | Kind::Readers => {
+                let call = |wire: &'d Wire| match wire.meaning {
+                    Meaning::Consults => hop(wire, Reason::Consult, Traffic::End),
+                    _ => hop(wire, Reason::Route, traffic),
+                };
+                self.called_by(part).filter(|wire| !wire.is_unused).map(call).collect()
+            }
             Kind::Cache if self.reads_through(part) => {
                 let reason = if traffic.is_write() { Reason::Route } else { Reason::CacheMiss };
                 routes(self.asked(part, data, traffic.is_write()).collect(), [reason; 2], traffic)
@@ -185,6 +191,11 @@ impl Design {
         let asked = plain.into_iter().take(1).chain(weighted).collect();
         let passed_on = if traffic == Traffic::LockedRead { traffic } else { Traffic::Read };
         hops.extend(routes(asked, [first, Reason::Alternative], passed_on));
+        for hop in &mut hops {
+            if hop.reason == Reason::Alternative && self.leads_to_searches(hop.to, data) {
+                hop.reason = Reason::Search;
+            }
+        }
         hops.extend(searches);
         hops
     }
@@ -246,6 +257,7 @@ impl Design {
         let traffic = if self.adds_up(workers) { Traffic::Sum } else { traffic };
         let call = |wire: &'d Wire| match wire.meaning {
             Meaning::Reads => None,
+            _ if wire.is_unused => None,
             Meaning::Archives => Some(hop(wire, Reason::Archive, Traffic::End)),
             _ if !self.carries(wire, data) && !self.sends_sums(workers) => None,
             Meaning::Deduplicates => Some(hop(wire, Reason::DuplicateCheck, Traffic::End)),
@@ -260,52 +272,11 @@ impl Design {
         hops
     }
 
-    /// The wires of a counting service have no meanings: the kinds of its parts decide.
-    fn hops_of_counting_service(&self, part: usize, traffic: Traffic) -> Vec<Hop<'_>> {
-        let Some(service) = self.service() else { return Vec::new() };
-        let (is_write, records) = (traffic.is_write(), self.records());
-        let has_cdn = self.called_by(part).any(|wire| self.kind_of(wire.to) == Kind::Cdn);
-        let has_titles = service.metadata.is_some() || service.model == ModelMode::Normalized;
-        let reason = |wire: &Wire| match (self.kind_of(part), self.kind_of(wire.to)) {
-            (Kind::Users, Kind::Collectors) => is_write.then_some(Reason::Route),
-            (Kind::Users, to) => (!is_write && (to == Kind::Cdn || !has_cdn)).then_some(Reason::Route),
-            (Kind::Cdn, _) => Some(Reason::CacheMiss),
-            (Kind::Workers, Kind::EventLog) => None,
-            (Kind::Workers, Kind::ObjectStore) => Some(Reason::Archive),
-            (Kind::Readers, Kind::ObjectStore) => service.workers.hot_windows.map(|_| Reason::Route),
-            (Kind::Collectors, _) => Some(Reason::Route),
-            _ if records.contains(&wire.to) => Some(Reason::Route),
-            (Kind::Workers, _) => service.workers.enrichment.as_ref().map(|_| Reason::Consult),
-            _ => has_titles.then_some(Reason::Route),
-        };
-        let calls = self.called_by(part).filter_map(|wire| {
-            let reason = reason(wire)?;
-            Some(hop(
-                wire,
-                reason,
-                if matches!(reason, Reason::Archive | Reason::Consult) { Traffic::End } else { traffic },
-            ))
-        });
-        let readers = self
-            .wires_to(part)
-            .filter(|wire| self.kind_of(part) == Kind::EventLog && self.kind_of(wire.from) == Kind::Workers);
-        let deliveries =
-            readers.map(|wire| later(Hop { to: wire.from, ..hop(wire, Reason::Route, traffic) }));
-        calls.chain(deliveries).collect()
-    }
-
     /// Returns the kinds of data that what a hop brings can belong to, if the hop is made for `data`.
-    pub(super) fn kinds_after<'d>(
-        &'d self,
-        hop: &Hop<'d>,
-        data: &'d str,
-        workload: &'d WorkloadSection,
-    ) -> Vec<&'d str> {
-        match self.kinds(workload).find(|kind| hop.wire.into.as_deref() == Some(kind)) {
+    pub(super) fn kinds_after<'d>(&'d self, hop: &Hop<'d>, data: &'d str, kinds: &[&'d str]) -> Vec<&'d str> {
+        match kinds.iter().find(|kind| hop.wire.into.as_deref() == Some(kind)) {
             Some(into) => vec![into],
-            None if hop.wire.meaning == Meaning::Derives && hop.traffic == Traffic::Derived => {
-                self.kinds(workload).collect()
-            }
+            None if hop.wire.meaning == Meaning::Derives && hop.traffic == Traffic::Derived => kinds.to_vec(),
             None => vec![data],
         }
     }

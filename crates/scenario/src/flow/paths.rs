@@ -57,7 +57,7 @@ pub struct Step {
     pub is_later: bool,
 }
 
-/// Something that a write leaves undone.
+/// Something that a write leaves undone, or does twice.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub enum Gap {
@@ -67,6 +67,8 @@ pub enum Gap {
     Unchecked,
     /// These parts answer reads of the data, and nothing tells them of a write.
     NotUpdated(Vec<usize>),
+    /// This part gets the write both from a service and from a database's connector.
+    AnnouncedTwice(usize),
 }
 
 impl Path {
@@ -88,7 +90,8 @@ const OUTCOMES_MAX: usize = 8;
 /// A depth-first traversal of the flow graph.
 struct Walk<'d> {
     design: &'d Design,
-    workload: &'d WorkloadSection,
+    /// All kinds of data.
+    kinds: &'d [&'d str],
     seen: BTreeSet<(usize, &'d str, Traffic)>,
     steps: Vec<Step>,
     /// The hops that wait until the steps before them are complete, each with its sender and its data.
@@ -114,7 +117,7 @@ impl<'d> Walk<'d> {
         if !self.steps.contains(&step) {
             self.steps.push(step);
         }
-        for data in self.design.kinds_after(&hop, data, self.workload) {
+        for data in self.design.kinds_after(&hop, data, self.kinds) {
             self.visit(hop.to, data, hop.traffic, is_later);
         }
     }
@@ -173,9 +176,30 @@ impl Design {
     /// Returns the paths of all reads and writes that the wires accept, whatever users send.
     pub(super) fn paths_of_any_workload(&self, workload: &WorkloadSection) -> Vec<Path> {
         let users = Vec::from_iter(self.parts_of(Kind::Users));
-        let of_kind =
-            |data| [Traffic::Read, Traffic::Write].map(|traffic| self.path(workload, &users, data, traffic));
+        let all_kinds = Vec::from_iter(self.kinds(workload));
+        let of_kind = |data| {
+            [Traffic::Read, Traffic::Write].map(|traffic| self.path(&all_kinds, &users, data, traffic))
+        };
         self.kinds(workload).flat_map(of_kind).flatten().collect()
+    }
+
+    /// Returns, for each wire, whether it carries users' reads and whether it carries their writes, whatever the
+    /// workload is.
+    pub(crate) fn carried_requests(&self) -> Vec<[bool; 2]> {
+        let users = Vec::from_iter(self.parts_of(Kind::Users));
+        let kinds = match self.has_own_kinds() {
+            true => Vec::from_iter(self.own_kinds().iter().map(String::as_str)),
+            false => Vec::from_iter(self.named_kinds()),
+        };
+        let mut carried = vec![[false; 2]; self.wires.len()];
+        for (data, traffic) in
+            kinds.iter().copied().flat_map(|data| [(data, Traffic::Read), (data, Traffic::Write)])
+        {
+            for step in self.path(&kinds, &users, data, traffic).iter().flat_map(|path| &path.steps) {
+                carried[step.wire][usize::from(traffic.is_write())] |= step.traffic == traffic;
+            }
+        }
+        carried
     }
 
     /// Returns the users that never write, because all their groups only read.
@@ -216,7 +240,8 @@ impl Design {
         };
         let users = Vec::from_iter(mixes.iter().filter(sends).map(|mix| mix.users));
         let (name, traffic) = if is_write { ("write", Traffic::Write) } else { ("read", Traffic::Read) };
-        let paths = self.kinds(workload).filter_map(|data| self.path(workload, &users, data, traffic));
+        let all_kinds = Vec::from_iter(self.kinds(workload));
+        let paths = self.kinds(workload).filter_map(|data| self.path(&all_kinds, &users, data, traffic));
         Request { name: name.to_string(), is_named: false, paths: paths.collect() }
     }
 
@@ -227,25 +252,20 @@ impl Design {
         (name, request): (&String, &RequestSection),
     ) -> Request {
         let users = Vec::from_iter(mixes.iter().filter(|mix| mix.has_request(name)).map(|mix| mix.users));
+        let all_kinds = Vec::from_iter(self.kinds(workload));
         let mut paths = Vec::new();
         for (kind, traffic) in accesses(request, workload) {
             let kinds =
                 self.kinds(workload).enumerate().filter(|(own, _)| *own == kind || self.has_own_kinds());
-            paths.extend(kinds.filter_map(|(_, data)| self.path(workload, &users, data, traffic)));
+            paths.extend(kinds.filter_map(|(_, data)| self.path(&all_kinds, &users, data, traffic)));
         }
         Request { name: name.clone(), is_named: true, paths }
     }
 
     /// Follows a read or write from some users. `None` if none of them sends it.
-    fn path(
-        &self,
-        workload: &WorkloadSection,
-        users: &[usize],
-        data: &str,
-        traffic: Traffic,
-    ) -> Option<Path> {
+    fn path(&self, kinds: &[&str], users: &[usize], data: &str, traffic: Traffic) -> Option<Path> {
         let mut walk =
-            Walk { design: self, workload, seen: BTreeSet::new(), steps: Vec::new(), deferred: Vec::new() };
+            Walk { design: self, kinds, seen: BTreeSet::new(), steps: Vec::new(), deferred: Vec::new() };
         let mut holders = Vec::new();
         for users in users.iter().copied().filter(|users| self.sends(*users, data, traffic.is_write())) {
             let first = walk.steps.len();
@@ -296,9 +316,6 @@ impl Design {
 
     /// Returns the gaps of a write. `all` has every path of the design, each for one kind of data.
     fn gaps(&self, write: &Path, all: &[Path]) -> Vec<Gap> {
-        if self.service().is_some() {
-            return Vec::new();
-        }
         let mut gaps = Vec::new();
         if !write.steps.iter().any(|step| step.traffic.is_write() && self.is_store(step.to)) {
             gaps.push(Gap::NoStore);
@@ -308,22 +325,34 @@ impl Design {
         let is_copy = |part: &usize| {
             self.is_store(*part) || matches!(self.kind_of(*part), Kind::Cache | Kind::Cdn | Kind::SearchIndex)
         };
-        let updates = |path: &Path, part: usize| {
+        let updates = |path: &Path, read: &Path, part: usize| {
             // An index is searched for all kinds of data, and derived rows can be of any.
             let is_of_row = |step: &Step| {
-                path.data == write.data || step.traffic == Traffic::Derived || self.kind_of(part).is_index()
+                path.data == read.data || step.traffic == Traffic::Derived || self.kind_of(part).is_index()
             };
             path.steps.iter().any(|step| step.to == part && is_of_row(step) && self.is_update(step))
         };
-        let reads =
-            all.iter().filter(|path| !path.is_write && path.data == write.data).flat_map(|path| &path.steps);
-        let answering = reads
-            .filter(|step| !step.is_later && !step.traffic.is_write() && step.reason != Reason::RateLimit);
-        let stale: BTreeSet<usize> = answering
-            .map(|step| step.to)
-            .filter(|part| is_copy(part) && !all.iter().any(|path| updates(path, *part)))
-            .collect();
+        let is_written = |read: &&Path| {
+            let derives = |step: &Step| self.wires[step.wire].into.as_ref() == Some(&read.data[0]);
+            !read.is_write && (read.data == write.data || write.steps.iter().any(derives))
+        };
+        let answers = |step: &&Step| {
+            !step.is_later
+                && !step.traffic.is_write()
+                && !matches!(step.reason, Reason::RateLimit | Reason::Consult)
+        };
+        let mut stale = BTreeSet::new();
+        for read in all.iter().filter(is_written) {
+            let copies = read.steps.iter().filter(answers).map(|step| step.to).filter(is_copy);
+            stale.extend(copies.filter(|part| !all.iter().any(|path| updates(path, read, *part))));
+        }
         gaps.extend((!stale.is_empty()).then(|| Gap::NotUpdated(stale.into_iter().collect())));
+        let by = |meaning: Meaning| {
+            write.steps.iter().filter(move |step| self.wires[step.wire].meaning == meaning)
+        };
+        let twice =
+            by(Meaning::Captures).find(|captured| by(Meaning::Notifies).any(|told| told.to == captured.to));
+        gaps.extend(twice.map(|step| Gap::AnnouncedTwice(step.to)));
         gaps
     }
 
@@ -332,7 +361,7 @@ impl Design {
         let wire: &Wire = &self.wires[step.wire];
         match &self.parts[step.to].content {
             Content::Cdn(cdn) => wire.meaning == Meaning::Invalidates || cdn.purge && step.traffic.is_write(),
-            _ => step.traffic.is_write() || step.reason == Reason::CacheUpdate,
+            _ => step.traffic.is_write() || matches!(step.reason, Reason::CacheUpdate | Reason::Archive),
         }
     }
 }

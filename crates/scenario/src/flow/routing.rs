@@ -60,6 +60,7 @@ impl Design {
         let serves_files = |part: usize| matches!(self.kind_of(part), Kind::Cdn | Kind::ObjectStore);
         let is_for_searches = |part: usize| self.leads_to_searches(part, data);
         if is_write {
+            prefer(&|part| self.kind_of(part) == Kind::Collectors);
             prefer(&|part| !is_for_searches(part));
             prefer(&|part| {
                 self.published_to(router, data) == Some(part)
@@ -70,6 +71,7 @@ impl Design {
                 !self.stores_behind(part, data).into_iter().any(|store| self.is_follower(store, data))
             });
         } else {
+            prefer(&|part| self.kind_of(part) != Kind::Collectors);
             prefer(&|part| !self.stores_behind(part, data).is_empty() || is_for_searches(part));
             prefer(&serves_files);
         }

@@ -59,7 +59,7 @@ impl Design {
     /// Returns the parts that users' requests, or events caused by those requests, can reach.
     pub fn reached(&self) -> BTreeSet<usize> {
         if self.service().is_some() {
-            // A counting service has a fixed topology, and its wires have no meanings.
+            // A counting service builds all its parts, whatever wires are missing.
             return (0..self.parts.len()).collect();
         }
         // Invalidations and derived writes are not propagated further.

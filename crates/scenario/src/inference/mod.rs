@@ -1,5 +1,6 @@
 //! Infers the default meaning of each plain wire from the kinds of its two parts and from their other wires.
 
+mod counting;
 mod kinds;
 mod loops;
 
@@ -32,7 +33,7 @@ impl Design {
                     .into_iter()
                     .for_each(|place| (drawn[place].meaning, drawn[place].is_fixed) = (meaning, true));
             } else {
-                return;
+                return self.translate_counting_service();
             }
             self.wires.clone_from(&drawn);
             self.own_kinds.clear();

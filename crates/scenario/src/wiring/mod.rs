@@ -30,7 +30,7 @@ pub struct Wiring {
 
 impl Wiring {
     /// Reads the `design` section of a cluster. `None` if its parts or wires are malformed, or if it has a counting
-    /// service, whose wires have no meanings.
+    /// service, whose wires cannot be given other meanings.
     pub fn of(design: &Value) -> Option<Wiring> {
         let part = |(key, part): (&String, &Value)| {
             let (kind, section) = kind_and_section(part).filter(|(kind, _)| !kind.counts_views())?;
@@ -97,6 +97,24 @@ impl Wiring {
             (Meaning::Derives, _) if drawn.into.is_some() => Choice::FanOut,
             (meaning, _) => Choice::As(meaning),
         }
+    }
+
+    /// Returns, for each wire, whether it carries reads and whether it carries writes. Each is `None` if no such
+    /// request reaches the wire's caller, or if the wire is no route.
+    pub fn carried(&self) -> Vec<[Option<bool>; 2]> {
+        let (design, carried) = (&self.design, self.design.carried_requests());
+        let of_wire = |(wire, own): (&crate::design::Wire, &[bool; 2])| {
+            let arrives = |operation: usize| {
+                design.kind_of(wire.from) == Kind::Users
+                    || design
+                        .wires
+                        .iter()
+                        .zip(&carried)
+                        .any(|(other, has)| other.to == wire.from && has[operation])
+            };
+            [0, 1].map(|operation| (design.is_route(wire) && arrives(operation)).then_some(own[operation]))
+        };
+        design.wires.iter().zip(&carried).map(of_wire).collect()
     }
 
     /// Returns the choices that make sense for a wire, if other wires may change for it. They include its present one.

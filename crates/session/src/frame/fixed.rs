@@ -73,7 +73,7 @@ pub struct PartLayout {
     pub place: Option<(f32, f32)>,
     /// Whether the part is expanded to show its nodes.
     pub is_open: bool,
-    /// Number of the part's auxiliary nodes, such as HTTP proxies or a checkpoint store. The node count that
+    /// Number of the part's auxiliary nodes, such as HTTP proxies, a connector or a checkpoint store. The node count that
     /// users configure excludes them.
     #[serde(default)]
     pub assistants: usize,
