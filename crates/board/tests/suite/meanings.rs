@@ -54,7 +54,13 @@ fn workers_that_are_added_at_a_queue_do_not_take_over_the_writes() {
     for (from, to, choice) in [("app", "queue", "instead"), ("workers", "db", "write")] {
         let mut sheet = sheet.clone();
         assert!(sheet.choose(from, to, choice));
-        assert_eq!(sheet.settled.changes.len(), 1);
+        assert_eq!(sheet.settled.changes.len(), 2);
+        assert!(
+            sheet
+                .settled
+                .changes
+                .contains(&"The wire Service → Database now carries only reads.".to_string())
+        );
         let (design, flows) = sheet.flows();
         let holders = &flows.requests[1].paths[0].holders;
         assert_eq!(design.parts[holders[0][0]].key, "queue");
@@ -220,21 +226,23 @@ fn an_outbox_says_which_wire_it_removes_and_which_writes_it_leaves_out() {
 
 #[test]
 fn the_paths_point_out_a_write_that_is_announced_twice_and_a_cache_of_derived_rows() {
-    let gaps = |parts: &str, wires: &str| {
-        let (design, flows) =
-            Sheet::of(&format!("people=users app=service db=database {parts}"), wires).flows();
+    let gaps = |sheet: &Sheet| {
+        let (design, flows) = sheet.flows();
         let words = PathWords::new(&design, str::to_string);
         Vec::from_iter(flows.requests[1].paths.iter().flat_map(|path| words.gaps(path)))
     };
+    let sheet = |parts: &str, wires: &str| {
+        let parts = format!("people=users app=service db=database q=queue w=workers {parts}");
+        Sheet::of(&parts, &format!("people>app app>db app>q q>w {wires}"))
+    };
     assert_eq!(
-        gaps("q=queue w=workers mail=third_party", "people>app app>db app>q db>q q>w w>mail"),
+        gaps(&sheet("mail=third_party", "db>q w>mail")),
         ["q gets this write twice: from a service, and from the database."]
     );
-    assert_eq!(
-        gaps(
-            "memory=cache q=queue w=workers feeds=cache",
-            "people>app app>db app>memory app>q q>w w>feeds app>feeds"
-        ),
-        ["Nothing tells memory of this write, so it answers reads without it."]
-    );
+    let mut in_ring = sheet("memory=cache feeds=ring", "app>memory w>feeds app>feeds");
+    assert!(in_ring.choose("w", "feeds", "fan_out"));
+    assert_eq!(gaps(&in_ring), ["Nothing tells memory of this write, so it answers reads without it."]);
+    // Feeds that are in memory are read from there, and not cached again.
+    let in_memory = sheet("memory=cache feeds=cache", "app>memory w>feeds app>feeds");
+    assert_eq!(in_memory.paths(false), paths("app memory db, app feeds"));
 }

@@ -23,7 +23,8 @@ fn outcome(more: Value, faults: Value) -> (Vec<Value>, u64) {
 #[test]
 fn a_replica_that_missed_deletes_loses_them_when_it_returns_and_not_if_it_is_replaced() {
     let node = json!({"nodes": {"nodes": ["r-ring-3"]}});
-    for away in [json!({"crash": node}), json!({"pause": node}), json!({"isolate": node})] {
+    let groups = json!([{"nodes": ["r-ring-3"]}, {"nodes": ["r-ring-1", "r-ring-2", "r-ring-4"]}]);
+    for away in [json!({"crash": node}), json!({"pause": node}), json!({"partition": {"groups": groups}})] {
         let for_good = json!({"at_ms": 5000, "do": away});
         let replace = json!({"at_ms": 12000, "do": {"replace": {"node": "r-ring-3", "by": "r-ring-4"}}});
         assert_eq!(outcome(json!({}), json!([for_good, replace])), (vec![], 0), "{away}");

@@ -94,10 +94,12 @@ impl Design {
         let names_it = |wire: &Wire| wire.data.iter().any(|named| named == data);
         // Only routes claim a kind of data. Naming it on a wire to a cache or log does not take it from other
         // wires.
-        let is_elsewhere = || {
-            self.is_route(wire)
-                && self.called_by(wire.from).any(|other| self.is_route(other) && names_it(other))
+        let claims = |other: &Wire| match wire.meaning {
+            // Rows that are only read from an in-memory store, such as feeds, are not cached again.
+            Meaning::Caches => other.meaning == Meaning::Stores && !other.applies_to(true),
+            _ => self.is_route(wire) && self.is_route(other),
         };
+        let is_elsewhere = || self.called_by(wire.from).any(|other| claims(other) && names_it(other));
         names_it(wire) || wire.data.is_empty() && !is_elsewhere()
     }
 
