@@ -49,3 +49,4 @@ pub mod sample_hand_ins;
 pub mod sample_knobs;
 #[path = "../../crates/session/tests/suite/sample_links.rs"]
 pub mod sample_links;
+mod trace;

@@ -162,6 +162,18 @@ impl ClusterRun {
         Some(self.simulation.tap.take()?.close(self.world()))
     }
 
+    /// Starts to trace a request that has not been sent yet, or else to list the requests that end.
+    #[doc(hidden)]
+    pub fn begin_tracing(&mut self, request: Option<&faultline_trace::Request>) {
+        self.simulation.begin_tracing(request);
+    }
+
+    /// Ends what [`ClusterRun::begin_tracing`] began, and returns its record.
+    #[doc(hidden)]
+    pub fn end_tracing(&mut self) -> faultline_trace::Recorder {
+        self.simulation.end_tracing()
+    }
+
     /// Starts to record snapshots of the given rows, unless the cluster has a script.
     pub fn watch(&mut self, focus: Focus) {
         if self.runner.is_none() {

@@ -9,6 +9,7 @@ use crate::status::{
     Belief, ClientStatus, Gauges, Lease, Lock, LockWait, Obstacle, PartitionStatus, Pool, Profile,
     ServerStatus, StorageStatus, Time, Usage, ViewArchive, Work,
 };
+use crate::trace::Waiting;
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::{KeyId, OperationId};
@@ -46,6 +47,9 @@ pub trait Describe {
     fn awaited(&self, _own: NodeId) -> Vec<NodeId> {
         Vec::new()
     }
+
+    /// Visits the operations that wait inside the node. If one is visited twice, the first reason counts.
+    fn visit_waiting(&self, _visit: &mut dyn FnMut(OperationId, Waiting)) {}
 
     /// Returns why the node currently rejects requests outright, if it does.
     fn refusal(&self, _now: SimTime) -> Option<Obstacle> {

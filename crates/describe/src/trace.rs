@@ -8,6 +8,20 @@ use std::collections::BTreeMap;
 /// Maximum number of carried writes that are listed for one message.
 pub const WRITES_MAX: usize = 64;
 
+/// What a request waits for inside a node, other than a core, a disk or a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Waiting {
+    Lock,
+    /// A connection of a pool.
+    Connection,
+    Thread,
+    /// The end of the pause before a retry.
+    Backoff,
+    /// A new primary, or the cut-over of a range move.
+    Failover,
+}
+
 /// Maps messages to operations. It remembers earlier messages, because responses and commits do not repeat
 /// their context.
 #[derive(Clone, Debug, Default)]

@@ -15,6 +15,7 @@ use super::queue::EventQueue;
 use super::slab::{Slab, Slot};
 use super::time::{SimDuration, SimTime};
 use super::trace::{Trace, TraceKind};
+use super::world::FinishedJob;
 
 /// The outcome of applying link faults to a message.
 enum LinkOutcome {
@@ -51,6 +52,8 @@ pub struct Kernel<P: Process> {
     pub(super) done: Vec<P::Token>,
     /// Sender, receiver and a copy of each sent message; `None` unless recording is enabled.
     pub(super) sends: Option<Vec<(NodeId, NodeId, P::Message)>>,
+    /// The jobs that have finished on a core; `None` unless recording is enabled.
+    pub(super) jobs: Option<Vec<FinishedJob>>,
 }
 
 impl<P: Process> Kernel<P> {

@@ -88,6 +88,11 @@ impl<E> EventQueue<E> {
         self.first().map(|(key, _)| self.events.get(key.slot()))
     }
 
+    /// Returns the insertion number of the earliest pending event, and the number that the next push will get.
+    pub(crate) fn numbers(&self) -> (Option<u64>, u64) {
+        (self.first().map(|(key, _)| key.order >> SLOT_BITS), self.sequence)
+    }
+
     /// Returns the sort key of the earliest event, and whether it is in the timing wheel rather than the
     /// heap.
     #[inline(always)]

@@ -3,6 +3,7 @@
 //! A world is a plain value. A clone continues to the same trace hash, and shares unmodified pages with the
 //! original (see [`PagedVec`](super::PagedVec)).
 
+mod causality;
 mod connections;
 mod custody;
 mod faults;
@@ -21,6 +22,7 @@ use super::random::{Purpose, Stream, name_hash};
 use super::slab::{Slab, Slot};
 use super::time::{SimDuration, SimTime};
 use super::trace::{Trace, TraceKind};
+pub use causality::{FinishedJob, Trigger};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
@@ -89,6 +91,7 @@ impl<P: Process> World<P> {
             events: 0,
             done: Vec::new(),
             sends: None,
+            jobs: None,
         };
         let nodes: Vec<Node<P>> = nodes.into_iter().map(|(spec, pair)| Node::new(seed, spec, pair)).collect();
         for index in 0..nodes.len() {
@@ -345,15 +348,19 @@ impl<P: Process> World<P> {
             place.process.service_time(from, kernel.messages.get(message), waited, &mut body.service_stream);
         if duration == SimDuration::ZERO {
             body.machine.served += 1;
-            self.handle(node, Job::Message { from, message }, waited);
+            let began = kernel.now;
+            self.handle(node, Job::Message { from, message }, waited, began);
         } else {
             kernel.begin_job(node, body, Job::Message { from, message }, waited, duration);
         }
     }
 
     #[inline(always)]
-    fn handle(&mut self, node: NodeId, job: Job<Slot, P::Token>, waited: SimDuration) {
+    fn handle(&mut self, node: NodeId, job: Job<Slot, P::Token>, waited: SimDuration, began: SimTime) {
         let (kernel, place) = (&mut self.kernel, &mut self.nodes[node.index()]);
+        if kernel.jobs.is_some() {
+            kernel.record_job(node, &job, waited, began);
+        }
         let ctx = &mut Context { id: node, kernel, body: &mut place.body, waited };
         match job {
             Job::Message { from, message } => {
@@ -383,7 +390,7 @@ impl<P: Process> World<P> {
         body.machine.busy -= 1;
         body.machine.busy_ns += kernel.now.since(running.0.began).0;
         body.machine.served += 1;
-        self.handle(node, running.0.job, running.0.waited);
+        self.handle(node, running.0.job, running.0.waited, running.0.began);
         if self.nodes[node.index()].body.machine.queue_len() > 0 {
             self.begin_queued(node);
         }

@@ -58,6 +58,8 @@ pub mod sql_words;
 pub mod state;
 pub mod story;
 pub mod titles;
+#[doc(hidden)]
+pub mod tracing;
 mod transaction_figures;
 pub mod transaction_words;
 mod view_figures;

@@ -23,6 +23,7 @@ mod listing;
 mod manual;
 mod mcp;
 mod on_call;
+mod otlp;
 mod output;
 mod pack;
 mod paths;
@@ -36,6 +37,8 @@ mod shrink;
 mod site;
 mod sweep;
 mod systems;
+mod trace;
+mod trace_text;
 mod translate;
 mod walkthrough;
 
@@ -146,6 +149,8 @@ enum Command {
     Shrink(ShrinkOptions),
     /// Says what each request does: its path, when it is confirmed, and what follows later.
     Paths(paths::PathsOptions),
+    /// Follows single requests, and shows where their time went.
+    Trace(trace::TraceOptions),
     /// Says what became of the writes that both sides of a cut had accepted.
     Ledger(LedgerOptions),
     /// Checks a recorded history of any store: whether it is linearizable, or keeps an isolation level.
@@ -538,6 +543,7 @@ pub fn main() -> ExitCode {
         Command::Check(options) => check::check(&options),
         Command::Explain(options) => explain::explain(&options),
         Command::Paths(options) => paths::paths(&options),
+        Command::Trace(options) => trace::trace(&options),
         Command::Ledger(options) => ledger::ledger(&options),
         Command::Shrink(options) => shrink::shrink(&options),
         Command::Lesson(command) => lesson::carry_out(&command),

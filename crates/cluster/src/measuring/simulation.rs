@@ -35,6 +35,8 @@ pub(crate) struct Simulation {
     pub watcher: Watcher,
     /// The message capture. `None` unless messages are being captured.
     pub tap: Option<OpenTap>,
+    /// The observer that lists or traces requests, during a replay.
+    pub tracing: Option<Box<faultline_trace::Recorder>>,
     /// The messages that a script holds back, each with its receiver.
     pub held_back: Vec<(NodeId, Message)>,
     pub convergence: Convergence,
@@ -60,6 +62,7 @@ impl Simulation {
             blueprint,
             watcher,
             tap: None,
+            tracing: None,
             held_back: Vec::new(),
             convergence: Convergence::default(),
             operator: Operator::default(),
@@ -99,7 +102,9 @@ impl Simulation {
 
     /// Processes all events up to and including `until`.
     pub fn run_until(&mut self, until: SimTime) {
-        while self.tap.is_some() && self.world.next_event_time().is_some_and(|time| time <= until) {
+        while (self.tap.is_some() || self.tracing.is_some())
+            && self.world.next_event_time().is_some_and(|time| time <= until)
+        {
             self.step(None);
         }
         while self.world.step_until(until, &mut |now, node, output| self.watcher.output(now, node, output)) {
@@ -151,12 +156,23 @@ impl Simulation {
 
     /// Processes the next event.
     pub fn step(&mut self, listener: Option<Listener>) {
-        let mut tap = self.tap.take();
-        self.apply(listener, |world, mut outputs| match &mut tap {
-            Some(tap) => tap.step(world, outputs),
-            None => drop(world.step(&mut outputs)),
+        let (mut tap, mut tracing) = (self.tap.take(), self.tracing.take());
+        self.apply(listener, |world, mut outputs| match (&mut tap, &mut tracing) {
+            (Some(tap), _) => tap.step(world, outputs),
+            (None, Some(tracing)) => tracing.step(world, outputs),
+            (None, None) => drop(world.step(&mut outputs)),
         });
-        self.tap = tap;
+        (self.tap, self.tracing) = (tap, tracing);
+    }
+
+    pub fn begin_tracing(&mut self, request: Option<&faultline_trace::Request>) {
+        let tracing = request.map(|request| faultline_trace::Recorder::tracing(request, &mut self.world));
+        self.tracing = Some(Box::new(tracing.unwrap_or_default()));
+    }
+
+    pub fn end_tracing(&mut self) -> faultline_trace::Recorder {
+        self.world.record_jobs(false);
+        *self.tracing.take().unwrap_or_default()
     }
 
     /// Delivers a control command to a node.

@@ -1,10 +1,10 @@
 //! Admission control: which requests a service runs, queues for a thread, or refuses.
 
-use super::Application;
+use super::{Application, Step};
 use crate::gate::Arrival;
 use crate::message::FrontHost;
 use faultline_engine::{Context, NodeId};
-use faultline_workload::operation::{Cause, Request, Response};
+use faultline_workload::operation::{Cause, OperationId, Request, Response};
 use faultline_workload::steps::Steps;
 use std::collections::VecDeque;
 
@@ -20,6 +20,22 @@ impl Application {
     /// Returns the number of requests that wait for a thread.
     pub fn queued(&self) -> usize {
         self.backlog.waiting.len()
+    }
+
+    pub(crate) fn without_thread(&self) -> impl Iterator<Item = OperationId> {
+        self.backlog.waiting.iter().map(|(_, request, _)| request.id)
+    }
+
+    pub(crate) fn without_connection(&self) -> impl Iterator<Item = OperationId> {
+        self.called.iter().flat_map(|callee| &callee.pools).flat_map(|pool| pool.queued()).copied()
+    }
+
+    /// Returns the operations whose last call has failed, and whose retry has not been sent.
+    pub(crate) fn backing_off(&self) -> impl Iterator<Item = OperationId> {
+        let tasks = self.tasks.iter().map(|(_, task)| task);
+        let between = tasks
+            .filter(|task| matches!(task.step, Step::Call(_)) && task.attempt > 0 && task.call.is_none());
+        between.map(|task| task.request.id)
     }
 
     pub(super) fn is_at_capacity(&self) -> bool {

@@ -21,7 +21,9 @@ use faultline_describe::status::Lease;
 use faultline_describe::status::{
     Belief, Gauges, Need, Obstacle, Pool, Profile, Time, Usage, Work, WorkKind,
 };
+use faultline_describe::trace::Waiting;
 use faultline_engine::{NodeId, SimTime};
+use faultline_workload::operation::OperationId;
 
 /// Pool utilization at which a service or load balancer is reported as exhausted, because it starts to reject
 /// requests.
@@ -63,6 +65,12 @@ impl Describe for Balancer {
 }
 
 impl Describe for Application {
+    fn visit_waiting(&self, visit: &mut dyn FnMut(OperationId, Waiting)) {
+        self.without_thread().for_each(|id| visit(id, Waiting::Thread));
+        self.without_connection().for_each(|id| visit(id, Waiting::Connection));
+        self.backing_off().for_each(|id| visit(id, Waiting::Backoff));
+    }
+
     fn lease(&self, now: SimTime) -> Option<Lease> {
         self.first_lease(now)
     }

@@ -110,6 +110,8 @@ fn pinned(row: &Row, order: Order, pins: &Pins) -> Vec<bool> {
     let is_recent = |entry: &Entry| {
         (if entry.is_acknowledged() { entry.acknowledged } else { entry.invoked }) >= pins.oldest_request
     };
+    // A replica without the row holds this delete, and may outlive the replicas that have later writes.
+    let purged = row.entries.iter().rposition(|entry| entry.is_safe && entry.marks.has(Marks::PURGED));
     let is_pinned = |(position, entry): (usize, &Entry)| {
         let floor = pins.floors.get(&(entry.store.into(), entry.shard)).copied();
         held.binary_search(&(entry.id & !DERIVED, 0)).is_ok()
@@ -118,6 +120,7 @@ fn pinned(row: &Row, order: Order, pins: &Pins) -> Vec<bool> {
             })
             || entry.is_safe && entry.version > 0 && floor.is_some_and(|floor| entry.version >= floor)
             || entry.is_safe && unsynced_from.is_some_and(|from| position >= from)
+            || purged == Some(position)
             || is_recent(entry)
             || row.entries.get(position + 1).is_some_and(is_recent)
     };

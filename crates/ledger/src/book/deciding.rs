@@ -100,6 +100,13 @@ impl Book {
         self.row(key).and_then(Row::head).is_some_and(|head| head.effect == Effect::Delete)
     }
 
+    /// Returns whether a store has a delete of the row, or a write that supersedes one.
+    pub fn has_delete(&self, key: KeyId) -> bool {
+        self.row(key).is_some_and(|row| {
+            row.entries.iter().any(|entry| entry.is_safe && entry.effect == Effect::Delete)
+        })
+    }
+
     /// Returns whether a cache, a queue or a log has held a write on its way to the store.
     pub fn was_buffered(&self, key: KeyId, id: u64) -> bool {
         let entry = self.row(key).and_then(|row| Some(&row.entries[row.position(id)?]));

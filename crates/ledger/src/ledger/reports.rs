@@ -355,7 +355,7 @@ impl WriteLedger {
     fn purged(&mut self, key: KeyId, incident: Incident, seen: Observed) {
         let seat = self.plan.seats[incident.node.index()];
         for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
-            if home.stores.contains(&seat.part) && book.is_deleted(key) {
+            if home.stores.contains(&seat.part) && book.has_delete(key) {
                 if !seen.has_row(incident.node, key) {
                     book.purge(key);
                 }

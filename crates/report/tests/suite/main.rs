@@ -45,6 +45,7 @@ mod sql_scenarios;
 mod sql_systems;
 mod stores;
 mod story;
+mod traces;
 mod transactions;
 mod twins;
 mod verdicts;

@@ -16,7 +16,9 @@ use faultline_describe::fact::{Count, Fact, hit_share};
 use faultline_describe::faults::{Fault, Faults};
 use faultline_describe::operation::{Failure, Wait};
 use faultline_describe::status::{Belief, Gauges, Need, Pool, Profile, Time};
+use faultline_describe::trace::Waiting;
 use faultline_engine::{NodeId, SimTime};
+use faultline_workload::operation::OperationId;
 
 fn keys(range: Option<KeyRange>, settings: &SqlSettings) -> Fact {
     Fact::Keys(range.map(|range| range.label(settings.first_map.sharding)))
@@ -36,6 +38,10 @@ fn broken_shards(proxy: &QueryProxy) -> Option<BrokenShards> {
 }
 
 impl Describe for QueryProxy {
+    fn visit_waiting(&self, visit: &mut dyn FnMut(OperationId, Waiting)) {
+        self.buffered_operations().for_each(|id| visit(id, Waiting::Failover));
+    }
+
     fn activity(&self, _time: Time) -> Option<Activity> {
         Some(Activity::Routing { buffered: self.buffered(), broken: broken_shards(self) })
     }
@@ -60,6 +66,10 @@ impl Describe for QueryProxy {
 }
 
 impl Describe for ShardProxy {
+    fn visit_waiting(&self, visit: &mut dyn FnMut(OperationId, Waiting)) {
+        self.without_connection().for_each(|id| visit(id, Waiting::Connection));
+    }
+
     fn activity(&self, _time: Time) -> Option<Activity> {
         let (used, waiting) = (self.connections_in_use(), self.waiting());
         (waiting > 0).then_some(Activity::ConnectionsExhausted { used, waiting })

@@ -15,6 +15,7 @@ use faultline_describe::focus::{Focus, Watch};
 use faultline_describe::status::{
     Lock, LockWait, Need, Obstacle, Pool, Profile, RaftStatus, ServerStatus, Time, Work, WorkKind,
 };
+use faultline_describe::trace::Waiting;
 use faultline_engine::{NodeId, SimTime};
 use faultline_raft::Entry as _;
 use faultline_transaction::inspect::Mode;
@@ -26,6 +27,10 @@ use std::any::Any;
 const LOCK_WAITERS_MIN: usize = 5;
 
 impl Describe for MySql {
+    fn visit_waiting(&self, visit: &mut dyn FnMut(OperationId, Waiting)) {
+        self.awaiting_locks().for_each(|id| visit(id, Waiting::Lock));
+    }
+
     fn profile(&self) -> Profile {
         let settings = self.settings();
         let is_needed_as_replica =

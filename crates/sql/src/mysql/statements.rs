@@ -99,6 +99,15 @@ impl MySql {
         })
     }
 
+    /// Returns the operations that wait for a row or table lock, within a transaction or not.
+    pub(crate) fn awaiting_locks(&self) -> impl Iterator<Item = OperationId> {
+        self.lock_waiters
+            .iter()
+            .map(|query| query.request)
+            .chain(self.waiting_requests())
+            .map(|request| request.id)
+    }
+
     /// Returns the statements that wait for a lock.
     pub fn waiting_requests(&self) -> impl Iterator<Item = Request> + '_ {
         self.sessions().filter_map(|(_, session)| Some(session.statement?.query.request))

@@ -29,6 +29,10 @@ impl ShardBuffer {
         self.waiting.len()
     }
 
+    pub(super) fn queries(&self) -> impl Iterator<Item = Ticket> {
+        self.waiting.iter().map(|(_, query)| *query)
+    }
+
     pub fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }

@@ -162,6 +162,12 @@ impl QueryProxy {
         self.buffers.iter().map(ShardBuffer::len).sum::<usize>() + self.paused.len()
     }
 
+    pub(crate) fn buffered_operations(&self) -> impl Iterator<Item = OperationId> {
+        let paused = self.paused.iter().map(|(_, part)| part.query);
+        let tickets = self.buffers.iter().flat_map(ShardBuffer::queries).chain(paused);
+        tickets.filter_map(|ticket| Some(self.queries.get(ticket)?.request.id))
+    }
+
     /// Returns the number of retries so far.
     pub fn retries(&self) -> u64 {
         self.retries

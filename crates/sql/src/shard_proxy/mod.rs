@@ -118,6 +118,11 @@ pub struct ShardProxy {
 }
 
 impl ShardProxy {
+    /// Returns the operations that wait for a connection to a server.
+    pub(crate) fn without_connection(&self) -> impl Iterator<Item = OperationId> {
+        self.backends.iter().flat_map(|backend| backend.pool.queued()).map(|query| query.request.id)
+    }
+
     pub fn new(settings: Rc<SqlSettings>, shard: usize) -> ShardProxy {
         let nodes = settings.first_map.shards[shard].nodes.len();
         // The abort of a transaction can follow a statement that has not ended.

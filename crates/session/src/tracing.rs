@@ -1,0 +1,116 @@
+//! Chooses example requests of a run, and traces a request by replaying its time from a checkpoint.
+
+use super::run::Session;
+use super::state::State;
+use faultline_check::violation::{Broken, Witness};
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_scenario::names::NodeRole;
+use faultline_trace::{Request, Trace};
+
+/// How long a trace goes on after the answer, for replication, workers and answers that come too late.
+const AFTERMATH: SimDuration = SimDuration::from_ms(2_000);
+
+/// The reason why a request is shown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Example {
+    /// The successful read or write with the median latency.
+    Typical,
+    /// The successful read or write at the 99th percentile.
+    Slow,
+    /// A request with the most frequent error.
+    Failed,
+    OldRead,
+    LostWrite,
+    /// The typical read or write before the first fault.
+    Healthy,
+}
+
+/// Returns a copy of the run just before `time`.
+fn just_before(session: &Session, time: SimTime) -> State {
+    let mut state = session.state_before(SimTime(time.0.saturating_sub(1)));
+    if time > SimTime::ZERO {
+        state.run_until(SimTime(time.0 - 1), session.script());
+    }
+    state
+}
+
+/// Returns a cluster's requests that end from `from` to `to`, and whether later ones were left out as too many.
+pub fn requests(session: &Session, cluster: usize, from: SimTime, to: SimTime) -> (Vec<Request>, bool) {
+    let mut state = just_before(session, from);
+    state.clusters[cluster].begin_tracing(None);
+    state.run_until(to.min(session.end()).max(state.now), session.script());
+    state.clusters[cluster].end_tracing().into_requests()
+}
+
+/// Traces a request. `None` if too many events happen while it lasts.
+pub fn trace(session: &Session, cluster: usize, request: &Request) -> Option<Trace> {
+    let mut state = just_before(session, request.invoked);
+    state.clusters[cluster].begin_tracing(Some(request));
+    state.run_until((request.completed + AFTERMATH).min(session.end()), session.script());
+    let recorder = state.clusters[cluster].end_tracing();
+    let run = &state.clusters[cluster];
+    let are_replicas = |one: NodeId, other: NodeId| {
+        let [one, other] = [one, other].map(|node| run.blueprint().directory.seats[node.index()]);
+        one.part == other.part
+            && one.role() == other.role()
+            && matches!(one.post, NodeRole::Mysql { .. } | NodeRole::RingNode(_) | NodeRole::Broker(_))
+    };
+    recorder.into_trace(run.world(), &are_replicas)
+}
+
+/// Returns the successful read or write at a percentile of the latencies.
+fn at_percentile<'r>(
+    requests: impl Iterator<Item = &'r Request>,
+    is_write: bool,
+    percent: usize,
+) -> Option<Request> {
+    let mut own =
+        Vec::from_iter(requests.filter(|request| request.is_write == is_write && request.outcome.is_ok()));
+    let rank = (own.len() * percent).div_ceil(100).checked_sub(1)?;
+    Some(**own.select_nth_unstable_by_key(rank, |request| (request.latency(), request.id)).1)
+}
+
+/// Returns the middle one of the requests that ended with the most frequent error.
+fn failed(requests: &[Request]) -> Option<Request> {
+    let mut failures = Vec::from_iter(requests.iter().filter(|request| request.outcome.is_failure()));
+    failures.sort_by_key(|request| request.outcome.word());
+    let most = failures.chunk_by(|one, other| one.outcome == other.outcome).max_by_key(|same| same.len())?;
+    Some(*most[most.len() / 2])
+}
+
+/// Chooses the examples among a cluster's requests. The session must have run up to the last of them.
+pub fn examples(session: &Session, cluster: usize, requests: &[Request]) -> Vec<(Example, Request)> {
+    // A witness can be one step of a request, whose id is then a little greater.
+    let request_of = |witness: &Witness| {
+        let own = requests.iter().filter(|request| {
+            request.id.client() == witness.operation.client()
+                && request.id <= witness.operation
+                && (request.invoked..=request.completed).contains(&witness.invoked)
+        });
+        own.max_by_key(|request| request.id).copied()
+    };
+    let violation = |is_read: bool| {
+        let marks = session.state().marks().iter().filter(|mark| usize::from(mark.cluster) == cluster);
+        let mut own =
+            marks.filter(|mark| matches!(mark.violation.broken, Broken::StaleRead { .. }) == is_read);
+        own.find_map(|mark| request_of(mark.violation.witnesses.first()?))
+    };
+    let both = |example: Example, percent: usize, until: SimTime| {
+        let own = requests.iter().filter(move |request| request.completed < until);
+        [false, true].map(|is_write| (example, at_percentile(own.clone(), is_write, percent)))
+    };
+    let first_fault = session.script().act_after(0).map(|(at, _)| at).filter(|at| *at <= session.now());
+    let harmed = [
+        (Example::LostWrite, violation(false)),
+        (Example::OldRead, violation(true)),
+        (Example::Failed, failed(requests)),
+    ];
+    harmed
+        .into_iter()
+        .chain(both(Example::Slow, 99, SimTime::MAX))
+        .chain(both(Example::Typical, 50, SimTime::MAX))
+        .chain(both(Example::Healthy, 50, first_fault.unwrap_or_default()))
+        .filter_map(|(example, request)| Some((example, request?)))
+        .collect()
+}

@@ -1,0 +1,100 @@
+//! The record of a replay: every handler with its cause, and what concerns the traced request.
+
+use crate::trace::Activity;
+use faultline_engine::{NodeId, SimTime};
+
+/// The index of a [`Step`] in a [`Log`]. Later steps have greater indices.
+pub type StepId = usize;
+
+/// The arrival of a message at a node, or one call of a handler.
+#[derive(Clone, Copy)]
+pub struct Step {
+    pub node: NodeId,
+    pub at: SimTime,
+    pub cause: Cause,
+    /// Whether the step receives or handles a message about the request.
+    pub is_own: bool,
+}
+
+/// Why a step happened. An `origin` is the step that scheduled it, if that is on record.
+#[derive(Clone, Copy)]
+pub enum Cause {
+    Arrival {
+        from: NodeId,
+        origin: Option<StepId>,
+        was_blocked: bool,
+    },
+    /// A message or submitted work has had its time on a core.
+    Job {
+        origin: Option<StepId>,
+        began: SimTime,
+    },
+    Disk {
+        origin: Option<StepId>,
+    },
+    /// A timer has fired, or a connection has timed out.
+    Timer,
+    Other,
+}
+
+/// A message about the request.
+#[derive(Clone, Copy)]
+pub struct Sent {
+    pub from: NodeId,
+    pub to: NodeId,
+    pub origin: Option<StepId>,
+    pub arrival: Option<StepId>,
+    /// Whether a cut or packet loss has held it up.
+    pub was_blocked: bool,
+}
+
+/// A time in which a role has reported the request as waiting.
+#[derive(Clone, Copy)]
+pub struct Wait {
+    pub node: NodeId,
+    pub activity: Activity,
+    pub began: StepId,
+    pub ended: Option<StepId>,
+}
+
+/// A time in which a node was paused or down.
+#[derive(Clone, Copy)]
+pub struct Outage {
+    pub node: NodeId,
+    pub activity: Activity,
+    pub from: SimTime,
+    pub to: SimTime,
+}
+
+#[derive(Clone, Default)]
+pub struct Log {
+    pub steps: Vec<Step>,
+    pub sent: Vec<Sent>,
+    pub waits: Vec<Wait>,
+    pub outages: Vec<Outage>,
+    /// For each node, the steps at which the request was there: it arrived, was handled, was sent on, or began or
+    /// ended a wait.
+    pub presence: Vec<Vec<StepId>>,
+}
+
+impl Log {
+    pub fn mark_presence(&mut self, step: StepId) {
+        let own = &mut self.presence[self.steps[step].node.index()];
+        if let Err(place) = own.binary_search(&step) {
+            own.insert(place, step);
+        }
+    }
+
+    /// Returns the last step before `step` at which the request was at a node.
+    pub fn last_presence(&self, node: NodeId, step: StepId) -> Option<StepId> {
+        let own = &self.presence[node.index()];
+        own[..own.partition_point(|own| *own < step)].last().copied()
+    }
+
+    /// Returns the last step at a node that is not later than `at`.
+    pub fn last_step(&self, node: NodeId, at: SimTime) -> Option<StepId> {
+        self.steps[..self.steps.partition_point(|step| step.at <= at)]
+            .iter()
+            .rposition(|step| step.node == node)
+    }
+}

@@ -1,0 +1,309 @@
+//! Observes a replay event by event, and lists its requests or records the causes of one of them.
+
+use crate::log::{Cause, Log, Outage, Sent, Step, StepId, Wait};
+use crate::trace::{Activity, Trace};
+use faultline_describe::DescribeMessage;
+use faultline_describe::trace::Tracer;
+use faultline_engine::world::{FinishedJob, Trigger};
+use faultline_engine::{NodeId, SimDuration, SimTime, World};
+use faultline_node::describe;
+use faultline_node::message::{Message, Output};
+use faultline_node::role::Role;
+use faultline_workload::client_event::ClientEvent;
+use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of steps on record, about 200 MB. A request that ends later is not traced.
+const STEPS_MAX: usize = 3_000_000;
+/// Maximum number of requests that are listed.
+const REQUESTS_MAX: usize = 2_000_000;
+
+/// A user's request that has ended. A program or a request of several steps counts as one.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Request {
+    pub id: OperationId,
+    pub kind: OperationKind,
+    pub is_write: bool,
+    pub key: KeyId,
+    pub client: NodeId,
+    pub invoked: SimTime,
+    pub completed: SimTime,
+    pub outcome: Outcome,
+}
+
+impl Request {
+    pub fn latency(&self) -> SimDuration {
+        self.completed.since(self.invoked)
+    }
+}
+
+/// Observes the events of a replay. By default it only lists the requests that end.
+#[derive(Clone, Default)]
+pub struct Recorder {
+    requests: Vec<Request>,
+    /// The ids of the traced request and of its steps, without their attempts. Empty if requests are only listed.
+    ids: Vec<OperationId>,
+    log: Log,
+    tracer: Tracer,
+    /// The step that scheduled the events from each number on, in ascending order.
+    origins: Vec<(u64, Option<StepId>)>,
+    /// The messages that have arrived and not been handled, by receiver, sender and time.
+    unhandled: BTreeSet<(NodeId, NodeId, SimTime, StepId)>,
+    /// The index in the log of each outage that still lasts.
+    out: BTreeMap<NodeId, usize>,
+    /// The node of the current event, and the network's count of stopped messages before it.
+    current: (Option<NodeId>, u64),
+    /// Whether the current event has completed the traced request. `answer` is the step that did.
+    is_answered: bool,
+    answer: Option<StepId>,
+}
+
+fn without_attempt(id: OperationId) -> OperationId {
+    id.trunk().in_attempt(0)
+}
+
+impl Recorder {
+    /// Creates a recorder that traces a request. It must observe the world from before the request is sent.
+    pub fn tracing(request: &Request, world: &mut World<Role>) -> Recorder {
+        world.record_jobs(true);
+        let log = Log { presence: vec![Vec::new(); world.node_count()], ..Log::default() };
+        Recorder { ids: vec![without_attempt(request.id)], log, ..Recorder::default() }
+    }
+
+    /// Returns the requests that have ended, in that order, and whether there were more than can be listed.
+    pub fn into_requests(self) -> (Vec<Request>, bool) {
+        let is_full = self.requests.len() == REQUESTS_MAX;
+        (self.requests, is_full)
+    }
+
+    /// Ends the recording, and returns the trace. `None` if the request has not ended on record. `are_replicas` tells
+    /// whether two nodes hold copies of the same data.
+    pub fn into_trace(
+        mut self,
+        world: &World<Role>,
+        are_replicas: &dyn Fn(NodeId, NodeId) -> bool,
+    ) -> Option<Trace> {
+        for (way, message) in world.messages_in_flight() {
+            if self.is_own(world, (way.from, way.to), message) {
+                self.add_sent((way.from, way.to), self.log.last_step(way.from, way.sent), None, false);
+            }
+        }
+        Some(Trace::new(&self.log, *self.requests.first()?, self.answer?, are_replicas))
+    }
+
+    fn is_recording(&self) -> bool {
+        !self.ids.is_empty() && self.log.steps.len() < STEPS_MAX
+    }
+
+    /// Processes and records one event. `observe` gets its outputs.
+    pub fn step(&mut self, world: &mut World<Role>, observe: &mut dyn FnMut(SimTime, NodeId, Output)) {
+        self.before(world);
+        world.step(&mut |now, node, output| {
+            self.output(now, node, &output);
+            observe(now, node, output);
+        });
+        self.after(world);
+    }
+
+    fn before(&mut self, world: &mut World<Role>) {
+        // Lifting a pause runs handlers outside of any event.
+        let jobs = world.take_jobs();
+        if !self.is_recording() {
+            return;
+        }
+        jobs.into_iter().for_each(|job| self.add_job(job));
+        self.note_outages(world);
+        self.origins.push((world.scheduled_events(), None));
+        self.current = (world.next_process(), world.network().traffic().stopped);
+        let (Some((number, trigger)), Some(node), Some(at)) =
+            (world.next_trigger(), self.current.0, world.next_event_time())
+        else {
+            return;
+        };
+        let cause = match trigger {
+            Trigger::Job => return,
+            Trigger::Arrival => return self.add_arrival(world, number),
+            Trigger::Timer | Trigger::Disconnection => Cause::Timer,
+            Trigger::Disk => Cause::Disk { origin: self.origin_of(number) },
+            _ => Cause::Other,
+        };
+        self.add_step(Step { node, at, cause, is_own: false }, world.scheduled_events());
+    }
+
+    fn output(&mut self, now: SimTime, client: NodeId, output: &Output) {
+        let (done, is_write) = match output {
+            Output::Client(ClientEvent::Completed(done)) if done.probe.is_none() => {
+                (done, done.kind.is_write())
+            }
+            Output::Client(ClientEvent::Concluded { done, has_writes }) => (done, *has_writes),
+            _ => return,
+        };
+        self.is_answered |= self.is_recording() && self.ids[0] == without_attempt(done.id);
+        if self.ids.first().is_none_or(|id| *id == without_attempt(done.id))
+            && self.requests.len() < REQUESTS_MAX
+        {
+            let (id, kind, key, invoked, outcome) =
+                (done.id, done.kind, done.key, done.invoked, done.outcome);
+            self.requests.push(Request { id, kind, is_write, key, client, invoked, completed: now, outcome });
+        }
+    }
+
+    fn after(&mut self, world: &mut World<Role>) {
+        let jobs = world.take_jobs();
+        if !self.is_recording() {
+            return;
+        }
+        jobs.into_iter().for_each(|job| self.add_job(job));
+        self.origins.push((world.scheduled_events(), None));
+        let (node, stopped) = self.current;
+        let Some(step) =
+            self.log.steps.len().checked_sub(1).filter(|last| Some(self.log.steps[*last].node) == node)
+        else {
+            return;
+        };
+        if std::mem::take(&mut self.is_answered) {
+            self.answer.get_or_insert(step);
+        }
+        self.note_blocked(world, step, (world.network().traffic().stopped - stopped) as usize);
+        self.note_waits(world, step);
+    }
+
+    fn add_step(&mut self, step: Step, first_event: u64) -> StepId {
+        let id = self.log.steps.len();
+        self.log.steps.push(step);
+        // Only the last step that begins at a number can have scheduled that event.
+        while self.origins.pop_if(|(first, _)| *first == first_event).is_some() {}
+        self.origins.push((first_event, Some(id)));
+        if step.is_own {
+            self.log.mark_presence(id);
+        }
+        id
+    }
+
+    fn origin_of(&self, event: u64) -> Option<StepId> {
+        self.origins[..self.origins.partition_point(|(first, _)| *first <= event)].last()?.1
+    }
+
+    fn is_own(&mut self, world: &World<Role>, (from, to): (NodeId, NodeId), message: &Message) -> bool {
+        let about = message.operations(describe::ends(world, from, to), &mut self.tracer);
+        let is_own = about.iter().any(|id| self.ids.contains(&without_attempt(*id)));
+        if is_own && matches!(message, Message::Steps(_)) {
+            let steps = about.into_iter().map(without_attempt).filter(|id| !self.ids.contains(id));
+            self.ids.extend(Vec::from_iter(steps));
+        }
+        is_own
+    }
+
+    fn add_sent(
+        &mut self,
+        (from, to): (NodeId, NodeId),
+        origin: Option<StepId>,
+        arrival: Option<StepId>,
+        was_blocked: bool,
+    ) {
+        origin.into_iter().for_each(|origin| self.log.mark_presence(origin));
+        self.log.sent.push(Sent { from, to, origin, arrival, was_blocked });
+    }
+
+    fn add_arrival(&mut self, world: &World<Role>, event: u64) {
+        let Some((way, message)) = world.next_arrival() else { return };
+        let (from, to, at) = (way.from, way.to, way.arrives);
+        let is_own = self.is_own(world, (from, to), message);
+        let mut origin = self.origin_of(event).filter(|origin| self.log.steps[*origin].node == from);
+        // A retransmission is scheduled by the end of a fault, and not by its sender.
+        let is_held =
+            |sent: &Sent| (sent.from, sent.to) == (from, to) && sent.was_blocked && sent.arrival.is_none();
+        let held = self.log.sent.iter().position(is_held).filter(|_| is_own && origin.is_none());
+        if let Some(held) = held {
+            origin = self.log.sent.remove(held).origin;
+        }
+        let is_cut = from != to && world.active_faults().iter().any(|fault| fault.kind.cuts(from, to));
+        let cause = Cause::Arrival { from, origin, was_blocked: held.is_some() };
+        let step =
+            (!is_cut).then(|| self.add_step(Step { node: to, at, cause, is_own }, world.scheduled_events()));
+        self.unhandled.extend(step.map(|step| (to, from, at, step)));
+        if is_own {
+            self.add_sent((from, to), origin, step, is_cut || held.is_some());
+        }
+        if is_cut {
+            self.current.0 = None;
+        }
+    }
+
+    fn add_job(&mut self, job: FinishedJob) {
+        let FinishedJob { node, queued, began, .. } = job;
+        let origin = match job.from {
+            None => self.log.last_step(node, queued),
+            Some(from) => {
+                let mut exact =
+                    self.unhandled.range((node, from, queued, 0)..=(node, from, queued, StepId::MAX));
+                // A pause during the job has shifted its times.
+                let mut earlier =
+                    self.unhandled.range((node, from, SimTime::ZERO, 0)..(node, from, queued, 0));
+                let arrival = exact.next().or_else(|| earlier.next_back()).copied();
+                arrival.and_then(|arrival| self.unhandled.take(&arrival)).map(|(.., step)| step)
+            }
+        };
+        let is_own = job.from.is_some() && origin.is_some_and(|arrival| self.log.steps[arrival].is_own);
+        self.add_step(
+            Step { node, at: job.ended, cause: Cause::Job { origin, began }, is_own },
+            job.first_event,
+        );
+    }
+
+    /// Notes the request's messages among the last `count` that the network has held back as they were sent.
+    fn note_blocked(&mut self, world: &World<Role>, step: StepId, count: usize) {
+        if count == 0 {
+            return;
+        }
+        let stops = Vec::from_iter(world.network().stops().map(|stop| (stop.from, stop.to)));
+        let stops = &stops[stops.len().saturating_sub(count)..];
+        for link in BTreeSet::from_iter(stops.iter().copied()) {
+            let held = Vec::from_iter(world.held_back(link.0, link.1));
+            for message in held.into_iter().rev().take(stops.iter().filter(|stop| **stop == link).count()) {
+                if self.is_own(world, link, message) {
+                    self.add_sent(link, Some(step), None, true);
+                }
+            }
+        }
+    }
+
+    /// Asks the role that has just made a step whether the request waits there.
+    fn note_waits(&mut self, world: &World<Role>, step: StepId) {
+        let node = self.log.steps[step].node;
+        let open = self.log.waits.iter().rposition(|wait| wait.node == node && wait.ended.is_none());
+        if self.log.presence[node.index()].is_empty() {
+            return;
+        }
+        let mut now = None;
+        describe::node(world.process(node)).visit_waiting(&mut |id, waiting| {
+            if now.is_none() && self.ids.contains(&without_attempt(id)) {
+                now = Some(Activity::Waiting(waiting));
+            }
+        });
+        if now != open.map(|open| self.log.waits[open].activity) {
+            open.into_iter().for_each(|open| self.log.waits[open].ended = Some(step));
+            self.log.waits.extend(now.map(|activity| Wait { node, activity, began: step, ended: None }));
+            self.log.mark_presence(step);
+        }
+    }
+
+    fn note_outages(&mut self, world: &World<Role>) {
+        for node in world.node_ids() {
+            let (body, open) = (world.body(node), self.out.get(&node).copied());
+            let now = match (body.is_running(), body.is_paused()) {
+                (false, _) => Some(Activity::Down),
+                (true, true) => Some(Activity::Paused),
+                (true, false) => None,
+            };
+            if now != open.map(|open| self.log.outages[open].activity) {
+                self.out.remove(&node).into_iter().for_each(|open| self.log.outages[open].to = world.now());
+                if let Some(activity) = now {
+                    self.out.insert(node, self.log.outages.len());
+                    self.log.outages.push(Outage { node, activity, from: world.now(), to: SimTime::MAX });
+                }
+            }
+        }
+    }
+}
