@@ -33,7 +33,7 @@ fn a_trace_names_where_a_request_failed_and_can_be_asked_for_by_its_name() {
     assert_eq!(again["traces"][0]["critical_path"], failed["critical_path"]);
     let text = out(&faultline(&["trace", &file, "--example", "failed", "--to-ms", "1300"]));
     assert!(
-        text.contains("Its time: process down 99 %") && text.contains("Database: process down"),
+        text.contains("Where its time goes: process down 99 %") && text.contains("Database: process down"),
         "{text}"
     );
     assert_eq!(

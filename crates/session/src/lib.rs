@@ -59,6 +59,10 @@ pub mod state;
 pub mod story;
 pub mod titles;
 #[doc(hidden)]
+pub mod trace_view;
+#[doc(hidden)]
+pub mod trace_words;
+#[doc(hidden)]
 pub mod tracing;
 mod transaction_figures;
 pub mod transaction_words;

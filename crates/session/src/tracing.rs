@@ -6,12 +6,13 @@ use faultline_check::violation::{Broken, Witness};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_scenario::names::NodeRole;
 use faultline_trace::{Request, Trace};
+use serde::{Deserialize, Serialize};
 
 /// How long a trace goes on after the answer, for replication, workers and answers that come too late.
 const AFTERMATH: SimDuration = SimDuration::from_ms(2_000);
 
 /// The reason why a request is shown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Example {
     /// The successful read or write with the median latency.

@@ -2,8 +2,9 @@
 //!
 //! A part is a service, and a node an instance of it. Each visit to a node is a span, with a child for each activity.
 
-use super::trace_text::{Traced, request_name};
 use faultline::engine::{NodeId, SimTime};
+use faultline::session::titles::part_title;
+use faultline::session::trace_words::{Traced, request_name};
 use faultline_trace::{Span, Visit};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -65,7 +66,7 @@ fn resources((place, traced): (usize, &Traced)) -> Vec<Value> {
         by_node.entry(node).or_default().push(own);
     }
     let resource = |(node, spans): (NodeId, Vec<Value>)| {
-        let part = traced.part_title(node);
+        let part = part_title(&traced.layout.parts[traced.run.part_of(node)]);
         let names = [
             ("service.namespace", traced.run.name()),
             ("service.name", &part),

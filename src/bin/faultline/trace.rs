@@ -1,12 +1,12 @@
 //! `faultline trace`: follows example requests, or one given request, through a run.
 
 use super::error::CommandError;
-use super::trace_text::{Traced, request_name};
-use super::{DURATION_MS_MAX, WhichRun, input, otlp, output};
+use super::{DURATION_MS_MAX, WhichRun, input, otlp, output, trace_text};
 use clap::{Args, ValueEnum};
 use faultline::engine::SimTime;
 use faultline::session::Session;
 use faultline::session::layout::layout;
+use faultline::session::trace_words::{Traced, request_name};
 use faultline::session::tracing::{self, Example};
 use faultline_trace::Request;
 use serde_json::{Value, json};
@@ -106,13 +106,15 @@ pub fn trace(options: &TraceOptions) -> Result<ExitCode, CommandError> {
         output::check_not_input(path)?;
         output::write(path, output::json_text(&otlp::export(&traces)))?;
     }
-    let as_json = |traced: &Traced| traced.as_json(traced.example.map(|example| Wanted::of(example).name()));
+    let as_json = |traced: &Traced| {
+        trace_text::as_json(traced, traced.example.map(|example| Wanted::of(example).name()))
+    };
     match (options.json, traces.is_empty()) {
         (true, _) => output::print_json(&json!({"traces": Value::from_iter(traces.iter().map(as_json))}))?,
         (false, true) => output::print_beside(options.otlp.as_deref(), &nothing(options, (from, to)))?,
         (false, false) => output::print_beside(
             options.otlp.as_deref(),
-            &Vec::from_iter(traces.iter().map(Traced::text)).join("\n"),
+            &Vec::from_iter(traces.iter().map(trace_text::as_text)).join("\n"),
         )?,
     }
     Ok(ExitCode::SUCCESS)

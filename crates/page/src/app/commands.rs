@@ -147,6 +147,10 @@ impl App {
         if let Popup::Bill(cluster) = popup {
             self.send_to_worker(ToWorker::Bill { cluster: Some(cluster) });
         }
+        if let Popup::Trace(..) = popup {
+            self.worker_answer = None;
+            self.send_to_worker(ToWorker::Pause);
+        }
         self.popup = Some((popup, anchor));
         true
     }

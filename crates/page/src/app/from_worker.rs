@@ -111,7 +111,7 @@ impl App {
         }
         (self.sizes_next, self.opens_at) = (None, None);
         // The diagram dialog would wait forever and hide the error.
-        self.popup.take_if(|(popup, _)| matches!(popup, Popup::Evidence(_)));
+        self.popup.take_if(|(popup, _)| matches!(popup, Popup::Evidence(_) | Popup::Trace(..)));
         if self.opening.take().is_some() && matches!(Route::current(), Route::Link(_) | Route::Traffic(_)) {
             route::replace_with_link("/");
             self.go(Route::Gallery);

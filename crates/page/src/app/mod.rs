@@ -240,6 +240,8 @@ pub enum Popup {
     Files,
     /// The dialog with the evidence for a violation, a narration line, a time span or a network partition.
     Evidence(Sight),
+    /// The dialog that follows a request of a design, opened from a headline question.
+    Trace(u8, Question),
     /// The explanation of a term, both in its current context and from the glossary.
     Explained {
         title: AttrValue,

@@ -5,7 +5,7 @@ use crate::board::Designs;
 use crate::breaking::BreakPanel;
 use crate::clipboard::ByHand;
 use crate::dialog::Anchor;
-use crate::evidence::EvidencePanel;
+use crate::evidence::{EvidencePanel, TracePanel};
 use crate::faults::{AllFaults, FaultForm};
 use crate::later::later;
 use crate::playground::{
@@ -100,6 +100,16 @@ impl App {
                     .map_or(String::new(), |one| faultline_texts::name(&one.name).to_string());
                 let bill = run.bill.clone().filter(|bill| bill.cluster == *cluster);
                 later!(panels, BillPanel { name, hues: run.hues.clone(), bill, send })
+            }
+            Popup::Trace(cluster, question) => {
+                let (place, worker_answer) = (usize::from(*cluster), self.worker_answer.clone());
+                let design =
+                    layout.clusters.get(place).map_or("", |one| faultline_texts::name(&one.name)).to_string();
+                let harm = run.clusters.get(place).map_or([0; 3], |now| {
+                    [now.figures.unanswered_as_told, now.figures.stale_reads, now.figures.answers.lost]
+                });
+                let (cluster, question, harm) = (*cluster, *question, harm.map(|count| count > 0));
+                later!(panels, TracePanel { cluster, design, question, harm, worker_answer, send })
             }
             Popup::Evidence(sight) => later!(
                 panels,

@@ -1,11 +1,13 @@
 //! Space-time diagrams of a moment in the run, drawn by the worker (`report::space_time`).
 //!
 //! [`EvidencePanel`] shows a broken promise or any time range. [`smaller`] looks for a smaller run that
-//! breaks the same promise. [`HistoryPanel`] shows the verdict on an imported history.
+//! breaks the same promise. [`HistoryPanel`] shows the verdict on an imported history, and [`TracePanel`]
+//! the waterfall of one request.
 
 mod history;
 mod panel;
 mod smaller;
+mod trace;
 
 use super::site;
 use crate::by_hand::FollowedWrite;
@@ -20,6 +22,7 @@ use yew::prelude::*;
 
 pub use history::HistoryPanel;
 pub use panel::EvidencePanel;
+pub use trace::TracePanel;
 
 /// The style sheet of space-time diagrams, which exported diagrams embed.
 const STYLE: &str = "space-time.css";

@@ -71,6 +71,8 @@ impl View for FigureRow {
                 if self.question == Some(Question::Cost) {
                     <button aria-haspopup="dialog" onclick={self.send.reform(move |_| Message::OpenPopup(Popup::Bill(cluster), None))}>{ text!("cluster.bill") }</button>
                     <button title={text!("cluster.right-size-about")} onclick={self.send.reform(move |_| Message::RightSize(cluster))}>{ text!("cluster.right-size") }</button>
+                } else if let Some(question) = self.question {
+                    <button aria-haspopup="dialog" onclick={self.send.reform(move |_| Message::OpenPopup(Popup::Trace(cluster, question), None))}>{ text!("trace.open") }</button>
                 }
             </>
         }

@@ -21,6 +21,7 @@ use faultline_session::link::ShareLink;
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::{Answer, Picture, Question};
 use faultline_session::run::ScriptPlayer;
+use faultline_session::trace_view::TraceQuestion;
 use faultline_texts::{text, with_readable_error};
 use std::cell::RefCell;
 use wasm_bindgen::JsCast;
@@ -76,6 +77,10 @@ fn reply(driver: &Driver, message: &ToWorker) -> Reply {
 }
 
 fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
+    if let Some(question) = TraceQuestion::from_bytes(question) {
+        let session = driver.session().ok_or(text!("worker.no-run"))?;
+        return Ok(Reply::Now(Some(FromWorker::Told(question.answer(session).to_bytes()))));
+    }
     let question: Question = postcard::from_bytes(question).map_err(|error| error.to_string())?;
     let answer = match question {
         Question::Look(sight) => {

@@ -21,6 +21,7 @@ use super::frame::Frame;
 use super::protocol::{FromWorker, ToWorker};
 use super::question::{Question, Sight};
 use super::run::lane_support::{SessionPosition, Stepped};
+use super::trace_view::TraceQuestion;
 use faultline_engine::{SimDuration, SimTime};
 use merge::Merger;
 use order::{Order, Progress, lane_of};
@@ -130,6 +131,9 @@ impl Leader {
                 driver.session_mut();
                 self.begin_round(driver, None, None, clock);
                 self.posts.push(Outgoing::Lane(0, message));
+            }
+            ToWorker::Ask(question) if let Some(question) = TraceQuestion::from_bytes(question) => {
+                self.posts.push(Outgoing::Lane(lane_of(question.cluster, self.run.lanes), message));
             }
             ToWorker::Ask(question) => {
                 let Ok(Question::Look(mut sight)) = postcard::from_bytes(question) else {

@@ -1,0 +1,132 @@
+//! The dialog that follows one request: a choice of examples, and a waterfall of where the time goes.
+
+use crate::app::Message;
+use crate::dialog::Dialog;
+use crate::playground::Question;
+use crate::site;
+use crate::view::View;
+use faultline_session::protocol::ToWorker;
+use faultline_session::trace_view::{Row, TraceAnswer, TraceQuestion, Waterfall};
+use faultline_session::tracing::Example;
+use faultline_texts::text;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// The examples that are offered, each with whether it is a write.
+const EXAMPLES: [(Example, bool); 7] = [
+    (Example::Typical, false),
+    (Example::Typical, true),
+    (Example::Slow, false),
+    (Example::Slow, true),
+    (Example::Failed, false),
+    (Example::OldRead, false),
+    (Example::LostWrite, true),
+];
+
+#[derive(Clone, PartialEq, Properties)]
+pub struct TracePanel {
+    pub cluster: u8,
+    pub design: String,
+    /// The headline question from which the dialog was opened. It decides the first example.
+    pub question: Question,
+    /// Whether the design has failed requests, old reads and lost writes.
+    pub harm: [bool; 3],
+    /// The worker's encoded [`TraceAnswer`], or `None` until it arrives.
+    pub worker_answer: Option<Rc<Vec<u8>>>,
+    pub send: Callback<Message>,
+}
+
+impl View for TracePanel {
+    fn view(&self) -> Html {
+        html! { <Follower ..self.clone() /> }
+    }
+}
+
+impl TracePanel {
+    fn offered(&self) -> impl Iterator<Item = (Example, bool)> {
+        let is_there = [[true; 4].as_slice(), &self.harm].concat();
+        EXAMPLES.into_iter().zip(is_there).filter_map(|(example, is_there)| is_there.then_some(example))
+    }
+
+    fn first(&self) -> (Example, bool) {
+        let fits = |(example, _): &(Example, bool)| match self.question {
+            Question::Answers => *example == Example::Failed,
+            Question::Right => matches!(example, Example::OldRead | Example::LostWrite),
+            Question::Fast | Question::Cost => *example == Example::Slow,
+        };
+        self.offered().filter(fits).last().unwrap_or(EXAMPLES[0])
+    }
+}
+
+fn label((example, is_write): (Example, bool)) -> String {
+    match example {
+        Example::Typical => text!("trace.choose.typical", is_write),
+        Example::Slow => text!("trace.choose.slow", is_write),
+        Example::Failed => text!("trace.choose.failed").to_string(),
+        Example::OldRead => text!("trace.choose.old-read").to_string(),
+        _ => text!("trace.choose.lost-write").to_string(),
+    }
+}
+
+#[component]
+fn Follower(props: &TracePanel) -> Html {
+    let chosen = use_state(|| props.first());
+    let question = TraceQuestion { cluster: props.cluster, example: chosen.0, is_write: chosen.1 };
+    let send = props.send.clone();
+    use_effect_with(question, move |question| send.emit(Message::Send(ToWorker::Ask(question.to_bytes()))));
+    let answer = props.worker_answer.as_ref().and_then(|bytes| TraceAnswer::from_bytes(bytes));
+    let chip = |example: (Example, bool)| {
+        let choose = chosen.setter();
+        html! {
+            <label class="chip-choice">
+                <input type="radio" name="trace-example" checked={example == *chosen} onchange={move |_| choose.set(example)} />
+                <span>{ label(example) }</span>
+            </label>
+        }
+    };
+    html! {
+        <Dialog title={text!("trace.title", design = props.design)} class="evidence" on_close={props.send.reform(|()| Message::ClosePopup)}>
+            <link rel="stylesheet" href={site::address("trace.css")} />
+            <div class="chips" role="radiogroup" aria-label={text!("trace.choose")}>{ for props.offered().map(chip) }</div>
+            if matches!(chosen.0, Example::Typical | Example::Slow) { <p class="hint">{ text!("trace.latest") }</p> }
+            <div class="traces">{
+                match answer.filter(|answer| answer.question == question) {
+                    None => html! { <p class="hint" role="status">{ text!("evidence.looking") }</p> },
+                    Some(answer) if answer.waterfalls.is_empty() => html! { <p role="status">{ text!("trace.none") }</p> },
+                    Some(answer) => answer.waterfalls.iter().map(waterfall).collect(),
+                }
+            }</div>
+        </Dialog>
+    }
+}
+
+fn waterfall(waterfall: &Waterfall) -> Html {
+    html! {
+        <section class="trace">
+            <h3>{ waterfall.heading.clone() }</h3>
+            <p>{ waterfall.summary.clone() }{ " " }<b>{ waterfall.shares.clone() }</b></p>
+            <ol>{ for waterfall.rows.iter().map(row) }</ol>
+            if !waterfall.others.is_empty() {
+                <h4>{ text!("trace.others") }</h4>
+                <ol class="others">{ for waterfall.others.iter().map(row) }</ol>
+            }
+            if waterfall.left_out > 0 { <p class="hint">{ text!("trace.more", count = waterfall.left_out) }</p> }
+        </section>
+    }
+}
+
+fn row(row: &Row) -> Html {
+    let percent = |fraction: f32| format!("{:.2}%", fraction.min(1.0) * 100.0);
+    html! {
+        <li class={classes!(format!("spent-{}", row.activity), format!("depth-{}", row.depth.min(5)))}>
+            <span class="place">{ row.place.clone() }</span>
+            if row.from < 1.0 {
+                <svg aria-hidden="true"><rect x={percent(row.from.min(0.99))} width={percent((row.to.min(1.0) - row.from).max(0.01))} height="100%" /></svg>
+            } else {
+                <i>{ text!("trace.after") }</i>
+            }
+            <span class="spent">{ row.words.clone() }</span>
+            <span class="time">{ row.time.clone() }</span>
+        </li>
+    }
+}

@@ -1,0 +1,182 @@
+//! The page's request for an example trace, and the waterfall that answers it.
+//!
+//! Both travel as the opaque bytes of `ToWorker::Ask` and `FromWorker::Told`, behind a tag that no
+//! [`Question`](super::question::Question) has.
+
+use super::answers::milliseconds;
+use super::layout::layout;
+use super::run::Session;
+use super::trace_words::Traced;
+use super::tracing::{self, Example};
+use faultline_check::violation::Broken;
+use faultline_engine::{SimDuration, SimTime};
+use faultline_trace::{Request, Span};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+const TAG: u8 = 0x7f;
+/// The times before a moment among whose requests an example is chosen. The longer one serves a light load.
+const WINDOWS: [SimDuration; 2] = [SimDuration::from_ms(1_000), SimDuration::from_ms(20_000)];
+/// Maximum number of rows for the messages that the answer did not wait for.
+const OTHERS_MAX: usize = 24;
+
+/// Selects an example request. `is_write` matters only for a typical or a slow one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TraceQuestion {
+    pub cluster: u8,
+    pub example: Example,
+    pub is_write: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TraceAnswer {
+    pub question: TraceQuestion,
+    /// The example, and a healthy request if a fault came before it. Empty if the run has no such example.
+    pub waterfalls: Vec<Waterfall>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Waterfall {
+    pub heading: String,
+    pub summary: String,
+    pub shares: String,
+    pub rows: Vec<Row>,
+    /// The first messages that the answer did not wait for, and the number of further ones.
+    pub others: Vec<Row>,
+    pub left_out: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Row {
+    /// The number of callers of the node.
+    pub depth: u8,
+    pub place: String,
+    /// The identifier of the activity, and its words.
+    pub activity: String,
+    pub words: String,
+    pub time: String,
+    /// The row's begin and end, as fractions of the request's latency. They exceed 1 after the answer.
+    pub from: f32,
+    pub to: f32,
+}
+
+fn tagged(message: &impl Serialize) -> Vec<u8> {
+    postcard::to_allocvec(&(TAG, message)).expect("every message can be encoded")
+}
+
+fn untagged<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
+    postcard::from_bytes(bytes.strip_prefix(&[TAG])?).ok()
+}
+
+impl TraceQuestion {
+    pub fn to_bytes(&self) -> Vec<u8> {
+        tagged(self)
+    }
+
+    pub fn from_bytes(bytes: &[u8]) -> Option<TraceQuestion> {
+        untagged(bytes)
+    }
+
+    /// Chooses the example from the run so far, and traces it.
+    pub fn answer(self, session: &Session) -> TraceAnswer {
+        let (cluster, layout) =
+            (usize::from(self.cluster).min(session.clusters().len() - 1), layout(session));
+        let request = self.moment(session, cluster).and_then(|moment| self.choose(session, cluster, moment));
+        let healthy = request.and_then(|request| {
+            let (fault, _) = session.script().act_after(0).filter(|(at, _)| *at < request.completed)?;
+            TraceQuestion { example: Example::Healthy, is_write: request.is_write, ..self }
+                .choose(session, cluster, fault)
+        });
+        let waterfall = |(example, request): (Example, Option<Request>)| {
+            let trace = tracing::trace(session, cluster, &request?)?;
+            let (run, layout) = (&session.clusters()[cluster], &layout.clusters[cluster]);
+            Some(Waterfall::of(&Traced { run, layout, example: Some(example), trace }))
+        };
+        let waterfalls =
+            [(self.example, request), (Example::Healthy, healthy)].into_iter().map_while(waterfall);
+        TraceAnswer { question: self, waterfalls: waterfalls.collect() }
+    }
+
+    /// Returns the time just before which the run has the wanted example.
+    fn moment(self, session: &Session, cluster: usize) -> Option<SimTime> {
+        let marks = session.state().marks().iter().filter(|mark| usize::from(mark.cluster) == cluster);
+        match self.example {
+            Example::Failed => {
+                let failures = (1..)
+                    .zip(session.clusters()[cluster].buckets().iter().map(|bucket| bucket.counts.failures()));
+                let (worst, _) =
+                    failures.filter(|(_, failures)| *failures > 0).max_by_key(|(_, failures)| *failures)?;
+                Some(SimTime(session.bucket().0 * worst))
+            }
+            Example::OldRead | Example::LostWrite => {
+                let is_read = |broken: Broken| matches!(broken, Broken::StaleRead { .. });
+                let own =
+                    marks.filter(|mark| is_read(mark.violation.broken) == (self.example == Example::OldRead));
+                // The witness can be a step of a request that ends a little later.
+                Some(
+                    own.filter_map(|mark| mark.violation.witnesses.first()).next_back()?.completed
+                        + SimDuration(WINDOWS[0].0 / 2),
+                )
+            }
+            _ => Some(session.now()),
+        }
+    }
+
+    fn choose(self, session: &Session, cluster: usize, moment: SimTime) -> Option<Request> {
+        let has_both = matches!(self.example, Example::Typical | Example::Slow | Example::Healthy);
+        WINDOWS.into_iter().find_map(|window| {
+            let (requests, _) =
+                tracing::requests(session, cluster, SimTime(moment.0.saturating_sub(window.0)), moment);
+            let mut examples = tracing::examples(session, cluster, &requests).into_iter();
+            let (_, request) = examples.find(|(example, request)| {
+                *example == self.example && (!has_both || request.is_write == self.is_write)
+            })?;
+            Some(request)
+        })
+    }
+}
+
+impl TraceAnswer {
+    pub fn to_bytes(&self) -> Vec<u8> {
+        tagged(self)
+    }
+
+    pub fn from_bytes(bytes: &[u8]) -> Option<TraceAnswer> {
+        untagged(bytes)
+    }
+}
+
+impl Waterfall {
+    fn of(traced: &Traced) -> Waterfall {
+        let trace = &traced.trace;
+        let fraction =
+            |at: SimTime| at.since(trace.request.invoked).0 as f32 / trace.request.latency().0.max(1) as f32;
+        let row = |span: &Span| {
+            let (activity, words) = traced.activity(span);
+            Row {
+                depth: trace.visits[span.visit].depth as u8,
+                place: traced.place(span),
+                activity: activity.to_string(),
+                words: words.to_string(),
+                time: if span.begin < span.end {
+                    milliseconds(span.duration().as_ms_f64())
+                } else {
+                    String::new()
+                },
+                from: fraction(span.begin),
+                to: fraction(span.end),
+            }
+        };
+        Waterfall {
+            heading: traced.heading(),
+            summary: traced.summary(),
+            shares: traced.shares(),
+            rows: trace.spans.iter().map(row).collect(),
+            others: trace.others.iter().take(OTHERS_MAX).map(row).collect(),
+            left_out: trace.others.len().saturating_sub(OTHERS_MAX) as u32,
+        }
+    }
+}

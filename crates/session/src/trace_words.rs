@@ -1,0 +1,145 @@
+//! Puts a request's trace into words, for the page and the command line.
+
+use super::answers::milliseconds;
+use super::frame::ClusterLayout;
+use super::tracing::Example;
+use faultline_cluster::run::ClusterRun;
+use faultline_engine::{NodeId, SimDuration};
+use faultline_measure::cause;
+use faultline_measure::written::decimals;
+use faultline_scenario::kind::Kind;
+use faultline_texts::text;
+use faultline_trace::{Activity, Request, Span, Trace, Waiting};
+use faultline_workload::operation::Outcome;
+use std::collections::BTreeMap;
+
+/// A trace, with the cluster that names its nodes.
+pub struct Traced<'s> {
+    pub run: &'s ClusterRun,
+    pub layout: &'s ClusterLayout,
+    pub example: Option<Example>,
+    pub trace: Trace,
+}
+
+/// The identifier of an activity, and its words.
+pub type Named = (&'static str, &'static str);
+
+/// Returns a request's name: its client and its number, such as `2#711`.
+pub fn request_name(request: &Request) -> String {
+    format!("{}#{}", request.id.client() + 1, request.id.number())
+}
+
+impl Traced<'_> {
+    /// Returns the name by which faults refer to a node.
+    pub fn name(&self, node: NodeId) -> &str {
+        &self.layout.nodes[node.index()].name
+    }
+
+    /// Returns the name that a node has in the picture.
+    pub fn title(&self, node: NodeId) -> &str {
+        &self.layout.nodes[node.index()].title
+    }
+
+    /// Returns where a span's time is spent: at a node, or between two.
+    pub fn place(&self, span: &Span) -> String {
+        match span.to.filter(|to| *to != span.node) {
+            Some(to) => format!("{} → {}", self.title(span.node), self.title(to)),
+            None => self.title(span.node).to_string(),
+        }
+    }
+
+    pub fn activity(&self, span: &Span) -> Named {
+        let kind = self.run.blueprint().design.kind_of(self.run.part_of(span.node));
+        match span.activity {
+            Activity::Network => ("network", text!("trace.network")),
+            Activity::Blocked => ("blocked", text!("trace.blocked")),
+            Activity::Queue => ("queue", text!("trace.queue")),
+            Activity::Core => ("core", text!("trace.core")),
+            Activity::Disk => ("disk", text!("trace.disk")),
+            Activity::Waiting(Waiting::Lock) => ("lock", text!("trace.lock")),
+            Activity::Waiting(Waiting::Connection) => ("connection", text!("trace.connection")),
+            Activity::Waiting(Waiting::Thread) => ("thread", text!("trace.thread")),
+            Activity::Waiting(Waiting::Backoff) => ("backoff", text!("trace.backoff")),
+            Activity::Waiting(Waiting::Failover) => ("failover", text!("trace.failover")),
+            Activity::Timer if matches!(kind, Kind::ObjectStore | Kind::ThirdParty) => {
+                ("remote", text!("trace.remote"))
+            }
+            Activity::Timer => ("timer", text!("trace.timer")),
+            Activity::Paused => ("paused", text!("trace.paused")),
+            Activity::Down => ("down", text!("trace.down")),
+            Activity::NoAnswer => ("no_answer", text!("trace.no-answer")),
+            _ => ("unattributed", text!("trace.unattributed")),
+        }
+    }
+
+    /// Returns the time of each activity, longest first. All that is spent at other replicas counts as one.
+    pub fn times(&self) -> Vec<(Named, SimDuration)> {
+        let mut times: BTreeMap<Named, u64> = BTreeMap::new();
+        for span in &self.trace.spans {
+            let activity = if span.is_for_replicas {
+                ("replicas", text!("trace.replicas"))
+            } else {
+                self.activity(span)
+            };
+            *times.entry(activity).or_default() += span.duration().0;
+        }
+        let mut times = Vec::from_iter(times.into_iter().map(|(activity, ns)| (activity, SimDuration(ns))));
+        times.sort_by_key(|(_, time)| std::cmp::Reverse(*time));
+        times
+    }
+
+    /// Says where the request's time went, in whole percent. Empty if it took no time.
+    pub fn shares(&self) -> String {
+        let percent =
+            |time: SimDuration| (time.0 as f64 * 100.0 / self.trace.request.latency().0 as f64).round();
+        let times = self.times().into_iter().filter(|(_, time)| percent(*time) > 0.0);
+        let shares = Vec::from_iter(times.map(|((_, words), time)| format!("{words} {} %", percent(time))));
+        if shares.is_empty() {
+            String::new()
+        } else {
+            text!("trace.shares", shares = shares.join(faultline_texts::separator()))
+        }
+    }
+
+    /// Returns what the request asks, such as `write P00123`.
+    pub fn operation(&self) -> String {
+        let Request { kind, key, .. } = self.trace.request;
+        match kind.is_of_rows() {
+            true => format!("{} {}", kind.name(), self.run.blueprint().traffic.keys.name(key)),
+            false => text!("trace.transaction").to_string(),
+        }
+    }
+
+    pub fn error(&self) -> Option<&'static str> {
+        match self.trace.request.outcome {
+            Outcome::Ok => None,
+            Outcome::Failed(error) | Outcome::Unknown(error) => Some(cause::describe(error)),
+        }
+    }
+
+    /// Says why the request is shown.
+    pub fn heading(&self) -> String {
+        let is_write = self.trace.request.is_write;
+        match self.example {
+            Some(Example::Typical) => text!("trace.typical", is_write),
+            Some(Example::Slow) => text!("trace.slow", is_write),
+            Some(Example::Failed) => text!("trace.failed", is_write),
+            Some(Example::OldRead) => text!("trace.old-read").to_string(),
+            Some(Example::LostWrite) => text!("trace.lost-write").to_string(),
+            Some(Example::Healthy) => text!("trace.healthy", is_write),
+            None => text!("paths.title", is_write),
+        }
+    }
+
+    /// Says when the request was sent, and how it ended.
+    pub fn summary(&self) -> String {
+        let request = &self.trace.request;
+        let (at, time) =
+            (decimals(request.invoked.as_ms_f64() / 1e3, 3), milliseconds(request.latency().as_ms_f64()));
+        let is_unknown = request.is_write && matches!(request.outcome, Outcome::Unknown(_));
+        match self.error() {
+            None => text!("trace.answered", at, time),
+            Some(error) => text!("trace.ended", at, time, error, is_unknown),
+        }
+    }
+}
