@@ -62,14 +62,17 @@ impl<'d> PathWords<'d> {
             lines.extend(confirmation.take_if(|_| is_first_later));
             let (first, last) = (done + 1, done + steps.len());
             let numbers = if first == last { first.to_string() } else { format!("{first}–{last}") };
-            lines.push(Line { numbers, text: self.sentence(steps, done == 0, is_first_later) });
+            lines.push(Line {
+                numbers,
+                text: self.sentence(steps, path.steps[..done].last(), is_first_later),
+            });
             done = last;
         }
         lines.extend(confirmation);
         lines
     }
 
-    fn sentence(&self, steps: &[Step], is_first: bool, is_first_later: bool) -> String {
+    fn sentence(&self, steps: &[Step], previous: Option<&Step>, is_first_later: bool) -> String {
         let target = |step: &Step| match &self.design.parts[step.to].content {
             Content::Database(sql)
                 if step.traffic == Traffic::Read && sql.replicas > 0 && sql.reads != ReadFrom::Primary =>
@@ -81,7 +84,7 @@ impl<'d> PathWords<'d> {
         let parts = std::iter::once(self.names[steps[0].from].clone()).chain(steps.iter().map(target));
         let chain = Vec::from_iter(parts).join(" → ");
         let sentence = match steps[0].reason {
-            _ if is_first => chain,
+            _ if previous.is_none() => chain,
             Reason::CacheUpdate if is_first_later => text!("paths.later-cache-update", chain),
             _ if is_first_later => text!("paths.later", chain),
             Reason::Alternative => text!("paths.or", chain),
@@ -95,6 +98,11 @@ impl<'d> PathWords<'d> {
             Reason::Notify => text!("paths.notify", chain),
             Reason::Requeue => text!("paths.requeue", chain),
             Reason::Archive => text!("paths.archive", chain),
+            _ if previous
+                .is_some_and(|step| matches!(step.reason, Reason::DuplicateCheck | Reason::Consult)) =>
+            {
+                text!("paths.then", chain)
+            }
             _ if steps[0].is_later => text!("paths.also-later", chain),
             _ => text!("paths.then", chain),
         };
@@ -111,7 +119,10 @@ impl<'d> PathWords<'d> {
         };
         let outcomes = Vec::from_iter(path.holders.iter().map(outcome));
         let when = outcomes.join(text!("paths.confirmed.or"));
-        text!("paths.confirmed", when)
+        match path.is_in_transaction {
+            true => text!("paths.confirmed.commit", when),
+            false => text!("paths.confirmed", when),
+        }
     }
 
     /// Returns a sentence for each thing that a write leaves undone.
@@ -121,6 +132,7 @@ impl<'d> PathWords<'d> {
                 text!("paths.gap.not-updated", parts = self.list(parts.iter().copied()), count = parts.len())
             }
             Gap::AnnouncedTwice(part) => text!("paths.gap.twice", part = self.names[*part]),
+            Gap::Bypassed(parts) => text!("paths.gap.bypassed", parts = self.list(parts.iter().copied())),
             Gap::NoStore => text!("paths.gap.no-store").to_string(),
             _ => text!("paths.gap.unchecked").to_string(),
         };

@@ -32,10 +32,12 @@ impl<'w> Observed<'w> {
         if self.world.body(node).is_running() { Medium::Memory } else { self.disk(node) }
     }
 
-    /// Returns whether a node's table has a value or a tombstone for a row.
-    pub(crate) fn has_row(self, node: NodeId, key: KeyId) -> bool {
+    /// Returns whether a node's table has a state of a row that fulfils a condition.
+    pub(crate) fn has_row(self, node: NodeId, key: KeyId, is_meant: &dyn Fn(&Versioned) -> bool) -> bool {
         let mut is_there = false;
-        self.role(node).row(self.medium(node), key, &mut |held| is_there |= held.custody == Custody::Table);
+        self.role(node).row(self.medium(node), key, &mut |held| {
+            is_there |= held.custody == Custody::Table && is_meant(&held.content)
+        });
         is_there
     }
 }

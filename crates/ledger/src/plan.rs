@@ -66,6 +66,8 @@ pub struct Home {
     pub order: Order,
     /// A row expires this long after its last write.
     pub expiry: Option<SimDuration>,
+    /// Whether hints are dropped, and not delivered, once they are as old as a purged tombstone.
+    pub drops_old_hints: bool,
 }
 
 impl Home {

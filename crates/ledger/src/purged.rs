@@ -46,8 +46,17 @@ impl Apart {
         };
         let is_older = |state: &Versioned| state.version < deleted_at;
         states.extend(hints.iter().filter(|hint| !is_older(hint)));
+        // An older tombstone is as good as no row.
+        let is_value = |state: &Versioned| !(is_older(state) && book.is_tombstone(key, state));
+        if states
+            .iter()
+            .max_by_key(|state| (state.version, state.value))
+            .is_some_and(|newest| !is_value(newest))
+        {
+            states.clear();
+        }
         if !states.is_empty() && states.iter().all(is_older) {
-            let (empty, stale) = readers(home, key, (plan, authorities, seen));
+            let (empty, stale) = readers((home, key), (plan, authorities, seen), &is_value);
             let pairs = || empty.iter().flat_map(|one| stale.iter().map(move |other| (*one, *other)));
             match pairs().find(|(one, other)| are_in_touch(seen, *one, *other)) {
                 Some((node, _)) => incident = Incident { node, cause: LossCause::Resurrected, ..incident },
@@ -62,18 +71,18 @@ impl Apart {
     }
 }
 
-/// Returns the replicas that answer reads of a row: those without the row, and those with it.
+/// Returns the replicas that answer reads of a row: those without a value of it, and those with one.
 fn readers(
-    home: &Home,
-    key: KeyId,
+    (home, key): (&Home, KeyId),
     (plan, authorities, seen): (&Plan, &Authorities, Observed),
+    is_value: &dyn Fn(&Versioned) -> bool,
 ) -> (Vec<NodeId>, Vec<NodeId>) {
     let (mut without, mut with) = (Vec::new(), Vec::new());
     for store in &home.stores {
         let placer = authorities.placer(plan, seen, *store);
         authorities.visit_replicas(plan, seen, *store, key, &mut |node| {
             if placer.is_none_or(|placer| placer.is_read(key, node)) {
-                if seen.has_row(node, key) { &mut with } else { &mut without }.push(node);
+                if seen.has_row(node, key, is_value) { &mut with } else { &mut without }.push(node);
             }
         });
     }

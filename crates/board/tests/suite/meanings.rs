@@ -246,3 +246,49 @@ fn the_paths_point_out_a_write_that_is_announced_twice_and_a_cache_of_derived_ro
     let in_memory = sheet("memory=cache feeds=cache", "app>memory w>feeds app>feeds");
     assert_eq!(in_memory.paths(false), paths("app memory db, app feeds"));
 }
+
+/// Returns all lines and warnings about the requests of a file's design.
+fn described(parts: &str, wires: Value, workload: Value) -> String {
+    let mut sheet = Sheet::of(&format!("u=users app=service db=database {parts}"), "");
+    sheet.scenario["clusters"][0]["design"]["wires"] = wires;
+    sheet.scenario["workload"].as_object_mut().unwrap().extend(workload.as_object().unwrap().clone());
+    let (design, flows) = sheet.flows();
+    let words = PathWords::new(&design, str::to_string);
+    let paths = flows.requests.iter().flat_map(|request| &request.paths);
+    Vec::from_iter(
+        paths.flat_map(|path| words.lines(path).into_iter().map(|line| line.text).chain(words.gaps(path))),
+    )
+    .join("\n")
+}
+
+#[test]
+fn the_paths_point_out_a_copy_that_only_some_writes_reach_and_a_store_that_none_reaches() {
+    let mut wires =
+        json!([["u", "lb"], ["lb", "app"], ["lb", "app2"], ["app", "db"], ["app2", "db"], ["app", "c"]]);
+    let with = |wires: &Value| described("lb=load_balancer app2=service c=cache", wires.clone(), json!({}));
+    assert!(with(&wires).contains("Only some of these writes reach c."));
+    wires.as_array_mut().unwrap().push(json!(["app2", "c"]));
+    assert!(with(&wires).ends_with("Confirmed when db has it."));
+
+    let wires = json!([["u", "app"], {"from": "app", "to": "db", "on": "writes"}, {"from": "app", "to": "view", "on": "reads"}]);
+    assert!(described("view=database", wires, json!({})).contains("Nothing tells view of this write"));
+}
+
+#[test]
+fn a_transaction_bypasses_the_cdn_and_is_confirmed_at_its_commit() {
+    let workload =
+        json!({"data": {"a": {}}, "requests": {"t": {"steps": ["begin", "read a", "write a", "commit"]}}});
+    assert_eq!(
+        described("cdn=cdn", json!([["u", "cdn"], ["cdn", "app"], ["u", "app"], ["app", "db"]]), workload),
+        "u → app → db\nu → app → db\nConfirmed with the rest of its transaction, at the commit: when db has it."
+    );
+}
+
+#[test]
+fn a_write_can_be_confirmed_without_a_part_that_gets_only_a_share() {
+    let wires = json!([["u", "app"], ["app", "db"], {"from": "app", "to": "mail", "share": 0.1}]);
+    assert!(
+        described("mail=third_party", wires, json!({}))
+            .ends_with("Confirmed when db has it, or when db and mail have it.")
+    );
+}

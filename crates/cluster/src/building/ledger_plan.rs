@@ -90,7 +90,8 @@ fn home(design: &Design, stores: Vec<usize>, route: HolderSet, reads_before_writ
         _ => Order::Applied,
     };
     let expiry = if let Some(Content::Cache(cache)) = content { cache.expire_ms } else { None };
-    Home { stores, route, order, expiry: expiry.map(SimDuration::from_ms_f64) }
+    let drops_old_hints = matches!(content, Some(Content::Ring(ring)) if ring.hinted_handoff.as_ref().is_some_and(|hints| hints.expire));
+    Home { stores, route, order, expiry: expiry.map(SimDuration::from_ms_f64), drops_old_hints }
 }
 
 /// Returns the design's derived copies (parts that must receive the source of truth's writes) in part order,

@@ -122,6 +122,16 @@ impl Book {
         }
     }
 
+    /// Returns whether a state of a row is a tombstone.
+    pub fn is_tombstone(&self, key: KeyId, state: &Versioned) -> bool {
+        self.entry(key, state.value).is_some_and(|entry| entry.effect == Effect::Delete)
+    }
+
+    /// Returns whether a write is a delete whose tombstone a replica has purged.
+    pub fn is_purged(&self, key: KeyId, id: u64) -> bool {
+        self.entry(key, id).is_some_and(|entry| entry.marks.has(Marks::PURGED))
+    }
+
     /// Returns the version of a row's newest write, if that is a delete whose tombstone a replica has purged.
     #[inline]
     pub fn purged_version(&self, key: KeyId) -> Option<u64> {

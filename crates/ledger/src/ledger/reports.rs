@@ -356,7 +356,7 @@ impl WriteLedger {
         let seat = self.plan.seats[incident.node.index()];
         for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
             if home.stores.contains(&seat.part) && book.has_delete(key) {
-                if !seen.has_row(incident.node, key) {
+                if !seen.has_row(incident.node, key, &|_| true) {
                     book.purge(key);
                 }
                 self.apart.examine((book, home), (key, &[]), (&self.plan, &self.authorities, seen), incident);

@@ -205,6 +205,10 @@ fn settle_row(
     can_return: &dyn Fn(u64) -> bool,
 ) {
     let mut found = survey.of_row(key).to_vec();
+    found.retain(|found| {
+        !(home.drops_old_hints && found.custody == Custody::Unapplied && book.is_purged(key, found.id()))
+    });
+    let pending = found.len();
     for store in &home.stores {
         let place = crate::plan::place_of_part(*store);
         authorities.visit_row(plan, seen, *store, key, &mut |Held { content, custody, .. }| {
@@ -224,7 +228,7 @@ fn settle_row(
             && found.custody == Custody::Unapplied
             && found.place & home.places() != 0
     };
-    let hints: Vec<Versioned> = survey.of_row(key).iter().filter(is_hint).map(|hint| hint.content).collect();
+    let hints: Vec<Versioned> = found[..pending].iter().filter(is_hint).map(|hint| hint.content).collect();
     apart.examine((book, home), (key, &hints), (plan, authorities, seen), incident);
     book.find_holders(home, key, &found);
     if !book.conclude(home, key, &found, can_return) {

@@ -43,3 +43,18 @@ fn rows_that_a_join_left_behind_come_back_with_a_leave_unless_it_is_cancelled() 
     leave["for_ms"] = json!(50);
     assert_eq!(outcome(json!({"nodes": 4}), json!([join, leave])), (vec![], 0));
 }
+
+#[test]
+fn an_older_tombstone_brings_nothing_back_and_a_hint_that_will_expire_saves_nothing() {
+    let away = json!([{"at_ms": 5000, "for_ms": 1500, "do": {"crash": {"nodes": {"nodes": ["r-ring-3"]}}}},
+                      {"at_ms": 5400, "do": {"join": {"node": "r-ring-4"}}}]);
+    let (causes, reads) = outcome(json!({"hinted_handoff": {"expire": true}, "read_repair": "none"}), away);
+    assert!(causes == ["resurrected"] && reads > 0, "{causes:?}, {reads} reads");
+
+    // Rows are only deleted, and short outages leave the replicas with tombstones of different ages.
+    let outage = |at_ms: u32| json!({"at_ms": at_ms, "for_ms": 600, "do": {"crash": {"nodes": {"nodes": ["r-ring-3"]}}}});
+    let more = json!({"workload": {"rate_per_s": 200, "deletes": 1, "keys": 20}, "faults": [outage(2000), outage(4000)]});
+    let ring = json!({"ring": {"r": 2, "w": 2, "gc_grace_ms": 1000, "start_ms": 0, "commit_log_sync": "every_write", "read_repair": "none"}});
+    let scenario = drawn(json!({"u": {"users": {}}, "r": ring}), json!([["u", "r"]]), more);
+    assert_eq!(report(&runs::run(runs::scenario(&scenario)))["clusters"][0]["lost_acknowledged_writes"], 0);
+}

@@ -4,14 +4,16 @@
 //! modules answer what the graph needs to know: the routes among which a part chooses, the workers behind a log or
 //! queue, and the source of truth of each kind of data.
 
+mod gaps;
 mod graph;
 mod paths;
 mod pipelines;
 mod routing;
 mod stores;
 
+pub use gaps::Gap;
 pub use graph::{Hop, Reason, Traffic};
-pub use paths::{Flows, Gap, Path, Request, Step};
+pub use paths::{Flows, Path, Request, Step};
 
 use std::collections::BTreeSet;
 

@@ -1,9 +1,9 @@
-//! The path of each kind of request through the flow graph, and the gaps that these paths show.
+//! The path of each kind of request through the flow graph.
 
+use super::gaps::Gap;
 use super::graph::{Hop, Reason, Traffic};
-use crate::design::{Content, Design, Wire};
+use crate::design::Design;
 use crate::kind::Kind;
-use crate::meaning::Meaning;
 use crate::requests;
 use crate::schema::{GroupSection, RequestSection, Scenario, WorkloadSection};
 use faultline_workload::program::Verb;
@@ -42,6 +42,10 @@ pub struct Path {
     /// The parts that have a write when it is confirmed. Each entry is one of several possible outcomes.
     pub holders: Vec<Vec<usize>>,
     pub gaps: Vec<Gap>,
+    /// Whether the path belongs to a transaction, whose commit confirms all its writes.
+    pub is_in_transaction: bool,
+    /// Whether the path is one step of a request that a service executes as a whole.
+    pub(super) is_step: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -55,20 +59,6 @@ pub struct Step {
     pub traffic: Traffic,
     /// Whether the step happens after the request was answered.
     pub is_later: bool,
-}
-
-/// Something that a write leaves undone, or does twice.
-#[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
-pub enum Gap {
-    /// The write reaches no store.
-    NoStore,
-    /// The write has no source of truth, so no checker follows it.
-    Unchecked,
-    /// These parts answer reads of the data, and nothing tells them of a write.
-    NotUpdated(Vec<usize>),
-    /// This part gets the write both from a service and from a database's connector.
-    AnnouncedTwice(usize),
 }
 
 impl Path {
@@ -92,6 +82,8 @@ struct Walk<'d> {
     design: &'d Design,
     /// All kinds of data.
     kinds: &'d [&'d str],
+    /// The kinds of router that send the whole request along their route for writes.
+    as_write: &'d [Kind],
     seen: BTreeSet<(usize, &'d str, Traffic)>,
     steps: Vec<Step>,
     /// The hops that wait until the steps before them are complete, each with its sender and its data.
@@ -103,7 +95,14 @@ impl<'d> Walk<'d> {
         if !self.seen.insert((part, data, traffic)) {
             return;
         }
-        for hop in self.design.hops(part, data, traffic) {
+        let for_writes = self.as_write.contains(&self.design.kind_of(part)) && !traffic.is_write();
+        let rerouted = self.design.hops(part, data, if for_writes { Traffic::Write } else { Traffic::End });
+        let as_read = |hop: Hop<'d>| if hop.traffic.is_write() { Hop { traffic, ..hop } } else { hop };
+        let hops = match rerouted.is_empty() || traffic == Traffic::End {
+            true => self.design.hops(part, data, traffic),
+            false => rerouted.into_iter().map(as_read).collect(),
+        };
+        for hop in hops {
             match hop.is_later && !is_later {
                 true => self.deferred.push((part, hop, data)),
                 false => self.take(part, hop, data, is_later),
@@ -208,7 +207,7 @@ impl Design {
             true => mix.has(workload, true),
             false => workload.requests.iter().any(|(name, request)| {
                 mix.has_request(name)
-                    && accesses(request, workload).iter().any(|(_, traffic)| traffic.is_write())
+                    && accesses(request, workload).iter().any(|(_, traffic, _)| traffic.is_write())
             }),
         };
         self.mixes(workload).iter().filter(|mix| !writes(mix)).map(|mix| mix.users).collect()
@@ -254,18 +253,48 @@ impl Design {
         let users = Vec::from_iter(mixes.iter().filter(|mix| mix.has_request(name)).map(|mix| mix.users));
         let all_kinds = Vec::from_iter(self.kinds(workload));
         let mut paths = Vec::new();
-        for (kind, traffic) in accesses(request, workload) {
+        let accesses = accesses(request, workload);
+        // Users and CDNs send several steps along the route for writes, which leads to a service. A load balancer does
+        // so if one of them writes.
+        let as_write: &[Kind] = match accesses.iter().any(|(_, traffic, _)| traffic.is_write()) {
+            _ if matches!(accesses[..], [(_, Traffic::Read | Traffic::Write, false)])
+                && request.steps.len() == 1 =>
+            {
+                &[]
+            }
+            true => &[Kind::Users, Kind::Cdn, Kind::LoadBalancer],
+            false => &[Kind::Users, Kind::Cdn],
+        };
+        for (kind, traffic, is_in_transaction) in accesses {
             let kinds =
                 self.kinds(workload).enumerate().filter(|(own, _)| *own == kind || self.has_own_kinds());
-            paths.extend(kinds.filter_map(|(_, data)| self.path(&all_kinds, &users, data, traffic)));
+            let own = kinds
+                .filter_map(|(_, data)| self.path_of_step((&all_kinds, as_write), &users, data, traffic));
+            paths.extend(own.map(|path| Path { is_in_transaction, ..path }));
         }
         Request { name: name.clone(), is_named: true, paths }
     }
 
     /// Follows a read or write from some users. `None` if none of them sends it.
     fn path(&self, kinds: &[&str], users: &[usize], data: &str, traffic: Traffic) -> Option<Path> {
-        let mut walk =
-            Walk { design: self, kinds, seen: BTreeSet::new(), steps: Vec::new(), deferred: Vec::new() };
+        self.path_of_step((kinds, &[]), users, data, traffic)
+    }
+
+    fn path_of_step(
+        &self,
+        (kinds, as_write): (&[&str], &[Kind]),
+        users: &[usize],
+        data: &str,
+        traffic: Traffic,
+    ) -> Option<Path> {
+        let mut walk = Walk {
+            design: self,
+            kinds,
+            as_write,
+            seen: BTreeSet::new(),
+            steps: Vec::new(),
+            deferred: Vec::new(),
+        };
         let mut holders = Vec::new();
         for users in users.iter().copied().filter(|users| self.sends(*users, data, traffic.is_write())) {
             let first = walk.steps.len();
@@ -289,6 +318,8 @@ impl Design {
             steps,
             holders: distinct(holders),
             gaps: Vec::new(),
+            is_in_transaction: false,
+            is_step: !as_write.is_empty(),
         })
     }
 
@@ -308,71 +339,26 @@ impl Design {
             match hop.reason {
                 Reason::Route | Reason::Alternative => routed.extend(further),
                 Reason::DualWrite => routed = combined(&routed, &further),
+                _ if hop.wire.sampled_share() < 1.0 => {
+                    told = distinct([told.clone(), combined(&told, &further)].concat())
+                }
                 _ => told = combined(&told, &further),
             }
         }
         known[part].insert(if routed.is_empty() { told } else { combined(&routed, &told) }).clone()
     }
-
-    /// Returns the gaps of a write. `all` has every path of the design, each for one kind of data.
-    fn gaps(&self, write: &Path, all: &[Path]) -> Vec<Gap> {
-        let mut gaps = Vec::new();
-        if !write.steps.iter().any(|step| step.traffic.is_write() && self.is_store(step.to)) {
-            gaps.push(Gap::NoStore);
-        } else if !self.is_judged(&write.data[0]) {
-            gaps.push(Gap::Unchecked);
-        }
-        let is_copy = |part: &usize| {
-            self.is_store(*part) || matches!(self.kind_of(*part), Kind::Cache | Kind::Cdn | Kind::SearchIndex)
-        };
-        let updates = |path: &Path, read: &Path, part: usize| {
-            // An index is searched for all kinds of data, and derived rows can be of any.
-            let is_of_row = |step: &Step| {
-                path.data == read.data || step.traffic == Traffic::Derived || self.kind_of(part).is_index()
-            };
-            path.steps.iter().any(|step| step.to == part && is_of_row(step) && self.is_update(step))
-        };
-        let is_written = |read: &&Path| {
-            let derives = |step: &Step| self.wires[step.wire].into.as_ref() == Some(&read.data[0]);
-            !read.is_write && (read.data == write.data || write.steps.iter().any(derives))
-        };
-        let answers = |step: &&Step| {
-            !step.is_later
-                && !step.traffic.is_write()
-                && !matches!(step.reason, Reason::RateLimit | Reason::Consult)
-        };
-        let mut stale = BTreeSet::new();
-        for read in all.iter().filter(is_written) {
-            let copies = read.steps.iter().filter(answers).map(|step| step.to).filter(is_copy);
-            stale.extend(copies.filter(|part| !all.iter().any(|path| updates(path, read, *part))));
-        }
-        gaps.extend((!stale.is_empty()).then(|| Gap::NotUpdated(stale.into_iter().collect())));
-        let by = |meaning: Meaning| {
-            write.steps.iter().filter(move |step| self.wires[step.wire].meaning == meaning)
-        };
-        let twice =
-            by(Meaning::Captures).find(|captured| by(Meaning::Notifies).any(|told| told.to == captured.to));
-        gaps.extend(twice.map(|step| Gap::AnnouncedTwice(step.to)));
-        gaps
-    }
-
-    /// Returns whether a step brings a row to a part, or removes the part's old copy of it.
-    fn is_update(&self, step: &Step) -> bool {
-        let wire: &Wire = &self.wires[step.wire];
-        match &self.parts[step.to].content {
-            Content::Cdn(cdn) => wire.meaning == Meaning::Invalidates || cdn.purge && step.traffic.is_write(),
-            _ => step.traffic.is_write() || matches!(step.reason, Reason::CacheUpdate | Reason::Archive),
-        }
-    }
 }
 
-/// Returns the reads and writes of a request's steps, each with the index of its kind of data.
-fn accesses(request: &RequestSection, workload: &WorkloadSection) -> Vec<(usize, Traffic)> {
+/// Returns the reads and writes of a request's steps, each with the index of its kind of data, and
+/// whether it is within a transaction.
+fn accesses(request: &RequestSection, workload: &WorkloadSection) -> Vec<(usize, Traffic, bool)> {
     let Ok(Some(program)) = requests::program("", request, workload) else {
         let steps = requests::steps("", request, workload).unwrap_or_default();
         return steps
             .iter()
-            .map(|step| (step.data, if step.act == Act::Read { Traffic::Read } else { Traffic::Write }))
+            .map(|step| {
+                (step.data, if step.act == Act::Read { Traffic::Read } else { Traffic::Write }, false)
+            })
             .collect();
     };
     let (mut accesses, mut is_in_transaction) = (Vec::new(), false);
@@ -384,7 +370,7 @@ fn accesses(request: &RequestSection, workload: &WorkloadSection) -> Vec<(usize,
             Verb::Read | Verb::ReadForUpdate => Traffic::LockedRead,
             _ => Traffic::Write,
         };
-        accesses.extend(instruction.row.map(|row| (row.data, traffic)));
+        accesses.extend(instruction.row.map(|row| (row.data, traffic, is_in_transaction)));
     }
     accesses
 }
