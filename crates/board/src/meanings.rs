@@ -17,6 +17,8 @@ pub struct Settled {
     pub new_wires: Vec<(String, String)>,
     /// A sentence for each other wire that the edit has removed, or whose meaning or requests it has changed.
     pub changes: Vec<String>,
+    /// The keys of the parts at the ends of the new and the changed wires.
+    pub parts: Vec<String>,
 }
 
 impl Drawing {
@@ -98,13 +100,19 @@ pub fn settle(before: &Value, after: &mut Value, cluster: usize, can_add_kinds: 
         .filter_map(|wire| removed(&drawing, wire, &added))
         .chain((0..kept.len()).filter(|wire| !pinned.contains(wire)).filter_map(change))
         .collect();
+    let changed = (0..kept.len()).filter(|wire| change(*wire).is_some()).map(|wire| &kept[wire]);
+    let parts = added.iter().chain(changed).flat_map(|wire| [wire.from.clone(), wire.to.clone()]).collect();
     let has_moved = |wire: usize| {
         places.get(wire).is_none_or(|place| rank(&old.wires()[*place]) != rank(&wiring.wires()[wire]))
     };
     drawing.set_wires(&in_order(wiring.wires(), has_moved));
     after["clusters"][cluster]["design"] = drawing.design().clone();
     claim_kinds(after, cluster, can_add_kinds);
-    Settled { new_wires: added.iter().map(|wire| (wire.from.clone(), wire.to.clone())).collect(), changes }
+    Settled {
+        new_wires: added.iter().map(|wire| (wire.from.clone(), wire.to.clone())).collect(),
+        changes,
+        parts,
+    }
 }
 
 /// Describes a wire that was removed for the sake of the `added` wires. `None` if one of its ends is gone too.

@@ -27,6 +27,7 @@ impl Editor {
         if !settled.new_wires.is_empty() {
             self.new_wire = settled.new_wires.into_iter().find(has_choice);
         }
+        self.rewired = settled.parts;
         settled.changes
     }
 

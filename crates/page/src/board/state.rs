@@ -57,6 +57,8 @@ pub struct Editor {
     pub new_wire: Option<(String, String)>,
     /// A sentence for each wire that the last edit has changed besides.
     pub wire_changes: Vec<String>,
+    /// The keys of the parts whose wires the last edit has added or changed.
+    pub rewired: Vec<String>,
     pub offered: Memo<Offered>,
     pub paths: Memo<Paths>,
     /// Whether the list of what each request does is unfolded, and the title of the path whose steps are numbered.
@@ -117,6 +119,7 @@ impl Component for Editor {
             typing: None,
             new_wire: None,
             wire_changes: Vec::new(),
+            rewired: Vec::new(),
             offered: Memo::new(),
             paths: Memo::new(),
             shows_paths: false,

@@ -47,7 +47,7 @@ impl Editor {
     }
 
     /// Returns whether a message hides less at the bottom of the board than at its top. Names count most, and so
-    /// does the part that the message is about, or else the selected part.
+    /// do the parts that the message is about, and the selected part.
     fn is_better_below(&self, props: &BoardEditor, toast: &Toast) -> bool {
         let (width, height) = self.size(props.cluster);
         let wide = WIDTH.min(width);
@@ -62,7 +62,9 @@ impl Editor {
                     at: (card.at.0, card.at.1 - (card.size.1 - LINE) / 2.0),
                     size: (card.size.0, LINE),
                 };
-                let weight = if key == toast.at || self.selected.has(key) { PARTS_MAX as f32 } else { 1.0 };
+                let is_named =
+                    key == toast.at || self.selected.has(key) || self.rewired.iter().any(|own| own == key);
+                let weight = if is_named { PARTS_MAX as f32 } else { 1.0 };
                 weight * (overlap(card, &message) + 4.0 * overlap(&name, &message))
             };
             self.boxes(props).iter().map(|(key, card)| of_part(key, card)).sum()
