@@ -173,7 +173,7 @@ impl Waterfall {
         Waterfall {
             heading: traced.heading(),
             summary: traced.summary(),
-            shares: traced.shares(),
+            shares: traced.shares().replace(" %", "\u{a0}%"),
             rows: trace.spans.iter().map(row).collect(),
             others: trace.others.iter().take(OTHERS_MAX).map(row).collect(),
             left_out: trace.others.len().saturating_sub(OTHERS_MAX) as u32,
