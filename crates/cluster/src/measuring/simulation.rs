@@ -28,6 +28,9 @@ pub(crate) type Listener<'a> = &'a mut dyn FnMut(NodeId, Output, bool);
 /// Callback that receives the node outputs caused by one change of the world.
 type Outputs<'a> = &'a mut dyn FnMut(SimTime, NodeId, Output);
 
+/// Processes one event while tracing. Calling it through a pointer keeps its code out of the page's first download.
+type TracingStep = fn(&mut faultline_trace::Recorder, &mut World<Role>, Outputs);
+
 #[derive(Clone)]
 pub(crate) struct Simulation {
     pub(super) world: World<Role>,
@@ -36,7 +39,7 @@ pub(crate) struct Simulation {
     /// The message capture. `None` unless messages are being captured.
     pub tap: Option<OpenTap>,
     /// The observer that lists or traces requests, during a replay.
-    pub tracing: Option<Box<faultline_trace::Recorder>>,
+    tracing: Option<(Box<faultline_trace::Recorder>, TracingStep)>,
     /// The messages that a script holds back, each with its receiver.
     pub held_back: Vec<(NodeId, Message)>,
     pub convergence: Convergence,
@@ -159,7 +162,7 @@ impl Simulation {
         let (mut tap, mut tracing) = (self.tap.take(), self.tracing.take());
         self.apply(listener, |world, mut outputs| match (&mut tap, &mut tracing) {
             (Some(tap), _) => tap.step(world, outputs),
-            (None, Some(tracing)) => tracing.step(world, outputs),
+            (None, Some((recorder, step))) => step(recorder, world, outputs),
             (None, None) => drop(world.step(&mut outputs)),
         });
         (self.tap, self.tracing) = (tap, tracing);
@@ -167,12 +170,12 @@ impl Simulation {
 
     pub fn begin_tracing(&mut self, request: Option<&faultline_trace::Request>) {
         let tracing = request.map(|request| faultline_trace::Recorder::tracing(request, &mut self.world));
-        self.tracing = Some(Box::new(tracing.unwrap_or_default()));
+        self.tracing = Some((Box::new(tracing.unwrap_or_default()), faultline_trace::Recorder::step));
     }
 
     pub fn end_tracing(&mut self) -> faultline_trace::Recorder {
         self.world.record_jobs(false);
-        *self.tracing.take().unwrap_or_default()
+        self.tracing.take().map(|(recorder, _)| *recorder).unwrap_or_default()
     }
 
     /// Delivers a control command to a node.
