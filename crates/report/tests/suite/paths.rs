@@ -68,14 +68,21 @@ fn on_board(seed: u64) -> Value {
 fn disagreements(seed: u64) -> Vec<String> {
     let mut tree = if seed % 4 < 2 { on_board(seed) } else { drawn(&sketch(seed)) };
     if seed.is_multiple_of(7) {
+        let before = tree.clone();
         let parts = tree["clusters"][0]["design"]["parts"].as_object_mut().unwrap().values_mut();
         let workers = parts.filter_map(|part| part.get_mut("workers")).take(1);
         workers.for_each(|workers| *workers = json!({"task": "add_up", "window_ms": 500, "flush_ms": 500}));
+        if seed % 4 < 2 {
+            settle(&before, &mut tree, 0, true);
+        }
     }
     tree["duration_ms"] = 7_000.into();
     let compared = |reads: f64| {
         tree["workload"] = json!({"rate_per_s": 100, "reads": reads, "keys": 2000, "zipf_theta": 0});
-        let (scenario, _) = without_idle(&tree).unwrap_or_else(|error| panic!("seed {seed}: {error}"));
+        let scenario = match without_idle(&tree) {
+            Ok((scenario, _)) => scenario,
+            Err(error) => return Some(format!("seed {seed} cannot run: {error}")),
+        };
         let wires = json!(scenario.clusters[0])["design"]["wires"].clone();
         Some(format!("seed {seed}, reads {reads}: {}\n  {wires}", disagreement(scenario)?))
     };
