@@ -144,8 +144,8 @@ fn tracing_changes_no_trace_hash() {
 }
 
 #[test]
-#[ignore = "long: replays every bundled scenario several times"]
-fn the_examples_of_all_bundled_scenarios_add_up() {
+#[ignore = "cargo xtask test --long content"]
+fn all_content_the_examples_of_bundled_scenarios_add_up() {
     for preset in PRESETS.iter() {
         let session = runs::run(preset.scenario().unwrap());
         for cluster in 0..session.clusters().len() {
