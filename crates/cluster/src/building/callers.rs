@@ -81,8 +81,10 @@ pub(super) fn role(plan: &Plan, (node, seat): (NodeId, NodeSlot), setup: &Setup)
             Autoscaler::new(Rc::new(autoscaler_settings(plan, usize::from(seat.part)))),
         )),
         Setup::Service(settings) => {
-            let node = (node, name.as_str());
-            Role::Service(Box::new(Application::new(Rc::clone(settings), plan.seed, node, region())))
+            let service = Application::new(Rc::clone(settings), plan.seed, (node, &name), region());
+            Role::Service(Box::new(
+                service.behind_searchers(plan.design.searchers_in_front_of(seat.part.into())),
+            ))
         }
         Setup::Cache(settings) => {
             Role::Cache(Box::new(CacheNode::new(Rc::clone(settings), plan.seed, &name, region())))

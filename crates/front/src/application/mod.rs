@@ -166,6 +166,7 @@ pub struct Application {
     /// The write batches to send in place of a commit, keyed by the commit's operation ID.
     batches: BTreeMap<OperationId, Steps>,
     backlog: Backlog,
+    searchers_in_front: usize,
     gate: Option<Gate>,
     /// The requests that wait for approval or notification calls to other components. `side_calls` counts the
     /// tasks that are such calls.
@@ -217,6 +218,7 @@ impl Application {
             tasks: Table::default(),
             multi_step: MultiStepRequests::default(),
             backlog: Backlog::default(),
+            searchers_in_front: 0,
             gate: settings.limiting.clone().map(Gate::new),
             forks: BTreeMap::new(),
             side_calls: 0,

@@ -6,12 +6,20 @@ use faultline_engine::random::mix;
 use faultline_workload::operation::{KeyId, Request};
 
 impl Application {
+    /// Sets how many services with a search index a read can pass before this one. They have answered the reads
+    /// that they chose as searches, so this service has to choose independently.
+    #[doc(hidden)]
+    pub fn behind_searchers(self, searchers_in_front: usize) -> Application {
+        Application { searchers_in_front, ..self }
+    }
+
     /// Returns the search index to query if a read is a search. The choice depends only on the read, so it is
     /// the same in every design.
     pub(super) fn index_for(&self, request: &Request) -> Option<usize> {
         let settings = &self.settings;
         let first = settings.searches.filter(|_| is_plain_read(request))?;
-        let (drawn, mut shares) = (mix(request.id.trunk().0) as f64, 0.0);
+        let drawn = (0..=self.searchers_in_front).fold(request.id.trunk().0, |drawn, _| mix(drawn));
+        let (drawn, mut shares) = (drawn as f64, 0.0);
         let mut indexes = std::iter::once(first).chain(settings.further_searches.iter().copied());
         let (index, _) = indexes.find(|(index, share)| {
             let is_searched = settings.callees[*index].carried.has(settings.data.of(request.key));

@@ -4,7 +4,6 @@ use faultline_board::Drawing;
 use faultline_board::meanings::settle;
 use faultline_content::presets::PRESETS;
 use faultline_engine::{Purpose, Stream};
-use faultline_report::run_report::RunReport;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::Design;
 use faultline_scenario::idle::without_idle;
@@ -28,9 +27,17 @@ fn disagreement(scenario: Scenario) -> Option<String> {
     let on_paths = BTreeSet::from_iter(
         flows.requests.iter().flat_map(|request| request.parts()).filter(is_compared).map(key),
     );
-    let report = RunReport::of(&run(scenario), None, None).clusters.remove(0);
-    let compared = (0..design.parts.len()).filter(is_compared).map(key);
-    let with_work = BTreeSet::from_iter(compared.filter(|key| report.parts[key].handled > 0));
+    let session = run(scenario);
+    let (run, handled) = (&session.clusters()[0], session.clusters()[0].handled());
+    // For a part that has received nothing, `handled` counts what it sent, such as requests for its checkpoints.
+    let has_work = |part: &usize| match design.aggregators().any(|workers| workers == *part)
+        && design.service().is_none()
+    {
+        true => run.progress_of(*part).is_some_and(|progress| progress.done > 0),
+        false => handled[*part] > 0,
+    };
+    let with_work =
+        BTreeSet::from_iter((0..design.parts.len()).filter(is_compared).filter(has_work).map(key));
     (on_paths != with_work).then(|| {
         format!("only on paths: {:?}, only in the run: {:?}", &on_paths - &with_work, &with_work - &on_paths)
     })
@@ -75,6 +82,10 @@ fn disagreements(seed: u64) -> Vec<String> {
         if seed % 4 < 2 {
             settle(&before, &mut tree, 0, true);
         }
+        // Not all workers are wired so that they can add up.
+        if without_idle(&tree).is_err() {
+            tree = before;
+        }
     }
     tree["duration_ms"] = 7_000.into();
     let compared = |reads: f64| {
@@ -96,6 +107,31 @@ fn assert_none(found: Vec<String>) {
 #[test]
 fn generated_designs_send_their_messages_along_their_paths() {
     assert_none((0..40).flat_map(disagreements).collect());
+}
+
+#[test]
+fn a_service_behind_one_that_searches_has_its_own_share_of_searches() {
+    let parts = json!({
+        "people": {"users": {}}, "front": {"service": {}}, "back": {"service": {}}, "db": {"database": {}},
+        "first": {"search_index": {"searches": 0.5}}, "second": {"search_index": {"searches": 0.5}},
+    });
+    let wires = json!([
+        ["people", "front"],
+        ["front", "back"],
+        ["front", "first"],
+        ["back", "db"],
+        ["back", "second"]
+    ]);
+    let session = run(faultline_test_runs::scenario(&json!({
+        "version": 1, "name": "searches", "title": "Searches", "duration_ms": 10_000,
+        "workload": {"rate_per_s": 200, "reads": 1}, "clusters": [{"design": {"parts": parts, "wires": wires}}],
+    })));
+    let run = &session.clusters()[0];
+    let handled = |key: &str| {
+        run.handled()[run.blueprint().design.parts.iter().position(|part| part.key == key).unwrap()]
+    };
+    assert!((900..1_100).contains(&handled("first")), "{}", handled("first"));
+    assert!((420..580).contains(&handled("second")), "{}", handled("second"));
 }
 
 #[test]

@@ -200,6 +200,17 @@ impl Design {
         hops
     }
 
+    /// Returns the number of services with a search index through which a read can come to a service.
+    #[doc(hidden)]
+    pub fn searchers_in_front_of(&self, service: usize) -> usize {
+        let is_passed =
+            |part: &usize| self.kind_of(*part) == Kind::Service || self.kind_of(*part).is_router();
+        let callers = |part: usize| Vec::from_iter(self.callers_of(part).filter(is_passed));
+        let searches =
+            |part: &usize| self.called_by(*part).any(|wire| self.kind_of(wire.to) == Kind::SearchIndex);
+        super::closure(callers(service), callers).into_iter().filter(searches).count()
+    }
+
     fn write_hops<'d>(&'d self, service: usize, data: &'d str, traffic: Traffic) -> Vec<Hop<'d>> {
         let caches = || self.carrying(service, data).filter(|wire| wire.meaning == Meaning::Caches);
         let mut hops = match self.published_to(service, data) {
