@@ -50,15 +50,16 @@ test("a cut between regions is a line across all designs, and the story stays sh
   const opened = await open("three-regions", "en");
   const { page } = opened;
   await page.locator(".node.named", { hasText: "all fail" }).first().waitFor({ timeout: 60_000 });
-  await page.getByRole("button", { name: /^All \d+ events/ }).waitFor();
+  await page.getByRole("button", { name: /^All events/ }).waitFor();
   await page.getByRole("button", { name: "Pause", exact: true }).click();
   assert.equal(await page.locator(".cut .border").count(), 3);
   assert.deepEqual(await page.getByRole("region", { name: "Raft", exact: true }).locator(".lane text").allTextContents(), ["East", "West", "South"]);
   assert.deepEqual(await illegible(page), []);
 
-  assert.equal(await page.locator(".story li").count(), 5);
-  assert.ok(await page.locator(".story li").last().evaluate((last) => last.getBoundingClientRect().bottom < innerHeight), "all are in sight");
-  await page.getByRole("button", { name: /^All \d+ events/ }).click();
+  const effects = page.locator(".of-fault").first().locator(".effect");
+  assert.equal(await effects.count(), 3);
+  assert.ok(await effects.last().evaluate((last) => last.getBoundingClientRect().bottom <= last.closest(".explanations").getBoundingClientRect().bottom), "all are in sight");
+  await page.getByRole("button", { name: /^All events/ }).click();
   await page.locator(".story li").nth(5).waitFor();
   opened.assertNoProblems();
 });

@@ -142,7 +142,7 @@ test("the page and its worker speak the browser's language, if the site has it",
   await opened.page.getByRole("button", { name: "‹Share›" }).waitFor();
   assert.equal(await opened.page.locator("html").getAttribute("lang"), "xx");
   // What the narrator says is made in the worker.
-  await opened.page.locator(".story li p", { hasText: "‹" }).first().waitFor({ timeout: 30_000 });
+  await opened.page.locator(".explanations h4", { hasText: "‹" }).first().waitFor({ timeout: 30_000 });
   opened.assertNoProblems();
   await opened.close();
 });

@@ -61,7 +61,8 @@ test("it plays at once, and a cut, a crash and a spike move the figures", async 
   });
   await opened.takeScreenshot("playground-cut");
   await opened.page.getByRole("button", { name: /^Lift/ }).click();
-  await opened.page.getByText("This has ended: zone a cut").first().waitFor();
+  await opened.page.getByRole("button", { name: /^All events/ }).click();
+  await opened.page.getByText("The fault is over (zone a cut").first().waitFor();
 
   await breakSomething(opened, "Crash a node");
   await opened.page.getByRole("button", { name: /down/ }).first().waitFor();

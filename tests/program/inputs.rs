@@ -329,3 +329,31 @@ fn a_read_of_nil_is_said_to_mean_something_else_for_knossos() {
         "{said}"
     );
 }
+
+#[test]
+fn each_input_about_causes_names_its_fault_and_its_mechanism() {
+    let folder = root().join("../shared/inputs/causes");
+    if !folder.is_dir() {
+        return println!("skipped: {} is missing", folder.display());
+    }
+    for (name, mechanism, sentence, advice) in [
+        ("cause-zone", "partition", "Zone b was cut off from zone a and zone c.", "network"),
+        ("cause-one-client", "slow_network", "between the users and Service", "late or lost"),
+        ("cause-slow-disk", "slow_disk", "waited for the disk of Database", "replica"),
+        ("cause-full-queue", "workers_away", "Workers crashed.", "queue filled up"),
+        ("cause-cold-cache", "overload", "Database got more writes than", "larger machine"),
+        ("cause-wrong-database", "lease_expiry", "The primary of Y got no new lease", "three nodes"),
+        ("lease-cause", "lease_expiry", "configuration service", "Keep a majority"),
+        ("lwt-cause", "contention", "they may have taken effect", "read the row before"),
+        ("stalled-primary-advice", "slow_disk", "no replica took over", "Only a failover helps"),
+    ] {
+        let report = json_of(&["run", &folder.join(format!("{name}.json")).display().to_string(), "--json"]);
+        let cluster = &report["clusters"][0];
+        let [cause] = &cluster["root_causes"].as_array().expect("a list")[..] else {
+            panic!("{name}: {}", cluster["root_causes"]);
+        };
+        let has = |field: &str, words: &str| cause[field].as_str().expect("text").contains(words);
+        assert!(has("sentence", sentence) && has("advice", advice), "{name}: {cause}");
+        assert_eq!(cluster["explanations"][0]["causes"][0]["mechanism"], mechanism, "{name}");
+    }
+}

@@ -6,7 +6,7 @@
 //! |---|---|
 //! | `building` | makes a world from a design, and offers a read-only view of it |
 //! | `measuring` | advances the world, records its outputs, and observes load, cost and data |
-//! | `diagnosing` | finds why requests wait or fail |
+//! | `diagnosing` | traces failures, stale reads and lost writes to their causes |
 //! | [`script`] | plays a script, and watches a few rows message by message |
 //!
 //! The first three are private. The public modules below keep their paths between releases.
@@ -31,3 +31,12 @@ pub use measuring::{
 };
 #[doc(hidden)]
 pub use {building::faults::effective_faults, measuring::user_figures::UserFigures};
+
+/// The causes of harm, for the crates that explain them.
+#[doc(hidden)]
+pub mod causes {
+    pub use crate::diagnosing::cause::{Cause, Effect, Example, Mechanism};
+    pub use crate::diagnosing::end::End;
+    pub use crate::measuring::harm::{Reaction, Recovery, WrongData};
+    pub use crate::measuring::injected::InjectedFault;
+}

@@ -2,6 +2,7 @@
 //!
 //! This file advances the cluster. `run/queries.rs` has the methods that read it.
 
+mod causes;
 mod compat;
 mod queries;
 mod stores;
@@ -13,7 +14,7 @@ pub use crate::building::ledger_plan::Bypass;
 use crate::building::blueprint::Blueprint;
 use crate::building::ledger_plan::ledger_plan;
 use crate::building::view::ClusterView;
-use crate::diagnosing::Diagnostics;
+use crate::diagnosing::{Diagnostics, INTERVAL_MAX};
 use crate::measuring::baseline::Baseline;
 use crate::measuring::bill::Bill;
 use crate::measuring::events::{Event, Happening};
@@ -73,6 +74,8 @@ pub struct ClusterRun {
     view_audit: ViewAudit,
     audit: Audit,
     diagnostics: Diagnostics,
+    /// The end of the last interval that was diagnosed.
+    diagnosed: SimTime,
     /// Set if another web worker simulates this cluster: the latest trace hash that it reported. The local
     /// cluster then does not advance.
     pub elsewhere: Option<u64>,
@@ -111,6 +114,7 @@ impl ClusterRun {
             baseline: OnceCell::new(),
             view_audit: ViewAudit::default(),
             diagnostics: Diagnostics::new(SimDuration::from_ms_f64(scenario.workload.timeout_ms)),
+            diagnosed: SimTime::ZERO,
             elsewhere: None,
         }
     }
@@ -191,7 +195,7 @@ impl ClusterRun {
     /// Processes all events up to and including `until`.
     pub fn run_until(&mut self, until: SimTime) {
         while self.is_here() {
-            let stop = self.bucket_ends();
+            let stop = self.interval_ends();
             let upto = until.min(stop);
             match &mut self.runner {
                 Some(runner) => runner.run_until(&mut self.simulation, upto),
@@ -200,10 +204,20 @@ impl ClusterRun {
             if upto == self.end {
                 self.simulation.settle_writes();
             }
+            if upto == self.end && upto < self.bucket_ends() && self.diagnosed < upto {
+                self.diagnosed = upto;
+                self.diagnostics.end_run(&mut self.simulation);
+            }
             if upto < stop {
                 return self.audit_views_at_end();
             }
-            self.close_bucket();
+            if std::mem::replace(&mut self.diagnosed, upto) < upto {
+                self.diagnostics.end_interval(&mut self.simulation);
+            }
+            match upto == self.bucket_ends() {
+                true => self.close_bucket(),
+                false => self.audit_views_at_end(),
+            }
             if upto == until {
                 return;
             }
@@ -220,6 +234,10 @@ impl ClusterRun {
         SimTime(self.bucket.0 * (self.buckets.len() as u64 + 1))
     }
 
+    fn interval_ends(&self) -> SimTime {
+        self.bucket_ends().min(self.diagnosed + INTERVAL_MAX)
+    }
+
     /// Processes one event, if it is not later than `limit`, and returns its time.
     pub fn step(&mut self, limit: SimTime) -> Option<SimTime> {
         let next = self.world().next_event_time().filter(|next| *next <= limit)?;
@@ -227,8 +245,8 @@ impl ClusterRun {
             self.run_until(next);
             return Some(next);
         }
-        while self.bucket_ends() < next {
-            self.run_until(self.bucket_ends());
+        while self.interval_ends() < next {
+            self.run_until(self.interval_ends());
         }
         self.simulation.step(None);
         Some(next)
@@ -252,8 +270,9 @@ impl ClusterRun {
         watcher.report_totals(now);
         self.utilization.observe(view, bucket);
         self.flows.observe(view);
-        self.diagnostics.observe(view, watcher, &self.utilization.loads, &counts, bucket);
-        let latency = watcher.recorder.close_bucket();
+        let (loads, overdue_views) = (&self.utilization.loads, self.view_audit.latest().waiting);
+        self.diagnostics.end_bucket(&mut self.simulation, loads, &counts, bucket, overdue_views);
+        let latency = self.simulation.watcher.recorder.close_bucket();
 
         let used = self.bill().paid_use(now);
         let used = used.since(std::mem::replace(&mut self.used_at_bucket, used));

@@ -15,7 +15,8 @@ use super::queue::EventQueue;
 use super::slab::{Slab, Slot};
 use super::time::{SimDuration, SimTime};
 use super::trace::{Trace, TraceKind};
-use super::world::FinishedJob;
+use super::world::hops::HOPS_MAX;
+use super::world::{FinishedJob, Hop};
 
 /// The outcome of applying link faults to a message.
 enum LinkOutcome {
@@ -54,6 +55,8 @@ pub struct Kernel<P: Process> {
     pub(super) sends: Option<Vec<(NodeId, NodeId, P::Message)>>,
     /// The jobs that have finished on a core; `None` unless recording is enabled.
     pub(super) jobs: Option<Vec<FinishedJob>>,
+    /// The calls and answers that have been sent; `None` unless recording is enabled.
+    pub(super) hops: Option<Vec<Hop>>,
 }
 
 impl<P: Process> Kernel<P> {
@@ -61,6 +64,12 @@ impl<P: Process> Kernel<P> {
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, message: P::Message) {
         if self.sends.is_some() {
             self.record_send(from, to, &message);
+        }
+        if let Some(hops) = &mut self.hops
+            && let Some((id, leg)) = message.leg()
+            && hops.len() < HOPS_MAX
+        {
+            hops.push(Hop { id, at: self.now, from, to, leg });
         }
         let link = self.network.link(from, to);
         let tally = &mut self.network.links[link].tally;

@@ -38,6 +38,10 @@ pub trait Message: Clone {
     fn tally(&self) -> Tally {
         Tally::default()
     }
+    /// Returns the id of the call that the message makes or answers, if any. Only observers read it.
+    fn leg(&self) -> Option<(u64, crate::world::Leg)> {
+        None
+    }
     /// Returns the "connection refused" reply that a machine sends when its process is down; `None` if the
     /// sender expects no reply.
     fn refusal(self) -> Option<Self> {

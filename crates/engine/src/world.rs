@@ -7,6 +7,7 @@ mod causality;
 mod connections;
 mod custody;
 mod faults;
+pub(crate) mod hops;
 mod interception;
 
 use super::disk::Disk;
@@ -23,6 +24,7 @@ use super::slab::{Slab, Slot};
 use super::time::{SimDuration, SimTime};
 use super::trace::{Trace, TraceKind};
 pub use causality::{FinishedJob, Trigger};
+pub use hops::{Hop, Leg};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
@@ -92,6 +94,7 @@ impl<P: Process> World<P> {
             done: Vec::new(),
             sends: None,
             jobs: None,
+            hops: None,
         };
         let nodes: Vec<Node<P>> = nodes.into_iter().map(|(spec, pair)| Node::new(seed, spec, pair)).collect();
         for index in 0..nodes.len() {

@@ -1,5 +1,6 @@
 //! The enums that combine every protocol's messages, timers, controls, outputs and disk records.
 
+use faultline_engine::world::Leg;
 use faultline_engine::{
     DiskImage, Message as EngineMessage, NodeId, Output as EngineOutput, SimDuration, Tally, Transport,
 };
@@ -24,7 +25,9 @@ use faultline_sql::two_phase::DecisionLog;
 use faultline_workload::client::{ClientTimer, ScriptedRequest};
 use faultline_workload::client_event::{ClientControl, ClientEvent};
 use faultline_workload::heartbeat::Heartbeat;
-use faultline_workload::operation::{Got, HEADER_BYTES, KeyId, Number, Put, Request, Response, Selected};
+use faultline_workload::operation::{
+    Cause, Got, HEADER_BYTES, KeyId, Number, Outcome, Put, Request, Response, Selected,
+};
 use faultline_workload::route::Topology;
 use faultline_workload::steps::{Stepped, Steps};
 use std::rc::Rc;
@@ -144,6 +147,44 @@ impl EngineMessage for Message {
         }
     }
 
+    /// The code of an error is its index in [`Cause::ALL`].
+    #[inline]
+    fn leg(&self) -> Option<(u64, Leg)> {
+        use FrontMessage::{Done, Found, Get, HasSeen, Hits, Remove, Seen};
+        use SqlMessage::{Execute, ExecuteReply, QueryReply, Rows};
+        let answer = |outcome: Outcome| match outcome.cause() {
+            Some(cause) if !cause.is_rejection() => Leg::Error(cause as u8),
+            _ => Leg::Answer,
+        };
+        Some(match self {
+            Message::Request(request)
+            | Message::Put(Put { request, .. })
+            | Message::Sql(SqlMessage::Query { request, .. } | Execute { request, .. }) => {
+                (request.id.0, Leg::Call(1))
+            }
+            Message::Response(response)
+            | Message::Got(Got { response, .. })
+            | Message::Selected(Selected { response, .. })
+            | Message::Sql(
+                QueryReply { response, .. } | ExecuteReply { response, .. } | Rows { response, .. },
+            ) => (response.id.0, answer(response.outcome)),
+            Message::Steps(steps) => (steps.id().0, Leg::Call(steps.0.len() as u16)),
+            Message::Stepped(stepped) => (stepped.id().0, answer(stepped.last().outcome)),
+            Message::Front(
+                Get { id, .. }
+                | FrontMessage::Put { id, .. }
+                | Remove { id, .. }
+                | HasSeen { id, .. }
+                | FrontMessage::Query { id, .. },
+            ) => (id.0, Leg::Call(1)),
+            Message::Front(Found { id, .. } | Done { id } | Seen { id, .. } | Hits { id, .. }) => {
+                (id.0, Leg::Answer)
+            }
+            Message::Refused(refused) => (refused_call(refused)?, Leg::Error(Cause::ConnectionRefused as u8)),
+            _ => return None,
+        })
+    }
+
     fn bytes(&self) -> u32 {
         match self {
             Message::Request(request) => request_bytes(request),
@@ -213,6 +254,11 @@ impl EngineMessage for Message {
     fn reset() -> Option<Message> {
         Some(Message::Reset)
     }
+}
+
+#[cold]
+fn refused_call(refused: &Message) -> Option<u64> {
+    Some(refused.leg()?.0)
 }
 
 /// A timer of any role.

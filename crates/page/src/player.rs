@@ -94,6 +94,11 @@ impl Player {
         self.charts_ms = f64::MIN;
     }
 
+    /// Keeps the worker's message for the next frame if it has explanations, and tells whether it has.
+    pub fn take_explanations(&mut self, told: &[u8]) -> bool {
+        self.run.as_mut().is_some_and(|run| run.take_explanations(told))
+    }
+
     /// Applies a state update from the worker. Returns `false` if no run is open.
     pub fn show(&mut self, frame: Frame) -> bool {
         let now_ms = now_ms();

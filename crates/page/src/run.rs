@@ -3,15 +3,16 @@
 use super::picture::{CutView, PartitionView};
 use super::shared::Shared;
 use faultline_scenario::fault::FaultSpec;
+use faultline_session::explanation::{self, Explanation};
 use faultline_session::frame::{
     Bill, BranchFrame, ClusterFrame, ClusterLayout, FaultFrame, Figures, Frame, Inspector, Layout, Line,
     MarkFrame, NARRATION_MAX, NodeFrame, PartFrame, SeriesPoint, WireFrame,
 };
-use faultline_session::headlines::headlines;
-use faultline_session::story::{least_missed, read_once};
+use faultline_session::story::least_missed;
 use faultline_session::titles::{Titles, role_title};
 use faultline_texts::text;
-use std::collections::{BTreeMap, VecDeque};
+use std::cmp::Reverse;
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// Minimum interval between updates of numbers and lists during playback, in ms. Faster changes are
@@ -46,7 +47,7 @@ pub struct ClusterNow {
     pub nodes: Rc<Vec<NodeFrame>>,
     pub parts: Rc<Vec<PartFrame>>,
     pub wires: Rc<Vec<WireFrame>>,
-    /// Pairs of a node index and the number of a narration headline about that node.
+    /// Pairs of a node index and the number that is drawn at it: that of a cause, or of a step of a path.
     pub numbers: Rc<Vec<(u16, u16)>>,
     pub cuts: Rc<Vec<CutView>>,
     pub partitions: Rc<Vec<PartitionView>>,
@@ -67,8 +68,10 @@ pub struct Run {
     pub story: Rc<VecDeque<Line>>,
     /// Narration lines received but not yet shown.
     pending_lines: Vec<Line>,
-    /// The name of the first node mentioned in each narration line, by line number.
-    subjects: BTreeMap<u32, String>,
+    /// The latest fault's first, with the designs side by side, and those without a fault last.
+    pub explanations: Rc<Vec<Explanation>>,
+    /// The explanations that belong to the next frame.
+    pending_explanations: Vec<Explanation>,
     /// Node display names: first for text about all clusters, then for each cluster.
     titles: Vec<Titles>,
     /// Node display names for fault labels.
@@ -95,7 +98,8 @@ impl Run {
             hues: Rc::new(hues(&layout)),
             titles: titles(&layout),
             in_labels: Titles::with_parts(&layout),
-            subjects: BTreeMap::new(),
+            explanations: Rc::default(),
+            pending_explanations: Vec::new(),
             layout: Shared::new(layout),
             moment: Moment::default(),
             trace_hash: 0,
@@ -146,9 +150,9 @@ impl Run {
         bill
     }
 
-    /// Returns the number of writes that each design has lost so far.
-    pub fn lost_writes(&self) -> Vec<u64> {
-        self.clusters.iter().map(|cluster| cluster.figures.lost_acknowledged_writes).collect()
+    /// Keeps the worker's message for the next frame if it has explanations, and tells whether it has.
+    pub fn take_explanations(&mut self, told: &[u8]) -> bool {
+        explanation::from_bytes(told).map(|explanations| self.pending_explanations = explanations).is_some()
     }
 
     /// Returns a fault's display label.
@@ -172,8 +176,9 @@ impl Run {
             .iter_mut()
             .for_each(|branch| branch.label = self.in_labels.put_briefly_into(&branch.label));
         for (cluster, now) in (0..).zip(&mut frame.clusters) {
-            for text in now.figures.root_cause.iter_mut().flat_map(|(cause, advice)| [cause, advice]) {
-                *text = self.titled(Some(cluster), text);
+            // The explanation beside the ending has the cause.
+            if let Some((cause, advice)) = &mut now.figures.root_cause {
+                (*cause, *advice) = (String::new(), self.titled(Some(cluster), advice));
             }
             if let Some(views) = now.figures.views.as_mut().filter(|views| views.waiting > 0) {
                 views.waits_for = self.titled(Some(cluster), &views.waits_for);
@@ -209,6 +214,9 @@ impl Run {
             self.bill = frame.bill.map(|bill| Rc::new(self.titled_bill(*bill)));
         }
         self.merge_narration(frame.narration, frame.reset, reads);
+        if reads || !self.is_drawn {
+            self.show_explanations();
+        }
         if frame.reset && !self.marks.is_empty() {
             self.marks = Rc::default();
         }
@@ -289,42 +297,33 @@ impl Run {
             return;
         }
         if reset {
-            (self.story, self.subjects) = Default::default();
+            self.story = Rc::default();
         }
         for line in std::mem::take(&mut self.pending_lines) {
-            self.subjects
-                .extend(self.titles[0].first_in(&line.text).map(|name| (line.number, name.to_string())));
             let line = Line { text: self.titled(line.cluster, &line.text), ..line };
             let story = Rc::make_mut(&mut self.story);
             match story.binary_search_by_key(&line.number, |line| line.number) {
                 Ok(at) => story[at] = line,
                 Err(at) => story.insert(at, line),
             }
-            if story.len() > NARRATION_MAX
-                && let Some(gone) = story.remove(least_missed(story.iter().map(|line| line.severity)))
-            {
-                self.subjects.remove(&gone.number);
+            if story.len() > NARRATION_MAX {
+                story.remove(least_missed(story.iter().map(|line| line.severity)));
             }
         }
-        self.place_numbers();
     }
 
-    /// Labels nodes in the diagram with the numbers of the narration headlines about them.
-    fn place_numbers(&mut self) {
-        let sentences: Vec<_> =
-            read_once(self.story.iter()).into_iter().map(|(sentence, _)| sentence).collect();
-        let short = headlines(&Vec::from_iter(&sentences), self.clusters.len() as u8);
-        for ((cluster, layout), now) in (0..).zip(&self.layout.clusters).zip(&mut self.clusters) {
-            let own =
-                short.iter().map(|at| &sentences[*at]).enumerate().filter(|(_, sentence)| {
-                    sentence.clusters.is_empty() || sentence.clusters.contains(&cluster)
-                });
-            let placed = own.filter_map(|(place, sentence)| {
-                let name = self.subjects.get(&sentence.line.number)?;
-                Some((layout.nodes.iter().position(|node| node.name == *name)? as u16, place as u16 + 1))
-            });
-            set(&mut now.numbers, placed.collect());
+    /// Shows the latest explanations, and marks a node of each cause of the first ones with its number.
+    fn show_explanations(&mut self) {
+        let mut all = std::mem::take(&mut self.pending_explanations);
+        all.sort_by_key(|explanation| Reverse(explanation.began_ns));
+        let latest = || all.iter().filter(|explanation| explanation.began_ns == all[0].began_ns);
+        let causes = || latest().flat_map(|own| own.main_causes().map(|cause| (own.cluster, cause)));
+        for (cluster, now) in (0..).zip(&mut self.clusters) {
+            let own = causes().zip(1..).filter(|((own, _), _)| *own == cluster);
+            let marks = own.filter_map(|((_, cause), number)| Some((*cause.nodes.first()?, number)));
+            set(&mut now.numbers, marks.collect());
         }
+        set(&mut self.explanations, all);
     }
 }
 

@@ -1,14 +1,33 @@
 //! A run in a few lines, for a terminal: the verdict, four answers for each design, and what went wrong.
 
+use super::explanations;
 use super::run_report::{ClusterReport, RunReport};
-use super::table::{fault_line, ran};
+use super::table::{self, fault_line, ran};
 use super::verdict::Verdict;
 use faultline_measure::written::{decimals, whole};
+use faultline_session::Session;
 use faultline_session::ending::{DesignResult, Ending};
+use faultline_session::frames::ending_beside_explanations;
 use faultline_texts::text;
 
 /// Formats the short terminal summary of a run. `report` and `ending` must come from the same session.
 pub fn text(report: &RunReport, ending: &Ending) -> String {
+    [summary(report, ending), footer(report)].concat().join("\n") + "\n"
+}
+
+/// Formats the four answers of each design and the explanations, followed by all `tables` or else a short footer.
+#[doc(hidden)]
+pub fn explained(session: &Session, report: &RunReport, tables: bool) -> String {
+    let ending = ending_beside_explanations(session);
+    let next = vec![String::new(), format!("{} {}", text!("ending.next"), plain(&ending.next))];
+    let head = [summary(report, &ending), explanations::lines(session), next].concat();
+    match tables {
+        true => format!("{}\n\n{}", head.join("\n"), table::text(report)),
+        false => [head, footer(report)].concat().join("\n") + "\n",
+    }
+}
+
+fn summary(report: &RunReport, ending: &Ending) -> Vec<String> {
     let mut lines = vec![format!("{} ({}), seed {}", report.title, report.scenario, report.seed)];
     let count = |verdict| report.checks.iter().filter(|check| check.verdict == verdict).count();
     match (report.checks.len(), count(Verdict::Broken), count(Verdict::Undecided)) {
@@ -23,13 +42,18 @@ pub fn text(report: &RunReport, ending: &Ending) -> String {
         let width = answers.iter().map(|(question, _)| question.chars().count()).max().unwrap_or(0);
         lines.extend(answers.map(|(question, answer)| format!("  {question:width$}  {answer}")));
     }
+    lines
+}
+
+fn footer(report: &RunReport) -> Vec<String> {
+    let mut lines = Vec::new();
     if !(report.faults.is_empty() && report.checks.is_empty()) {
         lines.push(String::new());
     }
     lines.extend(report.faults.iter().map(fault_line));
     lines.extend(report.checks.iter().map(|check| format!("check: {check}")));
     lines.extend([String::new(), ran(report), text!("report.brief.all").to_string()]);
-    lines.join("\n") + "\n"
+    lines
 }
 
 fn answers(cluster: &ClusterReport, came: &DesignResult) -> [(&'static str, String); 4] {

@@ -61,8 +61,9 @@ pub fn look_at_failures(session: &Session, cluster: usize) -> Option<Explanation
     let of_failures =
         |line: &&Line| line.cluster == Some(cluster as u8) && line.evidence == Some(Evidence::Failures);
     let since_ns = run.most_blamed().map_or(0, |blamed| blamed.since.0);
-    let cause = run.most_blamed().map(|blamed| describe(run, &blamed.cause));
-    let lines = || session.narration().filter(of_failures).filter(|line| line.at_ns >= since_ns);
-    let names_cause = |line: &&Line| cause.as_ref().is_some_and(|cause| line.text.contains(cause));
-    of_turn::look(session, lines().find(names_cause).or_else(|| lines().next())?)
+    let line = session.narration().filter(of_failures).find(|line| line.at_ns >= since_ns);
+    let mut told = of_turn::look(session, line.or_else(|| session.narration().find(of_failures))?)?;
+    told.sentence
+        .extend(run.most_blamed().map(|blamed| text!("ending.cause", cause = describe(run, &blamed.cause))));
+    Some(told)
 }

@@ -19,6 +19,8 @@ pub mod coverage;
 pub mod csv;
 pub mod cut_ledger;
 pub mod diagram;
+#[doc(hidden)]
+pub mod explanations;
 pub mod expression;
 pub mod files;
 pub mod for_page;

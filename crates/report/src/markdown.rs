@@ -6,7 +6,7 @@ use super::run_report::RunReport;
 use super::table;
 use faultline_session::Session;
 use faultline_session::frame::Severity;
-use faultline_session::frames::ending_of;
+use faultline_session::frames::ending_beside_explanations;
 use faultline_session::story::{Sentence, names, read};
 use faultline_texts::text;
 use std::fmt::Write;
@@ -22,10 +22,18 @@ pub fn text(session: &Session, report: &RunReport) -> String {
     list(&mut out, text!("report.checks"), report.checks.iter().map(|check| escape(&check.to_string())));
     let names = report.clusters.iter().map(|cluster| cluster.name.as_str());
     let head: Vec<&str> = std::iter::once("").chain(names).collect();
-    let ending = ending_of(session);
+    let ending = ending_beside_explanations(session);
     let came = ending.designs.iter().map(|came| format!("**{}**: {}", escape(&came.name), came.sentence));
     list(&mut out, text!("ending.title"), came);
     let _ = write!(out, "\n{} {}\n", text!("ending.next"), ending.next);
+    for section in super::explanations::sections(session) {
+        let design = |(name, rows): &(String, Vec<(&str, String)>)| {
+            let rows =
+                rows.iter().map(|(label, sentence)| format!("\n  - {label}: {}", emphasised(sentence)));
+            format!("**{}**{}", escape(name), String::from_iter(rows))
+        };
+        list(&mut out, &escape(&section.heading), section.designs.iter().map(design));
+    }
     let _ = write!(out, "\n## {}\n\n", text!("report.figures"));
     row(&mut out, &head);
     rule(&mut out, head.len(), true);
@@ -54,6 +62,11 @@ pub fn text(session: &Session, report: &RunReport) -> String {
         let _ = write!(out, "\n<!-- {address} -->\n");
     }
     out
+}
+
+/// Escapes a sentence, and keeps its emphasis.
+fn emphasised(sentence: &str) -> String {
+    Vec::from_iter(sentence.split("**").map(escape)).join("**")
 }
 
 fn bills(out: &mut String, report: &RunReport) {

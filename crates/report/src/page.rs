@@ -10,7 +10,7 @@ use super::table;
 use faultline_measure::written::whole;
 use faultline_session::Session;
 use faultline_session::frame::Severity;
-use faultline_session::frames::ending_of;
+use faultline_session::frames::ending_beside_explanations;
 use faultline_session::story::{Sentence, names, read};
 use faultline_texts::text;
 use std::fmt::Write;
@@ -195,12 +195,22 @@ fn recording(out: &mut String, report: &RunReport) {
 
 /// Writes the HTML section that summarizes each design's outcome.
 fn outcomes(out: &mut String, session: &Session) {
-    let ending = ending_of(session);
+    let ending = ending_beside_explanations(session);
     let _ = writeln!(out, "<h2>{}</h2>\n<ul>", text!("ending.title"));
     for came in &ending.designs {
         let _ = writeln!(out, "<li><b>{}</b>: {}</li>", escape(&came.name), strong(&came.sentence));
     }
-    let _ = writeln!(out, "</ul>\n<p><b>{}</b> {}</p>", text!("ending.next"), escape(&ending.next));
+    let _ = writeln!(out, "</ul>\n<p><b>{}</b> {}</p>", text!("ending.next"), strong(&ending.next));
+    for section in super::explanations::sections(session) {
+        let _ = writeln!(out, "<h3>{}</h3>", escape(&section.heading));
+        for (name, rows) in &section.designs {
+            let _ = writeln!(out, "<p><b>{}</b></p>\n<ul>", escape(name));
+            for (label, sentence) in rows {
+                let _ = writeln!(out, "<li>{label}: {}</li>", strong(sentence));
+            }
+            out.push_str("</ul>\n");
+        }
+    }
 }
 
 fn narration(out: &mut String, session: &Session) {

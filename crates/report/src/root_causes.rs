@@ -1,11 +1,13 @@
 //! The report section on the root causes of failed requests.
 
-use faultline_cluster::blame::Blamed;
+use faultline_cluster::causes::{Cause, Effect};
 use faultline_cluster::run::ClusterRun;
-use faultline_session::root_cause_words::{advice, describe};
+use faultline_session::explanation::{Names, sentence};
+use faultline_session::root_cause_words::advice;
 use serde::Serialize;
 
-/// A root cause of failed requests: the node at the end of their wait chain.
+/// A root cause of failed requests: the node at which their critical path ends. It is a view of a cause of the
+/// run's explanations.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RootCauseReport {
     pub node: String,
@@ -23,14 +25,15 @@ pub struct RootCauseReport {
 
 /// Returns a run's root causes that made at least one request fail.
 pub fn root_causes(run: &ClusterRun) -> Vec<RootCauseReport> {
-    let report = |blamed: &Blamed| RootCauseReport {
-        node: run.world().body(blamed.cause.node).name().to_string(),
-        trouble: blamed.cause.trouble.name(),
-        since_ms: blamed.since.as_ms_f64(),
-        until_ms: blamed.until.as_ms_f64(),
-        failures: blamed.failures,
-        sentence: describe(run, &blamed.cause).replace("**", ""),
-        advice: advice(run, &blamed.cause).replace("**", ""),
+    let names = Names::of(run);
+    let report = |cause: &Cause| RootCauseReport {
+        node: run.world().body(cause.root.node).name().to_string(),
+        trouble: cause.root.trouble.name(),
+        since_ms: cause.first.as_ms_f64(),
+        until_ms: cause.last.as_ms_f64(),
+        failures: cause.count,
+        sentence: sentence(&names, cause).replace("**", ""),
+        advice: names.put_into(&advice(run, &cause.root)).replace("**", ""),
     };
-    run.blamed().iter().filter(|blamed| blamed.failures > 0).map(report).collect()
+    run.causes().iter().filter(|cause| cause.effect == Effect::Failures).map(report).collect()
 }

@@ -2,6 +2,7 @@
 //!
 //! The structs of [`RunReport`] are released and cannot gain fields, so [`DetailedReport`] wraps them.
 
+use crate::explanations::{self, ExplanationReport};
 use crate::run_report::{ClusterReport, OwnedShare, OwnershipReport, PartReport, RunReport};
 use crate::storage::StorageReport;
 use faultline_cluster::operations::Operation;
@@ -28,6 +29,7 @@ struct DetailedCluster {
     #[serde(flatten)]
     report: ClusterReport,
     parts: BTreeMap<String, DetailedPart>,
+    explanations: Vec<ExplanationReport>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -95,11 +97,12 @@ struct OperationReport {
 }
 
 impl RunReport {
-    /// Adds the figures of each database and ring. `session` is the one that the report was made of.
+    /// Adds the explanations, and the figures of each database and ring. `session` is the one that the report was made of.
     pub fn detailed(&self, session: &Session) -> DetailedReport {
         let mut report = self.clone();
         let clusters = std::mem::take(&mut report.clusters).into_iter().zip(session.clusters());
-        DetailedReport { report, clusters: clusters.map(|(report, run)| detailed(report, run)).collect() }
+        let detailed = |(at, (report, run))| detailed(report, run, explanations::reports(session, at));
+        DetailedReport { report, clusters: clusters.enumerate().map(detailed).collect() }
     }
 }
 
@@ -110,12 +113,20 @@ impl DetailedReport {
     }
 }
 
-fn detailed(mut report: ClusterReport, run: &ClusterRun) -> DetailedCluster {
+fn detailed(
+    mut report: ClusterReport,
+    run: &ClusterRun,
+    explanations: Vec<ExplanationReport>,
+) -> DetailedCluster {
     let with_store = |(key, report): (String, PartReport)| {
         let part = run.blueprint().design.parts.iter().position(|part| part.key == key);
         (key, DetailedPart { report, store: part.and_then(|part| store(run, part)) })
     };
-    DetailedCluster { parts: std::mem::take(&mut report.parts).into_iter().map(with_store).collect(), report }
+    DetailedCluster {
+        parts: std::mem::take(&mut report.parts).into_iter().map(with_store).collect(),
+        report,
+        explanations,
+    }
 }
 
 fn store(run: &ClusterRun, part: usize) -> Option<StoreReport> {

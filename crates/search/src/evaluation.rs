@@ -16,6 +16,7 @@ use faultline_quantity::Unit;
 use faultline_report::promises::{PromiseStatus, answered_percent};
 use faultline_scenario::Scenario;
 use faultline_scenario::promise::Promise;
+use faultline_session::explanation::Names;
 use faultline_session::measured::measure;
 use faultline_session::root_cause_words::{advice, describe};
 use faultline_texts::text;
@@ -118,7 +119,7 @@ fn failure_cause(promise: Promise, run: &ClusterRun) -> String {
         text!(
             "search.remedy.in-the-way",
             cause = describe(run, &blamed.cause),
-            advice = advice(run, &blamed.cause)
+            advice = Names::of(run).put_into(&advice(run, &blamed.cause))
         )
     });
     cause.unwrap_or_default().replace("**", "")

@@ -4,6 +4,7 @@ use super::sql_words::raft_words;
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::activity::{Activity, BrokenShards, Membership};
 use faultline_engine::NodeId;
+use faultline_scenario::kind::Kind;
 use faultline_texts::{separator, text};
 
 /// Returns a node's one-line status, or `None` if the node reports no activity.
@@ -54,8 +55,13 @@ pub(super) fn of_node(run: &ClusterRun, node: NodeId) -> Option<String> {
         Activity::WaitingForThreads { waiting } => text!("said.state.wait_for_thread", waiting),
         Activity::WaitingForConnections { waiting } => text!("said.state.wait_for_connection", waiting),
         Activity::Caching { hits, lookups } => {
-            text!("said.state.answers", share = format!("{:.0}", 100.0 * hits as f64 / lookups as f64))
+            let share = format!("{:.0}", 100.0 * hits as f64 / lookups as f64);
+            match run.blueprint().design.kind_of(run.part_of(node)) {
+                Kind::Database => text!("said.state.cache_answers", share),
+                _ => text!("said.state.answers", share),
+            }
         }
+
         Activity::MemoryReplica => text!("said.state.memory_replica").to_string(),
         Activity::Scaling { serving, running } => text!("said.state.scales", serving, running),
     })

@@ -1,10 +1,11 @@
 //! Derives the condition of each node, part and wire, for the picture.
 //!
-//! The cause of failures is the same as in the story (`crates/cluster/src/diagnosing/blame.rs`), so the two
+//! The cause of failures is the same as in the [explanation](super::explanation), so the two
 //! cannot disagree. Trouble that fails no request is shown too, as less severe.
 
 use super::answers::{last_second, percent};
 use super::frame::{Condition, PartFrame, WireFrame};
+use faultline_cluster::causes::Effect;
 use faultline_cluster::root_cause::{RootCause, Trouble};
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::activity::Activity;
@@ -30,6 +31,8 @@ const REFUSED_MIN: f32 = 0.01;
 pub(super) struct Conditions<'a> {
     run: &'a ClusterRun,
     cause: Option<&'a RootCause>,
+    /// The nodes at which that cause has been seen.
+    culprits: &'a [NodeId],
     /// The share of the last second's requests that failed.
     failed: f64,
     /// The health of each node, indexed by node.
@@ -42,9 +45,14 @@ impl<'a> Conditions<'a> {
     pub fn of(run: &'a ClusterRun) -> Conditions<'a> {
         let (counts, _) = last_second(run);
         let failed = counts.failures() as f64 / (counts.ok + counts.errors()).max(1) as f64;
-        let cause = run.cause_within(ClusterRun::RECENT.max(run.bucket()));
+        let recent = run.recent_cause(ClusterRun::RECENT.max(run.bucket()));
+        // The picture shows a slow node or link by its fault. Only the cause tells of a queue.
+        let recent =
+            recent.filter(|cause| cause.effect == Effect::Failures || cause.root.trouble.is_of_load());
+        let (cause, culprits) =
+            (recent.map(|cause| &cause.root), recent.map_or(&[][..], |cause| &cause.nodes));
         let mut conditions =
-            Conditions { run, cause, failed, nodes: Vec::new(), stopped: run.stopped_nodes() };
+            Conditions { run, cause, culprits, failed, nodes: Vec::new(), stopped: run.stopped_nodes() };
         conditions.nodes = run.world().node_ids().map(|node| conditions.judge(node)).collect();
         conditions
     }
@@ -58,18 +66,20 @@ impl<'a> Conditions<'a> {
     }
 
     pub fn is_cause(&self, node: NodeId) -> bool {
-        self.cause.is_some_and(|cause| cause.node == node)
+        self.cause.is_some_and(|cause| {
+            cause.node == node || cause.trouble.is_of_load() && self.culprits.contains(&node)
+        })
     }
 
     /// Returns a label for the resource that saturates the root cause's node. `None` for other nodes, or if
     /// the resource is the CPU.
     pub fn bottleneck(&self, node: NodeId) -> Option<&'static str> {
-        bottleneck(self.cause.filter(|cause| cause.node == node)?.trouble)
+        bottleneck(self.cause.filter(|_| self.is_cause(node))?.trouble)
     }
 
     fn judge(&self, node: NodeId) -> Condition {
         let (run, body) = (self.run, self.run.world().body(node));
-        let own = self.cause.filter(|cause| cause.node == node).map(|cause| cause.trouble);
+        let own = self.cause.filter(|_| self.is_cause(node)).map(|cause| cause.trouble);
         let is_slowed = body.slow_factor() > 1.0 || body.disk_slow_factor() > 1.0;
         match (run.outage_of(node), own) {
             _ if run.node(node).profile().is_client => Condition::Calm,

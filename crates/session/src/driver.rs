@@ -90,6 +90,8 @@ pub struct Driver {
     owed_ns: f64,
     speed_meter: SpeedMeter,
     sent: SentToPage,
+    /// Whether explanations accompany each frame.
+    pub(super) explains: bool,
     /// The undo history. `None` until the page asks for it.
     steps: Option<Steps>,
 }
@@ -137,6 +139,7 @@ impl Driver {
             owed_ns: 0.0,
             speed_meter: SpeedMeter::default(),
             sent: SentToPage::default(),
+            explains: false,
             steps: None,
         }
     }
@@ -395,7 +398,7 @@ impl Driver {
                 self.play(began, clock);
             }
         }
-        self.frame_if_wanted().into_iter().collect()
+        self.frame_if_wanted()
     }
 
     /// Advances the run by the simulated time that has become due since playback last advanced.

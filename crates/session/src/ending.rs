@@ -71,7 +71,7 @@ pub fn columns() -> [&'static str; 4] {
 /// Summarizes a finished run from the name, the kind and the final metrics of each design.
 pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>) -> Ending {
     let (mut worst, mut worst_kind, mut results) = (Wrong::Nothing, "", Vec::new());
-    let (mut cause, mut remedies) = ("", Remedies::default());
+    let mut remedies = Remedies::default();
     let (mut all, mut advice, mut had_faults) = (Vec::new(), None, false);
     for (name, kind, figures) in designs {
         let wrong = wrong(figures);
@@ -79,9 +79,6 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         had_faults |= figures.before_fault.is_some();
         if wrong > worst {
             (worst, worst_kind, remedies) = (wrong, kind, Remedies::of(figures));
-            let failures =
-                figures.causes.iter().filter(|(cause, _)| !faultline_measure::cause::is_rejection(cause));
-            cause = failures.max_by_key(|(_, count)| *count).map_or("", |(cause, _)| cause);
             advice = figures.root_cause.as_ref().map(|(_, advice)| advice.as_str());
         }
         let if_checked = |count: u64| match figures.checked {
@@ -107,7 +104,7 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         Wrong::Behind => text!("ending.next.backlog"),
         Wrong::Old => remedies.stale.as_deref().unwrap_or_default(),
         Wrong::Rejected => text!("ending.next.too-late"),
-        Wrong::Failed if is_conflict(cause) => text!("ending.next.conflicts"),
+
         Wrong::Failed => advice.unwrap_or(text!("ending.next.failed")),
         Wrong::Inconsistent => remedies.inconsistent.as_deref().unwrap_or_default(),
         Wrong::Lost => remedies.lost.as_deref().unwrap_or_default(),
@@ -120,10 +117,6 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         _ => next.to_string(),
     };
     Ending { designs: results, next }
-}
-
-fn is_conflict(cause: &str) -> bool {
-    [text!("said.cause.deadlock"), text!("said.cause.serialization_failure")].contains(&cause)
 }
 
 pub(super) fn answered(figures: &Figures) -> u64 {
@@ -198,7 +191,9 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
         Wrong::Old | Wrong::Behind if figures.stale_reads > 0 => good(failed) + &was_old(),
         Wrong::Old | Wrong::Behind | Wrong::Rejected | Wrong::Nothing => good(failed),
     };
-    if let Some((cause, _)) = figures.root_cause.as_ref().filter(|_| !is_answered(figures)) {
+    if let Some((cause, _)) =
+        figures.root_cause.as_ref().filter(|(cause, _)| !is_answered(figures) && !cause.is_empty())
+    {
         said += &match wrong {
             Wrong::Lost | Wrong::Inconsistent => text!("ending.cause-of-failures", cause),
             _ => text!("ending.cause", cause),

@@ -46,7 +46,6 @@ pub(super) fn of(run: &ClusterRun, part: Option<usize>, notable: &Notable) -> Op
         }
         Notable::Front(FrontEvent::Out { backend, by_check: true, .. }) => about(vec![*backend]),
         Notable::Front(FrontEvent::Out { .. } | FrontEvent::BreakerOpened { .. })
-        | Notable::Cause(_)
         | Notable::Failing { .. } => Some(Evidence::Failures),
         Notable::Views(
             ViewFinding::CountedTwice(1..) | ViewFinding::Lost(1..) | ViewFinding::Waiting(1.., _),

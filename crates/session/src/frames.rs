@@ -5,6 +5,7 @@ use super::answers::{last_second, lately, share, slower};
 use super::conditions::Conditions;
 use super::copy_figures::CopyFigures;
 use super::ending::{Ending, answered, ended, ending, lost};
+use super::explanation::Names;
 use super::frame::{
     Answers, ArcKind, BranchFrame, Checked, ClusterFrame, FaultFrame, FaultTouch, Figures,
     MESSAGES_SHOWN_MAX, MessageFrame, MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures,
@@ -211,7 +212,24 @@ const UNFINISHED_MAX: usize = 3;
 
 /// Summarizes a session's results so far, in words.
 pub fn ending_of(session: &Session) -> Ending {
-    let all: Vec<Figures> = session.clusters().iter().map(|run| figures(session, run)).collect();
+    ending_with(session, session.clusters().iter().map(|run| figures(session, run)).collect())
+}
+
+/// Like [`ending_of`], for a view that shows the explanations beside it. It does not repeat their causes, and it calls
+/// nodes by their titles.
+#[doc(hidden)]
+pub fn ending_beside_explanations(session: &Session) -> Ending {
+    let without_cause = |run: &ClusterRun| {
+        let (mut figures, names) = (figures(session, run), Names::of(run));
+        figures.root_cause = figures.root_cause.map(|(_, advice)| (String::new(), names.put_into(&advice)));
+        let of_views = figures.views.iter_mut().flat_map(|views| [&mut views.advice, &mut views.waits_for]);
+        of_views.chain(&mut figures.loss_advice).for_each(|text| *text = names.put_into(text));
+        figures
+    };
+    ending_with(session, session.clusters().iter().map(without_cause).collect())
+}
+
+fn ending_with(session: &Session, all: Vec<Figures>) -> Ending {
     let mut ending =
         ending(session.clusters().iter().zip(&all).map(|(run, figures)| (run.name(), run.kind(), figures)));
     for (design, run) in ending.designs.iter_mut().zip(session.clusters()) {

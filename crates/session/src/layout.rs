@@ -292,21 +292,10 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
         let nodes = seats.iter().enumerate().filter(move |(_, seat)| usize::from(seat.part) == part);
         nodes.map(|(node, _)| node as u16).collect()
     };
-    let title = |part: &Part| part.content.kind().name_of(&part.key, part.name());
-    let name = |part: &Part| match design
-        .parts
-        .iter()
-        .any(|other| other.key != part.key && title(other) == title(part))
-    {
-        true if design.system() == "design" => {
-            faultline_board::distinct_name(part.content.kind(), &part.key, &title(part))
-        }
-        _ => part.name().to_string(),
-    };
     let parts = design.parts.iter().enumerate().map(|(place, part)| PartLayout {
         key: part.key.clone(),
         kind: part.content.kind().to_string(),
-        name: name(part),
+        name: part_name(design, part),
         nodes: of_part(place),
         place: board.places.get(&part.key).map(|[x, y]| (*x as f32, *y as f32)),
         is_open: board.open.contains(&part.key),
@@ -314,6 +303,17 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
         why_idle: if idle.contains(&place) { text!("part.passed-by", callers) } else { String::new() },
     });
     parts.collect()
+}
+
+/// Returns a part's name, made distinct if another part of a drawn design has the same title.
+pub(super) fn part_name(design: &Design, part: &Part) -> String {
+    let title = |part: &Part| part.content.kind().name_of(&part.key, part.name());
+    match design.parts.iter().any(|other| other.key != part.key && title(other) == title(part)) {
+        true if design.system() == "design" => {
+            faultline_board::distinct_name(part.content.kind(), &part.key, &title(part))
+        }
+        _ => part.name().to_string(),
+    }
 }
 
 /// Returns a short description of a cluster: its main settings, or for a drawn design the names of its parts.

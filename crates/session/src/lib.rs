@@ -1,7 +1,8 @@
 //! Runs clusters in lockstep, with commands, checkpoints, futures and frames.
 //!
 //! Begin with [`run`], which has the session. Its [`state`] advances through a [`schedule`] of faults, is saved
-//! in [`checkpoints`], and is described by the [`narrator`] as a [`story`].
+//! in [`checkpoints`], and is described by the [`narrator`] as a [`story`] of events. An [`explanation`] says
+//! what each fault did, and why.
 //!
 //! The [`driver`] runs a session for the page, and [`lanes`] spread it over several workers. The page speaks
 //! the [`protocol`], and its lazily loaded parts send [`question`]s. It draws [`frame`]s, which [`frames`],
@@ -25,6 +26,8 @@ pub mod copy_figures;
 pub mod driver;
 pub mod ending;
 mod evidence;
+#[doc(hidden)]
+pub mod explanation;
 #[doc(hidden)]
 pub mod extras;
 mod fact_words;

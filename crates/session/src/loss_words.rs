@@ -8,8 +8,12 @@ use faultline_workload::operation::{KeyId, OperationId};
 
 /// Describes why writes were lost, in a clause that names the node.
 pub fn describe(run: &ClusterRun, loss: &Loss, writes: u64) -> String {
-    let node = run.world().body(loss.node).name();
-    match loss.cause {
+    at(run.world().body(loss.node).name(), loss.cause, writes)
+}
+
+/// Like [`describe`], for a node with the given name.
+pub(crate) fn at(node: &str, cause: LossCause, writes: u64) -> String {
+    match cause {
         LossCause::Failover => text!("loss.failover", node, writes),
         LossCause::Restart => text!("loss.restart", node, writes),
         LossCause::Restore => text!("loss.restore", node, writes),

@@ -12,7 +12,7 @@ use super::loss_words;
 use super::service_words::narrate as narrate_service;
 use super::sql_words::Shards;
 use super::story::{PendingLine, Topic};
-use super::{evidence, front_words, operation_words, root_cause_words, sql_words, transaction_words};
+use super::{evidence, front_words, operation_words, sql_words, transaction_words};
 use faultline_check::staleness::Stale;
 use faultline_cluster::events::{Event, Happening};
 use faultline_cluster::run::ClusterRun;
@@ -240,7 +240,7 @@ impl Narrator {
                     time = format_args!("{:.1}", restore.time.as_ms_f64() / 1e3),
                 ),
             ),
-            Notable::OperationOver { .. } | Notable::Violated(_) => return None,
+            Notable::OperationOver { .. } | Notable::Violated(_) | Notable::Cause(_) => return None,
             Notable::Ring(event) => return self.narrate_ring(run, at, part, event),
             Notable::Service(event) => narrate_service(run, event)?,
             Notable::Views(finding) => return super::view_figures::narrate(run, *finding),
@@ -324,9 +324,6 @@ impl Narrator {
                     cause = faultline_measure::cause::describe(*cause)
                 );
                 return Some((Some(Topic::Failing(*outage)), Severity::Warning, text));
-            }
-            Notable::Cause(cause) => {
-                (Severity::Warning, text!("said.root", cause = root_cause_words::describe(run, cause)))
             }
             Notable::Succeeding { errors, after } => {
                 let again = text!("said.succeeding.again");

@@ -23,11 +23,10 @@ pub(super) fn assign_titles(cluster: &mut ClusterLayout, given: &[(&str, &str)])
         // In a predefined cluster, the store has the name of the whole cluster.
         let is_whole = cluster.kind != "design" && part.name == cluster.name;
         let name = Kind::of(&part.kind)
-            .filter(|_| is_whole)
-            .map_or_else(|| part_title(part), |kind| kind.title().to_string());
-        let nodes: Vec<&NodeLayout> =
-            part.nodes.iter().map(|node| &cluster.nodes[usize::from(*node)]).collect();
-        let captions: Vec<String> = nodes.iter().map(|node| caption(node, &nodes)).collect();
+            .map_or_else(|| part_title(part), |kind| title_of_part(kind, (&part.key, &part.name), is_whole));
+        let nodes =
+            Vec::from_iter(part.nodes.iter().map(|node| Place::of(&cluster.nodes[usize::from(*node)])));
+        let captions: Vec<String> = nodes.iter().map(|node| caption(*node, &nodes)).collect();
         for (node, caption) in part.nodes.iter().zip(captions) {
             let node = &mut cluster.nodes[usize::from(*node)];
             (node.title, node.caption) = match given.iter().find(|(name, _)| *name == node.name) {
@@ -35,23 +34,49 @@ pub(super) fn assign_titles(cluster: &mut ClusterLayout, given: &[(&str, &str)])
                     let title = faultline_texts::name(title);
                     (title.to_string(), title.to_string())
                 }
-                None if caption.is_empty() => (name.clone(), caption),
-                None => (format!("{name}{}{caption}", title_separator()), caption),
+                None => (node_title(&name, &caption), caption),
             };
         }
     }
 }
 
+/// Returns the name that a part has in its nodes' titles. `is_whole` is true for the store of a predefined cluster.
+pub(super) fn title_of_part(kind: Kind, (key, name): (&str, &str), is_whole: bool) -> String {
+    if is_whole {
+        kind.title().to_string()
+    } else {
+        faultline_texts::name(&kind.name_of(key, name)).to_string()
+    }
+}
+
+pub(super) fn node_title(part: &str, caption: &str) -> String {
+    if caption.is_empty() { part.to_string() } else { format!("{part}{}{caption}", title_separator()) }
+}
+
+/// What distinguishes a node from the others of its part. The numbers count from zero.
+#[derive(Clone, Copy)]
+pub(super) struct Place<'a> {
+    pub role: &'a str,
+    pub shard: Option<u8>,
+    pub ordinal: u16,
+}
+
+impl Place<'_> {
+    fn of(node: &NodeLayout) -> Place<'_> {
+        Place { role: &node.role, shard: node.shard, ordinal: node.ordinal }
+    }
+}
+
 /// Returns a node's display name within its part, such as `copy 2`. The name has a number only if that is
 /// needed to distinguish nodes.
-fn caption(node: &NodeLayout, all: &[&NodeLayout]) -> String {
+pub(super) fn caption(node: Place, all: &[Place]) -> String {
     let is_alone =
         all.iter().filter(|other| other.role == node.role && other.shard == node.shard).count() == 1;
     let number = if is_alone { String::new() } else { format!(" {}", node.ordinal + 1) };
     let has_shards = all.iter().any(|other| other.shard.is_some_and(|shard| shard > 0));
     let shard =
         node.shard.filter(|_| has_shards).map(|shard| text!("title.shard", number = u16::from(shard) + 1));
-    let post = match node.role.as_str() {
+    let post = match node.role {
         names::QUERY_PROXY => Some(text!("title.query-proxy")),
         names::SHARD_PROXY => Some(text!("title.shard-proxy")),
         names::CONFIG => Some(text!("title.config")),
@@ -131,9 +156,9 @@ impl Titles {
         {
             let stem = node.name.trim_end_matches(|last: char| last.is_ascii_digit());
             for ordinal in node.ordinal + 1..=node.ordinal + ADDED_MAX {
-                let added = NodeLayout { ordinal, ..node.clone() };
+                let added = Place { ordinal, ..Place::of(node) };
                 titles.entry(format!("{stem}{}", ordinal + 1)).or_insert_with(|| {
-                    [part_title(part), caption(&added, &[node, &added])].join(title_separator())
+                    [part_title(part), caption(added, &[Place::of(node), added])].join(title_separator())
                 });
             }
         }
@@ -196,7 +221,7 @@ impl Titles {
 }
 
 /// Splits a text into alternating runs of characters that can and cannot be part of a node name.
-fn words(mut text: &str) -> impl Iterator<Item = &str> {
+pub(super) fn words(mut text: &str) -> impl Iterator<Item = &str> {
     let is_of_name = |letter: char| letter.is_alphanumeric() || letter == '-' || letter == '_';
     std::iter::from_fn(move || {
         let kind = is_of_name(text.chars().next()?);

@@ -11,6 +11,7 @@ use super::tracing::{self, Example};
 use faultline_check::violation::Broken;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_trace::{Request, Span};
+use faultline_workload::operation::OperationId;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -26,6 +27,8 @@ pub struct TraceQuestion {
     pub cluster: u8,
     pub example: Example,
     pub is_write: bool,
+    /// The [example](super::explanation::Reason::example) of a cause, in place of a chosen request.
+    pub request: Option<(u64, u64)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -46,6 +49,8 @@ pub struct Waterfall {
     /// The first messages that the answer did not wait for, and the number of further ones.
     pub others: Vec<Row>,
     pub left_out: u32,
+    /// The nodes of the critical path, in the order of their first visit.
+    pub path: Vec<u16>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -84,7 +89,10 @@ impl TraceQuestion {
     pub fn answer(self, session: &Session) -> TraceAnswer {
         let (cluster, layout) =
             (usize::from(self.cluster).min(session.clusters().len() - 1), layout(session));
-        let request = self.moment(session, cluster).and_then(|moment| self.choose(session, cluster, moment));
+        let request = match self.request {
+            Some((id, ended_ns)) => tracing::find(session, cluster, OperationId(id), SimTime(ended_ns)),
+            None => self.moment(session, cluster).and_then(|moment| self.choose(session, cluster, moment)),
+        };
         let healthy = request.and_then(|request| {
             let (fault, _) = session.script().act_after(0).filter(|(at, _)| *at < request.completed)?;
             TraceQuestion { example: Example::Healthy, is_write: request.is_write, ..self }
@@ -170,7 +178,12 @@ impl Waterfall {
                 to: fraction(span.end),
             }
         };
+        let mut path: Vec<u16> = Vec::new();
+        for node in trace.spans.iter().flat_map(|span| [Some(span.node), span.to]).flatten() {
+            path.extend((!path.contains(&node.0)).then_some(node.0));
+        }
         Waterfall {
+            path,
             heading: traced.heading(),
             summary: traced.summary(),
             shares: traced.shares().replace(" %", "\u{a0}%"),

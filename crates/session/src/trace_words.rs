@@ -10,7 +10,7 @@ use faultline_measure::written::decimals;
 use faultline_scenario::kind::Kind;
 use faultline_texts::text;
 use faultline_trace::{Activity, Request, Span, Trace, Waiting};
-use faultline_workload::operation::Outcome;
+use faultline_workload::operation::{Cause as Error, Outcome};
 use std::collections::BTreeMap;
 
 /// A trace, with the cluster that names its nodes.
@@ -124,6 +124,7 @@ impl Traced<'_> {
             Some(Example::Typical) => text!("trace.typical", is_write),
             Some(Example::Slow) => text!("trace.slow", is_write),
             Some(Example::Failed) => text!("trace.failed", is_write),
+            Some(Example::Delayed) => text!("trace.delayed", is_write),
             Some(Example::OldRead) => text!("trace.old-read").to_string(),
             Some(Example::LostWrite) => text!("trace.lost-write").to_string(),
             Some(Example::Healthy) => text!("trace.healthy", is_write),
@@ -137,9 +138,19 @@ impl Traced<'_> {
         let (at, time) =
             (decimals(request.invoked.as_ms_f64() / 1e3, 3), milliseconds(request.latency().as_ms_f64()));
         let is_unknown = request.is_write && matches!(request.outcome, Outcome::Unknown(_));
-        match self.error() {
+        let ended = match self.error() {
             None => text!("trace.answered", at, time),
             Some(error) => text!("trace.ended", at, time, error, is_unknown),
-        }
+        };
+        let row = || self.run.blueprint().traffic.keys.name(request.key);
+        let harm = match (self.example, request.outcome) {
+            (_, Outcome::Failed(Error::Overloaded)) => text!("trace.turned-away").to_string(),
+            (Some(Example::OldRead), _) if request.kind.is_of_rows() => text!("trace.replaced", row = row()),
+            (Some(Example::LostWrite), _) if request.kind.is_of_rows() => {
+                text!("trace.lost-later", row = row())
+            }
+            _ => String::new(),
+        };
+        ended + &harm
     }
 }

@@ -6,6 +6,7 @@ use faultline_check::violation::{Broken, Witness};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_scenario::names::NodeRole;
 use faultline_trace::{Request, Trace};
+use faultline_workload::operation::OperationId;
 use serde::{Deserialize, Serialize};
 
 /// How long a trace goes on after the answer, for replication, workers and answers that come too late.
@@ -25,6 +26,8 @@ pub enum Example {
     LostWrite,
     /// The typical read or write before the first fault.
     Healthy,
+    /// A request that a fault has delayed.
+    Delayed,
 }
 
 /// Returns a copy of the run just before `time`.
@@ -80,17 +83,28 @@ fn failed(requests: &[Request]) -> Option<Request> {
     Some(*most[most.len() / 2])
 }
 
+/// Returns the request that an operation belongs to, which was under way at `at`. The id of a step is a little greater
+/// than that of its request.
+fn containing(requests: &[Request], operation: OperationId, at: SimTime) -> Option<Request> {
+    let operation = operation.trunk().in_attempt(0);
+    let own = requests.iter().filter(|request| {
+        request.id.client() == operation.client()
+            && request.id <= operation
+            && (request.invoked..=request.completed).contains(&at)
+    });
+    own.max_by_key(|request| request.id).copied()
+}
+
+/// Finds the request of an operation that ended at `ended`.
+pub fn find(session: &Session, cluster: usize, operation: OperationId, ended: SimTime) -> Option<Request> {
+    [ended, ended + session.clusters()[cluster].request_timeout()]
+        .into_iter()
+        .find_map(|until| containing(&requests(session, cluster, ended, until).0, operation, ended))
+}
+
 /// Chooses the examples among a cluster's requests. The session must have run up to the last of them.
 pub fn examples(session: &Session, cluster: usize, requests: &[Request]) -> Vec<(Example, Request)> {
-    // A witness can be one step of a request, whose id is then a little greater.
-    let request_of = |witness: &Witness| {
-        let own = requests.iter().filter(|request| {
-            request.id.client() == witness.operation.client()
-                && request.id <= witness.operation
-                && (request.invoked..=request.completed).contains(&witness.invoked)
-        });
-        own.max_by_key(|request| request.id).copied()
-    };
+    let request_of = |witness: &Witness| containing(requests, witness.operation, witness.invoked);
     let violation = |is_read: bool| {
         let marks = session.state().marks().iter().filter(|mark| usize::from(mark.cluster) == cluster);
         let mut own =

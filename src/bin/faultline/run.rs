@@ -8,11 +8,10 @@ use faultline::check::history::HISTORY_MAX;
 use faultline::engine::SimTime;
 use faultline::report::run_report::{RecordingReport, RunReport, hash_digits};
 use faultline::report::verdict::Verdict;
-use faultline::report::{brief, files, history_file, page, table};
+use faultline::report::{brief, files, history_file, page};
 use faultline::scenario::Scenario;
 use faultline::scenario::schema::MachineSection;
 use faultline::session::Session;
-use faultline::session::frames::ending_of;
 use faultline::session::link::ShareLink;
 use faultline::session::replay::note_on_idle_faults;
 use faultline::session::warnings;
@@ -97,10 +96,9 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, CommandError> {
     }
     if options.json {
         print(&format!("{}\n", report.detailed(&session).to_json()))?;
-    } else if std::io::stdout().is_terminal() && !options.all {
-        output::print_beside(options.history.as_deref(), &brief::text(&report, &ending_of(&session)))?;
     } else {
-        output::print_beside(options.history.as_deref(), &table::text(&report))?;
+        let has_tables = options.all || !std::io::stdout().is_terminal();
+        output::print_beside(options.history.as_deref(), &brief::explained(&session, &report, has_tables))?;
     }
     // The process ends now. Freeing the batches of a long log one by one would take a tenth of the time of its run.
     std::mem::forget(session);

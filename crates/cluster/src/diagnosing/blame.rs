@@ -1,21 +1,22 @@
-//! Attributes failed requests to [root causes](super::root_cause).
+//! Counts harm by its [cause](super::cause::Cause).
 //!
-//! A request fails some time after it began to wait, and the fault may be over by then. So every time bucket
-//! in which something is wrong gets a diagnosis, and failures are attributed to the last cause that was seen
-//! while they waited. Failures that continue without a pause after a fault, as during an election, belong to
-//! that fault. Other failures get a cause from their [symptoms](super::symptoms).
+//! The harm of each interval is divided evenly among its traced samples. Findings with the same effect, fault and
+//! mechanism are one cause, at however many nodes they are made.
 
-use super::root_cause::Diagnosis;
+use super::cause::{Cause, Effect, Example, Finding, Mechanism};
 use crate::building::view::ClusterView;
-use crate::measuring::trouble::{RootCause, Trouble};
+use crate::measuring::harm::Sample;
+use crate::measuring::trouble::RootCause;
 use faultline_engine::{SimDuration, SimTime};
-use faultline_measure::recorder::Counts;
-use faultline_workload::operation::Cause;
+use std::cmp::Reverse;
+use std::rc::Rc;
 
-/// Maximum number of root causes of failure that are kept for one run.
-const CAUSES_MAX: usize = 64;
-/// Number of retries per request at or above which retries count as a retry storm.
-const STORM_RETRIES: f64 = 0.5;
+/// Maximum number of causes that are kept for one run. Further harm is added to the latest cause of its effect.
+const CAUSES_MAX: usize = 256;
+/// The number of the sample that stays as a cause's example. The first ones were under way when the fault began.
+const EXAMPLE: u32 = 8;
+/// A failed request that took this many times as long as another shows more of their cause.
+const LONGER: u64 = 10;
 
 /// A root cause, with the number of failed requests that are attributed to it.
 #[derive(Clone, Debug, PartialEq)]
@@ -28,119 +29,119 @@ pub struct Blamed {
     pub failures: u64,
 }
 
-#[derive(Clone, Default)]
-pub(crate) struct Blame {
-    /// All root causes, in the order in which they were first seen.
-    all: Vec<Blamed>,
-    latest: usize,
-    /// When failures were last attributed to the latest cause.
-    failed_at: Option<SimTime>,
-    retries: u64,
-    pub is_retry_storm: bool,
+/// A finding, with the request that was traced, the number of requests that it stands for, and its worst value.
+pub(super) struct Traced {
+    pub effect: Effect,
+    pub finding: Finding,
+    pub sample: Option<Sample>,
+    pub count: u64,
+    pub peak: f64,
 }
 
-impl Blamed {
-    /// Whether `cause` is the same problem as this cause. A node's start-up after a crash or a kill belongs
-    /// to that crash or kill.
-    fn covers(&self, cause: &RootCause) -> bool {
-        let (own, other) = (self.cause.trouble, cause.trouble);
-        let is_aftermath = other == Trouble::Starting && matches!(own, Trouble::Dead | Trouble::Killed);
-        self.cause.node == cause.node && (own.name() == other.name() || is_aftermath)
-    }
+#[derive(Clone, Default)]
+pub(crate) struct Blame {
+    /// All causes in the order in which they were first seen, and the number of samples of each.
+    pub(super) causes: Vec<Cause>,
+    samples: Vec<u32>,
+    /// For each cause, how long its example took.
+    example_times: Vec<SimDuration>,
+    /// The causes as of the end of the last bucket, so that their counts are those of the page's other figures.
+    published: Rc<Vec<Cause>>,
+    blamed: Rc<Vec<Blamed>>,
+    has_news: bool,
 }
 
 impl Blame {
+    pub fn causes(&self) -> &[Cause] {
+        &self.published
+    }
+
     /// All causes of waiting and failure so far, in the order in which they were first seen.
     pub fn all(&self) -> &[Blamed] {
-        &self.all
+        &self.blamed
     }
 
     /// Returns the root cause with the most failed requests. `None` if no request has failed.
     pub fn most_blamed(&self) -> Option<&Blamed> {
-        self.all
+        self.all().iter().filter(|blamed| blamed.failures > 0).min_by_key(|blamed| Reverse(blamed.failures))
+    }
+
+    /// Returns the main cause of the requests that failed, or else were slow, within the last `span`, with its index.
+    pub fn cause_within(&self, now: SimTime, span: SimDuration) -> Option<(usize, &Cause)> {
+        let is_recent = |(_, cause): &(usize, &Cause)| is_of_requests(cause) && now.since(cause.last) <= span;
+        self.causes()
             .iter()
-            .filter(|blamed| blamed.failures > 0)
-            .min_by_key(|blamed| std::cmp::Reverse(blamed.failures))
+            .enumerate()
+            .filter(is_recent)
+            .min_by_key(|(_, cause)| (cause.effect, Reverse(cause.count)))
     }
 
-    /// Returns the root cause of the requests that failed within the last `span`, if any did.
-    pub fn cause_within(&self, now: SimTime, span: SimDuration) -> Option<&RootCause> {
-        let is_recent = self.failed_at.is_some_and(|at| now.since(at) <= span);
-        self.all.get(self.latest).filter(|_| is_recent).map(|blamed| &blamed.cause)
-    }
-
-    /// Attributes the failed requests of the last time bucket to a root cause, and returns its index in
-    /// [`all`](Self::all).
-    pub fn observe(
-        &mut self,
-        view: ClusterView,
-        loads: &[f32],
-        (counts, error): (&Counts, Option<Cause>),
-        patience: SimDuration,
-    ) -> Option<usize> {
-        let gauges = view.nodes().map(|(_, node)| node.gauges());
-        let retries: u64 = gauges.filter_map(|gauges| gauges.call_retries.or(gauges.query_retries)).sum();
-        let more = retries.saturating_sub(std::mem::replace(&mut self.retries, retries));
-        self.is_retry_storm = more > 0 && more as f64 >= STORM_RETRIES * counts.invoked as f64;
-        let is_any_down = || view.world.node_ids().any(|node| view.world.body(node).is_down());
-        if counts.failures() == 0 && view.world.active_faults().is_empty() && !is_any_down() {
-            return None;
-        }
-        let diagnosis = Diagnosis { view, loads, is_retry_storm: self.is_retry_storm };
-        let now = view.world.now();
-        let Blame { all, latest, failed_at, .. } = self;
-        let is_recent = |blamed: &Blamed| now.since(blamed.until) <= patience;
-        // The backlog of a fault saturates nodes for a moment afterwards.
-        let has_fault =
-            all.get(*latest).is_some_and(|blamed| is_recent(blamed) && !blamed.cause.trouble.is_of_load());
-        // A retry storm outlasts its fault, and becomes a separate cause once the fault is over.
-        let is_aftermath = |cause: &RootCause| {
-            let is_storm = cause.trouble == Trouble::RetryStorm && view.world.active_faults().is_empty();
-            has_fault && cause.trouble.is_of_load() && !is_storm
+    pub(super) fn add(&mut self, view: ClusterView, Traced { effect, finding, sample, count, peak }: Traced) {
+        let at = sample.map_or(view.now(), |sample| sample.at);
+        let new = finding.into_cause(effect, at);
+        // One fault that reaches several parts in the same way is one cause. Each overloaded part is its own.
+        let part = |cause: &Cause| {
+            let is_local = cause.fault.is_none()
+                || cause.root.trouble.is_of_load()
+                || cause.effect == Effect::StaleReads;
+            let channel = cause.peer.filter(|_| cause.mechanism.is_lag());
+            channel.or(is_local.then_some(cause.root.node)).map(|node| view.part_of(node))
         };
-        let mut cause = diagnosis.root_cause().filter(|cause| !is_aftermath(cause));
-        if cause.is_none() && counts.failures() > 0 && !all.get(*latest).is_some_and(is_recent) {
-            let goes_on =
-                failed_at.is_some_and(|at| now.since(at) <= patience) && error != Some(Cause::TimedOut);
-            cause = match all.get(*latest).filter(|_| goes_on && !error.is_some_and(Cause::is_conflict)) {
-                Some(blamed) if !blamed.cause.trouble.is_of_load() => Some(blamed.cause.clone()),
-                _ => diagnosis
-                    .erred_within(patience)
-                    .or_else(|| diagnosis.restarted_within(patience))
-                    .or_else(|| diagnosis.cause_of(error?)),
-            };
+        let key = |cause: &Cause| (cause.effect, cause.fault, cause.mechanism, part(cause));
+        let known = self.causes.iter().rposition(|cause| key(cause) == key(&new));
+        let similar = || self.causes.iter().rposition(|cause| cause.effect == effect);
+        let place = known
+            .or_else(|| similar().filter(|_| self.causes.len() >= CAUSES_MAX))
+            .unwrap_or(self.causes.len());
+        if place == self.causes.len() {
+            self.causes.push(new.clone());
+            self.samples.push(0);
+            self.example_times.push(SimDuration::ZERO);
         }
-        if let Some(cause) = cause {
-            // One cut separates many nodes, and is one cause.
-            let is_same_cut = |blamed: &Blamed| {
-                let is_of_links = matches!(cause.trouble, Trouble::CutOff { .. } | Trouble::BadLink { .. });
-                is_of_links && is_recent(blamed) && blamed.cause.trouble.name() == cause.trouble.name()
-            };
-            let known = all.iter().position(|blamed| blamed.covers(&cause) || is_same_cut(blamed));
-            // When the list is full, reuse a cause of the same kind, or else the latest.
-            let similar =
-                || all.iter().position(|blamed| blamed.cause.trouble.name() == cause.trouble.name());
-            let known = known.or_else(|| (all.len() == CAUSES_MAX).then(|| similar().unwrap_or(*latest)));
-            *latest = known.unwrap_or(all.len());
-            if known.is_none() {
-                all.push(Blamed { cause: cause.clone(), since: now, until: now, failures: 0 });
-            }
-            let blamed = &mut all[*latest];
-            blamed.until = now;
-            // Users soon switch to other nodes. A cut between servers lasts, and so describes the cause
-            // better.
-            let is_of_users = |cause: &RootCause| matches!(cause.trouble, Trouble::CutOff { from } if view.node(from).profile().is_client);
-            if is_of_users(&blamed.cause) && !is_of_users(&cause) {
-                blamed.cause = cause.clone();
-            }
-            // The description follows the current state until a failure is attributed to it.
-            if blamed.failures == 0 && blamed.cause.node == cause.node {
-                blamed.cause = RootCause { trouble: blamed.cause.trouble, ..cause };
-            }
+        let cause = &mut self.causes[place];
+        for node in new.nodes.into_iter().filter(|_| known.is_some()) {
+            cause.nodes.extend((!cause.nodes.contains(&node)).then_some(node));
         }
-        let blamed = all.get_mut(*latest).filter(|blamed| is_recent(blamed) && counts.failures() > 0)?;
-        blamed.failures += counts.failures();
-        *failed_at = Some(now);
-        Some(*latest)
+        // A coordinator that waits for a node tells more than a client that does.
+        if new.peer.is_some_and(|peer| {
+            cause.mechanism == Mechanism::SlowDetection && view.part_of(peer) == view.part_of(new.root.node)
+        }) {
+            cause.peer = new.peer;
+        }
+        (cause.count, cause.peak) = (cause.count + count, cause.peak.max(peak));
+        (cause.first, cause.last) = (cause.first.min(at), cause.last.max(at));
+        cause.last_sent = cause.last_sent.max(sample.map_or(at, |sample| sample.done.invoked));
+        self.samples[place] = self.samples[place].saturating_add(1);
+        let time = |sample: &Sample| sample.at.since(sample.done.invoked);
+        let is_better = |sample: &Sample| {
+            let (own, other) = (time(sample).0, self.example_times[place].0);
+            match effect == Effect::Failures && own.max(other) > LONGER * own.min(other) {
+                true => own > other,
+                false => self.samples[place] <= EXAMPLE,
+            }
+        };
+        if let Some(sample) = sample.filter(is_better).or(sample.filter(|_| cause.example.is_none())) {
+            self.example_times[place] = time(&sample);
+            cause.example = Some(Example { id: sample.done.id, ended: sample.at });
+        }
+        self.has_news = true;
     }
+
+    pub(super) fn publish(&mut self) {
+        if !std::mem::take(&mut self.has_news) {
+            return;
+        }
+        let blamed = |cause: &Cause| Blamed {
+            cause: cause.root.clone(),
+            since: cause.first,
+            until: cause.last,
+            failures: if cause.effect == Effect::Failures { cause.count } else { 0 },
+        };
+        self.blamed = Rc::new(self.causes.iter().filter(|cause| is_of_requests(cause)).map(blamed).collect());
+        self.published = Rc::new(self.causes.clone());
+    }
+}
+
+fn is_of_requests(cause: &Cause) -> bool {
+    matches!(cause.effect, Effect::Failures | Effect::Slowness)
 }

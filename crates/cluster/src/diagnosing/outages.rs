@@ -1,6 +1,6 @@
 //! Detects outages as users notice them: from the first failed request until all requests succeed again.
 
-use super::blame::Blamed;
+use super::cause;
 use crate::measuring::watcher::{Notable, Watcher};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_workload::operation::Cause;
@@ -41,11 +41,6 @@ impl Outages {
         Outages { causes_at_bucket: [0; _], current: None, count: 0 }
     }
 
-    /// The most frequent error since the last call of [`observe`](Self::observe).
-    pub fn latest_error(&self, watcher: &Watcher) -> Option<Cause> {
-        worst_since(&self.causes_at_bucket, watcher.recorder.causes_so_far()).map(|(cause, _)| cause)
-    }
-
     /// Reports the start, the causes and the end of an outage. `ok` counts the last bucket's successes, and `blamed` is the cause of its
     /// failures with that cause's index.
     pub fn observe(
@@ -53,7 +48,7 @@ impl Outages {
         watcher: &mut Watcher,
         now: SimTime,
         ok: u64,
-        blamed: Option<(usize, &Blamed)>,
+        blamed: Option<(usize, &cause::Cause)>,
         bucket: SimDuration,
     ) {
         let causes = *watcher.recorder.causes_so_far();
@@ -81,13 +76,12 @@ impl Outages {
             let is_much = errors as f64 >= SHARE_MIN * (errors + outage.ok) as f64;
             outage.is_reported |= errors >= ERRORS_MIN && is_much;
             if outage.is_reported {
-                let is_news = |(place, blamed): &(usize, &Blamed)| {
-                    !outage.blamed.contains(place)
-                        && (outage.blamed.is_empty() || blamed.failures >= ERRORS_MIN)
+                let is_news = |(place, blamed): &(usize, &cause::Cause)| {
+                    !outage.blamed.contains(place) && (outage.blamed.is_empty() || blamed.count >= ERRORS_MIN)
                 };
                 if let Some((place, blamed)) = blamed.filter(is_news) {
                     outage.blamed.push(place);
-                    watcher.report(now, Notable::Cause(blamed.cause.clone()));
+                    watcher.report(now, Notable::Cause(blamed.root.clone()));
                 }
                 watcher.report_count(now, Notable::Failing { outage: outage.number, errors, cause });
             }

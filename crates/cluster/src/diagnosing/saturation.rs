@@ -1,10 +1,9 @@
 //! Reports nodes that stay saturated: their cores are always busy, or their pool is exhausted.
 
-use super::root_cause::Diagnosis;
-use crate::measuring::watcher::{Notable, Watcher};
+use super::Diagnosis;
+use crate::measuring::watcher::Notable;
 use faultline_describe::status::Obstacle;
 use faultline_engine::SimDuration;
-use std::collections::BTreeSet;
 
 /// A node becomes saturated at a CPU utilization of `FULL`, and recovers below `FREE`. Either condition must
 /// last for `FOR`.
@@ -24,8 +23,9 @@ struct Hysteresis {
 pub(super) struct Saturation(Vec<Hysteresis>);
 
 impl Saturation {
-    pub fn observe(&mut self, diagnosis: Diagnosis, watcher: &mut Watcher, bucket: SimDuration) {
-        let Diagnosis { view, loads, .. } = diagnosis;
+    /// Returns the events of the nodes that have just become saturated.
+    pub fn observe(&mut self, diagnosis: Diagnosis, loads: &[f32], bucket: SimDuration) -> Vec<Notable> {
+        let (view, mut events) = (diagnosis.view, Vec::new());
         self.0.resize_with(loads.len(), Hysteresis::default);
         for (node, state) in view.world.node_ids().zip(&mut self.0) {
             let load = loads[node.index()];
@@ -44,10 +44,11 @@ impl Saturation {
             }
             // An exhausted pool without a callee in trouble is reported as a root cause, once requests fail.
             if load >= FULL {
-                watcher.report(view.now(), Notable::Full { node });
-            } else if let Some(cause) = diagnosis.follow_waiting(&[node], &mut BTreeSet::from([node])) {
-                watcher.report(view.now(), Notable::Crowded { node, by: cause.node });
+                events.push(Notable::Full { node });
+            } else {
+                events.extend(diagnosis.waited_for(node).map(|by| Notable::Crowded { node, by }));
             }
         }
+        events
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Every change of the world goes through [`Simulation::run_until`] or [`Simulation::apply`], so no listener misses an output.
 
+use super::injected::InjectedFault;
 use super::operator::Operator;
 use super::replication;
 use super::tap::OpenTap;
@@ -11,6 +12,7 @@ use crate::building::blueprint::Blueprint;
 use crate::building::view::ClusterView;
 use crate::message::{Control, Message, Output};
 use crate::role::Role;
+use faultline_engine::world::Hop;
 use faultline_engine::{FaultId, FaultKind, NodeId, NodeSet, SimDuration, SimTime, Touched, World};
 use faultline_ledger::plan::Plan;
 use faultline_ledger::{Observed, WriteLedger};
@@ -58,6 +60,7 @@ impl Simulation {
         } else if blueprint.counting().is_some() {
             world.collect_cheap_reports();
         }
+        world.record_hops(true);
         let blueprint = Rc::new(blueprint);
         let watcher = Watcher::new(Rc::clone(&blueprint), recorder, plan.map(Writes::new));
         Simulation {
@@ -195,11 +198,40 @@ impl Simulation {
     pub fn begin_fault(&mut self, fault: &FaultSpec) -> FaultId {
         self.watcher.writes.iter_mut().for_each(|writes| writes.ledger.end_pause(self.world.now()));
         self.watcher.follow_writes(&mut self.world, &self.held_back);
-        if let Some(id) = self.request_operation(fault) {
-            return id;
+        let mut injected = InjectedFault::new(self.view(), fault, self.recent_p99_ms());
+        injected.id = self.request_operation(fault).unwrap_or_else(|| {
+            self.apply(None, |world, mut outputs| world.begin_fault(injected.kind.clone(), &mut outputs))
+        });
+        let id = injected.id;
+        self.watcher.harm.faults.push(Rc::new(injected));
+        id
+    }
+
+    /// Returns the p99 latency of the last second's reads or writes, whichever is higher, in ms.
+    pub fn recent_p99_ms(&self) -> f64 {
+        let [_, reads, _, writes] = self.recorder().recent_quantiles_ms(self.world.now());
+        reads.max(writes)
+    }
+
+    /// Notes the end of the faults that have been lifted, or whose operations have all ended.
+    pub fn note_ended_faults(&mut self) {
+        let end_of = |fault: &InjectedFault| {
+            let mut own = self.operations().filter(|operation| operation.id == fault.id).peekable();
+            if own.peek().is_some() {
+                return own.try_fold(fault.began, |end, operation| Some(end.max(operation.ended?)));
+            }
+            self.world.active_faults().iter().all(|active| active.id != fault.id).then(|| self.world.now())
+        };
+        let lasting = self.watcher.harm.faults.iter().enumerate().filter(|(_, fault)| fault.ended.is_none());
+        for (place, end) in Vec::from_iter(lasting.filter_map(|(place, fault)| Some((place, end_of(fault)?))))
+        {
+            Rc::make_mut(&mut self.watcher.harm.faults[place]).ended = Some(end);
         }
-        let kind = self.blueprint.directory.resolve(fault);
-        self.apply(None, |world, mut outputs| world.begin_fault(kind, &mut outputs))
+    }
+
+    /// Removes the hops that `is_kept` does not accept from the world's log.
+    pub fn retain_hops(&mut self, is_kept: impl FnMut(&Hop) -> bool) {
+        self.world.retain_hops(is_kept);
     }
 
     /// Ends a fault, and starts to time the convergence of the replicas. `None` if the fault had ended already.
@@ -208,6 +240,7 @@ impl Simulation {
             true => Some(Touched::default()),
             false => self.apply(None, |world, mut outputs| world.lift_fault(id, &mut outputs)),
         };
+        self.note_ended_faults();
         if touched.is_some() && self.blueprint.service.is_none() {
             self.begin_convergence();
         }

@@ -198,6 +198,7 @@ impl Audit {
 /// Lifts all faults of a copy of a run, stops its traffic, and runs it until no row can change. Its outputs are discarded.
 pub(crate) fn settle(copy: &mut Simulation) {
     copy.record_sends(false);
+    copy.world.record_hops(false);
     let faults: Vec<FaultId> = copy.world.active_faults().iter().map(|fault| fault.id).collect();
     for fault in faults {
         copy.world.lift_fault(fault, &mut |_, _, _| {});

@@ -69,6 +69,7 @@ pub(crate) fn lost_views(simulation: &Simulation, due: SimTime) -> (Option<LostV
     views.trail.close();
     copy.tap = None;
     copy.record_sends(false);
+    copy.world.record_hops(false);
     let faults: Vec<FaultId> = copy.world().active_faults().iter().map(|fault| fault.id).collect();
     for fault in faults {
         copy.lift_fault(fault);

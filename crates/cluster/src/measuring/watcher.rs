@@ -3,6 +3,7 @@
 use super::client_answers::ClientAnswers;
 use super::counted_events::Views;
 use super::events::{Event, Happening};
+use super::harm::{Harm, Sample};
 use super::operations::is_about_operation;
 use super::stores::StoreTally;
 use super::trouble::RootCause;
@@ -221,6 +222,7 @@ pub(crate) struct Watcher {
     convicted: Vec<NodeId>,
     notable: VecDeque<Event>,
     pub answers: ClientAnswers,
+    pub harm: Harm,
     /// The ledger that tracks acknowledged writes to detect losses. `None` with a view-counting service,
     /// which has its own checker.
     pub writes: Option<Box<Writes>>,
@@ -247,6 +249,7 @@ impl Watcher {
         Watcher {
             users: if users > 1 { vec![UserTally::new(); users] } else { Vec::new() },
             answers: ClientAnswers::default(),
+            harm: Harm::default(),
             failed_at: vec![None; blueprint.design.parts.len()],
             views: Views::new(&blueprint).map(Box::new),
             stores: vec![StoreTally::default(); blueprint.design.parts.len()],
@@ -281,7 +284,10 @@ impl Watcher {
         }
         match output {
             Output::Sql(SqlEvent::LockWaited { .. } | SqlEvent::Logged { .. }) => {}
-            Output::Sql(event) => self.on_sql_event(now, node, event),
+            Output::Sql(event) => {
+                self.harm.hear(now, &output);
+                self.on_sql_event(now, node, event);
+            }
             Output::Front(FrontEvent::Taken { key, content }) => self.recorder.taken(key, content),
             Output::Front(FrontEvent::Logged { key, .. }) if self.blueprint.records.is_counted(key) => {}
             Output::Front(FrontEvent::Offered { channel, id, key, at }) => {
@@ -309,7 +315,10 @@ impl Watcher {
                     .filter(|ledger| ledger.part == part)
                     .for_each(|ledger| ledger.admitted(client, now));
             }
-            Output::Front(event) => self.report_of(self.part_of(node), now, Notable::Front(event)),
+            Output::Front(event) => {
+                self.harm.hear(now, &output);
+                self.report_of(self.part_of(node), now, Notable::Front(event));
+            }
             Output::Client(ClientEvent::Invoked { id, kind, key }) => {
                 self.recorder.invoked(kind, key, now);
                 if kind == OperationKind::Delete && self.blueprint.records.is_judged(key) {
@@ -322,6 +331,7 @@ impl Watcher {
                 }
             }
             Output::Service(event) => {
+                self.harm.hear(now, &output);
                 self.on_counting_event(node, &event, now);
                 let part = self.part_of(node);
                 self.stores[part].incidents.hear_service(&event, now);
@@ -344,12 +354,13 @@ impl Watcher {
             Output::Client(ClientEvent::Saw { value, .. }) => self.recorder.saw(value),
             Output::Client(ClientEvent::Completed(done)) => {
                 self.note_request(now, node, &done);
-                self.ended(now, done, true);
+                self.ended(now, node, done, true);
             }
-            Output::Client(ClientEvent::Step(done)) => self.ended(now, done, false),
+            Output::Client(ClientEvent::Step(done)) => self.ended(now, node, done, false),
             // Repairs are many and small: they show in the stale reads that they end.
             Output::Ring(RingEvent::Repaired { .. } | RingEvent::DigestsDiffered { .. }) => {}
             Output::Ring(event) => {
+                self.harm.hear(now, &output);
                 if let RingEvent::Convicted { peer, .. } = event {
                     self.convicted.push(peer);
                 }
@@ -409,6 +420,7 @@ impl Watcher {
     #[inline]
     fn note_request(&mut self, now: SimTime, client: NodeId, done: &Completed) {
         self.answers.record(client, done.outcome.is_failure());
+        self.harm.request_ended(client, done, now);
         if !self.users.is_empty() && done.probe.is_none() {
             let part = self.part_of(client);
             self.users[part].record(done, now);
@@ -421,7 +433,7 @@ impl Watcher {
 
     /// Records a completed operation. `is_whole` is true for a whole request, and false for one step of a
     /// request.
-    fn ended(&mut self, now: SimTime, mut done: Completed, is_whole: bool) {
+    fn ended(&mut self, now: SimTime, client: NodeId, mut done: Completed, is_whole: bool) {
         let is_ok = done.outcome.is_ok();
         let lost = (is_ok && done.kind.is_write()).then(|| self.acknowledge(&done, now)).flatten();
         if let Some(writes) = self.writes.as_mut().filter(|_| is_ok && !done.kind.is_write()) {
@@ -458,7 +470,13 @@ impl Watcher {
         done.shard += records.of(done.key).and_then(|part| records.first_shard(part)).unwrap_or(0);
         match (take_in(&mut self.recorder, &done, now), lost.map(|lost| lost.cause)) {
             (_, Some(cause)) => self.found(now, Findings::of_loss(cause), done, Finding::LostWrite),
-            (Some(stale), None) => self.found(now, Findings::StaleReads, done, stale),
+            (Some(finding), None) => {
+                if let Finding::StaleRead(stale) = finding {
+                    let missed = Some((stale.missed.invoked, stale.age));
+                    self.harm.stale.offer(Sample { client, done, at: now, missed });
+                }
+                self.found(now, Findings::StaleReads, done, finding);
+            }
             (None, None) => {}
         }
     }
@@ -550,6 +568,9 @@ impl Watcher {
     }
 
     pub(super) fn queue(&mut self, event: Event) {
+        if let Happening::Notable(notable) = &event.what {
+            self.harm.notice(event.at, event.part, notable);
+        }
         if self.notable.len() == NOTABLE_MAX {
             self.notable.pop_front();
         }

@@ -4,7 +4,7 @@ use super::{Bucket, ClusterRun};
 use crate::building::blueprint::Blueprint;
 use crate::diagnosing::blame::Blamed;
 use crate::diagnosing::lock_waits::{self, StuckLocks};
-use crate::diagnosing::root_cause::Diagnosis;
+use crate::diagnosing::status;
 use crate::measuring::capacity::Capacity;
 use crate::measuring::flows::{Flow, Flows};
 use crate::measuring::log_backlog::{self, LogNow};
@@ -421,30 +421,28 @@ impl ClusterRun {
 
     /// The cause of the requests that failed within the last `span`, if any did.
     pub fn cause_within(&self, span: SimDuration) -> Option<&RootCause> {
-        self.diagnostics.blame.cause_within(self.world().now(), span)
-    }
-
-    pub(super) fn diagnosis(&self) -> Diagnosis<'_> {
-        self.diagnostics.diagnosis(self.view(), self.loads())
+        self.recent_cause(span)
+            .filter(|cause| cause.effect == crate::causes::Effect::Failures)
+            .map(|cause| &cause.root)
     }
 
     /// Why a node cannot answer any caller.
     pub fn outage_of(&self, node: NodeId) -> Option<Trouble> {
-        self.diagnosis().outage_of(node)
+        status::outage_of(self.view(), node)
     }
 
     /// The machines that autoscalers have stopped or not yet started.
     pub fn stopped_nodes(&self) -> Vec<NodeId> {
-        self.diagnosis().view.stopped_nodes()
+        self.view().stopped_nodes()
     }
 
     /// Why a running node refuses requests.
     pub fn refusals_of(&self, node: NodeId) -> Option<Trouble> {
-        self.diagnosis().refusals_of(node)
+        status::refusals_of(self.view(), node)
     }
 
     /// Whether a network cut separates a node from a caller or a peer.
     pub fn is_cut_off(&self, node: NodeId) -> bool {
-        self.diagnosis().is_cut_off(node)
+        status::is_cut_off(self.view(), node)
     }
 }

@@ -96,7 +96,7 @@ impl ClusterRun {
             lost: lost.map_or(0, |lost| lost.all),
             maybe_lost,
             waiting,
-            obstacle: (waiting > 0).then(|| self.diagnosis().obstacle_to_views()),
+            obstacle: (waiting > 0).then(|| crate::diagnosing::waiting_views::obstacle_to_views(self.view())),
             counted_twice: compared.excess,
             may_repeat,
             is_undecided: lost.is_none(),

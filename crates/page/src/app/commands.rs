@@ -147,7 +147,7 @@ impl App {
         if let Popup::Bill(cluster) = popup {
             self.send_to_worker(ToWorker::Bill { cluster: Some(cluster) });
         }
-        if let Popup::Trace(..) = popup {
+        if let Popup::Trace(..) | Popup::Cause(..) = popup {
             self.worker_answer = None;
             self.send_to_worker(ToWorker::Pause);
         }

@@ -58,6 +58,7 @@ impl App {
                 self.send_to_worker(ToWorker::Play);
                 true
             }
+            FromWorker::Told(told) if self.player.take_explanations(&told) => false,
             FromWorker::Told(answer) => {
                 self.worker_answer = Some(Rc::new(answer));
                 true
@@ -111,7 +112,8 @@ impl App {
         }
         (self.sizes_next, self.opens_at) = (None, None);
         // The diagram dialog would wait forever and hide the error.
-        self.popup.take_if(|(popup, _)| matches!(popup, Popup::Evidence(_) | Popup::Trace(..)));
+        self.popup
+            .take_if(|(popup, _)| matches!(popup, Popup::Evidence(_) | Popup::Trace(..) | Popup::Cause(..)));
         if self.opening.take().is_some() && matches!(Route::current(), Route::Link(_) | Route::Traffic(_)) {
             route::replace_with_link("/");
             self.go(Route::Gallery);

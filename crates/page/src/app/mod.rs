@@ -242,6 +242,8 @@ pub enum Popup {
     Evidence(Sight),
     /// The dialog that follows a request of a design, opened from a headline question.
     Trace(u8, Question),
+    /// The trace of the request that shows a cause in a cluster.
+    Cause(u8, Rc<faultline_session::explanation::Reason>),
     /// The explanation of a term, both in its current context and from the glossary.
     Explained {
         title: AttrValue,

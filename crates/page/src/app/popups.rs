@@ -8,12 +8,15 @@ use crate::dialog::Anchor;
 use crate::evidence::{EvidencePanel, TracePanel};
 use crate::faults::{AllFaults, FaultForm};
 use crate::later::later;
+use crate::playground::Question;
 use crate::playground::{
     AllCharts, BillPanel, DesignMenu, Explained, FileMenu, Futures, Languages, Legend, MainMenu, NodeMenu,
     Playback, RecordedReport, Shortcuts, TrafficForm, reached,
 };
 use crate::run::{ClusterNow, Run};
+use faultline_session::explanation::Reason;
 use faultline_session::frame::ClusterLayout;
+use std::rc::Rc;
 use yew::prelude::*;
 
 impl App {
@@ -101,16 +104,8 @@ impl App {
                 let bill = run.bill.clone().filter(|bill| bill.cluster == *cluster);
                 later!(panels, BillPanel { name, hues: run.hues.clone(), bill, send })
             }
-            Popup::Trace(cluster, question) => {
-                let (place, worker_answer) = (usize::from(*cluster), self.worker_answer.clone());
-                let design =
-                    layout.clusters.get(place).map_or("", |one| faultline_texts::name(&one.name)).to_string();
-                let harm = run.clusters.get(place).map_or([0; 3], |now| {
-                    [now.figures.unanswered_as_told, now.figures.stale_reads, now.figures.answers.lost]
-                });
-                let (cluster, question, harm) = (*cluster, *question, harm.map(|count| count > 0));
-                later!(panels, TracePanel { cluster, design, question, harm, worker_answer, send })
-            }
+            Popup::Trace(cluster, question) => self.trace(run, *cluster, *question, None),
+            Popup::Cause(cluster, cause) => self.trace(run, *cluster, Question::Answers, Some(cause.clone())),
             Popup::Evidence(sight) => later!(
                 panels,
                 EvidencePanel {
@@ -144,5 +139,21 @@ impl App {
                 )
             }
         }
+    }
+}
+
+impl App {
+    fn trace(&self, run: &Run, cluster: u8, question: Question, cause: Option<Rc<Reason>>) -> Html {
+        let (Some(now), Some(hue)) =
+            (run.clusters.get(usize::from(cluster)), run.hues.get(usize::from(cluster)))
+        else {
+            return Html::default();
+        };
+        let (layout, worker_answer, send) =
+            (run.layout.clone(), self.worker_answer.clone(), self.send.clone());
+        later!(
+            panels,
+            TracePanel { cluster, layout, now: now.clone(), hue: *hue, question, cause, worker_answer, send }
+        )
     }
 }

@@ -126,7 +126,7 @@ impl App {
                 }
                 if run.moment.is_finished {
                     { later!(panels, EndingPanel {
-                        story: run.story.clone(), faults: run.faults.clone(), charts: self.player.charts.clone(), trace_hash: run.trace_hash,
+                        story: run.story.clone(), explanations: run.explanations.clone(), faults: run.faults.clone(), charts: self.player.charts.clone(), trace_hash: run.trace_hash,
                         layout: run.layout.clone(), hues: run.hues.clone(),
                         figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
                     }) }
@@ -145,7 +145,7 @@ impl App {
                 }
                 <section class="narrator" aria-label={text!("story.title")}>
                     <h3>{ text!("story.title") }</h3>
-                    <Story story={run.story.clone()} lost={run.lost_writes()} hues={run.hues.clone()} names={self.player.names.clone()} send={self.send.clone()} />
+                    <Story story={run.story.clone()} explanations={run.explanations.clone()} hues={run.hues.clone()} names={self.player.names.clone()} send={self.send.clone()} />
                     { draw(ViolationButton { marks: run.marks.clone(), last_fault_ns: last_begun(&run.faults), send: self.send.clone() }) }
                 </section>
                 if !run.moment.is_finished { <ToTry {things} /> }

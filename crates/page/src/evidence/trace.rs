@@ -2,9 +2,15 @@
 
 use crate::app::Message;
 use crate::dialog::Dialog;
-use crate::playground::Question;
+use crate::motion::FastLayer;
+use crate::picture::{Picture, Viewport};
+use crate::playground::{Question, marked};
+use crate::run::ClusterNow;
+use crate::shared::Shared;
 use crate::site;
 use crate::view::View;
+use faultline_session::explanation::Reason;
+use faultline_session::frame::Layout;
 use faultline_session::protocol::ToWorker;
 use faultline_session::trace_view::{Row, TraceAnswer, TraceQuestion, Waterfall};
 use faultline_session::tracing::Example;
@@ -26,11 +32,13 @@ const EXAMPLES: [(Example, bool); 7] = [
 #[derive(Clone, PartialEq, Properties)]
 pub struct TracePanel {
     pub cluster: u8,
-    pub design: String,
+    pub layout: Shared<Layout>,
+    pub now: ClusterNow,
+    pub hue: u8,
     /// The headline question from which the dialog was opened. It decides the first example.
     pub question: Question,
-    /// Whether the design has failed requests, old reads and lost writes.
-    pub harm: [bool; 3],
+    /// The cause whose example is shown, in place of a choice.
+    pub cause: Option<Rc<Reason>>,
     /// The worker's encoded [`TraceAnswer`], or `None` until it arrives.
     pub worker_answer: Option<Rc<Vec<u8>>>,
     pub send: Callback<Message>,
@@ -44,11 +52,16 @@ impl View for TracePanel {
 
 impl TracePanel {
     fn offered(&self) -> impl Iterator<Item = (Example, bool)> {
-        let is_there = [[true; 4].as_slice(), &self.harm].concat();
+        let figures = &self.now.figures;
+        let is_there = [1, 1, 1, 1, figures.unanswered_as_told, figures.stale_reads, figures.answers.lost]
+            .map(|count| count > 0);
         EXAMPLES.into_iter().zip(is_there).filter_map(|(example, is_there)| is_there.then_some(example))
     }
 
     fn first(&self) -> (Example, bool) {
+        if let Some(cause) = &self.cause {
+            return (cause.example_kind(), false);
+        }
         let fits = |(example, _): &(Example, bool)| match self.question {
             Question::Answers => *example == Example::Failed,
             Question::Right => matches!(example, Example::OldRead | Example::LostWrite),
@@ -71,10 +84,27 @@ fn label((example, is_write): (Example, bool)) -> String {
 #[component]
 fn Follower(props: &TracePanel) -> Html {
     let chosen = use_state(|| props.first());
-    let question = TraceQuestion { cluster: props.cluster, example: chosen.0, is_write: chosen.1 };
+    let request = props.cause.as_ref().and_then(|cause| cause.example);
+    let fast = use_memo((), |()| FastLayer::new(Callback::noop()));
+    let question = TraceQuestion { cluster: props.cluster, example: chosen.0, is_write: chosen.1, request };
     let send = props.send.clone();
     use_effect_with(question, move |question| send.emit(Message::Send(ToWorker::Ask(question.to_bytes()))));
     let answer = props.worker_answer.as_ref().and_then(|bytes| TraceAnswer::from_bytes(bytes));
+    let answer = answer.filter(|answer| answer.question == question);
+    let (cluster, layout) = (props.cluster, &props.layout);
+    let design =
+        layout.clusters.get(usize::from(cluster)).map_or("", |design| faultline_texts::name(&design.name));
+    let picture = answer.as_ref().and_then(|answer| answer.waterfalls.first()).map(|waterfall| {
+        let now = ClusterNow { numbers: Rc::new(waterfall.path.iter().copied().zip(1..).collect()), ..props.now.clone() };
+        html! {
+            <figure class={classes!("cluster", "trace-path", format!("k{}", props.hue))}>
+                <Viewport layout={layout.clone()} {cluster}>
+                    <Picture {cluster} layout={layout.clone()} {now} opens_nodes={false} draws_cuts={false} fast={(*fast).clone()} send={Callback::noop()} />
+                </Viewport>
+                <figcaption class="hint">{ text!("explanation.path") }</figcaption>
+            </figure>
+        }
+    });
     let chip = |example: (Example, bool)| {
         let choose = chosen.setter();
         html! {
@@ -85,17 +115,22 @@ fn Follower(props: &TracePanel) -> Html {
         }
     };
     html! {
-        <Dialog title={text!("trace.title", design = props.design)} class="evidence" on_close={props.send.reform(|()| Message::ClosePopup)}>
+        <Dialog title={text!("trace.title", design)} class="evidence" on_close={props.send.reform(|()| Message::ClosePopup)}>
             <link rel="stylesheet" href={site::address("trace.css")} />
-            <div class="chips" role="radiogroup" aria-label={text!("trace.choose")}>{ for props.offered().map(chip) }</div>
-            if matches!(chosen.0, Example::Typical | Example::Slow) { <p class="hint">{ text!("trace.latest") }</p> }
+            if let Some(cause) = &props.cause {
+                <p class="evidence-sentence">{ marked(&cause.sentence) }</p>
+            } else {
+                <div class="chips" role="radiogroup" aria-label={text!("trace.choose")}>{ for props.offered().map(chip) }</div>
+                if matches!(chosen.0, Example::Typical | Example::Slow) { <p class="hint">{ text!("trace.latest") }</p> }
+            }
             <div class="traces">{
-                match answer.filter(|answer| answer.question == question) {
+                match answer {
                     None => html! { <p class="hint" role="status">{ text!("evidence.looking") }</p> },
                     Some(answer) if answer.waterfalls.is_empty() => html! { <p role="status">{ text!("trace.none") }</p> },
                     Some(answer) => answer.waterfalls.iter().map(waterfall).collect(),
                 }
             }</div>
+            { picture }
         </Dialog>
     }
 }

@@ -384,6 +384,9 @@ impl WithTraffic {
                 self.change_design(Change::Opened { running, as_opened: self.as_opened.clone() });
             }
             FromWorker::Frame(frame) => self.show(props, *frame),
+            FromWorker::Told(told) => {
+                self.player.take_explanations(&told);
+            }
             FromWorker::Link(link) => self.link = Some(link),
             FromWorker::Remark(what) | FromWorker::Refused(what) => self.problem = Some(what),
             FromWorker::RedesignRefused { field, problem } => {
@@ -426,7 +429,6 @@ impl WithTraffic {
             | FromWorker::Measured(_)
             | FromWorker::Recorded { .. }
             | FromWorker::Reported(_)
-            | FromWorker::Told(_)
             | FromWorker::Steps(_)
             | FromWorker::File { .. } => {}
         }

@@ -113,11 +113,22 @@ impl WithTraffic {
                 }
                 if self.shows(props, Part::Story) {
                     <div class="live-story">
-                        <Story story={self.story(run)} lost={run.lost_writes()} hues={run.hues.clone()} names={self.player.names.clone()} />
+                        <Story story={self.story(run)} explanations={self.explanations(run)} latest=3 hues={run.hues.clone()} names={self.player.names.clone()} />
                     </div>
                 }
                 <Announcer story={self.story(run)} />
             </>
+        }
+    }
+
+    /// Returns the explanations of the clusters that are shown.
+    fn explanations(&self, run: &Run) -> Rc<Vec<faultline_session::explanation::Explanation>> {
+        let hidden = &self.player.hidden;
+        match hidden.is_empty() {
+            true => run.explanations.clone(),
+            false => Rc::new(
+                run.explanations.iter().filter(|own| !hidden.contains(&own.cluster)).cloned().collect(),
+            ),
         }
     }
 
@@ -141,7 +152,7 @@ impl WithTraffic {
         let shows_bands = self.player.fast.shows_bands(cluster);
         let meanings = marks(&run.layout.clusters[index], now, shows_bands).map(|mark| mark.words);
         let meanings: Vec<&str> = meanings.collect();
-        // The numbers on the picture refer to the unfiltered narration.
+        // The numbers on the picture refer to the explanations of all clusters.
         let has_numbers = self.shows(props, Part::Story) && self.player.hidden.is_empty();
         let now = ClusterNow {
             numbers: if has_numbers { now.numbers.clone() } else { Rc::default() },

@@ -381,8 +381,12 @@ fn numbers(picture: &Cards, numbers: &[(u16, u16)]) -> Html {
         let Card { rect, form, .. } = picture.cards[own];
         let (x, y) = match form {
             Form::Part => (rect.x + (2.0 * RADIUS + 1.0) * others(&numbers[..place]) as f32, rect.y - 2.0),
-            _ if others(&numbers[place + 1..]) > 0 => return None,
-            _ => (rect.x - 1.0, rect.y + 3.0),
+            _ if others(&numbers[..place]) == 0 => (rect.x - 1.0, rect.y + 3.0),
+            // Further numbers stand on the upper edge, as far as it has room.
+            _ => {
+                let offset = (2.0 * RADIUS + 1.0) * others(&numbers[..place]) as f32;
+                (offset + 3.0 * RADIUS < rect.width).then_some((rect.x - 1.0 + offset, rect.y - 4.0))?
+            }
         };
         Some(html! {
             <g class="number" transform={format!("translate({:.1} {:.1})", x.max(RADIUS), y.max(RADIUS))}>

@@ -8,6 +8,7 @@ use crate::playground::marked;
 use crate::shared::Shared;
 use crate::view::View;
 use faultline_session::ending::{DesignResult, Ending, columns, ending};
+use faultline_session::explanation::Explanation;
 use faultline_session::frame::{FaultFrame, Figures, Layout, Line};
 use faultline_texts::text;
 use gloo::timers::callback::Timeout;
@@ -22,6 +23,7 @@ pub struct EndingPanel {
     pub figures: Vec<Rc<Figures>>,
     pub hues: Rc<Vec<u8>>,
     pub story: Rc<VecDeque<Line>>,
+    pub explanations: Rc<Vec<Explanation>>,
     pub faults: Rc<Vec<FaultFrame>>,
     pub charts: Option<Shared<ChartData>>,
     pub trace_hash: u64,
@@ -81,11 +83,11 @@ impl EndingPanel {
         };
         html! {
             <>
-                <ul>{ for designs.iter().zip(self.hues.iter()).map(came) }</ul>
                 <table>
                     <thead><tr><td></td>{ for head }</tr></thead>
                     <tbody>{ for designs.iter().map(row) }</tbody>
                 </table>
+                <ul>{ for designs.iter().zip(self.hues.iter()).map(came) }</ul>
                 <p><b>{ text!("ending.next") }</b>{ " " }{ marked(&next) }</p>
             </>
         }

@@ -18,7 +18,8 @@ pub struct EndingSheet {
 
 impl View for EndingSheet {
     fn view(&self) -> Html {
-        let EndingPanel { layout, figures, hues, story, faults, charts, trace_hash } = &self.ending;
+        let EndingPanel { layout, figures, hues, story, explanations, faults, charts, trace_hash } =
+            &self.ending;
         let toolbar =
             html! { <button onclick={self.on_close.reform(|_| ())}>{ text!("print.to_run") }</button> };
         let designs = (0..).zip(&layout.clusters).zip(figures).map(|((cluster, design), figures)| {
@@ -53,7 +54,7 @@ impl View for EndingSheet {
                 if let Some(data) = charts { { draw(PaperCharts(data.clone())) } }
                 if !story.is_empty() {
                     <h2>{ text!("print.story") }</h2>
-                    <Story is_whole=true story={story.clone()} hues={hues.clone()} names={Rc::new(run::names(layout))} />
+                    <Story is_whole=true story={story.clone()} explanations={explanations.clone()} hues={hues.clone()} names={Rc::new(run::names(layout))} />
                 }
             </Paper>
         }

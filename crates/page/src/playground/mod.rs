@@ -7,6 +7,7 @@ mod design_menu;
 mod ending;
 mod ending_sheet;
 mod explained;
+mod explanations;
 mod figures;
 mod file_menu;
 mod futures;

@@ -1,10 +1,13 @@
-//! The narration of a run's events, on screen ([`Story`]) and for screen readers ([`Announcer`]).
+//! A run's explanations and events, on screen ([`Story`]) and for screen readers ([`Announcer`]).
 
-use crate::app::Message;
+use super::Question;
+use super::explanations::Explanations;
+use crate::app::{Message, Popup};
 use crate::language::quoted_english;
 use crate::number;
+use crate::view::draw;
+use faultline_session::explanation::Explanation;
 use faultline_session::frame::{Evidence, Line, Severity};
-use faultline_session::headlines::{headline, headline_with_total, headlines};
 use faultline_session::question::Sight;
 use faultline_session::story::{Sentence, read_once};
 use faultline_texts::text;
@@ -16,6 +19,8 @@ use yew::prelude::*;
 
 /// Minimum interval between screen reader announcements, in wall-clock ms.
 const ANNOUNCE_MS: u32 = 3_000;
+/// Number of the latest events that are listed while there is no fault to explain.
+const LATEST: usize = 4;
 /// Maximum number of sentences in one screen reader announcement.
 const ANNOUNCED_MAX: usize = 2;
 
@@ -24,19 +29,19 @@ pub struct Props {
     pub story: Rc<VecDeque<Line>>,
     pub hues: Rc<Vec<u8>>,
     pub names: Rc<Vec<String>>,
-    /// Number of writes that each design has lost so far.
+    pub explanations: Rc<Vec<Explanation>>,
+    /// Number of the latest events that are listed below the explanation of a fault.
     #[prop_or_default]
-    pub lost: Vec<u64>,
+    pub latest: usize,
     /// Receives clicks on a line's "why" button. `None` hides the buttons.
     #[prop_or_default]
     pub send: Option<Callback<Message>>,
-    /// Whether to list every event instead of only the headlines, as in print.
+    /// Whether to list every event below the explanations, as in print.
     #[prop_or_default]
     pub is_whole: bool,
 }
 
-/// The narration list: headlines, or all events when expanded. It scrolls to new lines unless the user has
-/// scrolled up.
+/// The explanations, or all events when expanded. The list scrolls to new events unless the user has scrolled up.
 #[component]
 pub fn Story(props: &Props) -> Html {
     let list = use_node_ref();
@@ -61,42 +66,42 @@ pub fn Story(props: &Props) -> Html {
     };
     let is_open = use_state(|| false);
     let sentences = read_once(props.story.iter());
-    let all = Vec::from_iter(sentences.iter().map(|(sentence, _)| sentence));
-    let short = headlines(&all, props.names.len() as u8);
-    // Only headlines are numbered, matching the numbers in the picture.
-    let item = |(at, sentence): (usize, &(Sentence, usize))| {
-        let (number, whole) = (short.iter().position(|headline| *headline == at), &sentence.0.line.text);
-        match number.map(|number| number + 1) {
-            _ if props.is_whole => Some(show(sentence, whole, Some(at + 1), props)),
-            number if *is_open => Some(show(sentence, whole, number, props)),
-            None => None,
-            number => Some(show(sentence, &headline_with_total(&all, at, &props.lost), number, props)),
-        }
+    let has_fault = props.explanations.iter().any(|explanation| explanation.began_ns.is_some());
+    // The explanation of the harm without a fault says what these events say.
+    let is_explained = |(sentence, _): &&(Sentence, usize)| {
+        !props.explanations.is_empty()
+            && matches!(sentence.line.evidence, Some(Evidence::Mark { .. } | Evidence::Failures))
     };
-    let has_more =
-        short.len() < all.len() || short.iter().any(|at| headline(&all, *at) != all[*at].line.text);
+    let mut latest = Vec::from_iter(sentences.iter().filter(|sentence| !is_explained(sentence)));
+    latest.drain(..latest.len().saturating_sub(if has_fault { props.latest } else { LATEST }));
+    let has_more = latest.len() < sentences.len();
+    let is_expanded = *is_open && has_more;
+    let listed = if is_expanded || props.is_whole { Vec::from_iter(&sentences) } else { latest };
     let toggle = {
         let is_open = is_open.clone();
         move |_| is_open.set(!*is_open)
     };
     html! {
         <>
-            if props.story.is_empty() { <p class="hint">{ text!("story.nothing") }</p> }
+            if props.story.is_empty() && props.explanations.is_empty() { <p class="hint">{ text!("story.nothing") }</p> }
+            if !props.explanations.is_empty() && !is_expanded {
+                { draw(Explanations { all: props.explanations.clone(), hues: props.hues.clone(), names: props.names.clone(), send: props.send.clone() }) }
+            }
             // Scrollable regions must be reachable by keyboard.
-            <ol class="story" ref={list} tabindex="0" aria-label={text!("story.transcript")} {onscroll}>
-                { for sentences.iter().enumerate().filter_map(item) }
+            <ol class="story" ref={list} hidden={listed.is_empty()} tabindex="0" aria-label={text!("story.transcript")} {onscroll}>
+                { for listed.iter().map(|sentence| show(sentence, props)) }
             </ol>
             if has_more && !props.is_whole {
-                <button class="plain all-events" aria-expanded={is_open.to_string()} onclick={toggle}>
-                    { if short.len() < all.len() { text!("story.all", count = all.len()) } else { text!("story.details").to_string() } }
+                <button class="plain all-events" aria-expanded={is_expanded.to_string()} onclick={toggle}>
+                    if is_expanded && !props.explanations.is_empty() { { text!("story.back") } } else { { text!("story.all", count = sentences.len()) } }
                 </button>
             }
         </>
     }
 }
 
-/// Renders one narration line. The picture shows the same `number` at the node concerned.
-fn show((sentence, others): &(Sentence, usize), text: &str, number: Option<usize>, props: &Props) -> Html {
+/// Renders one event.
+fn show((sentence, others): &(Sentence, usize), props: &Props) -> Html {
     let line = sentence.line;
     let (class, words) = match line.severity {
         Severity::Plain => ("", ""),
@@ -113,21 +118,24 @@ fn show((sentence, others): &(Sentence, usize), text: &str, number: Option<usize
             html! { <><span class={classes!("of-cluster", "in-sentence", format!("k{hue}"))}>{ name.clone() }</span>{ separator }</> },
         )
     };
-    let sight = line.evidence.as_ref().zip(line.cluster).map(|(evidence, cluster)| match evidence {
-        Evidence::Mark { at_ns } => Sight::Mark { cluster, at_ns: *at_ns },
-        _ => Sight::Turn { cluster, line: line.number },
-    });
-    let why = props.send.as_ref().zip(sight).map(|(send, sight)| {
-        let onclick = send.reform(move |_: MouseEvent| Message::Look(sight));
-        html! { <button class="why" {onclick}>{ text!("story.why") }</button> }
-    });
+    let why = props.send.as_ref().zip(line.evidence.clone().zip(line.cluster)).map(
+        |(send, (evidence, cluster))| {
+            let number = line.number;
+            let onclick = send.reform(move |_: MouseEvent| match evidence {
+                Evidence::Mark { at_ns } => Message::Look(Sight::Mark { cluster, at_ns }),
+                Evidence::Failures => Message::OpenPopup(Popup::Trace(cluster, Question::Answers), None),
+                _ => Message::Look(Sight::Turn { cluster, line: number }),
+            });
+            html! { <button class="why" {onclick}>{ text!("story.why") }</button> }
+        },
+    );
     html! {
         <li key={line.number} class={class}>
-            <i>{ for number }</i>
+            <i></i>
             <p>
                 if !words.is_empty() { <span class="hidden">{ words }</span> }
                 if is_of_some { { for sentence.clusters.iter().enumerate().filter_map(name) } }
-                { marked(text) }
+                { marked(&line.text) }
                 if *others > 0 { { " " }{ text!("story.alike", count = *others) } }
                 { " " }<time>{ text!("story.at", time = number::seconds(line.at_ns)) }</time>
                 { why }

@@ -58,7 +58,8 @@ pub fn start() {
         });
         RefCell::new(Worker {
             scope,
-            driver: Driver::with_traffic_reader(|_, _, _| Err(text!("worker.part-not-loaded").to_string())),
+            driver: Driver::with_traffic_reader(|_, _, _| Err(text!("worker.part-not-loaded").to_string()))
+                .with_explanations(),
             to_itself,
             on_slice: on_slice.into_js_value().unchecked_into(),
             slice_is_due: false,

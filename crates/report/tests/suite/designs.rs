@@ -427,13 +427,12 @@ fn the_story_says_which_part_is_full_and_whom_a_service_waits_for() {
         let parts = json!({"people": {"users": {}}, "app": {"service": service}, "db": {"database": {}}});
         let wires = json!([["people", "app"], ["app", "db"]]);
         let session = run(drawn(json!({"rate_per_s": 400}), parts, wires, faults));
-        let told: Vec<String> = session.narration().map(|line| line.text.clone()).collect();
-        told.join("\n")
+        let events = session.narration().map(|line| line.text.clone());
+        Vec::from_iter(events.chain(faultline_report::explanations::lines(&session))).join("\n")
     };
     let busy = told(json!({"service": {"constant_ms": 8}}), json!([]));
     assert!(
-        busy.contains("**app-service-1** has more work than its cores can do")
-            && !busy.contains("circuit breaker"),
+        busy.contains("Service got more work than it could handle") && !busy.contains("circuit breaker"),
         "{busy}"
     );
     let crash = json!([{"at_ms": 1_000, "do": {"crash": {"nodes": {"parts": ["db"]}}}}]);

@@ -5,6 +5,7 @@ use faultline_report::{for_page, questions};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::driver::Driver;
+use faultline_session::explanation::{self, Explanation};
 use faultline_session::frame::{Evidence, Frame, Line, MarkFrame, SeriesPoint};
 use faultline_session::lanes::{Leader, Outgoing};
 use faultline_session::protocol::{FromWorker, ToWorker};
@@ -21,6 +22,7 @@ struct Page {
     frame: Option<Frame>,
     story: BTreeMap<u32, Line>,
     marks: Vec<MarkFrame>,
+    explanations: Vec<Explanation>,
     series: [Vec<SeriesPoint>; 4],
     /// The worker's responses other than frames.
     heard: Vec<FromWorker>,
@@ -48,6 +50,7 @@ fn answer(driver: &mut Driver, message: ToWorker) -> Vec<FromWorker> {
 impl Page {
     /// Sends a message, and waits until it is fully processed and drawn.
     fn say(&mut self, message: ToWorker) {
+        self.driver = std::mem::take(&mut self.driver).with_explanations();
         let left = match &mut self.leader {
             Some(leader) => leader.hear_page(&mut self.driver, message, &mut || 0.0),
             None => Some(message),
@@ -87,6 +90,9 @@ impl Page {
     }
 
     fn hear(&mut self, said: FromWorker) {
+        if let FromWorker::Told(told) = &said {
+            return self.explanations = explanation::from_bytes(told).expect("only explanations are told");
+        }
         let FromWorker::Frame(mut frame) = said else { return self.heard.push(said) };
         self.moments.push((frame.time_ns, frame.leads_to_ns));
         if frame.reset {
@@ -120,7 +126,7 @@ impl Page {
         {
             moment.sort_by_key(|line| line.cluster);
         }
-        format!("{:#?}", (&self.frame, story, &self.marks, &self.series, &self.heard))
+        format!("{:#?}", (&self.frame, story, &self.explanations, &self.marks, &self.series, &self.heard))
     }
 }
 

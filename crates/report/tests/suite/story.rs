@@ -5,6 +5,7 @@ use faultline_engine::SimTime;
 use faultline_session::Session;
 use faultline_session::copy_figures::CopyFigures;
 use faultline_session::ending::ending;
+use faultline_session::explanation::explanations;
 use faultline_session::frame::{Figures, Line, NARRATION_MAX, Severity};
 use faultline_session::frames::ending_of;
 use faultline_session::story::{PendingLine, Story, Topic, read};
@@ -327,29 +328,7 @@ fn an_ending_does_not_say_that_nothing_was_lost_where_nothing_was_checked() {
 }
 
 #[test]
-fn the_headlines_are_the_fault_what_it_did_to_each_design_and_its_end() {
-    let preset =
-        faultline_content::presets::PRESETS.iter().find(|preset| preset.name == "three-regions").unwrap();
-    let session = faultline_test_runs::run(preset.scenario().unwrap());
-    let sentences = faultline_session::story::read(session.narration());
-    let short = faultline_session::headlines::headlines(&Vec::from_iter(&sentences), 3);
-    let short = Vec::from_iter(short.iter().map(|at| &sentences[*at]));
-    let told = Vec::from_iter(short.iter().map(|sentence| &sentence.line.text));
-    assert!(sentences.len() > 15 && short.len() == 5, "{told:#?}");
-    assert!(told[0].contains("cut") && told.iter().any(|text| tells(text, "said.lifted")), "{told:#?}");
-    assert!(
-        (0..3).all(|design| short.iter().any(|sentence| sentence.clusters.contains(&design))),
-        "{told:#?}"
-    );
-    assert!(
-        short.iter().any(|sentence| sentence.line.lost_writes.is_some()),
-        "no headline reports lost writes: {told:#?}"
-    );
-}
-
-#[test]
-fn the_headlines_name_the_lost_writes_of_the_header_once() {
-    use faultline_session::headlines::{headline_with_total, headlines};
+fn the_explanations_have_the_lost_writes_of_the_header_at_every_moment() {
     for name in ["double-booking", "clock-skew", "two-primaries", "zone-partition"] {
         let scenario = presets::find(name).unwrap().scenario().unwrap();
         let mut session = Session::open(scenario, None, Vec::new(), None).unwrap();
@@ -357,15 +336,11 @@ fn the_headlines_name_the_lost_writes_of_the_header_once() {
         for ms in (1_030..15_000).step_by(770) {
             session.run_until(SimTime::from_ms(ms));
             let lost = Vec::from_iter(session.clusters().iter().map(|run| run.lost_acknowledged_writes()));
-            let sentences = read(session.narration());
-            let all = Vec::from_iter(&sentences);
-            let short = headlines(&all, lost.len() as u8);
             for (design, total) in (0..).zip(&lost).filter(|(_, total)| **total > 0) {
                 let is_loss = |line: &Line| line.cluster == Some(design) && line.lost_writes.is_some();
-                let own = short.iter().filter(|at| is_loss(all[**at].line));
-                let told = Vec::from_iter(own.map(|at| headline_with_total(&all, *at, &lost)));
-                let number = format!("**{}**", faultline_measure::written::whole(*total));
-                assert!(told.len() == 1 && told[0].contains(&number), "{name}, {ms} ms, {total}: {told:?}");
+                let effects = explanations(&session, design.into()).into_iter().flat_map(|own| own.effects);
+                let explained = effects.filter(|own| own.effect == "lost_writes").filter_map(|own| own.count);
+                assert_eq!(explained.sum::<u64>(), *total, "{name}, {ms} ms");
                 let counted: u64 =
                     session.narration().filter(|line| is_loss(line)).flat_map(|line| line.lost_writes).sum();
                 assert!(
@@ -377,22 +352,4 @@ fn the_headlines_name_the_lost_writes_of_the_header_once() {
         }
         assert!(checked > 3, "{name}");
     }
-}
-
-#[test]
-fn a_fault_that_lasts_stays_a_headline_when_a_later_one_has_ended() {
-    let mut story = Story::default();
-    let others = (0..6).map(|number| (Some(0), Severity::Warning, format!("trouble {number}")));
-    let faults = [
-        (Severity::Warning, "**cut**."),
-        (Severity::Warning, "**crash**."),
-        (Severity::Good, "This has ended: **crash**."),
-    ];
-    for (cluster, severity, text) in
-        faults.map(|(severity, text)| (None, severity, text.to_string())).into_iter().chain(others)
-    {
-        story.tell(PendingLine { at: SimTime::ZERO, cluster, topic: None, severity, text, evidence: None });
-    }
-    let sentences = read(story.lines());
-    assert_eq!(faultline_session::headlines::headlines(&Vec::from_iter(&sentences), 1)[0], 0);
 }

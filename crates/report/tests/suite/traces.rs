@@ -147,9 +147,13 @@ fn tracing_changes_no_trace_hash() {
 #[ignore = "cargo xtask test --long content"]
 fn all_content_the_examples_of_bundled_scenarios_add_up() {
     for preset in PRESETS.iter() {
-        let session = runs::run(preset.scenario().unwrap());
+        // The requests around the first fault.
+        let mut session = Session::open(preset.scenario().unwrap(), None, Vec::new(), None).unwrap();
+        let fault_ms = session.scenario().faults.first().map_or(2_000, |fault| fault.at_ms as u64);
+        session.run_until(SimTime::from_ms(fault_ms + 2_000).min(session.end()));
         for cluster in 0..session.clusters().len() {
-            let (requests, _) = requests(&session, cluster, SimTime::ZERO, session.end());
+            let (requests, _) =
+                requests(&session, cluster, SimTime::from_ms(fault_ms.saturating_sub(500)), session.now());
             let examples = examples(&session, cluster, &requests);
             assert!(!examples.is_empty() || session.scenario().script.is_some(), "{}", preset.name);
             for (_, request) in examples {

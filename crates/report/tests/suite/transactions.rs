@@ -209,7 +209,7 @@ fn a_dead_service_leaves_its_sagas_half_done_and_its_locks_held_and_both_are_tol
     let session = after_crash(TRANSFER);
     let run = &session.clusters()[0];
     let said = root_cause_words::describe(run, &run.most_blamed().expect("requests fail").cause);
-    assert!(said.contains("still holds its locks"), "{said}");
+    assert!(said.contains("still held its locks"), "{said}");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use super::propose;
 use crate::narrator::name;
-use faultline_cluster::lock_waits::StuckLocks;
+use faultline_cluster::causes::Mechanism;
 use faultline_cluster::root_cause::{RootCause, Trouble};
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::NodeId;
@@ -34,14 +34,12 @@ pub fn against_failures(run: &ClusterRun, cause: &RootCause) -> String {
     let (part, post) = (run.part_of(cause.node), blueprint.directory.seats[cause.node.index()].post);
     let case =
         Case { run, design: &blueprint.design, cause, part, post, node: name(run, cause.node).to_string() };
-    match run.stuck_locks() {
-        Some(StuckLocks::Idle(_)) => text!("ending.next.idle-locks").to_string(),
-        Some(StuckLocks::DeadlockAcrossShards) => text!("ending.next.lock-order").to_string(),
-        None => propose(
-            case.by_trouble().unwrap_or_else(|| case.by_part()),
-            &[(case.edge_waits_too_long(), text!("advice.do.edge-timeout"))],
-        ),
-    }
+    let mechanism = run.cause_with_root(cause).map(|cause| cause.mechanism);
+    let advice = mechanism.and_then(|mechanism| case.by_mechanism(mechanism));
+    propose(
+        advice.or_else(|| case.by_trouble()).unwrap_or_else(|| case.by_part()),
+        &[(case.edge_waits_too_long(), text!("advice.do.edge-timeout"))],
+    )
 }
 
 impl Case<'_> {
@@ -96,10 +94,34 @@ impl Case<'_> {
         matches!(self.cause.trouble, Trouble::CutOff { from: peer } | Trouble::BadLink { to: peer } if is_raft(peer) && is_raft(self.cause.node))
     }
 
+    /// Returns advice for the mechanisms that the node's trouble does not tell apart.
+    fn by_mechanism(&self, mechanism: Mechanism) -> Option<String> {
+        let (node, sql) = (&self.node, self.database(self.part));
+        let is_primary = self.run.node(self.cause.node).server().is_some_and(|server| server.is_primary);
+        Some(match mechanism {
+            Mechanism::AbandonedLocks => text!("ending.next.idle-locks").to_string(),
+            Mechanism::DistributedDeadlock => text!("ending.next.lock-order").to_string(),
+            Mechanism::Contention => text!("advice.contention").to_string(),
+            Mechanism::LeaseExpiry if matches!(self.post, NodeRole::Config(_)) => {
+                text!("advice.lease", is_alone = sql?.config_nodes < 3)
+            }
+            Mechanism::SlowCores | Mechanism::SlowDisk if is_primary && sql?.replicas > 0 => {
+                text!("advice.slow-primary", node)
+            }
+            Mechanism::SlowCores | Mechanism::SlowDisk if self.is_alone() && self.post != NodeRole::Queue => {
+                text!("advice.slow-alone", node, is_server = sql.is_some())
+            }
+            Mechanism::SlowNetwork if !self.parts_raft() => text!("advice.slow-network").to_string(),
+            lag if lag.is_lag() => text!("advice.full-queue", is_fault = lag != Mechanism::WorkersTooSlow),
+            _ => return None,
+        })
+    }
+
     /// Returns advice for trouble that does not depend on the kind of part. `None` if the node is unavailable
     /// or slow.
     fn by_trouble(&self) -> Option<String> {
         let (node, sql) = (&self.node, self.database(self.part));
+        let has_reads = self.run.recorder().has_reads;
         Some(match self.cause.trouble {
             Trouble::RetryStorm => propose(
                 text!("advice.retry-storm", node),
@@ -174,9 +196,12 @@ impl Case<'_> {
             Trouble::Full if matches!(self.post, NodeRole::Mysql { .. }) => propose(
                 text!("advice.full", node),
                 &[
-                    (self.lacks_cache(), text!("advice.do.cache")),
+                    (has_reads && self.lacks_cache(), text!("advice.do.cache")),
                     (true, text!("advice.do.larger-database")),
-                    (sql.is_some_and(|sql| sql.reads == ReadFrom::Primary), text!("advice.do.replica-reads")),
+                    (
+                        has_reads && sql.is_some_and(|sql| sql.reads == ReadFrom::Primary),
+                        text!("advice.do.replica-reads"),
+                    ),
                 ],
             ),
             Trouble::Full if let Some(scaling) = self.autoscaling() => {

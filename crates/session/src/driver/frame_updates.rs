@@ -1,11 +1,14 @@
 //! Builds the frames that the driver sends. Each has only the chart data and narration that the page still lacks.
 
 use super::{Driver, leads_to};
+use crate::Session;
 use crate::bill::bill;
+use crate::explanation::{self, Explanation};
 use crate::frame::{Frame, Line, MarkFrame};
 use crate::frames::{branch_frames, cluster_frame, fault_frames};
 use crate::inspector::inspect;
 use crate::protocol::FromWorker;
+use faultline_cluster::run::ClusterRun;
 
 /// Tracks what has already been sent to the page, so that updates carry only changes.
 #[derive(Default)]
@@ -16,17 +19,44 @@ pub(super) struct SentToPage {
     pub buckets: usize,
     /// For each cluster, the version of the shard map whose node labels the page has.
     labelled: Vec<Option<u32>>,
+    explained: Option<(Progress, Vec<Explanation>)>,
 }
 
+/// What explanations change with: the numbers of buckets, of changes to the story and of lost writes, and whether the
+/// run is over.
+type Progress = (usize, u64, u64, bool);
+
 impl Driver {
-    pub(super) fn frame_if_wanted(&mut self) -> Option<FromWorker> {
-        if !self.wants_frame() {
-            return None;
-        }
-        let frame = self.frame()?;
+    /// Sends the run's [explanations](crate::explanation) before each frame from now on, as `FromWorker::Told`.
+    #[doc(hidden)]
+    pub fn with_explanations(self) -> Driver {
+        Driver { explains: true, ..self }
+    }
+
+    pub(super) fn frame_if_wanted(&mut self) -> Vec<FromWorker> {
+        let Some(frame) = self.wants_frame().then(|| self.frame()).flatten() else { return Vec::new() };
         self.dirty = false;
         self.drawn = false;
-        Some(FromWorker::Frame(Box::new(frame)))
+        // With lanes, the leader merges theirs.
+        let is_here = self.session.iter().flat_map(Session::clusters).all(ClusterRun::is_here);
+        let told = (self.explains && is_here)
+            .then(|| FromWorker::Told(explanation::to_bytes(&self.explanations(&frame))));
+        told.into_iter().chain([FromWorker::Frame(Box::new(frame))]).collect()
+    }
+
+    /// Explains the designs that this driver simulates, with the figures of a frame that it has just built.
+    pub(super) fn explanations(&mut self, frame: &Frame) -> Vec<Explanation> {
+        let Some(session) = &self.session else { return Vec::new() };
+        let own = || session.clusters().iter().enumerate().filter(|(_, run)| run.is_here());
+        let buckets = own().map(|(_, run)| run.buckets().len()).sum();
+        let lost = own().map(|(_, run)| run.lost_acknowledged_writes()).sum();
+        let state = (buckets, self.sent.lines, lost, session.is_over());
+        if self.sent.explained.as_ref().is_none_or(|(known, _)| *known != state) {
+            let all =
+                own().flat_map(|(at, _)| explanation::with_figures(session, at, &frame.clusters[at].figures));
+            self.sent.explained = Some((state, all.collect()));
+        }
+        self.sent.explained.iter().flat_map(|(_, all)| all).cloned().collect()
     }
 
     pub(super) fn frame(&mut self) -> Option<Frame> {

@@ -51,7 +51,7 @@ impl Driver {
     }
 
     pub(crate) fn watched(&self, series_from: u32) -> Watched {
-        Watched { series_from, inspected: self.inspected, billed: self.billed }
+        Watched { series_from, inspected: self.inspected, billed: self.billed, explains: self.explains }
     }
 
     /// Executes a serialized instruction from the coordinating worker, and returns this worker's progress.
@@ -76,9 +76,11 @@ impl Driver {
         session.go_to(&order.place);
         let frame = order.watched.and_then(|watched| {
             (self.inspected, self.billed) = (watched.inspected, watched.billed);
+            self.explains = watched.explains;
             self.sent.buckets = watched.series_from as usize;
             self.frame()
         });
+        let explanations = frame.as_ref().filter(|_| self.explains).map(|frame| self.explanations(frame));
         let session = self.session.as_ref()?;
         let runs = || session.clusters().iter();
         let is_billed = frame.is_some() && self.billed.is_some();
@@ -88,6 +90,7 @@ impl Driver {
             next_events: runs().map(|run| run.next_event_time()).collect(),
             costs: runs().filter(|_| is_billed).map(|run| by_role(session, run)).collect(),
             frame,
+            explanations: explanations.unwrap_or_default(),
             checkpoints: session.checkpoint_times(),
         })
     }

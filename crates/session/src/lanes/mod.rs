@@ -290,6 +290,13 @@ impl Leader {
         let took_ms = clock() - round.began_ms;
         driver.set_trace_hashes(&hashes);
         if let Some(mut frame) = round.frame {
+            if driver.explains {
+                let mut all = Vec::from_iter(
+                    answers.iter_mut().flat_map(|lane| std::mem::take(&mut lane.explanations)),
+                );
+                all.sort_by_key(|explanation| explanation.cluster);
+                self.posts.push(Outgoing::Page(FromWorker::Told(crate::explanation::to_bytes(&all))));
+            }
             self.run.merger.fill(&mut frame, driver.session()?, answers);
             self.posts.push(Outgoing::Page(FromWorker::Frame(frame)));
         }

@@ -1,6 +1,7 @@
 //! The messages between the leader and its lanes. An order describes the target state rather than the user's
 //! action, so a lane that joins late needs nothing else.
 
+use crate::explanation::Explanation;
 use crate::frame::Frame;
 use crate::run::lane_support::{FutureLog, SessionPosition};
 use faultline_engine::SimTime;
@@ -37,6 +38,7 @@ pub struct Watched {
     pub series_from: u32,
     pub inspected: Option<(u8, u16)>,
     pub billed: Option<u8>,
+    pub explains: bool,
 }
 
 /// A parallel worker's reply to the coordinator. The vectors are indexed by cluster, and only the entries of
@@ -49,6 +51,7 @@ pub struct Progress {
     /// Each cluster's monthly cost in USD by role. Empty unless the page shows a bill.
     pub costs: Vec<Vec<(String, f64)>>,
     pub frame: Option<Frame>,
+    pub explanations: Vec<Explanation>,
     /// The times of this parallel worker's checkpoints, indexed by timeline branch.
     pub checkpoints: Vec<Vec<SimTime>>,
 }

@@ -7,6 +7,7 @@ mod conditions;
 mod drawn_designs;
 mod drawn_raft;
 mod drawn_sql;
+mod explanations;
 mod failure_detection;
 mod gossip;
 mod ledger;

@@ -1,57 +1,16 @@
-//! With one known fault, the first cause that the story names is that fault, and the advice fits it.
+//! Each kind of trouble is named as the cause of failures, and gets advice that fits it.
 
-use super::loaded_designs::{Loaded, check_all, many, one_of};
+use faultline_cluster::causes::{Effect, Mechanism};
 use faultline_session::Session;
 use faultline_session::frames::ending_of;
-use faultline_test_runs::story::{tells, tells_with, template};
+use faultline_session::root_cause_words::describe;
+use faultline_test_runs::story::{tells_with, template};
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 
-fn first_cause(session: &Session) -> Option<&str> {
-    session.narration().map(|line| line.text.as_str()).find(|text| tells(text, "said.root"))
-}
-
-fn check(seed: u64) -> Result<bool, String> {
-    let mut design = Loaded::draw(seed, 20, 60);
-    let node = one_of(&mut design.dice, &design.nodes);
-    let fault = design.fault_at(&node);
-    design.file["faults"] =
-        json!([{"at_ms": 5_000, "for_ms": 1_000 + design.dice.below(9_000), "do": fault}]);
-    let mut session = design.open();
-    session.run_until(session.end());
-    let Some(failing) = session.narration().find(|line| tells(&line.text, "said.failing")) else {
-        return Ok(false);
-    };
-    if failing.at_ns <= 5_000_000_000 {
-        return Ok(false);
-    }
-    let words = match fault.as_object().and_then(|fault| fault.keys().next()).unwrap().as_str() {
-        "crash" => "is dead",
-        "kill" => "is gone",
-        "pause" => "is paused",
-        "slow_machine" => "is slow",
-        _ => "is cut off",
-    };
-    let cause = first_cause(&session).unwrap_or("no cause is named");
-    // A short fault may be over by the time that requests give up.
-    let sentence = cause.split_inclusive(". ").next().unwrap_or(cause).replace(" was ", " is ");
-    // Callers can get round a node that is away, and suffer only when it returns.
-    let is_return = ["is dead", "is gone"].contains(&words) && sentence.contains("has just come back");
-    match sentence.contains(&format!("**{node}**")) && (sentence.contains(words) || is_return) {
-        true => Ok(true),
-        false => Err(format!("{fault}, but: {cause}\n{}", design.file)),
-    }
-}
-
-#[test]
-fn the_first_cause_is_the_one_fault() {
-    check_all(1..=24, check);
-}
-
-#[test]
-#[ignore = "cargo xtask test --long seeds"]
-fn root_causes_many() {
-    check_all(many(), check);
+fn main_cause(session: &Session) -> String {
+    let run = &session.clusters()[0];
+    describe(run, &run.most_blamed().expect("requests fail").cause)
 }
 
 /// Runs a design of users, a load balancer, services and a database, with the given settings and an optional
@@ -65,15 +24,16 @@ fn shop(workload: &Value, service: &Value, database: &Value, fault: Option<Value
     })))
 }
 
-/// Runs a design, and returns the kinds of trouble that caused failed requests, in the order of their
-/// appearance.
+/// Runs a design, and returns the kinds of trouble that caused failed requests, in alphabetical order.
 fn troubles(workload: &Value, parts: &Value, wires: &Value, faults: &Value) -> Vec<&'static str> {
     let session = run(scenario(&json!({
         "version": 1, "name": "causes", "title": "Causes", "duration_ms": 30_000, "workload": workload,
         "clusters": [{"design": {"parts": parts, "wires": wires}}], "faults": faults,
     })));
     let blamed = session.clusters()[0].blamed().iter().filter(|blamed| blamed.failures > 0);
-    blamed.map(|blamed| blamed.cause.trouble.name()).collect()
+    std::collections::BTreeSet::from_iter(blamed.map(|blamed| blamed.cause.trouble.name()))
+        .into_iter()
+        .collect()
 }
 
 #[test]
@@ -81,8 +41,9 @@ fn a_load_balancer_is_the_cause_while_it_leaves_out_a_backend_that_is_well() {
     let parts = json!({"people": {"users": {}}, "lb": {"load_balancer": {}}, "app": {"service": {"nodes": 2, "start_ms": 0}}, "db": {"database": {}}});
     let wires = json!([["people", "lb"], ["lb", "app"], ["app", "db"]]);
     let kill = |at_ms: u32, node: &str| json!({"at_ms": at_ms, "for_ms": 2_000, "do": {"kill": {"nodes": {"nodes": [node]}}}});
+    // The first request that the second service refuses has no other backend to go to.
     let in_turn = json!([kill(5_000, "app-service-1"), kill(10_000, "app-service-2")]);
-    assert_eq!(troubles(&json!({"rate_per_s": 60}), &parts, &wires, &in_turn), ["leaves_out"]);
+    assert_eq!(troubles(&json!({"rate_per_s": 60}), &parts, &wires, &in_turn), ["killed", "leaves_out"]);
     let at_once = json!([kill(5_000, "app-service-1"), kill(5_000, "app-service-2")]);
     assert_eq!(troubles(&json!({"rate_per_s": 60}), &parts, &wires, &at_once), ["killed", "leaves_out"]);
 }
@@ -107,8 +68,14 @@ fn a_store_that_is_full_after_the_restart_of_its_cache_is_put_down_to_the_cache(
 fn one_cut_between_zones_is_one_cause() {
     let session = run(faultline_content::presets::find("zone-partition").unwrap().scenario().unwrap());
     for run in session.clusters() {
-        let cuts = run.blamed().iter().filter(|blamed| blamed.cause.trouble.name() == "cut_off");
-        assert_eq!(cuts.count(), 1, "{}", run.name());
+        let failures = || run.causes().iter().filter(|cause| cause.effect == Effect::Failures);
+        assert!(failures().all(|cause| cause.fault == Some(0)), "{}", run.name());
+        assert_eq!(
+            failures().filter(|cause| cause.mechanism == Mechanism::Partition).count(),
+            1,
+            "{}",
+            run.name()
+        );
     }
 }
 
@@ -166,29 +133,29 @@ fn each_cause_gets_the_advice_that_fits_it() {
     for (session, cause, advice) in [
         (
             shop(&usual, &two, &plain, crash("db-mysql-1-1")),
-            "**db-mysql-1-1** was dead, and its process had to start again. Requests wait for it at **app",
+            "**Database** crashed. Requests needed **Database**, and nothing could take its place",
             "a replica. Add a configuration service",
         ),
         (
             shop(&usual, &two, &json!({"replicas": 1, "config_nodes": 1}), crash("db-mysql-1-1")),
-            "**db-mysql-1-1** was dead",
+            "**Database, copy 1** was the primary",
             "check more often",
         ),
         (
             shop(&usual, &two, &waits, crash("db-mysql-1-2")),
-            "**db-mysql-1-2** was dead, and its process had to start again. Requests wait for it at **db-mysql-1-1**",
+            "waited for its replica, **Database, copy 2**",
             "Add a second replica",
         ),
-        (shop(&usual, &two, &plain, crash("app-service-2")), "**app-service-2** was dead", "health checks"),
-        (shop(&usual, &plain, &plain, crash("app-service-1")), "**app-service-1** was dead", "a second one"),
         (
-            shop(&usual, &json!({"service": heavy}), &plain, None),
-            "**app-service-1** has more work",
-            "more nodes",
+            shop(&usual, &two, &plain, crash("app-service-2")),
+            "requests to **Service, node 2**, because it does not test its backends",
+            "health checks",
         ),
+        (shop(&usual, &plain, &plain, crash("app-service-1")), "**Service** crashed", "a second one"),
+        (shop(&usual, &json!({"service": heavy}), &plain, None), "**Service** got more work", "more nodes"),
         (
             shop(&usual, &two, &json!({"read_service": heavy}), None),
-            "**db-mysql-1-1** has more work",
+            "**Database** got more work",
             "more shards",
         ),
         (
@@ -202,20 +169,6 @@ fn each_cause_gets_the_advice_that_fits_it() {
         assert!(ending.designs[0].sentence.contains(cause), "{cause}: {}", ending.designs[0].sentence);
         assert!(ending.next.contains(advice), "{cause}: {}", ending.next);
     }
-}
-
-#[test]
-fn a_machine_that_is_back_is_not_called_dead() {
-    let crash = json!({"crash": {"nodes": {"parts": ["app"]}}});
-    let session = run(scenario(&json!({
-        "version": 1, "name": "short", "title": "Short", "duration_ms": 8_000, "workload": {"rate_per_s": 200},
-        "clusters": [{"design": {
-            "parts": {"people": {"users": {}}, "app": {"service": {}}, "db": {"database": {}}},
-            "wires": [["people", "app"], ["app", "db"]],
-        }}],
-        "faults": [{"at_ms": 2_000, "for_ms": 500, "do": crash}],
-    })));
-    assert!(first_cause(&session).unwrap().contains("was dead, and its process had to start again"));
 }
 
 #[test]
@@ -290,8 +243,9 @@ fn servers_without_a_vote_make_no_majority() {
         "clusters": [{"design": {"parts": {"people": {"users": {}}, "db": {"database": database}}, "wires": [["people", "db"]]}}],
         "faults": [removed("db-mysql-1-4"), removed("db-mysql-1-5"), {"at_ms": 4_000, "for_ms": 6_000, "do": cut}]
     })));
-    let cause = first_cause(&session).unwrap_or_default();
-    assert!(cause.starts_with("The cause: **db-mysql-1-1** is cut off"), "{cause}");
+    let run = &session.clusters()[0];
+    assert_eq!(run.world().body(run.most_blamed().unwrap().cause.node).name(), "db-mysql-1-1");
+    assert!(main_cause(&session).contains("cut off"), "{}", main_cause(&session));
 }
 
 #[test]
@@ -304,8 +258,8 @@ fn requests_that_a_restore_turns_away_are_put_down_to_it() {
         "clusters": [{"design": {"parts": {"people": {"users": {}}, "db": {"database": database}}, "wires": [["people", "db"]]}}],
         "faults": [{"at_ms": 18_000, "do": {"restore": {"shard": 1}}}]
     })));
-    let cause = first_cause(&session).unwrap_or_default();
-    assert!(cause.contains("restores its shard from a backup"), "{cause}");
+    let cause = main_cause(&session);
+    assert!(cause.contains("copied a backup"), "{cause}");
     let next = ending_of(&session).next;
     assert!(next.contains("Take snapshots more often"), "{next}");
 }

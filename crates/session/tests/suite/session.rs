@@ -700,8 +700,12 @@ fn proxies_say_what_waits_at_them() {
             let connections = fact(&session, cluster, "shard-proxy-1", "Connections").expect("it has some");
             let waiting = connections.split_once(", ").expect("it says what waits").1;
             let expected = format!("{waiting}, all connections in use");
-            assert_eq!(words, if waiting == "0 queries wait" { "" } else { &expected });
-            *waited |= !words.is_empty();
+            match words.strip_prefix("cache: ") {
+                Some(hits) => assert!(waiting == "0 queries wait" && hits.ends_with("% hits"), "{words}"),
+                None if waiting == "0 queries wait" => assert_eq!((at, words.as_str()), (0, "")),
+                None => assert_eq!(words, expected),
+            }
+            *waited |= words == expected;
         }
     }
     assert_eq!(waited, [true, false], "coalescing spares the connections");

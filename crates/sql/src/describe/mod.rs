@@ -72,7 +72,12 @@ impl Describe for ShardProxy {
 
     fn activity(&self, _time: Time) -> Option<Activity> {
         let (used, waiting) = (self.connections_in_use(), self.waiting());
-        (waiting > 0).then_some(Activity::ConnectionsExhausted { used, waiting })
+        if waiting > 0 {
+            return Some(Activity::ConnectionsExhausted { used, waiting });
+        }
+        let cache = self.cache();
+        let (hits, lookups) = (cache.hits, cache.hits + cache.misses);
+        (cache.is_on() && lookups > 0).then_some(Activity::Caching { hits, lookups })
     }
 
     fn facts(&self, _time: Time) -> Vec<Fact> {

@@ -15,11 +15,11 @@ fn a_line_fits_its_own_key_and_values_only() {
 
 #[test]
 fn a_nested_template_fits_in_either_of_its_forms_and_in_no_other() {
-    let line = |form: &str| template("said.root").replace("{cause}", form);
+    let line = |form: &str| template("ending.cause").replace("{cause}", form);
     let cause = ("cause", "{count:one|several}");
-    let fits = ["one", "several", "none"].map(|form| tells_with(&line(form), "said.root", &[cause]));
+    let fits = ["one", "several", "none"].map(|form| tells_with(&line(form), "ending.cause", &[cause]));
     assert_eq!(fits, [true, true, false]);
-    let fits = ["1", "2"].map(|count| tells_with(&line("one"), "said.root", &[cause, ("count", count)]));
+    let fits = ["1", "2"].map(|count| tells_with(&line("one"), "ending.cause", &[cause, ("count", count)]));
     assert_eq!(fits, [true, false]);
 }
 

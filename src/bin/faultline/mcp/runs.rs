@@ -89,6 +89,8 @@ impl Tool for Run {
         answer["simulated_ms"] = report.simulated_ms.into();
         answer["trace_hash"] = report.trace_hash.into();
         answer["checks"] = json!(report.checks);
+        let explained = faultline::report::explanations::lines(&session);
+        answer["explanations"] = explained.into_iter().filter(|line| !line.is_empty()).collect();
         answer["story"] = story(&session, None);
         work.answer(answer)
     }

@@ -1,0 +1,109 @@
+//! Finds what stopped the harm of a fault.
+
+use super::cause::{Cause, Effect};
+use crate::building::view::ClusterView;
+use crate::measuring::harm::{Harm, Reaction, Recovery};
+use faultline_engine::{SimDuration, SimTime};
+
+/// Harm has stopped after this time without it, or after `QUIET_GAPS` of its mean intervals if that is longer.
+const QUIET: SimDuration = SimDuration::from_ms(1_500);
+const QUIET_GAPS: u64 = 4;
+/// The time in which callers learn of a recovery, and a started process gets ready.
+const SETTLING: SimDuration = SimDuration::from_ms(3_000);
+/// The precision of the time of the last sampled request.
+const SLACK: SimDuration = SimDuration::from_ms(250);
+const SCALING: SimDuration = SimDuration::from_ms(120_000);
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub enum End {
+    /// The harm goes on. `fault_ended` is when its faults ended, if they have.
+    Lasts {
+        fault_ended: Option<SimTime>,
+    },
+    Recovered(Recovery),
+    /// The harm went on until its faults had ended at `at`, in spite of the promotion `futile`, if any.
+    FaultEnded {
+        at: SimTime,
+        futile: Option<Recovery>,
+    },
+    /// The harm stopped while its faults lasted, and no node reported a reaction.
+    Subsided,
+}
+
+/// Returns what stopped the harm of some causes of one effect. `None` without causes.
+pub(crate) fn end_of(view: ClusterView, harm: &Harm, causes: &[&Cause], timeout: SimDuration) -> Option<End> {
+    let first = causes.iter().map(|cause| cause.first).min()?;
+    let last = causes.iter().map(|cause| cause.last).max()?;
+    let last_sent = causes.iter().map(|cause| cause.last_sent).max()?;
+    let count: u64 = causes.iter().map(|cause| cause.count).sum();
+    let gap = SimDuration(QUIET_GAPS * last.since(first).0 / count.max(1));
+    let faults =
+        Vec::from_iter(causes.iter().filter_map(|cause| cause.fault).map(|fault| &harm.faults[fault]));
+    let began = faults.iter().map(|fault| fault.began).min().unwrap_or(first);
+    // Harm that needs several faults stops with the first that ends.
+    let mut ends = causes
+        .iter()
+        .filter_map(|cause| harm.faults[cause.fault?].ended.filter(|end| cause.last + gap + SLACK >= *end));
+    let with_one = ends.rfind(|end| last_sent <= *end + SLACK);
+    let fault_ended = with_one.or(faults
+        .iter()
+        .map(|fault| fault.ended)
+        .reduce(|one, other| Some(one?.max(other?)))
+        .flatten());
+    let was_sent_before_end = fault_ended.is_some_and(|end| last_sent <= end && view.now() >= end + timeout);
+    if view.now().since(last) < QUIET.max(gap) && !was_sent_before_end {
+        return Some(End::Lasts { fault_ended });
+    }
+    let concerns = |recovery: &&Recovery| {
+        let is_struck = faults.iter().any(|fault| fault.on_node(view, recovery.node).is_some());
+        let nodes =
+            causes.iter().flat_map(|cause| cause.nodes.iter().chain(&cause.peer).chain(&cause.root.through));
+        let mut in_part = nodes.filter(|node| view.part_of(**node) == view.part_of(recovery.node));
+        let shard =
+            |node: faultline_engine::NodeId| view.blueprint.directory.seats[node.index()].post.numbers().0;
+        let is_near = match recovery.reaction {
+            // Callers outside a ring have their own way to notice.
+            Reaction::Conviction => causes.iter().any(|cause| {
+                let mut waiters = cause.root.through.iter().chain(&cause.peer);
+                cause.nodes.contains(&recovery.node)
+                    && waiters.any(|node| view.part_of(*node) == view.part_of(recovery.node))
+            }),
+            Reaction::Ejection | Reaction::Rebalance => {
+                causes.iter().any(|cause| cause.nodes.contains(&recovery.node))
+            }
+            // A server that is promoted again after its restart has replaced nobody.
+            Reaction::Promotion => {
+                !is_struck
+                    && in_part.any(|node| shard(*node) == shard(recovery.node) || shard(*node).is_none())
+            }
+            Reaction::Degradation | Reaction::Scaling => in_part.next().is_some(),
+        };
+        let is_reaction =
+            recovery.reaction == Reaction::Scaling || faults.iter().any(|fault| !fault.is_load());
+        is_near && is_reaction && recovery.at >= began && causes[0].effect != Effect::StaleReads
+    };
+    let recoveries = || harm.recoveries.iter().filter(concerns);
+    let helped = recoveries().rfind(|recovery| {
+        let settling = if recovery.reaction == Reaction::Scaling { SCALING } else { SETTLING };
+        recovery.at <= last + gap + SLACK
+            && (last_sent <= recovery.at + settling || causes[0].effect == Effect::Backlog)
+    });
+    Some(match (fault_ended.filter(|end| last + gap + SLACK >= *end), helped) {
+        (Some(end), Some(recovery)) if recovery.at > end && recovery.reaction == Reaction::Promotion => {
+            End::Recovered(*recovery)
+        }
+        (Some(end), Some(recovery)) if last_sent + timeout + gap + SLACK < end => End::Recovered(*recovery),
+        (Some(at), _) => {
+            let futile = recoveries().find(|recovery| {
+                recovery.reaction == Reaction::Promotion && recovery.at + SETTLING < last_sent
+            });
+            End::FaultEnded { at, futile: futile.filter(|_| causes[0].effect == Effect::Failures).copied() }
+        }
+        (None, Some(recovery)) => End::Recovered(*recovery),
+        // Callers can wait for the old primary long after a promotion.
+        (None, None) => recoveries()
+            .rfind(|recovery| recovery.reaction == Reaction::Promotion && recovery.at <= last)
+            .map_or(End::Subsided, |promotion| End::Recovered(*promotion)),
+    })
+}

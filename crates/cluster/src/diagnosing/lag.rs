@@ -1,0 +1,95 @@
+//! Explains why events pile up in a log or a queue.
+
+use super::Diagnosis;
+use super::call_tree::Window;
+use super::cause::{Finding, Mechanism};
+use super::suspects::AFTERMATH;
+use crate::measuring::trouble::Trouble;
+use faultline_describe::activity::Activity;
+use faultline_engine::{NodeId, SimDuration};
+use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::names::NodeRole;
+
+/// A backlog has drained if it has not been seen for this long.
+const DRAINED: SimDuration = SimDuration::from_ms(2_000);
+
+impl Diagnosis<'_> {
+    /// Explains the backlog of a log or a queue. `None` if no workers read it.
+    pub(super) fn lag_of(&self, channel: usize, window: Window) -> Option<Finding> {
+        let (view, peer) = (self.view, self.view.nodes_of(channel).next()?);
+        let readers = view.blueprint.design.readers(channel);
+        let slowest = readers.min_by_key(|workers| {
+            crate::measuring::log_backlog::progress_of(view, *workers).map(|now| now.done)
+        })?;
+        let workers = Vec::from_iter(
+            view.nodes_of(slowest).filter(|node| matches!(self.role_of(*node), NodeRole::Worker(_))),
+        );
+        let first = *workers.first()?;
+        let found = |mechanism, node: NodeId, trouble: Option<Trouble>, fault: Option<usize>| {
+            let others =
+                if workers.contains(&node) && trouble.is_none() { workers.clone() } else { Vec::new() };
+            let finding = Finding::new(mechanism, node, trouble.unwrap_or(Trouble::Full));
+            Finding { others, ..finding }.with_peer(peer).by(fault)
+        };
+        let is_stuck =
+            |node: &&NodeId| matches!(view.node(**node).activity(view.time(**node)), Some(Activity::Stuck));
+        if let Some(stuck) = workers.iter().find(is_stuck) {
+            let mut faults = self.faults_in(Window { from: Default::default(), ..window });
+            let poison = faults.find(|(_, fault)| matches!(fault.spec, FaultSpec::Poison { .. }));
+            return Some(found(
+                Mechanism::PoisonMessage,
+                *stuck,
+                Some(Trouble::TooSlow),
+                poison.map(|(fault, _)| fault),
+            ));
+        }
+        let lasting = |window: Window| {
+            if let Some(hit) = self.hit_among(&workers, window) {
+                if let Some(Trouble::CutOff { from: callee } | Trouble::BadLink { to: callee }) = hit.trouble
+                    && ![channel, slowest].contains(&view.part_of(callee))
+                {
+                    return Some(found(Mechanism::WorkersBlocked, callee, hit.trouble, Some(hit.fault)));
+                }
+                let is_away = hit.trouble.is_some_and(|trouble| trouble != Trouble::Slow);
+                let mechanism = if is_away { Mechanism::WorkersAway } else { Mechanism::WorkersTooSlow };
+                let mut finding = found(mechanism, hit.node, hit.trouble, Some(hit.fault));
+                finding
+                    .others
+                    .extend(workers.iter().filter(|node| self.hit_on_node(**node, window).is_some()));
+                return Some(finding);
+            }
+            match self.hit_among(&self.nodes_behind(first, None, window), window) {
+                Some(hit) => Some(found(Mechanism::WorkersBlocked, hit.node, hit.trouble, Some(hit.fault))),
+                None => Some(found(Mechanism::WorkersTooSlow, first, None, Some(self.load_in(window)?))),
+            }
+        };
+        // A backlog keeps its fault until it has drained.
+        let mut earlier =
+            self.causes.iter().rev().filter(|cause| cause.mechanism.is_lag() && cause.fault.is_some());
+        let earlier = earlier.find(|cause| cause.peer == Some(peer) && cause.last + DRAINED >= window.from);
+        let earlier = earlier
+            .map(|cause| found(cause.mechanism, cause.root.node, Some(cause.root.trouble), cause.fault));
+        let recent = window.earlier_by(AFTERMATH);
+        earlier.or_else(|| lasting(window)).or_else(|| lasting(recent)).or_else(|| {
+            // What a fault has kept from the channel arrives at once.
+            let writers = view.blueprint.design.callers_of(channel).flat_map(|part| view.nodes_of(part));
+            let writers = Vec::from_iter(writers.filter(|node| !view.node(*node).profile().is_client));
+            let fault = self.hit_among(&writers, recent).filter(|hit| self.faults[hit.fault].ended.is_some());
+            let mut behind = self.nodes_behind(first, None, window).into_iter();
+            let (mechanism, node) =
+                match behind.find(|node| self.history.saturated_since(*node, window).is_some()) {
+                    Some(full) => (Mechanism::WorkersBlocked, full),
+                    None => (Mechanism::WorkersTooSlow, first),
+                };
+            Some(found(mechanism, node, None, fault.map(|hit| hit.fault)))
+        })
+    }
+}
+
+impl Mechanism {
+    /// Whether the mechanism is a form of consumer lag.
+    pub fn is_lag(self) -> bool {
+        use Mechanism::{PoisonMessage, WorkersAway, WorkersBlocked, WorkersTooSlow};
+        matches!(self, WorkersAway | WorkersBlocked | WorkersTooSlow | PoisonMessage)
+    }
+}

@@ -1,0 +1,96 @@
+//! Remembers when each node was last saturated, blocked or away. A request is diagnosed after it has ended, and the
+//! node may have recovered by then.
+
+use super::call_tree::Window;
+use crate::building::view::ClusterView;
+use faultline_describe::status::Obstacle;
+use faultline_describe::trace::Waiting;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_measure::load::FULL;
+use std::rc::Rc;
+
+/// Minimum queue length at which a node counts as saturated. A short burst stays below it.
+const QUEUE_MIN: usize = 5;
+/// Trouble that returns within this time has not ended.
+const PAUSE_MAX: SimDuration = SimDuration::from_ms(1_000);
+
+#[derive(Clone, Copy, Default)]
+struct Past {
+    busy_ns: u64,
+    is_queued: bool,
+    saturated: Option<Window>,
+    blocked: Option<(Obstacle, Window)>,
+    away_until: SimTime,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct NodeHistory {
+    nodes: Rc<Vec<Past>>,
+    /// The time of the last observation, and the length of the interval before it.
+    observed: SimTime,
+    interval: SimDuration,
+}
+
+impl NodeHistory {
+    pub fn observe(&mut self, view: ClusterView) {
+        let (before, now) = (self.observed, view.now());
+        (self.observed, self.interval) = (now, now.since(before));
+        let extended = |window: Option<Window>| {
+            let lasting = window.filter(|window| before.since(window.to) <= PAUSE_MAX);
+            Window { from: lasting.map_or(before, |window| window.from), to: now }
+        };
+        let nodes = Rc::make_mut(&mut self.nodes);
+        nodes.resize(view.world.node_count(), Past::default());
+        for (node, past) in view.world.node_ids().zip(nodes) {
+            let machine = view.world.body(node).machine();
+            let busy = machine.busy_time().0;
+            let used = busy.saturating_sub(std::mem::replace(&mut past.busy_ns, busy));
+            if super::status::outage_of(view, node).is_some() {
+                past.away_until = now;
+                continue;
+            }
+            let capacity = self.interval.0 as f64 * f64::from(machine.cores);
+            let (role, queue) = (view.node(node), machine.queue_len());
+            let (obstacle, was_queued) =
+                (role.bottleneck(), std::mem::replace(&mut past.is_queued, queue >= QUEUE_MIN));
+            let mut at_locks = 0;
+            if obstacle == Some(Obstacle::HotRow) {
+                role.visit_waiting(&mut |_, waiting| at_locks += usize::from(waiting == Waiting::Lock));
+            }
+            // The time of a job counts when it ends, so long jobs show only in the queue.
+            let is_busy = used as f64 >= FULL * capacity;
+            if queue > at_locks && (is_busy || was_queued && queue >= QUEUE_MIN) {
+                past.saturated = Some(extended(past.saturated));
+            }
+            if let Some(obstacle) = obstacle {
+                let same = past.blocked.filter(|(known, _)| *known == obstacle);
+                past.blocked = Some((obstacle, extended(same.map(|(_, window)| window))));
+            }
+        }
+    }
+
+    fn overlaps(&self, trouble: Window, window: Window) -> bool {
+        trouble.from <= window.to && trouble.to + self.interval >= window.from
+    }
+
+    /// Returns since when a node's cores have been saturated, if they were within a window.
+    pub fn saturated_since(&self, node: NodeId, window: Window) -> Option<SimTime> {
+        self.nodes.get(node.index())?.saturated.filter(|own| self.overlaps(*own, window)).map(|own| own.from)
+    }
+
+    /// Returns why requests queued inside a node within a window, and since when.
+    pub fn obstacle(&self, node: NodeId, window: Window) -> Option<(Obstacle, SimTime)> {
+        let blocked = self.nodes.get(node.index())?.blocked;
+        blocked.filter(|(_, own)| self.overlaps(*own, window)).map(|(obstacle, own)| (obstacle, own.from))
+    }
+
+    /// Returns the time until which a node may have been down, starting or paused.
+    pub fn away_until(&self, node: NodeId) -> SimTime {
+        self.nodes.get(node.index()).map_or(SimTime::ZERO, |past| past.away_until + self.interval)
+    }
+
+    /// The length of the last interval, which is the precision of these times.
+    pub fn interval(&self) -> SimDuration {
+        self.interval
+    }
+}

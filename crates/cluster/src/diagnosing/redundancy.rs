@@ -1,0 +1,136 @@
+//! Names the mechanism by which a design failed to mask a fault at one of its nodes.
+
+use super::Diagnosis;
+use super::call_tree::Window;
+use super::cause::{Finding, Mechanism};
+use super::suspects::Hit;
+use crate::measuring::trouble::Trouble;
+use faultline_describe::status::Belief;
+use faultline_engine::NodeId;
+use faultline_scenario::design::Content;
+use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::names::NodeRole;
+
+impl Diagnosis<'_> {
+    /// Explains why a request suffered from a fault that touched a node. `waiter` is the node that needed it.
+    pub(super) fn unmasked(&self, hit: Hit, waiter: NodeId, window: Window) -> Finding {
+        let Hit { fault, node, .. } = hit;
+        let spec = self.faults[fault].spec.without_database();
+        let Some(trouble) = hit.trouble else {
+            let (mechanism, trouble) = match spec {
+                FaultSpec::Errors { .. } => (Mechanism::Errors, Trouble::Errors),
+                FaultSpec::Restore { .. } => (Mechanism::Restore, Trouble::Restoring),
+                FaultSpec::SchemaChange { .. } | FaultSpec::LongTransaction { .. } => {
+                    (Mechanism::MetadataLock, Trouble::TableLock)
+                }
+                _ if self.view.blueprint.directory.is_raft_server(node) => {
+                    (Mechanism::Election, Trouble::NoPrimary)
+                }
+                _ if matches!(self.role_of(node), NodeRole::Broker(_)) => {
+                    (Mechanism::PartitionLeader, Trouble::NoPrimary)
+                }
+                FaultSpec::ClockSkew { .. } | FaultSpec::ClockDrift { .. } => {
+                    (Mechanism::LeaseExpiry, Trouble::NoPrimary)
+                }
+                _ => (Mechanism::Handover, Trouble::NoPrimary),
+            };
+            // A command goes to the configuration service, and concerns a server.
+            let is_beside = self.view.part_of(waiter) == self.view.part_of(node);
+            return Finding::new(mechanism, if is_beside { waiter } else { node }, trouble).by(Some(fault));
+        };
+        let peer = match trouble {
+            Trouble::CutOff { from: peer } | Trouble::BadLink { to: peer } => Some(peer),
+            _ => None,
+        };
+        let (group, since_fault) =
+            (self.group_of(node), Window { from: self.faults[fault].began.min(window.from), ..window });
+        let is_by_peer = node != waiter && group.contains(&waiter);
+        let mechanism = match (trouble, self.role_of(node)) {
+            (Trouble::Slow, _) if is_by_peer && self.database_of(node).is_some() => {
+                Mechanism::SynchronousReplica
+            }
+            (Trouble::Slow, _) if matches!(spec, FaultSpec::SlowDisk { .. }) => Mechanism::SlowDisk,
+            (Trouble::Slow, _) => Mechanism::SlowCores,
+            (Trouble::BadLink { .. }, _) => Mechanism::SlowNetwork,
+            (_, NodeRole::Broker(_)) if is_by_peer => Mechanism::NoQuorum,
+            (_, NodeRole::Mysql { .. })
+                if is_by_peer && self.view.blueprint.directory.is_raft_server(node) =>
+            {
+                Mechanism::NoQuorum
+            }
+            (_, NodeRole::Mysql { .. })
+                if is_by_peer && (self.view.is_primary(waiter) || !self.was_primary(node, window)) =>
+            {
+                Mechanism::SynchronousReplica
+            }
+            (Trouble::CutOff { from }, _) if from == waiter => Mechanism::Partition,
+            (_, NodeRole::Config(_)) => Mechanism::BlockedFailover,
+            (_, NodeRole::Mysql { .. }) => self.without_server(node, waiter, &group, since_fault),
+            (_, NodeRole::Broker(_)) if self.stopped_among(&group, since_fault) < group.len() => {
+                Mechanism::PartitionLeader
+            }
+            (Trouble::CutOff { .. }, _) => Mechanism::Partition,
+            _ => self.without_node(node, waiter, &group, since_fault),
+        };
+        let mut finding = Finding { peer: peer.or(Some(waiter)), ..Finding::new(mechanism, node, trouble) };
+        // Of the two ends of a cut, the one with fewer servers on its side is cut off.
+        if let Trouble::CutOff { from } = trouble {
+            let side = |node: NodeId| self.faults[fault].side_of(self.view, node);
+            let is_server = !self.view.node(from).profile().is_client;
+            if is_server && (mechanism == Mechanism::NoQuorum && from == waiter || side(from) < side(node)) {
+                (finding.root.node, finding.root.trouble, finding.peer) =
+                    (from, Trouble::CutOff { from: node }, Some(node));
+            }
+        }
+        finding.by(Some(fault))
+    }
+
+    fn stopped_among(&self, nodes: &[NodeId], window: Window) -> usize {
+        let hits = nodes.iter().filter_map(|node| self.hit_on_node(*node, window));
+        hits.filter(|hit| hit.trouble != Some(Trouble::Slow)).count()
+    }
+
+    fn without_server(&self, node: NodeId, waiter: NodeId, servers: &[NodeId], window: Window) -> Mechanism {
+        let Some(database) = self.database_of(node).filter(|_| servers.len() > 1) else {
+            return Mechanism::SinglePointOfFailure;
+        };
+        let nodes = self.view.nodes_of(self.view.part_of(node));
+        let config =
+            Vec::from_iter(nodes.filter(|other| matches!(self.role_of(*other), NodeRole::Config(_))));
+        match () {
+            () if database.has_raft() && 2 * self.stopped_among(servers, window) >= servers.len() => {
+                Mechanism::NoQuorum
+            }
+            () if database.has_raft() && (waiter == node || self.was_primary(node, window)) => {
+                Mechanism::Election
+            }
+            () if !self.was_primary(node, window) => Mechanism::SlowDetection,
+            () if self.stopped_among(servers, window) == servers.len() => Mechanism::NoNodeLeft,
+            () if config.is_empty() => Mechanism::NoFailover,
+            () if 2 * self.stopped_among(&config, window) >= config.len() => Mechanism::BlockedFailover,
+            () => Mechanism::Failover,
+        }
+    }
+
+    fn without_node(&self, node: NodeId, caller: NodeId, group: &[NodeId], window: Window) -> Mechanism {
+        let (design, part) = (&self.view.blueprint.design, self.view.part_of(node));
+        let stopped = self.view.stopped_nodes();
+        let group =
+            Vec::from_iter(group.iter().copied().filter(|other| *other == node || !stopped.contains(other)));
+        let is_unchecked = matches!(self.view.node(caller).belief(self.view.time(caller)),
+            Some(Belief::Backends { unchecked, .. }) if unchecked.contains(&node));
+        match &design.parts[part].content {
+            _ if group.len() == 1 => Mechanism::SinglePointOfFailure,
+            _ if self.stopped_among(&group, window) == group.len() => Mechanism::NoNodeLeft,
+            Content::Cache(cache) if design.is_store(part) && cache.replica => Mechanism::Failover,
+            // Each of these nodes has rows that no other has.
+            Content::Cache(_) | Content::SearchIndex(_)
+                if design.is_store(part) || !self.view.node(node).profile().is_cache =>
+            {
+                Mechanism::SinglePointOfFailure
+            }
+            _ if is_unchecked => Mechanism::NoHealthCheck,
+            _ => Mechanism::SlowDetection,
+        }
+    }
+}

@@ -1,0 +1,402 @@
+//! Explains why a request failed or was slow, from the end of its critical path.
+//!
+//! At that node, the cause is a fault, an error that the node raised, or a queue. Where the request waited for other
+//! requests or for replicas, whose messages do not name it, the search continues along what the node waits for.
+
+use super::Diagnosis;
+use super::call_tree::{Visit, Window};
+use super::cause::{Effect, Finding, Mechanism};
+use super::lock_waits::{StuckLocks, stuck_locks};
+use super::status::trouble_of;
+use super::suspects::{AFTERMATH, Hit, LONG_AFTERMATH};
+use crate::measuring::trouble::Trouble;
+use faultline_describe::status::{Belief, Obstacle};
+use faultline_engine::NodeId;
+use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::names::NodeRole;
+use faultline_scenario::schema::ReplicationMode;
+use faultline_workload::operation::{Cause as Error, KeyId};
+use std::cmp::Reverse;
+
+/// Maximum number of nodes at which one search looks for a queue.
+const VISITED_MAX: usize = 64;
+
+impl Diagnosis<'_> {
+    /// Explains a failed request for a row. `path` is its critical path.
+    pub(super) fn failure(&self, path: &[Visit], key: KeyId) -> Finding {
+        let end = path[path.len() - 1];
+        let finding =
+            self.delay(path, key).unwrap_or_else(|| self.by_aftermath(end, key).through(&between(path)));
+        // After a fault, failures that were there before it have their old cause again.
+        let Some(fault) = finding.fault.map(|fault| &self.faults[fault]) else { return finding };
+        let is_over = fault.is_operation() || fault.ended.is_some_and(|ended| ended < end.window.from);
+        let earlier =
+            self.causes.iter().filter(|cause| is_over && cause.effect == Effect::Failures).find(|cause| {
+                let is_alike = cause.mechanism == finding.mechanism
+                    || cause.root.trouble.is_of_load() && finding.root.trouble.is_of_load();
+                let was_alone = cause.fault.is_none_or(|other| {
+                    self.faults[other].is_operation() && self.faults[other].ended < Some(fault.began)
+                });
+                let was_there = cause.first < fault.began && cause.last + self.timeout >= fault.began;
+                is_alike
+                    && was_alone
+                    && was_there
+                    && self.view.part_of(cause.root.node) == self.view.part_of(finding.root.node)
+            });
+        match earlier {
+            Some(cause) => Finding {
+                mechanism: cause.mechanism,
+                fault: cause.fault,
+                root: cause.root.clone(),
+                ..finding
+            },
+            None => finding,
+        }
+    }
+
+    /// Explains a request by what was wrong while it lasted. `None` if nothing was.
+    pub(super) fn delay(&self, path: &[Visit], key: KeyId) -> Option<Finding> {
+        let end = path[path.len() - 1];
+        let direct = self.hit_on_call(end.caller, end.node, end.window);
+        // A node that has answered with an error was neither stopped nor cut off, unless it was just starting.
+        let is_fault = |hit: &Hit| match end.error {
+            None
+            | Some(Error::TimedOut | Error::DeadlinePassed | Error::ConnectionRefused | Error::Restoring) => {
+                true
+            }
+            Some(Error::Overloaded | Error::RowLocked | Error::TooManyConnections) => {
+                hit.trouble == Some(Trouble::Slow)
+            }
+            Some(_) => false,
+        };
+        let inside = || {
+            let mut visited = Vec::from_iter(path.iter().map(|visit| visit.node));
+            let by_error = end.error.and_then(|error| self.by_error(end, error, key));
+            Some(by_error.or_else(|| self.by_queue(end.node, end.window, &mut visited))?.through(&[end.node]))
+        };
+        let finding = match direct.filter(is_fault) {
+            Some(hit) => {
+                // A mild fault gives way to a stronger one behind the node.
+                let is_strong = |fault: usize| !self.faults[fault].is_mild();
+                let rival = (!is_strong(hit.fault)).then(inside).flatten();
+                let rival = rival.filter(|rival| rival.fault.is_some_and(is_strong));
+                rival.unwrap_or_else(|| self.unmasked(hit, end.caller, end.window))
+            }
+            None => inside()?,
+        };
+        Some(finding.through(&between(path)))
+    }
+
+    /// Returns the node that most of a node's open requests ultimately wait for.
+    pub(super) fn waited_for(&self, node: NodeId) -> Option<NodeId> {
+        let now = Window { from: self.view.now(), to: self.view.now() };
+        Some(self.by_awaited(node, now, &mut vec![node])?.root.node)
+    }
+
+    /// Explains an error that a node has raised. `None` if the error only says that a wait was too long.
+    fn by_error(&self, end: Visit, error: Error, key: KeyId) -> Option<Finding> {
+        use Error::*;
+        let Visit { node, window, .. } = end;
+        let own = |mechanism, trouble| Finding::new(mechanism, node, trouble).by(self.load_in(window));
+        Some(match error {
+            Overloaded if self.kind_of(node) == Kind::Queue => {
+                self.lag_of(self.view.part_of(node), window)?
+            }
+            TimedOut | DeadlinePassed | Overloaded | PoolTimedOut | ClientBusy | TooManyConnections
+            | RowLocked | ConnectionRefused | ConnectionReset | RunEnded => return None,
+            ServerError => {
+                let mut errors = self
+                    .faults_in(window)
+                    .filter(|(_, fault)| matches!(fault.spec, FaultSpec::Errors { .. }));
+                let fault = errors.find(|(_, fault)| fault.commands(self.view, node));
+                Finding::new(Mechanism::Errors, node, Trouble::Errors).by(fault.map(|(fault, _)| fault))
+            }
+            Throttled => own(Mechanism::Throttling, Trouble::NoRoom),
+            Deadlock | SerializationFailure => own(Mechanism::Conflicts, Trouble::Conflicts),
+            BallotLost => own(Mechanism::Contention, Trouble::Conflicts),
+            NoBackend | CircuitOpen => self.by_protection(end, error, key),
+            LeaseLost => self.by_lease(end, key),
+            NotPrimary | NoPrimary | StaleMap | BufferGivenUp | Restoring | ReplicaBehind
+            | TransactionLost | PartialCommit | CompensationFailed | TooFewReplicas | NotEnoughReplicas => {
+                self.by_missing_node(end, error, key)
+            }
+            _ => {
+                let hit = self.hit_among(&[node], window).filter(|hit| hit.trouble.is_none());
+                Finding::new(Mechanism::Refusal(error), node, Trouble::Refuses(error))
+                    .by(hit.map(|hit| hit.fault))
+            }
+        })
+    }
+
+    /// Explains a load balancer without backends, or an open circuit breaker. While the trouble behind it lasts, that
+    /// trouble is the cause.
+    fn by_protection(&self, end: Visit, error: Error, key: KeyId) -> Finding {
+        let Visit { node, window, .. } = end;
+        let own_part =
+            self.database_of(node).map(|_| self.needed_in(self.view.part_of(node), Some(key), window));
+        let mut behind = own_part.unwrap_or_else(|| self.nodes_behind(node, Some(key), window));
+        behind.retain(|other| *other != node);
+        let left_out = match self.view.node(node).belief(self.view.time(node)) {
+            Some(Belief::Backends { left_out, .. }) => left_out,
+            _ => Vec::new(),
+        };
+        let healthy =
+            left_out.iter().copied().find(|backend| self.hit_on_call(node, *backend, window).is_none());
+        let further = Vec::from_iter(
+            behind.iter().copied().filter(|other| healthy.is_none() || !left_out.contains(other)),
+        );
+        if let Some(hit) = self.hit_among(&further, window) {
+            return self.unmasked(hit, node, window);
+        }
+        let mut saturated =
+            behind.iter().filter_map(|other| Some((*other, self.history.saturated_since(*other, window)?)));
+        if let Some((full, since)) = saturated.next_back() {
+            return self.overload(full, Trouble::Full, since, window);
+        }
+        let ended = Window { to: window.from, ..window }.earlier_by(LONG_AFTERMATH);
+        let mut earlier = self
+            .causes
+            .iter()
+            .rev()
+            .filter(|cause| cause.last >= ended.from && cause.root.through.contains(&node));
+        let fault = match earlier.next() {
+            _ if let Some(hit) = healthy.and_then(|backend| self.hit_on_call(node, backend, ended)) => {
+                Some(hit.fault)
+            }
+            Some(cause) => cause.fault,
+            None => self.hit_among(&behind, ended).map(|hit| hit.fault).or(self.load_in(ended)),
+        };
+        let finding = match healthy.or(behind.first().copied()) {
+            Some(backend) if error == Error::NoBackend => {
+                Finding::new(Mechanism::Ejection, node, Trouble::LeavesOut { backend }).with_peer(backend)
+            }
+            _ => Finding::new(Mechanism::CircuitBreaker, node, Trouble::Refuses(error)),
+        };
+        finding.by(fault)
+    }
+
+    fn by_lease(&self, end: Visit, key: KeyId) -> Finding {
+        let mut nodes = self.needed_in(self.view.part_of(end.node), Some(key), end.window);
+        nodes.retain(|node| *node == end.node || matches!(self.role_of(*node), NodeRole::Config(_)));
+        let hit = self
+            .hit_among(&nodes, end.window)
+            .or_else(|| self.hit_on_clocks(&nodes, end.window.earlier_by(AFTERMATH)));
+        let hit = hit.or_else(|| self.suspect(&nodes, end.window, LONG_AFTERMATH));
+        let (node, trouble) =
+            hit.and_then(|hit| Some((hit.node, hit.trouble?))).unwrap_or((end.node, Trouble::NoPrimary));
+        let others =
+            nodes.into_iter().filter(|other| self.hit_on_node(*other, end.window).is_some()).collect();
+        let finding = Finding { others, ..Finding::new(Mechanism::LeaseExpiry, node, trouble) };
+        finding.with_peer(end.node).by(hit.map(|hit| hit.fault))
+    }
+
+    /// Explains an error that says that a store lacks a primary, a quorum or a transaction.
+    fn by_missing_node(&self, end: Visit, error: Error, key: KeyId) -> Finding {
+        let Visit { node, window, .. } = end;
+        let part = self.view.part_of(node);
+        let is_store =
+            matches!(self.kind_of(node), Kind::Database | Kind::Ring | Kind::EventLog | Kind::Cache);
+        let nodes = match is_store {
+            true => self.needed_in(part, Some(key), window),
+            false => self.nodes_behind(node, Some(key), window),
+        };
+        let lacks_quorum = matches!(error, Error::TooFewReplicas | Error::NotEnoughReplicas);
+        let of_clocks = || match self.database_of(node) {
+            Some(_) => self.hit_on_clocks(&nodes, window.earlier_by(AFTERMATH)),
+            None => self.hit_on_election_timers(&nodes, window),
+        };
+        let hit = self
+            .suspect(&nodes, window, AFTERMATH)
+            .or_else(of_clocks)
+            .or_else(|| self.suspect(&nodes, window, LONG_AFTERMATH));
+        // Slowness takes no primary away, but an operation does.
+        let is_gone = |hit: &Hit| !matches!(hit.trouble, Some(Trouble::Slow | Trouble::BadLink { .. }));
+        if let Some(hit) =
+            hit.filter(is_gone).or_else(|| self.operation_in(part, window.earlier_by(self.timeout))).or(hit)
+        {
+            // The node has seen that the other one is away, and has not waited for it.
+            let finding = self.unmasked(hit, hit.node, window);
+            let server = nodes.first().copied().unwrap_or(node);
+            return match finding.mechanism {
+                _ if lacks_quorum || self.lacks_majority(node, &nodes, window) => {
+                    Finding { mechanism: Mechanism::NoQuorum, ..finding }
+                }
+                _ if hit.trouble.is_none() => self.unmasked(hit, server, window),
+                _ => finding,
+            };
+        }
+        let recent = window.earlier_by(AFTERMATH);
+        if let Some((full, since)) =
+            nodes.iter().find_map(|other| Some((*other, self.history.saturated_since(*other, recent)?)))
+        {
+            return self.overload(full, Trouble::Full, since, recent);
+        }
+        let (mechanism, trouble) = match error {
+            _ if lacks_quorum => (Mechanism::NoQuorum, Trouble::Refuses(error)),
+            Error::NotPrimary | Error::NoPrimary
+                if self.database_of(node).is_some_and(|database| database.has_raft()) =>
+            {
+                (Mechanism::Election, Trouble::NoPrimary)
+            }
+            _ => (Mechanism::Refusal(error), Trouble::Refuses(error)),
+        };
+        Finding::new(mechanism, node, trouble).by(self.load_in(recent))
+    }
+
+    /// Whether a node reaches at most half of the Raft servers among `nodes`.
+    fn lacks_majority(&self, node: NodeId, nodes: &[NodeId], window: Window) -> bool {
+        let servers = Vec::from_iter(
+            nodes.iter().copied().filter(|server| self.view.blueprint.directory.is_raft_server(*server)),
+        );
+        let is_cut = |server: &&NodeId| {
+            matches!(
+                self.hit_on_link(**server, node, window),
+                Some(Hit { trouble: Some(Trouble::CutOff { .. }), .. })
+            )
+        };
+        !servers.is_empty() && 2 * servers.iter().filter(is_cut).count() >= servers.len()
+    }
+
+    /// Explains a wait at a node that no fault has touched.
+    fn by_queue(&self, node: NodeId, window: Window, visited: &mut Vec<NodeId>) -> Option<Finding> {
+        if let Some(since) = self.history.saturated_since(node, window) {
+            return Some(self.overload(node, Trouble::Full, since, window));
+        }
+        let behind = self.by_awaited(node, window, visited).or_else(|| self.by_replicas(node, window));
+        behind.or_else(|| self.by_locks(node, window)).or_else(|| {
+            let (obstacle, since) = self.history.obstacle(node, window)?;
+            if obstacle == Obstacle::TableLock {
+                let fault = self.operation_in(self.view.part_of(node), window).map(|hit| hit.fault);
+                return Some(Finding::new(Mechanism::MetadataLock, node, Trouble::TableLock).by(fault));
+            }
+            // A pool fills up while its calls hang, and stays full for a moment afterwards.
+            let hit =
+                self.hit_among(&self.nodes_behind(node, None, window), Window { from: since, ..window });
+            let hit = hit.filter(|hit| {
+                obstacle == Obstacle::PoolExhausted
+                    && self.faults[hit.fault].began <= since + self.history.interval()
+            });
+            Some(match hit {
+                Some(hit) => self.unmasked(hit, node, window),
+                None => self.overload(node, trouble_of(obstacle), since, window),
+            })
+        })
+    }
+
+    /// Follows a node's open calls, beginning with the callee that has most of them.
+    fn by_awaited(&self, node: NodeId, window: Window, visited: &mut Vec<NodeId>) -> Option<Finding> {
+        let mut awaited = self.view.node(node).awaited(node);
+        awaited.sort_unstable();
+        let mut callees = Vec::from_iter(awaited.chunk_by(|one, other| one == other));
+        callees.sort_by_key(|calls| Reverse(calls.len()));
+        callees.into_iter().map(|calls| calls[0]).find_map(|callee| {
+            if let Some(hit) = self.hit_on_call(node, callee, window) {
+                return Some(self.unmasked(hit, node, window));
+            }
+            if visited.contains(&callee) || visited.len() >= VISITED_MAX {
+                return None;
+            }
+            visited.push(callee);
+            Some(self.by_queue(callee, window, visited)?.through(&[callee]))
+        })
+    }
+
+    /// Finds a fault at the replicas that a node waits for, or at the log that it publishes to. By now, it may have
+    /// given up on them.
+    fn by_replicas(&self, node: NodeId, window: Window) -> Option<Finding> {
+        let peers = match self.role_of(node) {
+            NodeRole::RingNode(_) | NodeRole::Broker(_) => self.group_of(node),
+            NodeRole::Mysql { .. } => {
+                let database = self.database_of(node)?;
+                let waits =
+                    database.has_raft() || database.replication_in_effect() != ReplicationMode::Asynchronous;
+                if waits { self.group_of(node) } else { Vec::new() }
+            }
+            _ => {
+                let design = &self.view.blueprint.design;
+                let logs = design
+                    .called_by(self.view.part_of(node))
+                    .filter(|wire| design.kind_of(wire.to) == Kind::EventLog);
+                logs.flat_map(|wire| self.view.nodes_of(wire.to)).collect()
+            }
+        };
+        let mut hits = peers
+            .iter()
+            .filter(|peer| **peer != node)
+            .filter_map(|peer| self.hit_on_call(node, *peer, window));
+        let hit = hits.next().or_else(|| self.hit_on_election_timers(&peers, window));
+        hit.map(|hit| self.unmasked(hit, node, window)).or_else(|| {
+            let (full, since) =
+                peers.iter().find_map(|peer| Some((*peer, self.history.saturated_since(*peer, window)?)))?;
+            Some(self.overload(full, Trouble::Full, since, window))
+        })
+    }
+
+    /// Explains a wait at a server for locks that will not be released soon.
+    fn by_locks(&self, node: NodeId, window: Window) -> Option<Finding> {
+        self.view.server(node)?;
+        let is_in_doubt = self.view.node(node).in_doubt_since().is_some_and(|since| since < window.from);
+        match stuck_locks(self.view) {
+            Some(StuckLocks::DeadlockAcrossShards) => {
+                Some(Finding::new(Mechanism::DistributedDeadlock, node, Trouble::Conflicts))
+            }
+            idle if idle.is_some() || is_in_doubt => {
+                let part = self.view.part_of(node);
+                let callers = self.view.blueprint.design.callers_of(part).chain([part]);
+                let holders = Vec::from_iter(callers.flat_map(|caller| self.view.nodes_of(caller)));
+                let hit = self.suspect(&holders, window, LONG_AFTERMATH);
+                Some(
+                    Finding::new(Mechanism::AbandonedLocks, node, Trouble::HotRow)
+                        .by(hit.map(|hit| hit.fault)),
+                )
+            }
+            _ => None,
+        }
+    }
+
+    /// Explains a failure at a node that had no trouble at the time: by a fault just before, or by the node itself.
+    fn by_aftermath(&self, end: Visit, key: KeyId) -> Finding {
+        let Visit { caller, node, window, error, .. } = end;
+        let near = [
+            self.needed_in(self.view.part_of(node), Some(key), window),
+            self.nodes_behind(node, Some(key), window),
+        ];
+        // Requests that failed here before a fault began do not need it.
+        let is_new = |hit: &Hit| {
+            let began = self.faults[hit.fault].began;
+            !self.causes.iter().any(|cause| {
+                let is_here = cause.effect == Effect::Failures && cause.nodes.contains(&node);
+                is_here && cause.fault.is_none() && cause.first < began && cause.last + AFTERMATH >= began
+            })
+        };
+        let recent = window.earlier_by(AFTERMATH);
+        if let Some(hit) = self.hit_on_call(caller, node, recent).filter(is_new) {
+            return self.unmasked(hit, caller, recent);
+        }
+        let of_clocks = || self.hit_on_election_timers(&near.concat(), window);
+        if let Some(hit) = self.suspect(&near.concat(), window, AFTERMATH).or_else(of_clocks).filter(is_new) {
+            return self.unmasked(hit, if hit.node == node { caller } else { node }, recent);
+        }
+        let trouble = match error {
+            Some(Error::RowLocked) => Trouble::HotRow,
+            Some(Error::PoolTimedOut | Error::TooManyConnections) => Trouble::NoRoom,
+            Some(Error::Overloaded) if self.view.node(node).refusal(self.view.now()).is_some() => {
+                Trouble::NoRoom
+            }
+            Some(Error::Overloaded) => Trouble::Full,
+            Some(error @ (Error::ConnectionRefused | Error::ConnectionReset | Error::ClientBusy)) => {
+                return Finding::new(Mechanism::Refusal(error), node, Trouble::Refuses(error))
+                    .by(self.load_in(recent));
+            }
+            _ if self.load_in(recent).is_some() => Trouble::Full,
+            _ => return Finding::new(Mechanism::ShortTimeout, node, Trouble::TooSlow),
+        };
+        self.overload(node, trouble, window.from, window)
+    }
+}
+
+/// Returns the nodes of a critical path between the client and its end.
+fn between(path: &[Visit]) -> Vec<NodeId> {
+    path[..path.len() - 1].iter().skip(1).map(|visit| visit.node).collect()
+}

@@ -1,0 +1,55 @@
+//! What is wrong with a node at the moment, whether or not a request has suffered from it.
+
+use crate::building::view::ClusterView;
+use crate::measuring::trouble::Trouble;
+use faultline_describe::status::Obstacle;
+use faultline_engine::NodeId;
+
+/// Returns why a node cannot answer any caller, or `None` if it can answer.
+pub(crate) fn outage_of(view: ClusterView, node: NodeId) -> Option<Trouble> {
+    let body = view.world.body(node);
+    let is_recovering = || view.server(node).is_some_and(|server| server.is_recovering);
+    Some(match () {
+        () if body.is_machine_dead() => Trouble::Dead,
+        () if body.is_down() && !body.is_starting() => Trouble::Killed,
+        () if body.is_paused() => Trouble::Paused,
+        () if !view.could_answer(node) || is_recovering() => Trouble::Starting,
+        () => return None,
+    })
+}
+
+/// Returns why a running node refuses requests immediately, or `None` if it does not.
+pub(crate) fn refusals_of(view: ClusterView, node: NodeId) -> Option<Trouble> {
+    view.node(node).refusal(view.now()).map(trouble_of)
+}
+
+/// Whether a network cut separates a node from a caller or a peer.
+pub(crate) fn is_cut_off(view: ClusterView, node: NodeId) -> bool {
+    // Users ask the nearest region, and do not need the others.
+    let has_regions = view.blueprint.design.regions.len() > 1;
+    let is_needed =
+        |peer: NodeId| talks_to(view, peer, node) && !(has_regions && view.node(peer).profile().is_client);
+    let mut cuts =
+        view.world.active_faults().iter().map(|fault| &fault.kind).filter(|kind| kind.is_on_links());
+    cuts.any(|kind| {
+        let is_parted = |peer: &NodeId| *peer != node && (kind.cuts(*peer, node) || kind.cuts(node, *peer));
+        view.world.node_ids().filter(is_parted).any(is_needed)
+    })
+}
+
+/// Whether `peer` calls `node`, or is another node of a part whose nodes exchange messages.
+pub(super) fn talks_to(view: ClusterView, peer: NodeId, node: NodeId) -> bool {
+    let (own, other) = (view.part_of(node), view.part_of(peer));
+    own == other && view.node(node).profile().has_peers
+        || view.blueprint.design.callers_of(own).any(|part| part == other)
+}
+
+pub(super) fn trouble_of(obstacle: Obstacle) -> Trouble {
+    match obstacle {
+        Obstacle::Errors => Trouble::Errors,
+        Obstacle::Restoring => Trouble::Restoring,
+        Obstacle::TableLock => Trouble::TableLock,
+        Obstacle::HotRow => Trouble::HotRow,
+        Obstacle::Shedding | Obstacle::ConnectionLimit | Obstacle::PoolExhausted => Trouble::NoRoom,
+    }
+}

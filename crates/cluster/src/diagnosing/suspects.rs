@@ -1,0 +1,253 @@
+//! Finds the fault that has touched a node, or one of the nodes that it depends on.
+
+use super::Diagnosis;
+use super::call_tree::Window;
+use super::status::talks_to;
+use crate::measuring::injected::InjectedFault;
+use crate::measuring::trouble::Trouble;
+use faultline_describe::status::Need;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::names::NodeRole;
+use faultline_scenario::schema::SqlSection;
+use faultline_workload::operation::KeyId;
+
+/// How long after its end a fault can still explain a backlog, a stale connection or a restart.
+pub(super) const AFTERMATH: SimDuration = SimDuration::from_ms(5_000);
+/// The same for states that outlast a fault by a timer, such as an ejection, an open breaker or a cold cache.
+pub(super) const LONG_AFTERMATH: SimDuration = SimDuration::from_ms(120_000);
+
+/// A fault, and what it does to one node.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Hit {
+    pub fault: usize,
+    pub node: NodeId,
+    /// `None` for a command, errors or a wrong clock.
+    pub trouble: Option<Trouble>,
+}
+
+impl Window {
+    pub fn earlier_by(self, span: SimDuration) -> Window {
+        Window { from: SimTime(self.from.0.saturating_sub(span.0)), ..self }
+    }
+}
+
+impl<'a> Diagnosis<'a> {
+    /// Returns the faults that lasted at some time within a window, the latest first.
+    pub(super) fn faults_in(
+        &self,
+        window: Window,
+    ) -> impl Iterator<Item = (usize, &'a InjectedFault)> + use<'a> {
+        let all = self.faults.iter().map(|fault| &**fault).enumerate().rev();
+        all.filter(move |(_, fault)| {
+            fault.began <= window.to && fault.ended.is_none_or(|end| end >= window.from)
+        })
+    }
+
+    /// Like [`faults_in`](Self::faults_in), but those that last come first, the strongest first. Mild ones come
+    /// last, and are left out beside a stronger fault that does harm.
+    fn strongest_in(&self, window: Window) -> impl Iterator<Item = (usize, &'a InjectedFault)> + use<'a> {
+        let rank = |fault: &InjectedFault| match fault.ended.is_none_or(|end| end >= window.to) {
+            _ if fault.is_mild() => -1.0 / fault.strength(),
+            true => fault.strength(),
+            false => 0.0,
+        };
+        let mut faults = Vec::from_iter(self.faults_in(window));
+        let does_harm = |(place, fault): (usize, &InjectedFault)| {
+            !fault.is_mild()
+                && (fault.is_load() || self.causes.iter().any(|cause| cause.fault == Some(place)))
+        };
+        faults.retain(|(_, fault)| {
+            !fault.is_mild() || !self.faults_in(window.earlier_by(AFTERMATH)).any(does_harm)
+        });
+        faults.sort_by(|(_, one), (_, other)| rank(other).total_cmp(&rank(one)));
+        faults.into_iter()
+    }
+
+    /// Finds the fault that stopped or slowed a node within a window. A process is stopped until it serves again.
+    pub(super) fn hit_on_node(&self, node: NodeId, window: Window) -> Option<Hit> {
+        let hit = |(fault, injected): (usize, &InjectedFault)| {
+            Some(Hit { fault, node, trouble: Some(injected.on_node(self.view, node)?) })
+        };
+        self.strongest_in(window).find_map(hit).or_else(|| {
+            let restarted = self.view.world.body(node).restarted_at();
+            let back = restarted?.max(self.history.away_until(node));
+            let stops = self.faults_in(window.earlier_by(LONG_AFTERMATH)).filter_map(hit);
+            stops
+                .filter(|_| back >= window.from)
+                .find(|hit| matches!(hit.trouble, Some(Trouble::Dead | Trouble::Killed)))
+        })
+    }
+
+    /// Finds the fault that disturbed the messages between a node and a peer within a window.
+    pub(super) fn hit_on_link(&self, node: NodeId, peer: NodeId, window: Window) -> Option<Hit> {
+        self.strongest_in(window).find_map(|(fault, injected)| {
+            Some(Hit { fault, node, trouble: Some(injected.on_link(node, peer)?) })
+        })
+    }
+
+    pub(super) fn hit_on_call(&self, caller: NodeId, node: NodeId, window: Window) -> Option<Hit> {
+        let (own, link) = (self.hit_on_node(node, window), self.hit_on_link(node, caller, window));
+        let strength = |hit: Hit| self.faults[hit.fault].strength();
+        let is_stronger = |own: &Hit| link.is_none_or(|link| strength(*own) > strength(link));
+        let hit = own.filter(|own| own.trouble != Some(Trouble::Slow) || is_stronger(own)).or(link)?;
+        // A node that is both slow and overloaded is explained by the larger factor.
+        let has_greater_load =
+            self.load_in(window).is_some_and(|load| self.faults[load].strength() > strength(hit));
+        (!has_greater_load || self.history.saturated_since(node, window).is_none()).then_some(hit)
+    }
+
+    /// Finds a fault that has touched one of `nodes` within a window. It prefers the earlier nodes. Of a fault on
+    /// links, it names the node on the smaller side.
+    pub(super) fn hit_among(&self, nodes: &[NodeId], window: Window) -> Option<Hit> {
+        let view = self.view;
+        let on_links = |(fault, injected): (usize, &InjectedFault)| {
+            let hit = |node: &NodeId| {
+                let peers = nodes.iter().copied().chain(view.world.node_ids());
+                let mut peers =
+                    peers.filter(|peer| talks_to(view, *peer, *node) || talks_to(view, *node, *peer));
+                let trouble = peers.find_map(|peer| injected.on_link(*node, peer))?;
+                Some(Hit { fault, node: *node, trouble: Some(trouble) })
+            };
+            nodes.iter().take(SUSPECTS_MAX).filter_map(hit).min_by_key(|hit| injected.side_of(view, hit.node))
+        };
+        let commanded = |(fault, injected): (usize, &InjectedFault)| {
+            let node = nodes.iter().find(|node| injected.commands(view, **node))?;
+            Some(Hit { fault, node: *node, trouble: None })
+        };
+        let on_nodes = nodes.iter().filter_map(|node| self.hit_on_node(*node, window));
+        let on_links =
+            self.strongest_in(window).filter(|(_, fault)| fault.kind.is_on_links()).filter_map(on_links);
+        let mut mild = None;
+        for hit in on_nodes.chain(on_links).chain(self.faults_in(window).filter_map(commanded)) {
+            match self.faults[hit.fault].is_mild() {
+                true => mild = mild.or(Some(hit)),
+                false => return Some(hit),
+            }
+        }
+        mild
+    }
+
+    /// Like [`hit_among`](Self::hit_among), but also accepts a fault that ended up to `aftermath` before the window,
+    /// or whose failures have gone on since.
+    pub(super) fn suspect(&self, nodes: &[NodeId], window: Window, aftermath: SimDuration) -> Option<Hit> {
+        let goes_on = |hit: &Hit| {
+            let mut own = self.causes.iter().filter(|cause| cause.fault == Some(hit.fault));
+            own.any(|cause| cause.last + self.timeout + AFTERMATH >= window.from)
+        };
+        self.hit_among(nodes, window)
+            .or_else(|| self.hit_among(nodes, window.earlier_by(aftermath.min(AFTERMATH))))
+            .or_else(|| self.hit_among(nodes, window.earlier_by(aftermath)))
+            .or_else(|| self.hit_among(nodes, Window { from: SimTime::ZERO, ..window }).filter(goes_on))
+    }
+
+    /// Finds a fault that has changed the clock of one of `nodes` within a window. It prefers the earlier nodes.
+    pub(super) fn hit_on_clocks(&self, nodes: &[NodeId], window: Window) -> Option<Hit> {
+        nodes.iter().find_map(|node| {
+            let (fault, _) = self.faults_in(window).find(|(_, fault)| fault.changes_clock_of(*node))?;
+            Some(Hit { fault, node: *node, trouble: None })
+        })
+    }
+
+    /// Finds a fault that has recently changed the speed of the clock of a broker or a Raft server among `nodes`.
+    pub(super) fn hit_on_election_timers(&self, nodes: &[NodeId], window: Window) -> Option<Hit> {
+        let votes = |node: &NodeId| {
+            matches!(self.role_of(*node), NodeRole::Broker(_))
+                || self.view.blueprint.directory.is_raft_server(*node)
+        };
+        let mut drifts = self
+            .faults_in(window.earlier_by(AFTERMATH))
+            .filter(|(_, fault)| matches!(fault.spec, FaultSpec::ClockDrift { .. }));
+        drifts.find_map(|(fault, drift)| {
+            let node = nodes.iter().copied().filter(votes).find(|node| drift.changes_clock_of(*node))?;
+            Some(Hit { fault, node, trouble: None })
+        })
+    }
+
+    /// Finds an operation, such as a split or a join, that was under way in a part within a window.
+    pub(super) fn operation_in(&self, part: usize, window: Window) -> Option<Hit> {
+        let mut operations = self.faults_in(window).filter(|(_, fault)| fault.is_operation());
+        operations.find_map(|(fault, injected)| {
+            let node = self.view.nodes_of(part).find(|node| injected.commands(self.view, *node))?;
+            Some(Hit { fault, node, trouble: None })
+        })
+    }
+
+    /// Returns the load spike or hot key within a window.
+    pub(super) fn load_in(&self, window: Window) -> Option<usize> {
+        self.strongest_in(window).find(|(_, fault)| fault.is_load()).map(|(fault, _)| fault)
+    }
+
+    pub(super) fn role_of(&self, node: NodeId) -> NodeRole {
+        self.view.blueprint.directory.seats[node.index()].post
+    }
+
+    pub(super) fn kind_of(&self, node: NodeId) -> Kind {
+        self.view.blueprint.design.kind_of(self.view.part_of(node))
+    }
+
+    pub(super) fn database_of(&self, node: NodeId) -> Option<&'a SqlSection> {
+        let part = self.view.part_of(node);
+        self.view.blueprint.design.databases().find(|(own, _)| *own == part).map(|(_, database)| database)
+    }
+
+    /// Returns the nodes of a node's part that have its role and shard, including itself.
+    pub(super) fn group_of(&self, node: NodeId) -> Vec<NodeId> {
+        let place = |node: NodeId| {
+            let seat = self.view.blueprint.directory.seats[node.index()];
+            (seat.role(), seat.post.numbers().0)
+        };
+        self.view.nodes_of(self.view.part_of(node)).filter(|other| place(*other) == place(node)).collect()
+    }
+
+    /// Whether a server is a primary, or was one when a fault began that lasted within a window.
+    pub(super) fn was_primary(&self, node: NodeId, window: Window) -> bool {
+        let mut faults = self.faults_in(window.earlier_by(LONG_AFTERMATH));
+        self.view.is_primary(node) || faults.any(|(_, fault)| fault.primaries.contains(&node))
+    }
+
+    /// Returns the nodes of a part that a request for a row can need: its primaries, then its other servers, and then
+    /// the rest.
+    pub(super) fn needed_in(&self, part: usize, key: Option<KeyId>, window: Window) -> Vec<NodeId> {
+        let blueprint = self.view.blueprint;
+        let key = key.filter(|key| blueprint.records.stores(part, *key));
+        let map = blueprint.maps[part].as_ref().and_then(|_| self.view.part(part).shard_map());
+        let shard =
+            map.zip(key).map(|(map, key)| map.shard_of(map.sharding.point(&blueprint.traffic.keys, key)));
+        let is_needed = |node: &NodeId| {
+            let role = self.role_of(*node);
+            let is_elsewhere =
+                role.numbers().0.zip(shard).is_some_and(|(own, shard)| own as usize != shard + 1);
+            !is_elsewhere && !matches!(role, NodeRole::BackupStore | NodeRole::Connector)
+        };
+        let mut nodes = Vec::from_iter(self.view.nodes_of(part).filter(is_needed));
+        nodes
+            .sort_by_cached_key(|node| (!self.was_primary(*node, window), self.view.server(*node).is_none()));
+        nodes
+    }
+
+    /// Returns the parts that a part calls while a request waits, directly or through others, the nearest first.
+    pub(super) fn parts_behind(&self, part: usize) -> Vec<usize> {
+        let design = &self.view.blueprint.design;
+        let (mut parts, mut next) = (vec![part], 0);
+        while let Some(caller) = parts.get(next).copied() {
+            // A database's wires carry its changes later.
+            for wire in design.called_by(caller).filter(|_| design.kind_of(caller) != Kind::Database) {
+                parts.extend((!parts.contains(&wire.to)).then_some(wire.to));
+            }
+            next += 1;
+        }
+        parts.split_off(1)
+    }
+
+    /// Returns the nodes behind a node that its calls can wait for.
+    pub(super) fn nodes_behind(&self, node: NodeId, key: Option<KeyId>, window: Window) -> Vec<NodeId> {
+        let parts = self.parts_behind(self.view.part_of(node)).into_iter();
+        let is_asked = |node: &NodeId| self.view.node(*node).profile().need != Need::Never;
+        parts.flat_map(|part| self.needed_in(part, key, window)).filter(is_asked).collect()
+    }
+}
+
+/// Maximum number of nodes whose links are examined for one request.
+const SUSPECTS_MAX: usize = 64;

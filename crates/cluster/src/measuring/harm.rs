@@ -1,0 +1,171 @@
+//! Collects what users suffer and what the system does about it, until the diagnosis reads it.
+
+use super::injected::InjectedFault;
+use super::view_counts::ViewFinding;
+use super::watcher::Notable;
+use crate::message::Output;
+use faultline_engine::random::mix;
+use faultline_engine::{NodeId, SimDuration, SimTime};
+use faultline_event_log::message::LogEvent;
+use faultline_front::message::FrontEvent;
+use faultline_ring::event::RingEvent;
+use faultline_service::message::ServiceEvent;
+use faultline_sql::event::SqlEvent;
+use faultline_workload::client_event::Completed;
+use std::rc::Rc;
+
+/// Number of failed requests, and of stale reads, that are traced in one interval.
+const SAMPLES: usize = 8;
+/// Maximum number of recoveries that are kept.
+const RECOVERIES_MAX: usize = 1_024;
+/// A recovery that repeats within this time, as when each peer finds a node dead, is kept once.
+const REPEATED_WITHIN: SimDuration = SimDuration::from_ms(5_000);
+
+/// A request that has ended.
+#[derive(Clone, Copy)]
+pub(crate) struct Sample {
+    pub client: NodeId,
+    pub done: Completed,
+    pub at: SimTime,
+    /// For a stale read: when the write that it missed was sent, and for how long that had been acknowledged.
+    pub missed: Option<(SimTime, SimDuration)>,
+}
+
+/// Returns a request's place in the order in which requests are sampled. It does not depend on the outcome, so the
+/// hops of the first requests in this order can be kept while they are open.
+pub(crate) fn sampling_rank(request: &Completed) -> u64 {
+    mix(request.invoked.0)
+}
+
+/// A uniform sample of requests.
+#[derive(Clone, Default)]
+pub(crate) struct Samples(pub Vec<Sample>);
+
+impl Samples {
+    #[cold]
+    pub(super) fn offer(&mut self, sample: Sample) {
+        let place = self.0.partition_point(|other| sampling_rank(&other.done) <= sampling_rank(&sample.done));
+        if place < SAMPLES {
+            self.0.insert(place, sample);
+            self.0.truncate(SAMPLES);
+        }
+    }
+}
+
+/// What a system does by itself to get round a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Reaction {
+    /// The node became a primary or a leader.
+    Promotion,
+    /// A failure detector declared the node dead.
+    Conviction,
+    /// A load balancer took the node out of rotation.
+    Ejection,
+    /// The node, a primary, stopped waiting for its replicas.
+    Degradation,
+    /// The node, an autoscaler, added or replaced a process.
+    Scaling,
+    /// The node's consumer group gave its partitions to other workers.
+    Rebalance,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Recovery {
+    pub at: SimTime,
+    pub node: NodeId,
+    pub reaction: Reaction,
+}
+
+/// A kind of wrong data, other than lost writes and stale reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum WrongData {
+    Anomalies,
+    TotalChanged,
+    RepeatedRequests,
+    CopyLacks,
+    CopyRepeats,
+    CopyOrphans,
+    /// Found only at the end of a run.
+    CopyDiffers,
+    Conflicts,
+    ViewsLost,
+    ViewsTwice,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Harm {
+    pub faults: Vec<Rc<InjectedFault>>,
+    pub recoveries: Vec<Recovery>,
+    /// When each kind of wrong data was first found since each fault began, and in which part.
+    pub wrong_data: Vec<(WrongData, SimTime, Option<usize>)>,
+    /// The samples of the current interval.
+    pub failed: Samples,
+    pub stale: Samples,
+    pub slowest: Option<Sample>,
+}
+
+impl Harm {
+    #[inline]
+    pub(super) fn request_ended(&mut self, client: NodeId, done: &Completed, at: SimTime) {
+        let sample = || Sample { client, done: *done, at, missed: None };
+        if done.outcome.is_failure() {
+            self.failed.offer(sample());
+        } else if !self.faults.is_empty()
+            && self
+                .slowest
+                .as_ref()
+                .is_none_or(|other| at.since(done.invoked) > other.at.since(other.done.invoked))
+        {
+            self.slowest = Some(sample());
+        }
+    }
+
+    /// Notes an output if it is a recovery.
+    pub(super) fn hear(&mut self, at: SimTime, output: &Output) {
+        let (node, reaction) = match *output {
+            Output::Sql(SqlEvent::Promoted { node, .. })
+            | Output::Front(FrontEvent::Promoted { node })
+            | Output::Service(ServiceEvent::Log(LogEvent::Leads { node, .. })) => (node, Reaction::Promotion),
+            Output::Ring(RingEvent::Convicted { peer, .. }) => (peer, Reaction::Conviction),
+            Output::Front(FrontEvent::Out { backend, .. }) => (backend, Reaction::Ejection),
+            Output::Sql(SqlEvent::Degraded { node, .. }) => (node, Reaction::Degradation),
+            Output::Front(FrontEvent::Scales { autoscaler, from, to }) if to > from => {
+                (autoscaler, Reaction::Scaling)
+            }
+            Output::Front(FrontEvent::Replaces { autoscaler, .. }) => (autoscaler, Reaction::Scaling),
+            Output::Service(ServiceEvent::Log(LogEvent::MemberLost { node })) => (node, Reaction::Rebalance),
+            _ => return,
+        };
+        let mut recent =
+            self.recoveries.iter().rev().take_while(|other| at.since(other.at) < REPEATED_WITHIN);
+        let is_repeated = reaction != Reaction::Promotion
+            && recent.any(|other| (other.node, other.reaction) == (node, reaction));
+        if !is_repeated && self.recoveries.len() < RECOVERIES_MAX {
+            self.recoveries.push(Recovery { at, node, reaction });
+        }
+    }
+
+    /// Notes an event if it is the first of a kind of wrong data since the last fault began.
+    pub(super) fn notice(&mut self, at: SimTime, part: Option<usize>, notable: &Notable) {
+        let kind = match notable {
+            Notable::Anomalies(_) | Notable::Negative { .. } => WrongData::Anomalies,
+            Notable::TotalChanged { .. } => WrongData::TotalChanged,
+            Notable::EffectsRepeated { .. } => WrongData::RepeatedRequests,
+            Notable::CopyLacks { .. } => WrongData::CopyLacks,
+            Notable::CopyRepeats { .. } => WrongData::CopyRepeats,
+            Notable::CopyOrphans { .. } => WrongData::CopyOrphans,
+            Notable::Conflicts { .. } => WrongData::Conflicts,
+            Notable::Views(ViewFinding::Lost(1..)) => WrongData::ViewsLost,
+            Notable::Views(ViewFinding::CountedTwice(1..)) => WrongData::ViewsTwice,
+            _ => return,
+        };
+        let since = self.faults.last().map_or(SimTime::ZERO, |fault| fault.began);
+        if self.wrong_data.iter().all(|(known, found, own)| (*known, *own) != (kind, part) || *found < since)
+        {
+            self.wrong_data.push((kind, at, part));
+        }
+    }
+}

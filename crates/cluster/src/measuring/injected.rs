@@ -1,0 +1,162 @@
+//! The faults that have been injected into a cluster, and what each of them touches.
+
+use super::trouble::Trouble;
+use crate::building::view::ClusterView;
+use crate::message::Control;
+use faultline_engine::fault::{GROUP_NONE, Reach};
+use faultline_engine::{FaultId, FaultKind, NodeId, SimTime};
+use faultline_scenario::fault::FaultSpec;
+
+/// A fault of less [strength](InjectedFault::strength) is blamed only if no other can be.
+const MILD: f64 = 1.5;
+/// The latency with which a delay is compared if no request was answered before it, in ms.
+const USUAL_MS: f64 = 5.0;
+/// The time that a lost message costs on a connection, in ms.
+const RETRANSMISSION_MS: f64 = 200.0;
+/// The number of equally busy nodes that a hot row's owner is assumed to be among.
+const OWNERS: f64 = 10.0;
+
+/// A fault that has begun.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct InjectedFault {
+    pub spec: FaultSpec,
+    pub began: SimTime,
+    /// When the fault was lifted, or its operation ended. `None` while it lasts.
+    pub ended: Option<SimTime>,
+    /// The p99 latency of the second before the fault, in ms. Zero if no request was answered in it.
+    pub p99_before_ms: f64,
+    pub(crate) id: FaultId,
+    pub(crate) kind: FaultKind<Control>,
+    /// The servers that believed to be primaries when the fault began.
+    pub(crate) primaries: Vec<NodeId>,
+}
+
+impl InjectedFault {
+    /// Describes a fault that is about to begin. Its caller sets the id.
+    pub(super) fn new(view: ClusterView, spec: &FaultSpec, p99_before_ms: f64) -> InjectedFault {
+        InjectedFault {
+            spec: spec.clone(),
+            began: view.now(),
+            ended: None,
+            p99_before_ms,
+            id: FaultId(0),
+            kind: view.blueprint.directory.resolve(spec),
+            primaries: view.world.node_ids().filter(|node| view.is_primary(*node)).collect(),
+        }
+    }
+
+    /// Whether the fault is an operator's procedure, which ends by itself, and so at another time in each design.
+    pub fn is_operation(&self) -> bool {
+        self.spec.operation().is_some()
+            || matches!(self.spec.without_database(), FaultSpec::Switchover { .. })
+    }
+
+    /// Whether the design has none of the nodes that the fault is aimed at.
+    pub fn has_no_target(&self) -> bool {
+        match self.kind.reach() {
+            Reach::Nodes(nodes) => nodes.is_empty(),
+            Reach::Way { from, to } => from.is_empty() || to.is_empty(),
+            Reach::Groups(_) => false,
+        }
+    }
+
+    /// Whether the fault adds to the users' load, or concentrates it.
+    pub(crate) fn is_load(&self) -> bool {
+        matches!(self.spec, FaultSpec::LoadSpike { .. } | FaultSpec::HotKey { .. }) && self.strength() > 1.0
+    }
+
+    /// Returns roughly the factor by which the fault multiplies a node's work or a request's time. It only ranks the
+    /// faults that are on the same path.
+    pub(crate) fn strength(&self) -> f64 {
+        let usual_ms = if self.p99_before_ms > 0.0 { self.p99_before_ms } else { USUAL_MS };
+        match &self.spec {
+            FaultSpec::SlowMachine { factor, .. }
+            | FaultSpec::SlowDisk { factor, .. }
+            | FaultSpec::LoadSpike { factor } => *factor,
+            FaultSpec::HotKey { share } => 1.0 + share * OWNERS,
+            FaultSpec::Delay { extra, .. } => extra.mean_ms().map_or(f64::MAX, |ms| 1.0 + ms / usual_ms),
+            FaultSpec::Loss { probability, .. } => 1.0 + probability * RETRANSMISSION_MS / usual_ms,
+            // A pause adds nothing to a crash.
+            FaultSpec::Pause { .. } => f64::MAX,
+            _ => f64::INFINITY,
+        }
+    }
+
+    pub(crate) fn is_mild(&self) -> bool {
+        self.strength() < MILD
+    }
+
+    /// Returns how the fault stops or slows a node.
+    pub(crate) fn on_node(&self, view: ClusterView, node: NodeId) -> Option<Trouble> {
+        let uses_disk = || view.world.body(node).disk().request_count() > 0;
+        Some(match &self.kind {
+            FaultKind::Crash { nodes, .. } if nodes.contains(node) => Trouble::Dead,
+            FaultKind::Kill { nodes } if nodes.contains(node) => Trouble::Killed,
+            FaultKind::Pause { nodes } if nodes.contains(node) => Trouble::Paused,
+            FaultKind::SlowMachine { nodes, factor } if nodes.contains(node) && *factor > 1.0 => {
+                Trouble::Slow
+            }
+            FaultKind::SlowDisk { nodes, factor } if nodes.contains(node) && *factor > 1.0 && uses_disk() => {
+                Trouble::Slow
+            }
+            _ => return None,
+        })
+    }
+
+    /// Returns how the fault disturbs the messages between a node and a peer, in either direction.
+    pub(crate) fn on_link(&self, node: NodeId, peer: NodeId) -> Option<Trouble> {
+        match () {
+            () if node == peer || self.strength() <= 1.0 => None,
+            () if self.kind.cuts(node, peer) || self.kind.cuts(peer, node) => {
+                Some(Trouble::CutOff { from: peer })
+            }
+            () if self.kind.hinders(node, peer) || self.kind.hinders(peer, node) => {
+                Some(Trouble::BadLink { to: peer })
+            }
+            () => None,
+        }
+    }
+
+    pub(crate) fn changes_clock_of(&self, node: NodeId) -> bool {
+        matches!(&self.kind, FaultKind::ClockSkew { nodes, .. } | FaultKind::ClockDrift { nodes, .. } if nodes.contains(node))
+    }
+
+    /// Whether the fault makes a node answer with errors, or is a command to it.
+    pub(crate) fn commands(&self, view: ClusterView, node: NodeId) -> bool {
+        match (self.spec.without_database(), &self.kind) {
+            // These are announced to other nodes as well.
+            (FaultSpec::Promote { node: name } | FaultSpec::RemoveVoter { node: name }, _) => {
+                view.blueprint.directory.find(name) == Some(node)
+            }
+            (FaultSpec::LoadSpike { .. } | FaultSpec::HotKey { .. }, _) => false,
+            (_, FaultKind::Control { nodes, .. }) => nodes.contains(node),
+            _ => false,
+        }
+    }
+
+    /// Returns the number of servers on a node's side of a fault on links.
+    pub(crate) fn side_of(&self, view: ClusterView, node: NodeId) -> usize {
+        let is_beside = |other: &NodeId| match self.kind.reach() {
+            Reach::Groups(group_of) => {
+                [group_of[node.index()], GROUP_NONE].contains(&group_of[other.index()])
+            }
+            Reach::Way { from, to } => {
+                (from.contains(node), to.contains(node)) == (from.contains(*other), to.contains(*other))
+            }
+            Reach::Nodes(_) => true,
+        };
+        let beside =
+            view.world.node_ids().filter(is_beside).filter(|other| !view.node(*other).profile().is_client);
+        // In a Raft shard, only the voters count.
+        let Some((servers, raft)) = view.server(node).and_then(|server| Some((server.servers, server.raft?)))
+        else {
+            return beside.count();
+        };
+        beside
+            .filter(|other| {
+                servers.iter().position(|own| own == other).is_some_and(|place| raft.voters.contains(place))
+            })
+            .count()
+    }
+}

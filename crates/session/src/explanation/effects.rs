@@ -1,0 +1,168 @@
+//! Describes what users suffered. The numbers are those of the design's figures.
+
+use super::names::Names;
+use super::{Suffered, seconds};
+use crate::answers::{milliseconds, percent};
+use crate::copy_figures::CopyFigures;
+use crate::frame::Figures;
+use faultline_cluster::causes::{Cause, Effect, Mechanism, WrongData};
+use faultline_cluster::run::ClusterRun;
+use faultline_measure::written::whole;
+use faultline_texts::text;
+
+pub(super) fn name(effect: Effect) -> &'static str {
+    match effect {
+        Effect::LostWrites => "lost_writes",
+        Effect::WrongData => "wrong_data",
+        Effect::StaleReads => "stale_reads",
+        Effect::Failures => "failures",
+        Effect::Slowness => "slowness",
+        _ => "backlog",
+    }
+}
+
+/// Returns the cause of each kind of wrong data that the figures show, with a sentence on its extent.
+pub(super) fn wrong_data(run: &ClusterRun, figures: &Figures) -> Vec<(Cause, String)> {
+    let mut found: Vec<(WrongData, u64, String)> = Vec::new();
+    if let Some(views) = &figures.views {
+        let (lost, maybe, twice) = (views.lost, views.maybe_lost, views.counted_twice);
+        let of_lost = (lost > 0).then(|| text!("explanation.effect.lost-views", views = whole(lost)));
+        let of_maybe =
+            (maybe > 0).then(|| text!("ending.views-maybe-lost", views = whole(maybe), are_more = lost > 0));
+        let sentences = Vec::from_iter(of_lost.into_iter().chain(of_maybe));
+        found.extend((!sentences.is_empty()).then(|| (WrongData::ViewsLost, lost, sentences.join(" "))));
+        found.extend((twice > 0).then(|| {
+            (WrongData::ViewsTwice, twice, text!("explanation.effect.twice", views = whole(twice)))
+        }));
+    }
+    if let Some((transactions, (_, sentence, _))) =
+        figures.transactions.and_then(|all| Some((all, all.wrong()?)))
+    {
+        let (kind, count) = match (transactions.total_change.unwrap_or(0), transactions.repeated_effects) {
+            (change @ (..0 | 1..), _) if transactions.anomalies == 0 => {
+                (WrongData::TotalChanged, change.unsigned_abs())
+            }
+            (0, repeated @ 1..) => (WrongData::RepeatedRequests, repeated),
+            _ => (WrongData::Anomalies, transactions.anomalies),
+        };
+        found.push((kind, count, sentence));
+    }
+    if let Some(copies) = figures.copies {
+        let CopyFigures { repeated, conflicts, orphaned, missing, diverged_rows, .. } = copies;
+        let kinds = [
+            (WrongData::CopyRepeats, repeated),
+            (WrongData::Conflicts, conflicts),
+            (WrongData::CopyOrphans, orphaned),
+            (WrongData::CopyLacks, missing),
+            (WrongData::CopyDiffers, diverged_rows),
+        ];
+        let kinds = kinds.into_iter().filter(|(_, count)| *count > 0);
+        found.extend(
+            kinds.zip(copies.all_wrong()).map(|((kind, count), (_, sentence, _))| (kind, count, sentence)),
+        );
+    }
+    let mut all = Vec::new();
+    for (kind, count, mut sentence) in found {
+        let causes = run.causes_of_wrong_data(kind);
+        sentence += if causes.len() > 1 { text!("explanation.effect.whole-run") } else { "" };
+        for mut cause in causes {
+            cause.count = count;
+            all.push((cause, sentence.clone()));
+        }
+    }
+    all
+}
+
+/// Describes the effects of `own` causes, which are sorted by effect. `all` has the causes of the whole run.
+pub(super) fn describe(
+    names: &Names,
+    own: &[&Cause],
+    all: &[Cause],
+    wrong: &[(Cause, String)],
+) -> Vec<Suffered> {
+    let is_counted = |cause: &Cause| !matches!(cause.mechanism, Mechanism::Wrong(_));
+    let of_effect = |causes: &[&Cause]| {
+        let effect = causes[0].effect;
+        let count: u64 = causes.iter().map(|cause| cause.count).sum();
+        let worst = causes.iter().max_by(|one, other| one.peak.total_cmp(&other.peak))?;
+        let total: u64 = all
+            .iter()
+            .filter(|cause| cause.effect == effect && is_counted(cause))
+            .map(|cause| cause.count)
+            .sum();
+        let in_all = if count < total {
+            text!("explanation.effect.in-all", total = whole(total))
+        } else {
+            String::new()
+        };
+        let (count, sentence) = match effect {
+            _ if !is_counted(causes[0]) => (
+                Some(causes[0].count),
+                wrong.iter().find(|(cause, _)| cause.mechanism == causes[0].mechanism)?.1.clone(),
+            ),
+            Effect::LostWrites => {
+                (Some(count), text!("explanation.effect.lost", count = whole(count), in_all))
+            }
+            Effect::StaleReads => (
+                Some(count),
+                text!("explanation.effect.old", count = whole(count), in_all, age = milliseconds(worst.peak)),
+            ),
+            Effect::Failures => (Some(count), failures(names.run, causes, count, &in_all)),
+            // The requests that just escape an outage are slow too.
+            Effect::Slowness
+                if !worst.root.trouble.is_of_load()
+                    && own.iter().any(|cause| cause.effect == Effect::Failures) =>
+            {
+                return None;
+            }
+            Effect::Slowness => {
+                let before = names
+                    .run
+                    .injected_faults()
+                    .iter()
+                    .map(|fault| fault.p99_before_ms)
+                    .find(|ms| *ms > 0.0)?;
+                (
+                    None,
+                    text!(
+                        "explanation.effect.slow",
+                        before = milliseconds(before),
+                        worst = milliseconds(worst.peak)
+                    ),
+                )
+            }
+            _ => {
+                let (channel, count) = (names.part(names.run.part_of(worst.peer?)), whole(worst.peak as u64));
+                (Some(worst.peak as u64), text!("explanation.effect.backlog", count, channel))
+            }
+        };
+        Some(Suffered { effect: name(effect).to_string(), count, sentence })
+    };
+    own.chunk_by(|one, other| {
+        one.effect == other.effect
+            && (is_counted(one) && is_counted(other) || one.mechanism == other.mechanism)
+    })
+    .filter_map(of_effect)
+    .collect()
+}
+
+/// Describes failed requests by their number, and by their share of the requests that ended in the same time.
+fn failures(run: &ClusterRun, causes: &[&Cause], count: u64, in_all: &str) -> String {
+    let first = causes.iter().map(|cause| cause.first).min().unwrap_or_default();
+    let last = causes.iter().map(|cause| cause.last).max().unwrap_or_default();
+    let (begin, end, failed) = (seconds(first), seconds(last), whole(count));
+    let bucket = |at: faultline_engine::SimTime| (at.0.saturating_sub(1) / run.bucket().0) as usize;
+    let buckets = run.buckets().iter().take(bucket(last) + 1).skip(bucket(first));
+    let ended: u64 = buckets.map(|bucket| bucket.counts.ok + bucket.counts.errors()).sum();
+    match begin == end {
+        true => text!("explanation.effect.failed-at", failed, in_all, begin),
+        // The share means little if a bucket is much longer than the outage.
+        false if last.since(first) < run.bucket() => {
+            text!("explanation.effect.failed-from", failed, in_all, begin, end)
+        }
+        false => {
+            let share = percent(count as f64 / ended.max(count) as f64);
+            text!("explanation.effect.failed", failed, in_all, share, begin, end)
+        }
+    }
+}

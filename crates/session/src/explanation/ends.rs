@@ -1,0 +1,138 @@
+//! Describes what stopped the harm.
+
+use super::names::Names;
+use super::{MINOR, faults, seconds};
+use faultline_cluster::causes::{Cause, Effect, End, InjectedFault, Mechanism, Reaction, Recovery};
+use faultline_engine::{SimDuration, SimTime};
+use faultline_scenario::fault::FaultSpec;
+use faultline_texts::text;
+use std::rc::Rc;
+
+/// Harm that outlasts its fault by less than this ends with it.
+const WITH_THE_FAULT: SimDuration = SimDuration::from_ms(500);
+/// The same for a recovery. The requests that were sent before it still fail.
+const WITH_THE_RECOVERY: SimDuration = SimDuration::from_ms(1_500);
+/// Harm that was seen this shortly before the end of a run has lasted until then.
+const AT_THE_END: SimDuration = SimDuration::from_ms(300);
+
+/// Describes the end of the most visible effect in full, and says when stale reads and a backlog ended.
+pub(super) fn describe(names: &Names, causes: &[&Cause], is_over: bool) -> String {
+    let has_fault = causes.iter().any(|cause| cause.fault.is_some());
+    let mut sentences = Vec::new();
+    for effect in [Effect::Failures, Effect::StaleReads, Effect::Backlog, Effect::Slowness] {
+        let mut own = Vec::from_iter(causes.iter().copied().filter(|cause| cause.effect == effect));
+        let (last, total) =
+            (own.iter().map(|cause| cause.last).max(), own.iter().map(|cause| cause.count).sum::<u64>());
+        // A minor cause that stops early says nothing about the end.
+        own.retain(|cause| cause.count as f64 >= MINOR * total as f64 || Some(cause.last) == last);
+        let (Some(end), Some(last)) = (names.run.end_of(&own), last) else { continue };
+        let (at, lasts) = (seconds(last), matches!(end, End::Lasts { .. }));
+        let harm = match effect {
+            Effect::Failures => text!("explanation.end.of-failures"),
+            Effect::StaleReads => text!("explanation.end.of-old-reads"),
+            Effect::Backlog => text!("explanation.end.of-backlog"),
+            _ => text!("explanation.end.of-slowness"),
+        };
+        let injected = names.run.injected_faults();
+        let blamed = Vec::from_iter(own.iter().filter_map(|cause| cause.fault).map(|fault| &injected[fault]));
+        let is_operation = blamed.iter().all(|fault| fault.is_operation());
+        sentences.push(match (effect, end) {
+            // Without a fault, stale reads are how the design works.
+            (Effect::StaleReads, _) if !has_fault => continue,
+            (Effect::StaleReads, _) if !sentences.is_empty() && !lasts => {
+                text!("explanation.end.last-old", at)
+            }
+            (Effect::StaleReads, _) if !sentences.is_empty() => text!("explanation.end.old-goes-on", is_over),
+            (Effect::Backlog, _) if !sentences.is_empty() && !lasts => text!("explanation.end.drained", at),
+            _ if !sentences.is_empty() => continue,
+            (_, End::Lasts { fault_ended: Some(_) })
+                if is_over && names.run.world().now().since(last) > AT_THE_END =>
+            {
+                text!("explanation.end.undecided", at)
+            }
+            (_, End::Lasts { fault_ended }) if is_over => {
+                text!("explanation.end.nothing", has_ended = fault_ended.is_some() && !is_operation)
+            }
+            (_, End::Lasts { fault_ended }) => {
+                text!("explanation.end.not-yet", has_ended = fault_ended.is_some() && !is_operation)
+            }
+            (_, End::Recovered(Recovery { reaction: Reaction::Conviction, .. }))
+                if own.iter().any(|cause| cause.mechanism == Mechanism::Partition) =>
+            {
+                text!("explanation.end.both-sides", at)
+            }
+            (Effect::Failures, End::Recovered(recovery)) if last > recovery.at + WITH_THE_RECOVERY => {
+                recovered(names, recovery) + &text!("explanation.end.recovery", at)
+            }
+            (_, End::Recovered(recovery)) => recovered(names, recovery),
+            // What an operation has changed stays, so nothing recovers from it.
+            (Effect::StaleReads, End::FaultEnded { .. }) if is_operation => {
+                text!("explanation.end.last-old", at)
+            }
+            (_, End::FaultEnded { at: ended, futile }) => {
+                let is_instant = blamed.iter().all(|fault| fault.ended == Some(fault.began));
+                let mut said = match last.since(ended) {
+                    _ if is_instant => text!("explanation.end.settled", at),
+                    lag if lag < WITH_THE_FAULT => {
+                        text!("explanation.end.fault", harm, is_operation, ended = seconds(ended))
+                    }
+                    _ => text!("explanation.end.after-fault", harm, is_operation, ended = seconds(ended), at),
+                };
+                said.extend(
+                    futile.map(|failover| text!("explanation.end.futile", at = seconds(failover.at))),
+                );
+                said
+            }
+            (Effect::Failures, _)
+                if own.iter().all(|cause| {
+                    matches!(cause.mechanism, Mechanism::SlowDetection | Mechanism::Partition)
+                }) =>
+            {
+                text!("explanation.end.other-nodes", at)
+            }
+            _ if blamed.iter().any(|fault| matches!(fault.spec, FaultSpec::AddField { .. })) => {
+                text!("explanation.end.upgraded", harm, at)
+            }
+            _ => match ended_at(injected, causes, last) {
+                Some(other) => {
+                    let other = faults::sentence(std::slice::from_ref(names), &other.spec);
+                    text!("explanation.end.other-fault", harm, at, other)
+                }
+                None => text!("explanation.end.subsided", harm, at, has_fault),
+            },
+        });
+    }
+    let has = |effect: Effect| has_fault && causes.iter().any(|cause| cause.effect == effect);
+    if has(Effect::LostWrites) {
+        sentences.push(text!("explanation.end.lost").to_string());
+    } else if has(Effect::WrongData) && sentences.is_empty() && is_over {
+        sentences.push(text!("explanation.end.wrong").to_string());
+    }
+    sentences.join(" ")
+}
+
+/// Finds an operation, or the fault of one of `causes`, that ended at about the time `at`.
+fn ended_at<'a>(
+    injected: &'a [Rc<InjectedFault>],
+    causes: &[&Cause],
+    at: SimTime,
+) -> Option<&'a InjectedFault> {
+    let is_near = |end: SimTime| end.max(at).since(end.min(at)) < WITH_THE_FAULT;
+    let is_blamed = |place: usize| causes.iter().any(|cause| cause.fault == Some(place));
+    let (_, fault) = injected.iter().enumerate().rfind(|(place, fault)| {
+        (fault.is_operation() || is_blamed(*place)) && fault.ended.is_some_and(is_near)
+    })?;
+    Some(fault)
+}
+
+fn recovered(names: &Names, recovery: Recovery) -> String {
+    let (node, at) = (names.widest(&[recovery.node]), seconds(recovery.at));
+    match recovery.reaction {
+        Reaction::Promotion => text!("explanation.end.promotion", node, at),
+        Reaction::Conviction => text!("explanation.end.conviction", node, at),
+        Reaction::Ejection => text!("explanation.end.ejection", node, at),
+        Reaction::Degradation => text!("explanation.end.degradation", node, at),
+        Reaction::Scaling => text!("explanation.end.scaling", node, at),
+        _ => text!("explanation.end.rebalance", node, at),
+    }
+}

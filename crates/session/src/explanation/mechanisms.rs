@@ -1,0 +1,261 @@
+//! Describes each mechanism in plain words, and then by the field's term.
+
+use super::names::{Names, bold};
+use crate::loss_words;
+use faultline_cluster::causes::{Cause, Effect, Mechanism, WrongData};
+use faultline_ledger::loss::LossCause;
+use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
+use faultline_texts::text;
+
+/// Returns a mechanism's name in reports, and its sentences.
+pub(super) fn describe(names: &Names, cause: &Cause) -> (&'static str, String) {
+    let (run, root) = (names.run, cause.root.node);
+    let peer = cause.peer.unwrap_or(root);
+    let who = || names.widest(&cause.nodes);
+    let part = || bold(names.part(run.part_of(root)));
+    let group = || match cause.nodes.iter().all(|node| names.group(*node) == names.group(root)) {
+        true => bold(names.group(root)),
+        false => part(),
+    };
+    let (part_of_peer, group_of_peer) = (|| bold(names.part(run.part_of(peer))), || bold(names.group(peer)));
+    let other = || names.widest(&[peer]);
+    // The two ends of a link, the caller first.
+    let (from, to) = {
+        let is_client = run.node(peer).profile().is_client;
+        let (from, to) =
+            if is_client || cause.root.through.contains(&peer) { (peer, root) } else { (root, peer) };
+        let first =
+            if is_client { text!("explanation.the-users").to_string() } else { names.widest(&[from]) };
+        (first, names.beside(to, from))
+    };
+    let fault = cause.fault.map(|fault| &run.injected_faults()[fault].spec);
+    let (name, mut sentence) = match cause.mechanism {
+        Mechanism::SinglePointOfFailure => (
+            "single_point_of_failure",
+            text!("explanation.why.single-point-of-failure", who = who(), one = cause.nodes.len() == 1),
+        ),
+        Mechanism::NoNodeLeft => ("no_node_left", text!("explanation.why.no-node-left", group = group())),
+        Mechanism::SlowDetection => ("slow_detection", text!("explanation.why.slow-detection", who = who())),
+        Mechanism::NoHealthCheck => {
+            ("no_health_check", text!("explanation.why.no-health-check", who = who(), other = other()))
+        }
+        Mechanism::Failover => ("failover", text!("explanation.why.failover", who = who())),
+        Mechanism::NoFailover => ("no_failover", text!("explanation.why.no-failover", who = who())),
+        Mechanism::BlockedFailover => {
+            ("blocked_failover", text!("explanation.why.blocked-failover", part = part()))
+        }
+        Mechanism::Election => ("leader_election", text!("explanation.why.leader-election", group = group())),
+        Mechanism::NoQuorum if matches!(fault, Some(FaultSpec::Join { .. } | FaultSpec::Leave { .. })) => {
+            ("no_quorum", text!("explanation.why.no-quorum-moved", group = group()))
+        }
+        Mechanism::NoQuorum => ("no_quorum", text!("explanation.why.no-quorum", group = group())),
+        Mechanism::SynchronousReplica => {
+            ("synchronous_replication", text!("explanation.why.synchronous-replication", who = who()))
+        }
+        Mechanism::LeaseExpiry => {
+            ("lease_expiry", text!("explanation.why.lease-expiry", group = group_of_peer()))
+        }
+        Mechanism::Partition => ("partition", text!("explanation.why.partition", from, to)),
+        Mechanism::SlowNetwork => ("slow_network", text!("explanation.why.slow-network", from, to)),
+        Mechanism::SlowCores => ("slow_cores", text!("explanation.why.slow-cores", who = who())),
+        Mechanism::SlowDisk => ("slow_disk", text!("explanation.why.slow-disk", who = who())),
+        Mechanism::Errors => ("errors", text!("explanation.why.errors", who = who())),
+        Mechanism::Ejection => ("ejection", text!("explanation.why.ejection", who = who(), other = other())),
+        Mechanism::CircuitBreaker => {
+            ("circuit_breaker", text!("explanation.why.circuit-breaker", who = who()))
+        }
+        Mechanism::Handover => ("handover", text!("explanation.why.handover", group = group())),
+        Mechanism::Restore => ("restore", text!("explanation.why.restore", group = group())),
+        Mechanism::Overload => (
+            "overload",
+            text!("explanation.why.overload", who = who(), only_writes = !run.recorder().has_reads),
+        ),
+        Mechanism::HotPartition => ("hot_partition", text!("explanation.why.hot-partition", who = who())),
+        Mechanism::LostCapacity => {
+            ("lost_capacity", text!("explanation.why.lost-capacity", who = who(), part = part_of_peer()))
+        }
+        Mechanism::CacheAway => {
+            ("cache_away", text!("explanation.why.cache-away", who = who(), part = part_of_peer()))
+        }
+        Mechanism::ColdCache => {
+            ("cold_cache", text!("explanation.why.cold-cache", who = who(), part = part_of_peer()))
+        }
+        Mechanism::ThunderingHerd => {
+            ("thundering_herd", text!("explanation.why.thundering-herd", who = who()))
+        }
+        Mechanism::RetryStorm => ("retry_storm", text!("explanation.why.retry-storm", who = who())),
+        Mechanism::ScaleIn => ("scale_in", text!("explanation.why.scale-in", who = who())),
+        Mechanism::PoolExhaustion => {
+            ("pool_exhaustion", text!("explanation.why.pool-exhaustion", who = who()))
+        }
+        Mechanism::Throttling => ("throttling", text!("explanation.why.throttling", who = who())),
+        Mechanism::ShortTimeout => ("short_timeout", text!("explanation.why.short-timeout", who = who())),
+        Mechanism::HotRow => ("hot_row", text!("explanation.why.hot-row", who = who())),
+        Mechanism::MetadataLock => ("metadata_lock", text!("explanation.why.metadata-lock", who = who())),
+        Mechanism::AbandonedLocks => {
+            ("abandoned_locks", text!("explanation.why.abandoned-locks", who = who()))
+        }
+        Mechanism::DistributedDeadlock => {
+            ("distributed_deadlock", text!("explanation.why.distributed-deadlock", part = part()))
+        }
+        Mechanism::Conflicts => ("conflicts", text!("explanation.why.conflicts", who = who())),
+        Mechanism::Contention => ("contention", text!("explanation.why.contention", part = part())),
+        Mechanism::WorkersAway => {
+            ("workers_away", text!("explanation.why.workers-away", who = who(), part = part_of_peer()))
+        }
+        Mechanism::WorkersBlocked => {
+            ("workers_blocked", text!("explanation.why.workers-blocked", who = who(), part = part_of_peer()))
+        }
+        Mechanism::WorkersTooSlow => (
+            "workers_too_slow",
+            text!("explanation.why.workers-too-slow", who = who(), part = part_of_peer()),
+        ),
+        Mechanism::PoisonMessage => {
+            ("poison_message", text!("explanation.why.poison-message", who = who(), part = part_of_peer()))
+        }
+        Mechanism::ReplicationLag => {
+            ("replication_lag", text!("explanation.why.replication-lag", who = who()))
+        }
+        Mechanism::SloppyQuorum => ("sloppy_quorum", text!("explanation.why.sloppy-quorum", part = part())),
+        Mechanism::DeferredWrite => {
+            ("deferred_write", text!("explanation.why.deferred-write", part = part()))
+        }
+        Mechanism::ReadAfterLoss => ("read_after_loss", text!("explanation.why.read-after-loss").to_string()),
+        Mechanism::SplitBrain => (
+            "split_brain",
+            text!("explanation.why.split-brain", group = group(), node = names.in_group(&cause.nodes)),
+        ),
+        Mechanism::PartitionLeader => {
+            ("leader_election", text!("explanation.why.partition-leader", who = who()))
+        }
+        Mechanism::BackgroundWork => {
+            ("background_work", text!("explanation.why.background-work", who = who()))
+        }
+        Mechanism::ForgottenWrite => {
+            ("forgotten_write", text!("explanation.why.forgotten-write", group = group()))
+        }
+        Mechanism::Refusal(_) if matches!(fault, Some(FaultSpec::AddField { .. })) => {
+            ("refusal", text!("explanation.why.unknown-field", who = who()))
+        }
+        Mechanism::Refusal(error) => (
+            "refusal",
+            text!("explanation.why.refusal", who = who(), error = faultline_measure::cause::describe(error)),
+        ),
+        Mechanism::StaleCache => {
+            let is_inside =
+                !matches!(run.blueprint().design.kind_of(run.part_of(root)), Kind::Cache | Kind::Cdn);
+            match is_inside {
+                true => ("stale_cache", text!("explanation.why.stale-proxy-cache", part = part())),
+                false => ("stale_cache", text!("explanation.why.stale-cache", part = part())),
+            }
+        }
+        Mechanism::WeakQuorum => {
+            let ring = run.blueprint().design.ring_at(run.part_of(root));
+            match ring.filter(|ring| ring.read_level.or(ring.write_level).is_none() && !ring.n_per_region) {
+                Some(ring) => (
+                    "weak_quorum",
+                    text!("explanation.why.weak-quorum", part = part(), r = ring.r, w = ring.w, n = ring.n),
+                ),
+                None => ("weak_quorum", text!("explanation.why.weak-level", part = part())),
+            }
+        }
+        Mechanism::Loss(loss) => of_loss(names, cause, loss),
+        Mechanism::Wrong(kind) => of_wrong_data(names, cause, kind),
+        _ => ("other", String::new()),
+    };
+    let is_unreplaced =
+        || run.node(root).server().is_some_and(|server| server.is_primary && server.servers.len() > 1);
+    let misses_invalidations = || {
+        let mut wires = run.blueprint().design.wires_to(run.part_of(root));
+        wires.any(|wire| wire.meaning == Meaning::Invalidates)
+            && fault
+                .is_some_and(|fault| !matches!(fault, FaultSpec::LoadSpike { .. } | FaultSpec::HotKey { .. }))
+    };
+    sentence += &match cause.mechanism {
+        Mechanism::StaleCache if misses_invalidations() => {
+            text!("explanation.why.late-invalidation").to_string()
+        }
+        Mechanism::SlowCores | Mechanism::SlowDisk if is_unreplaced() => {
+            text!("explanation.why.not-replaced").to_string()
+        }
+        lag if lag.is_lag() && cause.effect != Effect::Backlog => {
+            text!("explanation.why.full-queue", part = part_of_peer())
+        }
+        _ => String::new(),
+    };
+    (name, sentence)
+}
+
+fn of_loss(names: &Names, cause: &Cause, loss: LossCause) -> (&'static str, String) {
+    let (root, who) = (cause.root.node, names.widest(&cause.nodes));
+    let (group, part) = (bold(names.group(root)), bold(names.part(names.run.part_of(root))));
+    let store = || {
+        let example = names.run.losses().iter().find(|own| own.cause == loss).and_then(|own| own.example);
+        let store = example.and_then(|write| names.run.blueprint().records.of(write.key));
+        store.map_or_else(|| part.clone(), |store| bold(names.part(store)))
+    };
+    let name = match loss {
+        LossCause::ReplacedPrimary => {
+            return (
+                "split_brain",
+                text!("explanation.why.lost-split-brain", group, who = names.in_group(&cause.nodes)),
+            );
+        }
+        LossCause::Failover => return ("replication_lag", text!("explanation.why.lost-failover", who)),
+        LossCause::Crash | LossCause::Restart => {
+            return ("unsynced_writes", text!("explanation.why.lost-unsynced", who));
+        }
+        LossCause::Overtaken => {
+            return ("last_write_wins", text!("explanation.why.lost-overtaken", part = store()));
+        }
+        LossCause::Overwritten => {
+            return ("lost_update", text!("explanation.why.lost-update", part = store()));
+        }
+        LossCause::Restore => "restore",
+        LossCause::DiskLost => "disk_lost",
+        LossCause::Retention => "retention",
+        LossCause::Skipped => "skipped",
+        LossCause::DeadLetter => "dead_letter",
+        LossCause::RolledBack => "rolled_back",
+        LossCause::Moved => "moved",
+        LossCause::HintExpired => "hint_expired",
+        LossCause::Resurrected => "resurrected",
+        LossCause::Tombstone => "tombstone",
+    };
+    let why = loss_words::at(who.trim_matches('*'), loss, cause.count);
+    (name, text!("explanation.why.lost", why, writes = cause.count))
+}
+
+fn of_wrong_data(names: &Names, cause: &Cause, kind: WrongData) -> (&'static str, String) {
+    let part = bold(names.part(names.run.part_of(cause.root.node)));
+    let fault = cause.fault.map(|fault| &names.run.injected_faults()[fault].spec);
+    let holder = names.run.blueprint().design.kind_of(names.run.part_of(cause.root.node));
+    let has_late_views =
+        names.run.recorder().service.as_ref().is_some_and(|service| service.counts.dead_letters_late > 0);
+    match kind {
+        WrongData::Anomalies => ("weak_isolation", text!("explanation.why.weak-isolation", part)),
+        WrongData::TotalChanged => ("partial_commit", text!("explanation.why.partial-commit").to_string()),
+        WrongData::RepeatedRequests => {
+            ("repeated_request", text!("explanation.why.repeated-request").to_string())
+        }
+        WrongData::CopyLacks => ("missed_update", text!("explanation.why.missed-update", part)),
+        WrongData::CopyRepeats => ("redelivery", text!("explanation.why.redelivery", part)),
+        WrongData::CopyOrphans => ("orphaned_copy", text!("explanation.why.orphaned-copy", part)),
+        WrongData::CopyDiffers => ("reordered_writes", text!("explanation.why.reordered-writes").to_string()),
+        WrongData::Conflicts => ("write_conflict", text!("explanation.why.write-conflict").to_string()),
+        WrongData::ViewsTwice => ("redelivery", text!("explanation.why.counted-twice", part)),
+        _ if matches!(fault, Some(FaultSpec::CountingBug { .. })) => {
+            ("bug", text!("explanation.why.bug", part))
+        }
+        _ if has_late_views => ("late_events", text!("explanation.why.late-events", part)),
+        _ if cause.fault.is_some() && holder == Kind::EventLog => {
+            ("weak_acknowledgement", text!("explanation.why.lost-in-log", part))
+        }
+        _ if cause.fault.is_some() && holder != Kind::Workers => {
+            ("lost_state", text!("explanation.why.lost-state", part))
+        }
+        _ => ("lost_events", text!("explanation.why.lost-events", part)),
+    }
+}

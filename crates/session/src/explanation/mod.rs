@@ -1,0 +1,270 @@
+//! The explanation of what faults did to a design: their effect, its causes, and what ended it.
+//!
+//! Faults that overlap in time have one explanation. Harm that no fault is to blame for has its own. The causes come
+//! from `crates/cluster/src/diagnosing/`; this module groups them and puts them into words. The page, the command
+//! line, reports and the assistants' tools all show these words.
+
+mod effects;
+mod ends;
+mod faults;
+mod mechanisms;
+mod names;
+
+pub use names::Names;
+
+use crate::Session;
+use crate::frame::{Figures, Severity};
+use crate::frames::figures;
+use crate::tracing::Example;
+use faultline_cluster::causes::{Cause, Effect, End, InjectedFault, Mechanism};
+use faultline_engine::{SimDuration, SimTime};
+use faultline_ledger::loss::LossCause;
+use faultline_measure::written::{decimals, whole};
+use faultline_scenario::fault::FaultSpec;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+use std::ops::Range;
+use std::rc::Rc;
+
+/// The first bytes of the explanations that accompany a frame. No other `FromWorker::Told` begins with them.
+const TAG: [u8; 4] = [0x7e, b'w', b'h', b'y'];
+/// A cause is minor below this share of its effect.
+const MINOR: f64 = 0.05;
+/// The time that workers may need to join their group and catch up.
+const START_UP: SimDuration = SimDuration::from_ms(3_000);
+
+/// What one fault, or several that overlap, did to one design. `**` marks emphasis in its texts.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Explanation {
+    pub cluster: u8,
+    /// When the first fault began. `None` for the harm that no fault is to blame for.
+    pub began_ns: Option<u64>,
+    /// The faults and their times. It is the same for all designs.
+    pub heading: String,
+    pub severity: Severity,
+    /// The worst first. Empty if the faults have done no harm.
+    pub effects: Vec<Suffered>,
+    /// The sentences of all effects, or one that says that there is none.
+    pub effect: String,
+    /// In the order of their effects, and then of their appearance.
+    pub causes: Vec<Reason>,
+    /// What stopped the harm. Empty if there is nothing to say.
+    pub end: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Suffered {
+    /// The effect's name in reports, such as `lost_writes`.
+    pub effect: String,
+    /// The number of writes, reads or requests, or of events in a backlog. `None` for slowness.
+    pub count: Option<u64>,
+    pub sentence: String,
+}
+
+/// One cause of an effect.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Reason {
+    pub effect: String,
+    /// The mechanism's name in reports, such as `split_brain`.
+    pub mechanism: String,
+    /// The index of the fault to blame among the faults that have begun, if any is.
+    pub fault: Option<u32>,
+    /// The cause's share of its effect.
+    pub share: f64,
+    pub nodes: Vec<u16>,
+    pub sentence: String,
+    /// Whether short views show the cause. They leave out minor ones, and those that repeat another's sentence.
+    pub is_main: bool,
+    /// The id of a request that shows the cause, and when it ended.
+    pub example: Option<(u64, u64)>,
+}
+
+impl Explanation {
+    pub fn main_causes(&self) -> impl Iterator<Item = &Reason> {
+        self.causes.iter().filter(|cause| cause.is_main)
+    }
+}
+
+impl Reason {
+    /// Returns what kind of request the cause's example is.
+    pub fn example_kind(&self) -> Example {
+        let is = |effect: Effect| self.effect == effects::name(effect);
+        match () {
+            () if is(Effect::LostWrites) => Example::LostWrite,
+            () if is(Effect::StaleReads) => Example::OldRead,
+            () if is(Effect::Failures) => Example::Failed,
+            () => Example::Delayed,
+        }
+    }
+}
+
+/// Encodes explanations for `FromWorker::Told`.
+pub fn to_bytes(explanations: &[Explanation]) -> Vec<u8> {
+    postcard::to_allocvec(&(TAG, explanations)).expect("every explanation can be encoded")
+}
+
+pub fn from_bytes(bytes: &[u8]) -> Option<Vec<Explanation>> {
+    postcard::from_bytes(bytes.strip_prefix(&TAG)?).ok()
+}
+
+/// Explains a design's run so far: its faults in their order, and then the harm that needed no fault.
+pub fn explanations(session: &Session, cluster: usize) -> Vec<Explanation> {
+    with_figures(session, cluster, &figures(session, &session.clusters()[cluster]))
+}
+
+/// Like [`explanations`], for a caller that has the design's figures.
+pub(crate) fn with_figures(session: &Session, cluster: usize, figures: &Figures) -> Vec<Explanation> {
+    let run = &session.clusters()[cluster];
+    let wrong = effects::wrong_data(run, figures);
+    let mut causes = [run.causes_of_losses(), run.causes().to_vec()].concat();
+    causes.extend(wrong.iter().map(|(cause, _)| cause.clone()));
+    // Workers begin with a backlog, which is harmless if they catch up.
+    let has_drained = |cause: &Cause| {
+        !matches!(run.end_of(&[cause]), Some(End::Lasts { .. })) || cause.last.since(cause.first) < START_UP
+    };
+    causes.retain(|cause| cause.effect != Effect::Backlog || cause.fault.is_some() || !has_drained(cause));
+    causes.sort_by_key(|cause| cause.effect);
+    if causes.is_empty() && run.injected_faults().is_empty() {
+        return Vec::new();
+    }
+    let all_names = Names::of_designs(session);
+    let names = &all_names[cluster];
+    let explain = |group: Option<Range<usize>>| {
+        let is_own = |cause: &&Cause| match (&group, cause.fault) {
+            (Some(group), Some(fault)) => group.contains(&fault),
+            (group, fault) => group.is_none() && fault.is_none(),
+        };
+        let own = Vec::from_iter(causes.iter().filter(is_own));
+        let faults = group.map(|group| &run.injected_faults()[group]);
+        let effects = effects::describe(names, &own, &causes, &wrong);
+        let effect = match effects.is_empty() {
+            true if faults.is_some_and(|faults| faults.iter().all(|fault| fault.has_no_target())) => {
+                text!("explanation.no-target").to_string()
+            }
+            true if run.injected_faults().iter().all(|fault| fault.p99_before_ms == 0.0) => {
+                text!("explanation.no-failure").to_string()
+            }
+            true => text!("explanation.no-harm", is_over = session.is_over()),
+            false => Vec::from_iter(effects.iter().map(|effect| effect.sentence.as_str())).join(" "),
+        };
+        (faults.is_some_and(|faults| !faults.iter().all(|fault| is_relief(fault))) || !own.is_empty()).then(
+            || Explanation {
+                cluster: cluster as u8,
+                began_ns: faults.map(|faults| faults[0].began.0),
+                heading: faults::heading(&all_names, faults),
+                severity: match own.first().map(|cause| cause.effect) {
+                    None => Severity::Good,
+                    Some(Effect::LostWrites | Effect::WrongData) => Severity::Violation,
+                    Some(_) => Severity::Warning,
+                },
+                effects,
+                effect,
+                causes: reasons(names, &own, faults.is_some_and(|faults| faults.len() > 1)),
+                end: ends::describe(names, &own, session.is_over()),
+            },
+        )
+    };
+    overlapping(run.injected_faults()).into_iter().map(Some).chain([None]).filter_map(explain).collect()
+}
+
+/// Returns a cause in full: a sentence on its fault, if it has one, and one on its mechanism.
+pub fn sentence(names: &Names, cause: &Cause) -> String {
+    let (_, mechanism) = mechanisms::describe(names, cause);
+    match cause.fault {
+        Some(fault) => {
+            format!(
+                "{} {mechanism}",
+                faults::sentence(std::slice::from_ref(names), &names.run.injected_faults()[fault].spec)
+            )
+        }
+        None => mechanism,
+    }
+}
+
+/// Whether a fault only lowers the load, as scenarios do to let their workers finish.
+fn is_relief(fault: &InjectedFault) -> bool {
+    matches!(fault.spec, FaultSpec::LoadSpike { factor } if factor <= 1.0)
+}
+
+/// Splits faults, which are in the order of their beginning, into groups that overlap in time.
+fn overlapping(faults: &[Rc<InjectedFault>]) -> Vec<Range<usize>> {
+    let (mut groups, mut until): (Vec<Range<usize>>, _) = (Vec::new(), SimTime::ZERO);
+    for (place, fault) in faults.iter().enumerate() {
+        match groups.last_mut().filter(|_| fault.began <= until) {
+            Some(group) => group.end = place + 1,
+            None => groups.push(place..place + 1),
+        }
+        // All designs have the same groups, although an operation takes another time in each.
+        let is_brief = fault.is_operation() || is_relief(fault);
+        until = until.max(if is_brief { fault.began } else { fault.ended.unwrap_or(SimTime::MAX) });
+    }
+    groups
+}
+
+/// Describes the causes of one explanation. Among several faults, a cause names its own, unless the one
+/// before it has.
+fn reasons(names: &Names, causes: &[&Cause], has_several_faults: bool) -> Vec<Reason> {
+    let mut told: Vec<(Option<usize>, String)> = Vec::new();
+    let mut reasons = Vec::new();
+    for of_effect in causes.chunk_by(|one, other| one.effect == other.effect) {
+        let total = of_effect.iter().map(|cause| cause.count).sum::<u64>().max(1) as f64;
+        let largest = of_effect.iter().map(|cause| cause.count).max();
+        let is_major = |cause: &Cause| match cause.effect {
+            Effect::LostWrites | Effect::WrongData | Effect::Backlog => true,
+            // Slowness before and after an outage needs no cause of its own.
+            Effect::Slowness
+                if causes.iter().any(|other| {
+                    other.effect == Effect::Failures
+                        && (other.fault == cause.fault || !cause.root.trouble.is_of_load())
+                }) =>
+            {
+                false
+            }
+            Effect::Slowness => Some(cause.count) == largest,
+            _ => cause.count as f64 >= MINOR * total || Some(cause.count) == largest,
+        };
+        let is_divided = of_effect.iter().filter(|cause| is_major(cause)).count() > 1;
+        // Rounding the running sum makes the shares add up.
+        let (mut sum, rounded) = (0.0, |share: f64| (share * 20.0).round() * 5.0);
+        for cause in of_effect {
+            let (mechanism, alone) = mechanisms::describe(names, cause);
+            let is_main = is_major(cause) && !told.contains(&(cause.fault, alone.clone()));
+            let is_same_fault = is_main && told.last().is_some_and(|(fault, _)| *fault == cause.fault);
+            told.extend(is_main.then(|| (cause.fault, alone.clone())));
+            let names_fault = is_same_fault || cause.mechanism == Mechanism::Loss(LossCause::DiskLost);
+            let mut sentence =
+                if has_several_faults && !names_fault { sentence(names, cause) } else { alone };
+            let share = cause.count as f64 / total;
+            let percent = (rounded(sum + share) - rounded(sum)).clamp(5.0, 95.0);
+            sum += share;
+            sentence += &match cause.effect {
+                _ if !is_divided || !is_main => String::new(),
+                Effect::LostWrites if matches!(cause.mechanism, Mechanism::Loss(_)) => {
+                    text!("explanation.share.lost", count = whole(cause.count))
+                }
+                Effect::StaleReads => text!("explanation.share.old", percent),
+                Effect::Failures => text!("explanation.share.failed", percent),
+                _ => String::new(),
+            };
+            reasons.push(Reason {
+                effect: effects::name(cause.effect).to_string(),
+                mechanism: mechanism.to_string(),
+                fault: cause.fault.map(|fault| fault as u32),
+                share: if of_effect.len() == 1 { 1.0 } else { share },
+                nodes: cause.nodes.iter().map(|node| node.0).collect(),
+                sentence,
+                is_main,
+                example: cause.example.map(|example| (example.id.0, example.ended.0)),
+            });
+        }
+    }
+    reasons
+}
+
+/// Formats a time of the run in seconds, without the unit.
+fn seconds(at: SimTime) -> String {
+    decimals(at.as_ms_f64() / 1e3, 1)
+}

@@ -1,0 +1,152 @@
+//! Names nodes as the picture does, at the widest level that is true: a node, a shard or a part.
+
+use crate::Session;
+use crate::layout::part_name;
+use crate::titles::{Place, caption, node_title, title_of_part};
+use faultline_cluster::run::ClusterRun;
+use faultline_engine::NodeId;
+use faultline_scenario::design::Design;
+use faultline_texts::{separator, text, title_separator};
+use std::borrow::Cow;
+
+/// Maximum number of names in one list.
+const LISTED_MAX: usize = 3;
+
+/// The display names of one design's nodes and parts.
+pub struct Names<'a> {
+    pub(super) run: &'a ClusterRun,
+    design: Cow<'a, Design>,
+}
+
+pub(super) fn bold(name: impl std::fmt::Display) -> String {
+    format!("**{name}**")
+}
+
+/// Joins names with commas and an "and".
+pub(super) fn list(mut names: Vec<String>) -> String {
+    if names.len() > LISTED_MAX {
+        let others = names.split_off(LISTED_MAX - 1).len();
+        names.push(text!("said.fault.others", count = others));
+    }
+    match names.pop() {
+        Some(last) if !names.is_empty() => text!("said.fault.list", nodes = names.join(separator()), last),
+        last => last.unwrap_or_default(),
+    }
+}
+
+impl<'a> Names<'a> {
+    /// Uses the names that the design had when its run began.
+    pub fn of(run: &'a ClusterRun) -> Names<'a> {
+        Names { run, design: Cow::Borrowed(&run.blueprint().design) }
+    }
+
+    /// Uses the names that the designs have now. Renaming a part does not restart a run.
+    pub(super) fn of_designs(session: &'a Session) -> Vec<Names<'a>> {
+        let runs = session.clusters().iter().zip(&session.scenario().clusters);
+        runs.map(|(run, section)| Names { run, design: Cow::Owned(Design::of(section)) }).collect()
+    }
+
+    pub(super) fn part(&self, part: usize) -> String {
+        let own = &self.design.parts[part];
+        let name = part_name(&self.design, own);
+        let is_whole = self.design.system() != "design" && name == self.run.name();
+        title_of_part(own.content.kind(), (&own.key, &name), is_whole)
+    }
+
+    fn place(&self, node: NodeId) -> Place<'static> {
+        let seat = self.run.blueprint().directory.seats[node.index()];
+        let (shard, number) = seat.post.numbers();
+        Place { role: seat.role(), shard: shard.map(|shard| (shard - 1) as u8), ordinal: (number - 1) as u16 }
+    }
+
+    fn nodes_of(&self, part: usize) -> impl Iterator<Item = NodeId> {
+        self.run.world().node_ids().filter(move |node| self.run.part_of(*node) == part)
+    }
+
+    pub(super) fn node(&self, node: NodeId) -> String {
+        let (part, name) = (self.run.part_of(node), self.run.world().body(node).name());
+        let all = Vec::from_iter(self.nodes_of(part).map(|other| self.place(other)));
+        match self.design.board().names.iter().find(|given| given.node == name) {
+            Some(given) => faultline_texts::name(&given.name).to_string(),
+            None => node_title(&self.part(part), &caption(self.place(node), &all)),
+        }
+    }
+
+    /// Returns the name of a node's shard, or of its part if that has only one shard.
+    pub(super) fn group(&self, node: NodeId) -> String {
+        let part = self.run.part_of(node);
+        let has_shards = self.nodes_of(part).any(|other| self.place(other).shard > Some(0));
+        let shard = self.place(node).shard.filter(|_| has_shards);
+        node_title(
+            &self.part(part),
+            &shard.map(|shard| text!("title.shard", number = u16::from(shard) + 1)).unwrap_or_default(),
+        )
+    }
+
+    /// Names some nodes in bold: one by itself, and several by their shard or their parts.
+    pub(super) fn widest(&self, nodes: &[NodeId]) -> String {
+        let mut sorted = nodes.to_vec();
+        sorted.sort_by_key(|node| (self.run.part_of(*node), *node));
+        let name = |of_part: &[NodeId]| match of_part {
+            [node] if !self.run.node(*node).profile().is_client => self.node(*node),
+            _ if of_part.iter().all(|node| self.place(*node).shard == self.place(of_part[0]).shard) => {
+                self.group(of_part[0])
+            }
+            _ => self.part(self.run.part_of(of_part[0])),
+        };
+        list(
+            sorted
+                .chunk_by(|one, other| self.run.part_of(*one) == self.run.part_of(*other))
+                .map(name)
+                .map(bold)
+                .collect(),
+        )
+    }
+
+    /// Names a node in bold, without its part if the sentence has just named another node of that part.
+    pub(super) fn beside(&self, node: NodeId, named: NodeId) -> String {
+        let prefix = self.part(self.run.part_of(named)) + title_separator();
+        let title = self.node(node);
+        bold(title.strip_prefix(&prefix).unwrap_or(&title))
+    }
+
+    /// Names nodes in bold, for a sentence that has named their shard. Nodes of several shards keep their titles.
+    pub(super) fn in_group(&self, nodes: &[NodeId]) -> String {
+        let prefix = self.group(nodes[0]) + title_separator();
+        list(
+            nodes
+                .iter()
+                .map(|node| self.node(*node))
+                .map(|title| bold(title.strip_prefix(&prefix).unwrap_or(&title)))
+                .collect(),
+        )
+    }
+
+    pub(super) fn find_node(&self, name: &str) -> Option<String> {
+        Some(self.node(self.run.blueprint().directory.find(name)?))
+    }
+
+    pub(super) fn find_part(&self, key: &str) -> Option<String> {
+        Some(self.part(self.design.parts.iter().position(|part| part.key == key)?))
+    }
+
+    /// Replaces the names by which files know nodes with their display names.
+    pub fn put_into(&self, text: &str) -> String {
+        let title = |word: &'_ str| {
+            self.find_node(word).filter(|_| word.contains('-')).unwrap_or_else(|| word.to_string())
+        };
+        crate::titles::words(text).map(title).collect()
+    }
+}
+
+/// Omits the part from each title that has the same part as the one before it: `Ring, node 3 and node 5`.
+pub(super) fn shortened(titles: Vec<String>) -> Vec<String> {
+    let short = |(place, title): (usize, &String)| {
+        let before = titles[..place].last().and_then(|before| before.rsplit_once(title_separator()));
+        match title.rsplit_once(title_separator()).zip(before) {
+            Some(((part, own), (same, _))) if part == same => own.to_string(),
+            _ => title.clone(),
+        }
+    };
+    titles.iter().enumerate().map(short).collect()
+}

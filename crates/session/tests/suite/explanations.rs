@@ -1,0 +1,416 @@
+//! Explanations name the fault that was injected, blame only faults that are necessary, and agree with traces.
+
+use super::loaded_designs::{Loaded, check_all, many, one_of};
+use faultline_cluster::causes::Effect;
+use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
+use faultline_session::Session;
+use faultline_session::explanation::{Explanation, explanations};
+use faultline_session::frames::figures;
+use faultline_session::trace_view::TraceQuestion;
+use faultline_test_runs::sketches::{drawn, sketch};
+use faultline_test_runs::{run, scenario};
+use faultline_test_worlds::seeds::Dice;
+use serde_json::{Value, json};
+
+/// Fewer failed requests than this are no outage.
+const FAILURES_MIN: u64 = 5;
+
+fn failures(session: &Session) -> u64 {
+    session.clusters()[0].recorder().counts.failures()
+}
+
+/// Returns a generated design: one under load, or one with many kinds of part. Also returns its servers.
+fn design(seed: u64) -> (Value, Vec<String>, Dice) {
+    if seed.is_multiple_of(2) {
+        let Loaded { mut file, nodes, dice } = Loaded::draw(seed, 20, 60);
+        file["duration_ms"] = 16_000.into();
+        return (file, nodes, dice);
+    }
+    let mut file = drawn(&sketch(seed));
+    file["workload"] = json!({"rate_per_s": 60, "reads": 0.5, "keys": 200, "clients": 3});
+    (file["seed"], file["duration_ms"]) = (seed.into(), 16_000.into());
+    let session = Session::open(scenario(&file), None, Vec::new(), None).unwrap();
+    let names = session.clusters()[0].blueprint().directory.names.iter();
+    let nodes = names.filter(|name| !name.starts_with("people")).cloned().collect();
+    (file, nodes, Dice(Stream::new(seed, Purpose::Swarm, 10)))
+}
+
+/// Returns a fault of any kind that needs no special part, and the node that it names, if it names one.
+fn any_fault(dice: &mut Dice, nodes: &[String]) -> (Value, Option<String>) {
+    let node = one_of(dice, nodes);
+    let (own, zone) = (json!({"nodes": [node]}), json!({"zones": ["a"]}));
+    let faults = [
+        json!({"crash": {"nodes": own}}),
+        json!({"crash": {"nodes": own, "disk_lost": true}}),
+        json!({"kill": {"nodes": own}}),
+        json!({"restart": {"nodes": own}}),
+        json!({"pause": {"nodes": own}}),
+        json!({"slow_machine": {"nodes": own, "factor": 500}}),
+        json!({"slow_disk": {"nodes": own, "factor": 2_000}}),
+        json!({"errors": {"nodes": own, "share": 0.5}}),
+        json!({"partition": {"groups": [own, {"all": true}]}}),
+        json!({"one_way_cut": {"from": own, "to": {"all": true}}}),
+        json!({"loss": {"to": own, "probability": 0.8}}),
+        json!({"delay": {"from": own, "extra": {"constant_ms": 1_500}}}),
+        json!({"crash": {"nodes": zone}}),
+        json!({"partition": {"groups": [zone, {"all": true}]}}),
+        json!({"load_spike": {"factor": 8}}),
+        json!({"hot_key": {"share": 0.95}}),
+        json!({"clock_drift": {"nodes": own, "rate": 20}}),
+        json!({"switchover": {"shard": 1}}),
+    ];
+    let place = dice.below(faults.len() as u32) as usize;
+    (faults[place].clone(), (place < 8).then_some(node))
+}
+
+fn with_faults(file: &Value, faults: &[Value]) -> Option<Session> {
+    let mut file = file.clone();
+    file["faults"] = json!(faults);
+    Some(run(faultline_scenario::parse::parse(&file.to_string()).ok()?))
+}
+
+fn told(session: &Session) -> String {
+    let lines =
+        explanations(session, 0).into_iter().map(|Explanation { heading, effect, causes, end, .. }| {
+            let causes =
+                Vec::from_iter(causes.iter().map(|cause| format!("{:.2} {}", cause.share, cause.sentence)));
+            format!("{heading}\n  {effect}\n  {}\n  {end}\n", causes.join("\n  "))
+        });
+    lines.collect()
+}
+
+/// The effects of all explanations add up to the figures above the picture, and no sentence has a node's file name.
+fn check_totals(session: &Session) -> Result<(), String> {
+    let (run, all) = (&session.clusters()[0], explanations(session, 0));
+    let (figures, effects) =
+        (figures(session, run), || all.iter().flat_map(|explanation| &explanation.effects));
+    let sum = |name: &str| {
+        effects().filter(|effect| effect.effect == name).filter_map(|effect| effect.count).sum::<u64>()
+    };
+    let (explained, shown) = (
+        ["failures", "stale_reads", "lost_writes"].map(sum),
+        [figures.unanswered(), figures.stale_reads, figures.answers.lost],
+    );
+    let said = told(session);
+    match run.blueprint().directory.names.iter().find(|name| said.contains(*name) && name.contains('-')) {
+        _ if explained != shown => Err(format!("{explained:?} are explained, of {shown:?}")),
+        Some(name) => Err(format!("it says {name}")),
+        None => Ok(()),
+    }
+}
+
+fn check_known_fault(seed: u64) -> Result<bool, String> {
+    let (file, nodes, mut dice) = design(seed);
+    if failures(&run(scenario(&file))) > 0 {
+        return Ok(false);
+    }
+    // Most faults are masked, so several are tried.
+    for _ in 0..4 {
+        let (fault, node) = any_fault(&mut dice, &nodes);
+        let faults = [json!({"at_ms": 4_000, "for_ms": 1_000 + dice.below(5_000), "do": fault})];
+        let Some(session) = with_faults(&file, &faults) else { continue };
+        let report = |problem: String| format!("{problem}\n{}{}\n{file}", told(&session), faults[0]);
+        check_totals(&session).map_err(report)?;
+        if failures(&session) < FAILURES_MIN {
+            continue;
+        }
+        let run = &session.clusters()[0];
+        let causes = || run.causes().iter().filter(|cause| cause.effect == Effect::Failures);
+        let main = causes().max_by_key(|cause| cause.count).unwrap();
+        let unblamed: u64 = causes().filter(|cause| cause.fault.is_none()).map(|cause| cause.count).sum();
+        let struck = node.and_then(|node| run.blueprint().directory.find(&node));
+        // Work that has piled up, and a guard that stays closed, are told where they are.
+        let is_named = |node| {
+            causes().any(|cause| cause.nodes.contains(&node))
+                || !["dead", "killed", "paused", "slow", "errors"].contains(&main.root.trouble.name())
+        };
+        return match () {
+            () if main.fault.is_none() || 20 * unblamed > failures(&session) => {
+                Err(report(format!("{unblamed} failures have no fault")))
+            }
+            () if !struck.is_none_or(is_named) => Err(report("another node is named".to_string())),
+            () => Ok(true),
+        };
+    }
+    Ok(false)
+}
+
+#[test]
+fn the_main_cause_is_the_one_fault() {
+    check_all(1..=24, check_known_fault);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn known_faults_many() {
+    check_all(many(), check_known_fault);
+}
+
+/// Injects two random faults, and a third that touches no request: a slow disk or a wrong clock at a stateless node.
+fn check_necessity(seed: u64) -> Result<bool, String> {
+    let (file, nodes, mut dice) = design(seed);
+    let stateless = Vec::from_iter(
+        nodes.iter().filter(|name| name.contains("-service-") || name.contains("load-balancer")),
+    );
+    if stateless.is_empty() || failures(&run(scenario(&file))) > 0 {
+        return Ok(false);
+    }
+    let idle = match (dice.below(2), json!({"nodes": stateless})) {
+        (0, nodes) => json!({"slow_disk": {"nodes": nodes, "factor": 100}}),
+        (_, nodes) => json!({"clock_skew": {"nodes": nodes, "offset_ms": 1}}),
+    };
+    let mut at = |at_ms: u32| json!({"at_ms": at_ms, "for_ms": 1_000 + dice.below(4_000), "do": any_fault(&mut dice, &nodes).0});
+    let faults = [at(3_000), at(5_000), json!({"at_ms": 5_500, "do": idle})];
+    let Some(session) = with_faults(&file, &faults) else { return Ok(false) };
+    let report = |problem: String| format!("{problem}\n{}{}\n{file}", told(&session), json!(faults));
+    check_totals(&session).map_err(report)?;
+    let causes = explanations(&session, 0).into_iter().flat_map(|explanation| explanation.causes);
+    let blamed = Vec::from_iter(causes.filter_map(|cause| Some((cause.fault? as usize, cause.effect))));
+    if blamed.iter().any(|(fault, _)| *fault == 2) {
+        return Err(report("the idle fault is blamed".to_string()));
+    }
+    if failures(&session) < FAILURES_MIN {
+        return Ok(false);
+    }
+    // A fault can hide behind another that strikes the same requests, so each is removed as it is blamed.
+    let (mut faults, mut session) = (faults.to_vec(), session);
+    while failures(&session) >= FAILURES_MIN {
+        let causes = session.clusters()[0].causes().iter().filter(|cause| cause.effect == Effect::Failures);
+        let blamed = Vec::from_iter(causes.filter_map(|cause| cause.fault));
+        if blamed.is_empty() {
+            return Err(format!("no fault is blamed\n{}{}\n{file}", told(&session), json!(faults)));
+        }
+        let alone = Vec::from_iter(
+            blamed
+                .iter()
+                .map(|fault| (*fault, faults[*fault].clone()))
+                .collect::<std::collections::BTreeMap<_, _>>()
+                .into_values(),
+        );
+        let unblamed = Vec::from_iter(faults.iter().filter(|fault| !alone.contains(fault)).cloned());
+        let rest = with_faults(&file, &unblamed).unwrap();
+        if failures(&rest) >= FAILURES_MIN && failures(&with_faults(&file, &alone).unwrap()) == 0 {
+            return Err(format!(
+                "the blamed faults do no harm, and the others do\n{}{}\n{file}",
+                told(&session),
+                json!(faults)
+            ));
+        }
+        (faults, session) = (unblamed, rest);
+    }
+    Ok(true)
+}
+
+#[test]
+fn without_the_blamed_faults_no_request_fails() {
+    check_all(1..=16, check_necessity);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn necessary_causes_many() {
+    check_all(many(), check_necessity);
+}
+
+fn bundled(name: &str) -> Session {
+    let mut session = Session::open(
+        faultline_content::presets::find(name).unwrap().scenario().unwrap(),
+        None,
+        Vec::new(),
+        None,
+    )
+    .unwrap();
+    session.run_until(session.end());
+    session
+}
+
+/// Traces the example of each main cause by a replay, which shares no code with the diagnosis.
+fn assert_examples_are_real(session: &Session) {
+    for explanation in (0..session.clusters().len()).flat_map(|cluster| explanations(session, cluster)) {
+        for cause in explanation.main_causes().filter(|cause| cause.example.is_some()) {
+            let (cluster, request) = (explanation.cluster, cause.example);
+            let answer = TraceQuestion { cluster, example: cause.example_kind(), is_write: false, request }
+                .answer(session);
+            let trace = answer
+                .waterfalls
+                .first()
+                .unwrap_or_else(|| panic!("{}: {}", session.scenario().name, cause.sentence));
+            assert_eq!(
+                trace.summary.contains("failed"),
+                cause.effect == "failures",
+                "{}: {}",
+                cause.sentence,
+                trace.summary
+            );
+            if ["slow_cores", "slow_disk", "hot_row"].contains(&cause.mechanism.as_str()) {
+                let run = &session.clusters()[usize::from(cluster)];
+                let part = |node: &u16| run.part_of(faultline_engine::NodeId(*node));
+                assert!(
+                    trace.path.iter().any(|node| part(node) == part(&cause.nodes[0])),
+                    "{}",
+                    cause.sentence
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_cut_zone_is_told_as_a_zone_with_a_split_brain_and_the_old_reads_of_the_ring() {
+    let session = bundled("zone-partition");
+    let [database, ring] = [0, 1].map(|cluster| explanations(&session, cluster).remove(0));
+    let mechanisms = |explanation: &Explanation| {
+        Vec::from_iter(explanation.main_causes().map(|cause| cause.mechanism.clone()))
+    };
+    assert_eq!(database.heading, "Zone a was cut off from zone b and zone c, from 10.0 to 18.0 s.");
+    assert_eq!(database.heading, ring.heading);
+    assert_eq!(mechanisms(&database), ["replication_lag", "split_brain", "read_after_loss", "partition"]);
+    assert!(
+        database.end.starts_with("The failures lasted until the fault ended")
+            && database.end.contains("failover at"),
+        "{}",
+        database.end
+    );
+    assert_eq!(mechanisms(&ring), ["weak_quorum", "partition"]);
+    assert_eq!(ring.effects[0].count, Some(session.clusters()[1].recorder().counts.stale_reads));
+    assert_examples_are_real(&session);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long content"]
+fn all_content_every_cause_of_a_bundled_scenario_shows_a_real_request() {
+    for preset in faultline_content::presets::PRESETS
+        .iter()
+        .filter(|preset| preset.scenario().unwrap().script.is_none())
+    {
+        assert_examples_are_real(&bundled(preset.name));
+    }
+}
+
+fn shop(database: Value, faults: Value) -> Value {
+    json!({
+        "version": 1, "name": "shop", "title": "Shop", "duration_ms": 12_000, "workload": {"rate_per_s": 100}, "faults": faults,
+        "clusters": [{"design": {
+            "parts": {"people": {"users": {}}, "app": {"service": {}}, "db": {"database": database}},
+            "wires": [["people", "app"], ["app", "db"]],
+        }}],
+    })
+}
+
+#[test]
+fn the_end_is_the_failover_or_the_fault_or_nothing() {
+    let crash = |for_ms: Value| json!([{"at_ms": 2_000, "for_ms": for_ms, "do": {"crash": {"nodes": {"nodes": ["db-mysql-1-1"]}}}}]);
+    let failover = json!({"replicas": 1, "config_nodes": 1});
+    for (file, mechanism, end) in [
+        (
+            shop(failover.clone(), crash(6_000.into())),
+            "failover",
+            "A failover: **Database, copy 2** took over",
+        ),
+        (shop(failover, crash(Value::Null)), "failover", "A failover: **Database, copy 2** took over"),
+        (
+            shop(json!({}), crash(3_000.into())),
+            "single_point_of_failure",
+            "The failures outlasted the fault, which ended at 5.0 s. Recovery took until",
+        ),
+        (shop(json!({"replicas": 1}), crash(Value::Null)), "no_failover", "Nothing ended it."),
+    ] {
+        let session = run(scenario(&file));
+        let explanation = explanations(&session, 0).remove(0);
+        let causes = Vec::from_iter(
+            explanation
+                .main_causes()
+                .filter(|cause| cause.effect == "failures")
+                .map(|cause| &cause.mechanism),
+        );
+        assert_eq!(causes, [mechanism], "{}", told(&session));
+        assert!(explanation.end.starts_with(end), "{}", told(&session));
+    }
+}
+
+#[test]
+fn the_end_credits_what_stopped_the_harm_and_not_what_happened_beside_it() {
+    let end =
+        |name: &str, design: usize, place: usize| explanations(&bundled(name), design).remove(place).end;
+    // A delay is lifted just after the failover, long after its own harm has stopped.
+    let failover = end("semi-sync-degrades", 1, 0);
+    assert!(failover.starts_with("A failover"), "{failover}");
+    // The overload needs no fault, and a split cures it.
+    let split = end("hot-shard-split", 0, 1);
+    assert!(split.contains("when this was over: Shard 1 split"), "{split}");
+}
+
+#[test]
+fn a_milder_fault_on_the_same_path_does_not_take_the_blame() {
+    let (app, primary) = (json!({"parts": ["app"]}), json!({"nodes": ["db-mysql-1-1"]}));
+    let slow = |factor: f64| json!({"slow_machine": {"nodes": primary, "factor": factor}});
+    let delay = |ms: f64| json!({"delay": {"from": app, "to": primary, "extra": {"constant_ms": ms}}});
+    let loss = json!({"loss": {"from": app, "to": primary, "probability": 0}});
+    let cut = json!({"partition": {"groups": [app, primary]}});
+    for (strong, mild) in [
+        (json!({"slow_disk": {"nodes": primary, "factor": 500}}), slow(1.01)),
+        (json!({"load_spike": {"factor": 10}}), slow(1.01)),
+        (slow(50.0), delay(0.1)),
+        (delay(1_500.0), delay(1.0)),
+        (cut.clone(), delay(0.1)),
+        (cut, loss),
+        (json!({"crash": {"nodes": primary}}), json!({"pause": {"nodes": primary}})),
+    ] {
+        let faults = json!([{"at_ms": 2_000, "for_ms": 4_000, "do": strong}, {"at_ms": 2_500, "for_ms": 3_000, "do": mild}]);
+        let session = run(scenario(&shop(json!({"read_service": {"constant_ms": 8}}), faults)));
+        let explanation = explanations(&session, 0).remove(0);
+        let mut blamed = Vec::from_iter(explanation.main_causes().map(|cause| cause.fault));
+        blamed.dedup();
+        assert_eq!(blamed, [Some(0)], "{}", told(&session));
+    }
+}
+
+#[test]
+fn a_fault_on_nodes_that_a_design_lacks_is_not_told_as_survived() {
+    let session = bundled("clock-skew");
+    let [database, ring] = [0, 1].map(|design| explanations(&session, design).remove(0).effect);
+    assert_eq!(database, "The fault is aimed at nodes that this design does not have.");
+    assert!(ring.contains("lost"), "{ring}");
+}
+
+#[test]
+fn while_a_fault_lasts_only_the_numbers_of_its_explanation_change() {
+    let file = shop(json!({}), json!([{"at_ms": 2_000, "do": {"pause": {"nodes": {"parts": ["db"]}}}}]));
+    let mut session = Session::open(scenario(&file), None, Vec::new(), None).unwrap();
+    let mut at = |ms: u64| {
+        session.run_until(SimTime::from_ms(ms));
+        let explanation = explanations(&session, 0).remove(0);
+        (
+            explanation.effects[0].count,
+            (
+                explanation.heading.clone(),
+                Vec::from_iter(explanation.main_causes().map(|cause| cause.sentence.clone())),
+                explanation.end.clone(),
+            ),
+        )
+    };
+    let (early, late) = (at(4_000), at(11_000));
+    assert!(early.0 < late.0);
+    assert_eq!(early.1, late.1);
+}
+
+#[test]
+fn explanations_do_not_depend_on_how_a_run_is_stepped() {
+    let mut file = shop(
+        json!({"replicas": 1, "config_nodes": 1}),
+        json!([{"at_ms": 2_013, "for_ms": 4_000, "do": {"crash": {"nodes": {"nodes": ["db-mysql-1-1"]}}}}]),
+    );
+    // Its buckets are longer than the interval of the diagnosis, and it ends within one.
+    (file["duration_ms"], file["workload"]["rate_per_s"]) = (200_130.into(), 10.into());
+    let whole = run(scenario(&file));
+    let mut stepped = Session::open(scenario(&file), None, Vec::new(), None).unwrap();
+    while stepped.now() < SimTime::from_ms(4_000) {
+        stepped.step();
+    }
+    while !stepped.is_over() {
+        stepped.run_until(stepped.now() + SimDuration::from_ms(77));
+    }
+    assert!(failures(&whole) > 0);
+    assert_eq!(explanations(&stepped, 0), explanations(&whole, 0));
+    check_totals(&whole).unwrap();
+}

@@ -1,0 +1,90 @@
+// The explanation beside a run: its effect, causes and end for each design, and the request behind a cause.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+
+import { launchBrowser, long, openPage, runToTheEnd, screens, settings, withCores } from "./harness.mjs";
+
+let browser;
+before(async () => (browser = await launchBrowser()));
+after(() => browser.close());
+
+const LAPTOP = { viewport: { width: 1280, height: 720 } };
+
+async function inject({ page }, fault) {
+  await page.getByRole("button", { name: fault }).click();
+  await page.getByRole("button", { name: "Break it" }).click();
+}
+
+function isInSight(element) {
+  const [own, list] = [element, element.closest(".explanations")].map((box) => box.getBoundingClientRect());
+  return own.top >= list.top - 1 && own.bottom <= Math.min(list.bottom, innerHeight) + 1;
+}
+
+test("a cut is explained for both designs, with the numbers of the four answers and a request behind each cause", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, screen: LAPTOP, prepare: withCores(8) });
+  const { page } = opened;
+  await page.getByRole("button", { name: /^Is it right/ }).waitFor();
+  await page.waitForTimeout(2500);
+  await inject(opened, "Cut the network");
+  const [database, ring] = [0, 1].map((design) => page.locator(".explanation.effect").nth(design));
+  const splitBrain = page.locator(".cause", { hasText: "a split brain" }).first();
+  await splitBrain.waitFor({ timeout: 60_000 });
+  await ring.getByText("got old data").waitFor();
+  await page.getByRole("button", { name: "Pause", exact: true }).click();
+  await page.getByRole("button", { name: "Play", exact: true }).waitFor();
+  await opened.takeScreenshot("explanation-cut");
+  assert.match(await page.locator(".explanations h4").first().innerText(), /^Zone a was cut off from /);
+  const [lost] = (await database.innerText()).match(/[\d,]+(?= confirmed writes are lost)/);
+  assert.match(await page.getByRole("button", { name: /^Is it right/ }).innerText(), new RegExp(`\\b${lost} lost`));
+  for (const design of [database, ring]) {
+    assert.ok(await design.evaluate(isInSight), "each design's effect is in sight");
+  }
+  assert.doesNotMatch(await page.locator(".explanations").innerText(), /mysql-\d|ring-\d|\*\*/);
+
+  await splitBrain.getByRole("button").click();
+  await page.getByRole("heading", { name: "A write that was confirmed and then lost" }).waitFor({ timeout: 30_000 });
+  assert.ok((await page.locator(".trace-path .number").count()) >= 2, "the picture numbers the path");
+  await opened.takeScreenshot("explanation-request");
+  await page.locator(".trace-path").scrollIntoViewIfNeeded();
+  await opened.takeScreenshot("explanation-path");
+  await page.keyboard.press("Escape");
+
+  await page.getByRole("button", { name: /^All events/ }).click();
+  await page.locator(".story li").nth(3).waitFor();
+  await page.getByRole("button", { name: "Back to the explanation" }).click();
+  await database.waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("the ending's table is whole, and the explanation credits the failover", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/primary-crash`, screen: LAPTOP, prepare: withCores(8) });
+  const { page } = opened;
+  await runToTheEnd(opened);
+  await page.keyboard.press("Escape");
+  await page.locator(".ending table").waitFor();
+  await opened.takeScreenshot("explanation-ending");
+  assert.match(await page.locator(".explanation .end").first().innerText(), /^End: A failover: Database, shard 1, copy 2 took over at 9\.\d\ss/);
+  assert.ok(await page.locator(".rail .ending").evaluate((panel) => panel.querySelector("table").getBoundingClientRect().bottom <= panel.getBoundingClientRect().bottom));
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("an overloaded ring is told as a ring, on a phone in the dark theme", long, async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, screen: screens.phone, colorScheme: "dark" });
+  const { page } = opened;
+  await page.waitForTimeout(3000);
+  await page.getByRole("button", { name: "Spike the load" }).click();
+  await page.getByText("×16", { exact: true }).click();
+  await page.getByRole("button", { name: "Break it" }).click();
+  const cause = page.locator(".cause", { hasText: /^\d*Ring got more work/ });
+  await cause.waitFor({ timeout: 40_000 });
+  await page.locator(".explanation.effect", { hasText: "requests failed" }).first().waitFor({ timeout: 40_000 });
+  await page.getByRole("button", { name: "Pause", exact: true }).click();
+  await page.locator(".narrator").scrollIntoViewIfNeeded();
+  await opened.takeScreenshot("explanation-phone");
+  assert.ok(await page.locator(".explanations").evaluate((list) => list.scrollWidth <= list.clientWidth));
+  opened.assertNoProblems();
+  await opened.close();
+});
