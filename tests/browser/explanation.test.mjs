@@ -76,7 +76,7 @@ test("an overloaded ring is told as a ring, on a phone in the dark theme", long,
   const { page } = opened;
   await page.waitForTimeout(3000);
   await page.getByRole("button", { name: "Spike the load" }).click();
-  await page.getByText("×16", { exact: true }).click();
+  await page.getByRole("radio", { name: "×16" }).check();
   await page.getByRole("button", { name: "Break it" }).click();
   const cause = page.locator(".cause", { hasText: /^\d*Ring got more work/ });
   await cause.waitFor({ timeout: 40_000 });
