@@ -13,7 +13,7 @@ mod names;
 pub use names::Names;
 
 use crate::Session;
-use crate::frame::{Figures, Severity};
+use crate::frame::{Checked, Figures, Severity};
 use crate::frames::figures;
 use crate::tracing::Example;
 use faultline_cluster::causes::{Cause, Effect, End, InjectedFault, Mechanism};
@@ -143,6 +143,10 @@ pub(crate) fn with_figures(session: &Session, cluster: usize, figures: &Figures)
         let effect = match effects.is_empty() {
             true if faults.is_some_and(|faults| faults.iter().all(|fault| fault.has_no_target())) => {
                 text!("explanation.no-target").to_string()
+            }
+            true if figures.checked != Checked::All => {
+                text!("explanation.no-harm", is_over = session.is_over())
+                    + &text!("ending.unchecked", is_part = figures.checked == Checked::Part)
             }
             true if run.injected_faults().iter().all(|fault| fault.p99_before_ms == 0.0) => {
                 text!("explanation.no-failure").to_string()

@@ -366,6 +366,20 @@ fn a_milder_fault_on_the_same_path_does_not_take_the_blame() {
 }
 
 #[test]
+fn an_explanation_without_harm_says_if_no_row_was_checked() {
+    let faults =
+        json!([{"at_ms": 2_000, "do": {"slow_machine": {"nodes": {"parts": ["app"]}, "factor": 1.01}}}]);
+    let mut file = shop(json!({}), faults);
+    let effect = |file: &Value| explanations(&run(scenario(file)), 0).remove(0).effect;
+    assert_eq!(effect(&file), "Users noticed nothing.");
+    file["clusters"][0]["design"] = json!({
+        "parts": {"people": {"users": {}}, "app": {"service": {}}, "mail": {"third_party": {}}},
+        "wires": [["people", "app"], ["app", "mail"]],
+    });
+    assert!(effect(&file).contains("No row was checked"), "{}", effect(&file));
+}
+
+#[test]
 fn a_fault_on_nodes_that_a_design_lacks_is_not_told_as_survived() {
     let session = bundled("clock-skew");
     let [database, ring] = [0, 1].map(|design| explanations(&session, design).remove(0).effect);
