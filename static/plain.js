@@ -75,9 +75,49 @@ function handOver(plain, app) {
     delete root.dataset.plain;
     app.style.top = "";
     scrollTo({ top: location.hash === hash ? y : 0, behavior: "instant" });
-    app.querySelector(".walk-text")?.scrollTo(0, textY);
+        app.querySelector(".walk-text")?.scrollTo(0, textY);
+    if (scrollY > 0) holdInPlace(app);
   }, POLL_MS);
 }
+
+/**
+ * Keeps the first paragraph in sight where it is while figures above it load and grow. The browser's own scroll anchoring
+ * may choose the edge of such a figure as its anchor. It takes over when the reader has scrolled the paragraph away.
+ * @param {HTMLElement} app
+ */
+function holdInPlace(app) {
+    const paragraph = [...app.querySelectorAll(LANDMARKS)].find(isInSight);
+  if (!paragraph) return;
+
+  const place = () => scrollY + paragraph.getBoundingClientRect().top;
+  let was = place();
+  const follow = () => {
+    if (paragraph.isConnected) {
+            if (Math.abs(place() - was) >= 0.5) scrollBy({ top: place() - was, behavior: "instant" });
+
+      was = place();
+    }
+    if (isInSight(paragraph)) return;
+    sizes.disconnect();
+    removeEventListener("scroll", follow);
+    app.style.overflowAnchor = "";
+  };
+  const sizes = new ResizeObserver(follow);
+    // Chromium keeps an anchor that it has chosen, unless the anchor's own subtree is excluded.
+  app.style.overflowAnchor = "none";
+  sizes.observe(app);
+  addEventListener("scroll", follow, { passive: true });
+}
+
+/**
+ * @param {Element} element
+ * @returns {boolean}
+ */
+function isInSight(element) {
+  const { top, bottom } = element.getBoundingClientRect();
+  return bottom > 0 && top < innerHeight;
+}
+
 
 /**
  * @param {HTMLElement} plain
@@ -100,7 +140,7 @@ function liveAddress(plain) {
  */
 function hasGapInSight(app) {
   const gaps = app.querySelectorAll(".live-waiting, .hand-waiting, .loads, .loading, .minute:not(:has(.picture svg))");
-  return [...gaps].map((gap) => gap.getBoundingClientRect()).some(({ top, bottom }) => bottom > 0 && top < innerHeight);
+  return [...gaps].some(isInSight);
 }
 
 /**

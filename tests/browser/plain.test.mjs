@@ -72,7 +72,14 @@ for (const [device, screen] of Object.entries(screens)) {
     const was = await top();
     assert.deepEqual(await opened.accessibilityViolations(), []);
     await load();
-    assert.ok(Math.abs((await top()) - was) < 2, `from ${was} to ${await top()}`);
+        assert.ok(Math.abs((await top()) - was) < 2, `from ${was} to ${await top()}`);
+    // The figure above the heading grows when it has loaded, which can be later.
+    await page.locator(".live").nth(1).evaluate((figure) => {
+      figure.prepend(Object.assign(document.createElement("div"), { style: "height: 700px" }));
+      return new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+    });
+    assert.ok(Math.abs((await top()) - was) < 2, `from ${was} to ${await top()} after a figure has grown`);
+
     assert.equal(page.url(), `${settings.deepUrl}#/learn/quorums`);
     assert.equal(await shared(page), `${settings.deepUrl}learn/quorums.html`);
     opened.assertNoProblems();
