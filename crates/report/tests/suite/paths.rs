@@ -206,3 +206,8 @@ fn stating_the_meanings_of_plain_wires_changes_nothing() {
         assert_eq!(wires(&tree), Some(plain), "{}", sketch(seed));
     }
 }
+
+#[test]
+fn users_who_only_write_leave_out_a_store_that_is_only_read() {
+    assert_none(disagreements(800));
+}

@@ -117,6 +117,15 @@ impl Design {
             && !((self.has_own_kinds() || is_derived()) && self.stops_at(users, data, is_write).is_some())
     }
 
+    /// Returns whether users only read, or only write, and a kind of data is reached only by the other requests.
+    pub(crate) fn is_out_of_reach(&self, users: usize, data: &str) -> bool {
+        let has_wire = |is_write: bool| self.asked(users, data, is_write).next().is_some();
+        let is_write = has_wire(true);
+        has_wire(false) != is_write
+            && !self.sends(users, data, is_write)
+            && self.named_kinds().any(|other| self.sends(users, other, is_write))
+    }
+
     /// Returns a part that receives requests for a kind of data but has wires only for other kinds. Data that
     /// is never read may end at a log or queue.
     pub fn dead_end(&self, part: usize, data: &str, is_read: bool) -> Option<usize> {

@@ -420,7 +420,8 @@ pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenar
         // Where the design has divided the rows itself, users ask only for those that they reach.
         let mut asking = users
             .clone()
-            .filter(|users| !design.has_own_kinds() || design.asked_for(*users, data).next().is_some());
+            .filter(|users| !design.has_own_kinds() || design.asked_for(*users, data).next().is_some())
+            .filter(|users| !design.has_own_kinds() || !design.is_out_of_reach(*users, data));
         // Users leave out only the writes of a plain workload, and not the steps of a request.
         let is_written = !design.has_own_kinds() && asks_for(scenario, Act::Write, data);
         let refused_step = |users: usize| {
