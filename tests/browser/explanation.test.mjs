@@ -82,7 +82,10 @@ test("an overloaded ring is told as a ring, on a phone in the dark theme", long,
   await cause.waitFor({ timeout: 40_000 });
   await page.locator(".explanation.effect", { hasText: "requests failed" }).first().waitFor({ timeout: 40_000 });
   await page.getByRole("button", { name: "Pause", exact: true }).click();
+    const [narrator, time] = await Promise.all([".narrator", ".time"].map((part) => page.locator(part).first().boundingBox()));
+  assert.ok(Math.abs(narrator.y - time.y - time.height) < 4, "the explanation follows the picture and its timeline");
   await page.locator(".narrator").scrollIntoViewIfNeeded();
+
   await opened.takeScreenshot("explanation-phone");
   assert.ok(await page.locator(".explanations").evaluate((list) => list.scrollWidth <= list.clientWidth));
   opened.assertNoProblems();

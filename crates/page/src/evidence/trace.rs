@@ -94,10 +94,11 @@ fn Follower(props: &TracePanel) -> Html {
     let (cluster, layout) = (props.cluster, &props.layout);
     let design =
         layout.clusters.get(usize::from(cluster)).map_or("", |design| faultline_texts::name(&design.name));
+    let is_small = layout.clusters.get(usize::from(cluster)).is_some_and(|design| design.nodes.len() <= 6);
     let picture = answer.as_ref().and_then(|answer| answer.waterfalls.first()).map(|waterfall| {
         let now = ClusterNow { numbers: Rc::new(waterfall.path.iter().copied().zip(1..).collect()), ..props.now.clone() };
         html! {
-            <figure class={classes!("cluster", "trace-path", format!("k{}", props.hue))}>
+            <figure class={classes!("cluster", "trace-path", is_small.then_some("small"), format!("k{}", props.hue))}>
                 <Viewport layout={layout.clone()} {cluster}>
                     <Picture {cluster} layout={layout.clone()} {now} opens_nodes={false} draws_cuts={false} fast={(*fast).clone()} send={Callback::noop()} />
                 </Viewport>

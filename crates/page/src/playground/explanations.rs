@@ -26,7 +26,7 @@ impl View for Explanations {
             let mut numbers = (1..).take_while(|_| place == 0);
             let harmed = || same.iter().filter(|explanation| !explanation.effects.is_empty());
             html! {
-                <div key={same[0].began_ns.map_or(0, |ns| ns + 1)} class="of-fault">
+                <div key={same[0].began_ns.map_or(0, |ns| ns + 1)} class={classes!("of-fault", same[0].began_ns.map(|_| "injected"))}>
                     <h4>{ unbroken(&same[0].heading) }</h4>
                     // The effects come first, so that no design's effect is pushed out of sight by another's causes.
                     if harmed().next().is_some() {
