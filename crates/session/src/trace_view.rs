@@ -8,7 +8,7 @@ use super::layout::layout;
 use super::run::Session;
 use super::trace_words::Traced;
 use super::tracing::{self, Example};
-use faultline_check::violation::Broken;
+
 use faultline_engine::{SimDuration, SimTime};
 use faultline_trace::{Request, Span};
 use faultline_workload::operation::OperationId;
@@ -91,6 +91,10 @@ impl TraceQuestion {
             (usize::from(self.cluster).min(session.clusters().len() - 1), layout(session));
         let request = match self.request {
             Some((id, ended_ns)) => tracing::find(session, cluster, OperationId(id), SimTime(ended_ns)),
+            None if matches!(self.example, Example::OldRead | Example::LostWrite) => {
+                let is_read = self.example == Example::OldRead;
+                tracing::with_wrong_data(session, cluster, is_read, SimTime::ZERO..=session.now())
+            }
             None => self.moment(session, cluster).and_then(|moment| self.choose(session, cluster, moment)),
         };
         let healthy = request.and_then(|request| {
@@ -110,7 +114,6 @@ impl TraceQuestion {
 
     /// Returns the time just before which the run has the wanted example.
     fn moment(self, session: &Session, cluster: usize) -> Option<SimTime> {
-        let marks = session.state().marks().iter().filter(|mark| usize::from(mark.cluster) == cluster);
         match self.example {
             Example::Failed => {
                 let failures = (1..)
@@ -118,16 +121,6 @@ impl TraceQuestion {
                 let (worst, _) =
                     failures.filter(|(_, failures)| *failures > 0).max_by_key(|(_, failures)| *failures)?;
                 Some(SimTime(session.bucket().0 * worst))
-            }
-            Example::OldRead | Example::LostWrite => {
-                let is_read = |broken: Broken| matches!(broken, Broken::StaleRead { .. });
-                let own =
-                    marks.filter(|mark| is_read(mark.violation.broken) == (self.example == Example::OldRead));
-                // The witness can be a step of a request that ends a little later.
-                Some(
-                    own.filter_map(|mark| mark.violation.witnesses.first()).next_back()?.completed
-                        + SimDuration(WINDOWS[0].0 / 2),
-                )
             }
             _ => Some(session.now()),
         }
@@ -138,7 +131,7 @@ impl TraceQuestion {
         WINDOWS.into_iter().find_map(|window| {
             let (requests, _) =
                 tracing::requests(session, cluster, SimTime(moment.0.saturating_sub(window.0)), moment);
-            let mut examples = tracing::examples(session, cluster, &requests).into_iter();
+            let mut examples = tracing::by_outcome(session, &requests).into_iter();
             let (_, request) = examples.find(|(example, request)| {
                 *example == self.example && (!has_both || request.is_write == self.is_write)
             })?;

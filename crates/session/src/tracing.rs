@@ -2,15 +2,19 @@
 
 use super::run::Session;
 use super::state::State;
-use faultline_check::violation::{Broken, Witness};
+use faultline_check::violation::Broken;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_scenario::names::NodeRole;
-use faultline_trace::{Request, Trace};
+use faultline_trace::{Recorder, Request, Trace};
 use faultline_workload::operation::OperationId;
 use serde::{Deserialize, Serialize};
+use std::ops::RangeInclusive;
 
 /// How long a trace goes on after the answer, for replication, workers and answers that come too late.
 const AFTERMATH: SimDuration = SimDuration::from_ms(2_000);
+
+/// How many violations are looked up, each by a replay. One of a worker or a probe belongs to no user's request.
+const WITNESSES_TRIED: usize = 4;
 
 /// The reason why a request is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,10 +45,14 @@ fn just_before(session: &Session, time: SimTime) -> State {
 
 /// Returns a cluster's requests that end from `from` to `to`, and whether later ones were left out as too many.
 pub fn requests(session: &Session, cluster: usize, from: SimTime, to: SimTime) -> (Vec<Request>, bool) {
+    listed(session, cluster, from, to).into_requests()
+}
+
+fn listed(session: &Session, cluster: usize, from: SimTime, to: SimTime) -> Recorder {
     let mut state = just_before(session, from);
     state.clusters[cluster].begin_tracing(None);
     state.run_until(to.min(session.end()).max(state.now), session.script());
-    state.clusters[cluster].end_tracing().into_requests()
+    state.clusters[cluster].end_tracing()
 }
 
 /// Traces a request. `None` if too many events happen while it lasts.
@@ -60,7 +68,9 @@ pub fn trace(session: &Session, cluster: usize, request: &Request) -> Option<Tra
             && one.role() == other.role()
             && matches!(one.post, NodeRole::Mysql { .. } | NodeRole::RingNode(_) | NodeRole::Broker(_))
     };
-    recorder.into_trace(run.world(), &are_replicas)
+    let mut trace = recorder.into_trace(run.world(), &are_replicas)?;
+    trace.request = *request;
+    Some(trace)
 }
 
 /// Returns the successful read or write at a percentile of the latencies.
@@ -83,46 +93,46 @@ fn failed(requests: &[Request]) -> Option<Request> {
     Some(*most[most.len() / 2])
 }
 
-/// Returns the request that an operation belongs to, which was under way at `at`. The id of a step is a little greater
-/// than that of its request.
-fn containing(requests: &[Request], operation: OperationId, at: SimTime) -> Option<Request> {
-    let operation = operation.trunk().in_attempt(0);
-    let own = requests.iter().filter(|request| {
-        request.id.client() == operation.client()
-            && request.id <= operation
-            && (request.invoked..=request.completed).contains(&at)
-    });
-    own.max_by_key(|request| request.id).copied()
-}
-
 /// Finds the request of an operation that ended at `ended`.
 pub fn find(session: &Session, cluster: usize, operation: OperationId, ended: SimTime) -> Option<Request> {
     [ended, ended + session.clusters()[cluster].request_timeout()]
         .into_iter()
-        .find_map(|until| containing(&requests(session, cluster, ended, until).0, operation, ended))
+        .find_map(|until| listed(session, cluster, ended, until).request_of(operation))
+}
+
+/// Finds a request that got old data, or else one whose write was lost, among those that ended in a time range.
+pub fn with_wrong_data(
+    session: &Session,
+    cluster: usize,
+    is_read: bool,
+    during: RangeInclusive<SimTime>,
+) -> Option<Request> {
+    let marks = session.state().marks().iter().filter(|mark| {
+        usize::from(mark.cluster) == cluster
+            && matches!(mark.violation.broken, Broken::StaleRead { .. }) == is_read
+    });
+    let witnesses = marks.filter_map(|mark| mark.violation.witnesses.first());
+    let mut own = witnesses.filter(|witness| during.contains(&witness.completed)).rev().take(WITNESSES_TRIED);
+    own.find_map(|witness| find(session, cluster, witness.operation, witness.completed))
 }
 
 /// Chooses the examples among a cluster's requests. The session must have run up to the last of them.
 pub fn examples(session: &Session, cluster: usize, requests: &[Request]) -> Vec<(Example, Request)> {
-    let request_of = |witness: &Witness| containing(requests, witness.operation, witness.invoked);
-    let violation = |is_read: bool| {
-        let marks = session.state().marks().iter().filter(|mark| usize::from(mark.cluster) == cluster);
-        let mut own =
-            marks.filter(|mark| matches!(mark.violation.broken, Broken::StaleRead { .. }) == is_read);
-        own.find_map(|mark| request_of(mark.violation.witnesses.first()?))
-    };
+    let during = requests.first().zip(requests.last()).map(|(first, last)| first.completed..=last.completed);
+    let wrong = [(Example::LostWrite, false), (Example::OldRead, true)].into_iter().filter_map(
+        |(example, is_read)| Some((example, with_wrong_data(session, cluster, is_read, during.clone()?)?)),
+    );
+    wrong.chain(by_outcome(session, requests)).collect()
+}
+
+/// Chooses a failed request, and the slow, typical and healthy reads and writes.
+pub(crate) fn by_outcome(session: &Session, requests: &[Request]) -> Vec<(Example, Request)> {
     let both = |example: Example, percent: usize, until: SimTime| {
         let own = requests.iter().filter(move |request| request.completed < until);
         [false, true].map(|is_write| (example, at_percentile(own.clone(), is_write, percent)))
     };
     let first_fault = session.script().act_after(0).map(|(at, _)| at).filter(|at| *at <= session.now());
-    let harmed = [
-        (Example::LostWrite, violation(false)),
-        (Example::OldRead, violation(true)),
-        (Example::Failed, failed(requests)),
-    ];
-    harmed
-        .into_iter()
+    std::iter::once((Example::Failed, failed(requests)))
         .chain(both(Example::Slow, 99, SimTime::MAX))
         .chain(both(Example::Typical, 50, SimTime::MAX))
         .chain(both(Example::Healthy, 50, first_fault.unwrap_or_default()))

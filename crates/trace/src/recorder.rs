@@ -9,7 +9,7 @@ use faultline_engine::{NodeId, SimDuration, SimTime, World};
 use faultline_node::describe;
 use faultline_node::message::{Message, Output};
 use faultline_node::role::Role;
-use faultline_workload::client_event::ClientEvent;
+use faultline_workload::client_event::{ClientEvent, Completed};
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,6 +42,8 @@ impl Request {
 #[derive(Clone, Default)]
 pub struct Recorder {
     requests: Vec<Request>,
+    /// The steps of the listed requests, each with the index of its request.
+    steps: Vec<(Completed, usize)>,
     /// The ids of the traced request and of its steps, without their attempts. Empty if requests are only listed.
     ids: Vec<OperationId>,
     log: Log,
@@ -75,6 +77,17 @@ impl Recorder {
     pub fn into_requests(self) -> (Vec<Request>, bool) {
         let is_full = self.requests.len() == REQUESTS_MAX;
         (self.requests, is_full)
+    }
+
+    /// Returns the listed request that an operation belongs to, with that operation's kind and row.
+    pub fn request_of(&self, operation: OperationId) -> Option<Request> {
+        let is_it = |id: OperationId| without_attempt(id) == without_attempt(operation);
+        match self.steps.iter().find(|(step, _)| is_it(step.id)) {
+            Some((step, place)) => {
+                Some(Request { kind: step.kind, key: step.key, ..*self.requests.get(*place)? })
+            }
+            None => self.requests.iter().find(|request| is_it(request.id)).copied(),
+        }
     }
 
     /// Ends the recording, and returns the trace. `None` if the request has not ended on record. `are_replicas` tells
@@ -137,6 +150,12 @@ impl Recorder {
                 (done, done.kind.is_write())
             }
             Output::Client(ClientEvent::Concluded { done, has_writes }) => (done, *has_writes),
+            // A client reports the steps of a request just before the request.
+            Output::Client(ClientEvent::Step(done))
+                if self.ids.is_empty() && self.steps.len() < REQUESTS_MAX =>
+            {
+                return self.steps.push((*done, self.requests.len()));
+            }
             _ => return,
         };
         self.is_answered |= self.is_recording() && self.ids[0] == without_attempt(done.id);

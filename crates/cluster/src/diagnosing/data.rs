@@ -244,13 +244,17 @@ impl Diagnosis<'_> {
     pub(crate) fn wrong_data(&self, kind: WrongData, at: SimTime, part: Option<usize>) -> Cause {
         let view = self.view;
         let all = Vec::from_iter(view.world.node_ids().filter(|node| self.kind_of(*node) != Kind::Users));
-        let store = all.iter().copied().find(|node| view.node(*node).profile().is_database);
+        let databases = || all.iter().copied().filter(|node| view.node(*node).profile().is_database);
+        let store = databases().next();
         let worker = all.iter().copied().find(|node| matches!(self.role_of(*node), NodeRole::Worker(_)));
         let pipelines = self.pipelines_and_targets(at);
         let (node, fault) = match kind {
             WrongData::Anomalies => (store, None),
             WrongData::Conflicts => {
-                (store, self.suspect(&pipelines, Window { from: at, to: at }, AFTERMATH).map(|hit| hit.fault))
+                let mut wires = view.blueprint.design.wires.iter();
+                let peer = wires.find(|wire| wire.meaning == Meaning::Replicates).map(|wire| wire.to);
+                let hit = self.suspect(&pipelines, Window { from: at, to: at }, AFTERMATH);
+                (peer.and_then(|part| view.nodes_of(part).next()).or(store), hit.map(|hit| hit.fault))
             }
             WrongData::ViewsTwice if let Some((_, fault)) = self.last_destructive(&all, at) => {
                 (worker, Some(fault))
@@ -264,7 +268,11 @@ impl Diagnosis<'_> {
             _ => (worker, self.last_fault(&pipelines, at).or_else(|| self.last_fault(&all, at))),
         };
         let node = part.and_then(|part| view.nodes_of(part).next()).or(node).unwrap_or(NodeId(0));
-        let others = view.nodes_of(view.part_of(node)).collect();
+        // A request that took effect in part, or twice, can have done so in any of the databases.
+        let others = match kind {
+            WrongData::TotalChanged | WrongData::RepeatedRequests => databases().collect(),
+            _ => view.nodes_of(view.part_of(node)).collect(),
+        };
         let effect = if kind == WrongData::ViewsLost { Effect::LostWrites } else { Effect::WrongData };
         Finding { others, ..Finding::new(Mechanism::Wrong(kind), node, Trouble::Conflicts) }
             .by(fault)

@@ -569,7 +569,13 @@ impl Watcher {
 
     pub(super) fn queue(&mut self, event: Event) {
         if let Happening::Notable(notable) = &event.what {
-            self.harm.notice(event.at, event.part, notable);
+            let key = match notable {
+                Notable::Anomalies(findings) => findings.anomalies.first().map(|anomaly| anomaly.key),
+                Notable::Negative { key, .. } => Some(*key),
+                _ => None,
+            };
+            let part = event.part.or_else(|| self.blueprint.records.of(key?));
+            self.harm.notice(event.at, part, notable);
         }
         if self.notable.len() == NOTABLE_MAX {
             self.notable.pop_front();

@@ -60,7 +60,10 @@ fn selected(designs: &[Names], selector: &Selector) -> (String, bool) {
     match names.len() {
         _ if selector.all => (text!("said.fault.everything").to_string(), true),
         0 => (selector.describe(), true),
-        count => (list(names), count == 1),
+        count => {
+            let are_users = selector.parts.iter().any(|key| designs.iter().any(|names| names.are_users(key)));
+            (list(names), count == 1 && !are_users)
+        }
     }
 }
 

@@ -6,6 +6,7 @@ use crate::titles::{Place, caption, node_title, title_of_part};
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::NodeId;
 use faultline_scenario::design::Design;
+use faultline_scenario::kind::Kind;
 use faultline_texts::{separator, text, title_separator};
 use std::borrow::Cow;
 
@@ -128,6 +129,11 @@ impl<'a> Names<'a> {
 
     pub(super) fn find_part(&self, key: &str) -> Option<String> {
         Some(self.part(self.design.parts.iter().position(|part| part.key == key)?))
+    }
+
+    pub(super) fn are_users(&self, key: &str) -> bool {
+        let part = self.design.parts.iter().position(|part| part.key == key);
+        part.is_some_and(|part| self.design.kind_of(part) == Kind::Users)
     }
 
     /// Replaces the names by which files know nodes with their display names.

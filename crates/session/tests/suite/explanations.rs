@@ -428,3 +428,48 @@ fn explanations_do_not_depend_on_how_a_run_is_stepped() {
     assert_eq!(explanations(&stepped, 0), explanations(&whole, 0));
     check_totals(&whole).unwrap();
 }
+
+#[test]
+fn the_example_of_a_lost_update_is_the_step_that_was_lost() {
+    let session = bundled("double-booking");
+    assert_examples_are_real(&session);
+    let run = &session.clusters()[0];
+    for cause in explanations(&session, 0).iter().flat_map(|explanation| &explanation.causes) {
+        let (id, ended) = cause.example.unwrap();
+        let id = faultline_workload::operation::OperationId(id);
+        let request =
+            faultline_session::tracing::find(&session, 0, id, faultline_engine::SimTime(ended)).unwrap();
+        // A booking reads a seat, writes it, and then appends a payment, whose id the request has.
+        assert_eq!(run.blueprint().kind_of(request.key), "seats");
+        assert_eq!((request.id.0, request.completed.0), (id.0 + 1, ended));
+    }
+}
+
+#[test]
+fn an_anomaly_in_a_second_database_is_told_of_that_database() {
+    let session = run(scenario(&json!({
+        "version": 1, "name": "two", "title": "Two", "duration_ms": 6_000,
+        "workload": {
+            "rate_per_s": 300, "keys": 10, "data": {"pages": {}, "stock": {}},
+            "requests": {
+                "look": {"steps": ["read pages"]},
+                "buy": {"steps": ["begin", "read stock", "write stock = stock - 1", "commit"]},
+            },
+        },
+        "clusters": [{"design": {
+            "parts": {
+                "people": {"users": {}}, "app": {"service": {}},
+                "a": {"database": {"name": "Catalogue"}},
+                "b": {"database": {"name": "Warehouse", "isolation": "read_committed"}},
+            },
+            "wires": [["people", "app"], {"from": "app", "to": "a", "data": ["pages"]}, {"from": "app", "to": "b", "data": ["stock"]}],
+        }}],
+    })));
+    let causes = explanations(&session, 0).remove(0).causes;
+    let weak = causes.iter().find(|cause| cause.mechanism == "weak_isolation").unwrap();
+    assert!(
+        weak.sentence.contains("Warehouse") && !told(&session).contains("Catalogue"),
+        "{}",
+        told(&session)
+    );
+}
