@@ -25,12 +25,14 @@ const fn relative(name: &'static str, kind: Kind, system: &'static str) -> Produ
     Product { name, kind, system, is_relative: true }
 }
 
-pub const PRODUCTS: [Product; 34] = [
+pub const PRODUCTS: [Product; 38] = [
     modelled("PostgreSQL", Kind::Database, "PostgreSQL 17"),
     modelled("MySQL", Kind::Database, "MySQL 8.4"),
     modelled("Vitess", Kind::Database, "Vitess 20"),
     relative("MariaDB", Kind::Database, "MySQL 8.4"),
     relative("Aurora", Kind::Database, "MySQL 8.4"),
+    relative("SQL Server", Kind::Database, "PostgreSQL 17"),
+    relative("Oracle", Kind::Database, "PostgreSQL 17"),
     relative("MongoDB", Kind::Database, "MySQL 8.4"),
     modelled("Cassandra", Kind::Ring, "Cassandra 5"),
     modelled("ScyllaDB", Kind::Ring, "ScyllaDB"),
@@ -44,6 +46,7 @@ pub const PRODUCTS: [Product; 34] = [
     modelled("SQS", Kind::Queue, "Amazon SQS"),
     relative("Gearman", Kind::Queue, ""),
     modelled("S3", Kind::ObjectStore, ""),
+    relative("Glacier", Kind::ObjectStore, ""),
     relative("Swift", Kind::ObjectStore, ""),
     modelled("Elasticsearch", Kind::SearchIndex, "Elasticsearch 8"),
     relative("OpenSearch", Kind::SearchIndex, "Elasticsearch 8"),
@@ -54,6 +57,7 @@ pub const PRODUCTS: [Product; 34] = [
     modelled("HAProxy", Kind::LoadBalancer, "HAProxy"),
     relative("API gateway", Kind::Service, ""),
     modelled("Tomcat", Kind::Service, "Tomcat 11"),
+    relative("IIS", Kind::Service, ""),
     relative("Lambda", Kind::Service, ""),
     modelled("CloudFront", Kind::Cdn, "CloudFront"),
     relative("Varnish", Kind::Cdn, ""),

@@ -211,3 +211,31 @@ fn stating_the_meanings_of_plain_wires_changes_nothing() {
 fn users_who_only_write_leave_out_a_store_that_is_only_read() {
     assert_none(disagreements(800));
 }
+
+#[test]
+fn all_steps_of_a_request_go_where_its_first_step_goes() {
+    let mut file = json!({
+        "version": 1, "name": "drive", "title": "Drive", "duration_ms": 3_000,
+        "workload": {
+            "rate_per_s": 100, "data": {"blocks": {}, "names": {}},
+            "requests": {"upload": {"steps": ["write blocks", "write names"]}},
+        },
+        "clusters": [{"design": {
+            "parts": {
+                "people": {"users": {}}, "api": {"service": {}}, "db": {"database": {}},
+                "chunker": {"service": {}}, "files": {"object_store": {}},
+            },
+            "wires": [
+                {"from": "people", "to": "api", "data": ["names"]}, {"from": "people", "to": "chunker", "data": ["blocks"]},
+                ["api", "db"], ["chunker", "files"],
+            ],
+        }}],
+    });
+    let refusal = faultline_scenario::parse::from_tree(&file, None).unwrap_err().to_string();
+    assert!(refusal.contains("all steps of “upload” to chunker") && refusal.contains("“names”"), "{refusal}");
+    let wires = file["clusters"][0]["design"]["wires"].as_array_mut().unwrap();
+    wires.push(json!({"from": "chunker", "to": "db", "data": ["names"]}));
+    let scenario = faultline_test_runs::scenario(&file);
+    assert_eq!(disagreement(scenario.clone()), None);
+    assert_eq!(run(scenario).clusters()[0].lost_acknowledged_writes(), 0);
+}

@@ -84,6 +84,8 @@ struct Walk<'d> {
     kinds: &'d [&'d str],
     /// The kinds of router that send the whole request along their route for writes.
     as_write: &'d [Kind],
+    /// The data of the request's first step. It decides the route of the whole request up to its first service.
+    first: Option<&'d str>,
     seen: BTreeSet<(usize, &'d str, Traffic)>,
     steps: Vec<Step>,
     /// The hops that wait until the steps before them are complete, each with its sender and its data.
@@ -96,10 +98,11 @@ impl<'d> Walk<'d> {
             return;
         }
         let for_writes = self.as_write.contains(&self.design.kind_of(part)) && !traffic.is_write();
-        let rerouted = self.design.hops(part, data, if for_writes { Traffic::Write } else { Traffic::End });
+        let routed = self.first.filter(|_| !is_later && self.design.is_in_front(part)).unwrap_or(data);
+        let rerouted = self.design.hops(part, routed, if for_writes { Traffic::Write } else { Traffic::End });
         let as_read = |hop: Hop<'d>| if hop.traffic.is_write() { Hop { traffic, ..hop } } else { hop };
         let hops = match rerouted.is_empty() || traffic == Traffic::End {
-            true => self.design.hops(part, data, traffic),
+            true => self.design.hops(part, routed, traffic),
             false => rerouted.into_iter().map(as_read).collect(),
         };
         for hop in hops {
@@ -265,24 +268,76 @@ impl Design {
             true => &[Kind::Users, Kind::Cdn, Kind::LoadBalancer],
             false => &[Kind::Users, Kind::Cdn],
         };
+        let first = accesses
+            .first()
+            .filter(|_| !self.has_own_kinds())
+            .and_then(|(kind, ..)| all_kinds.get(*kind).copied());
         for (kind, traffic, is_in_transaction) in accesses {
             let kinds =
                 self.kinds(workload).enumerate().filter(|(own, _)| *own == kind || self.has_own_kinds());
-            let own = kinds
-                .filter_map(|(_, data)| self.path_of_step((&all_kinds, as_write), &users, data, traffic));
+            let own = kinds.filter_map(|(_, data)| {
+                self.path_of_step((&all_kinds, as_write, first), &users, data, traffic)
+            });
             paths.extend(own.map(|path| Path { is_in_transaction, ..path }));
         }
         Request { name: name.clone(), is_named: true, paths }
     }
 
+    /// Whether users reach a router without passing a service.
+    fn is_in_front(&self, part: usize) -> bool {
+        let callers =
+            |part: usize| self.callers_of(part).filter(|caller| self.kind_of(*caller).is_router()).collect();
+        self.kind_of(part).is_router()
+            && super::closure([part], callers).into_iter().any(|part| self.kind_of(part) == Kind::Users)
+    }
+
+    /// Finds a step that the service which gets its whole request cannot bring to the step's source of truth, although
+    /// the users have another route for that data. Returns the request, the step's data, the users and that service.
+    pub(crate) fn misrouted_step<'w>(
+        &'w self,
+        workload: &'w WorkloadSection,
+    ) -> Option<(&'w str, &'w str, usize, usize)> {
+        let (kinds, mixes) = (Vec::from_iter(self.kinds(workload)), self.mixes(workload));
+        workload.requests.iter().filter(|_| !self.has_own_kinds()).find_map(|(name, request)| {
+            let steps = Vec::from_iter(
+                accesses(request, workload).into_iter().filter_map(|(kind, ..)| kinds.get(kind).copied()),
+            );
+            let entries = |users: usize, data: &str| {
+                let next = |part: usize| {
+                    if self.kind_of(part).is_router() { self.routes(part, data, true) } else { Vec::new() }
+                };
+                Vec::from_iter(
+                    super::closure([users], next)
+                        .into_iter()
+                        .filter(|part| self.kind_of(*part) == Kind::Service),
+                )
+            };
+            mixes.iter().filter(|mix| mix.has_request(name)).find_map(|Mix { users, .. }| {
+                steps.iter().skip(1).find_map(|data| {
+                    let (record, own) = (self.record_of(data)?, entries(*users, data));
+                    let misses = |service: &usize| {
+                        let mut passed = self.passed([*service], data, true).into_iter().chain(self.passed(
+                            [*service],
+                            data,
+                            false,
+                        ));
+                        !own.contains(service)
+                            && !passed.any(|part| part == record || self.are_peers(part, record))
+                    };
+                    Some((name.as_str(), *data, *users, entries(*users, steps[0]).into_iter().find(misses)?))
+                })
+            })
+        })
+    }
+
     /// Follows a read or write from some users. `None` if none of them sends it.
     fn path(&self, kinds: &[&str], users: &[usize], data: &str, traffic: Traffic) -> Option<Path> {
-        self.path_of_step((kinds, &[]), users, data, traffic)
+        self.path_of_step((kinds, &[], None), users, data, traffic)
     }
 
     fn path_of_step(
         &self,
-        (kinds, as_write): (&[&str], &[Kind]),
+        (kinds, as_write, first): (&[&str], &[Kind], Option<&str>),
         users: &[usize],
         data: &str,
         traffic: Traffic,
@@ -291,6 +346,7 @@ impl Design {
             design: self,
             kinds,
             as_write,
+            first,
             seen: BTreeSet::new(),
             steps: Vec::new(),
             deferred: Vec::new(),

@@ -459,7 +459,12 @@ pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenar
             }
         }
     }
-    Ok(())
+    match design.misrouted_step(&scenario.workload) {
+        Some((request, data, users, service)) => {
+            wrong(users, text!("refusal.misrouted-step", request, data, service = design.parts[service].key))
+        }
+        None => Ok(()),
+    }
 }
 
 /// Checks the number and the names of the workload's kinds of data.
