@@ -42,6 +42,8 @@ impl Request {
 #[derive(Clone, Default)]
 pub struct Recorder {
     requests: Vec<Request>,
+    /// The reads by which clients probe for old data. They are not listed, but can be found and traced.
+    probes: Vec<Request>,
     /// The steps of the listed requests, each with the index of its request.
     steps: Vec<(Completed, usize)>,
     /// The ids of the traced request and of its steps, without their attempts. Empty if requests are only listed.
@@ -75,7 +77,7 @@ impl Recorder {
 
     /// Returns the requests that have ended, in that order, and whether there were more than can be listed.
     pub fn into_requests(self) -> (Vec<Request>, bool) {
-        let is_full = self.requests.len() == REQUESTS_MAX;
+        let is_full = self.requests.len().max(self.probes.len()) == REQUESTS_MAX;
         (self.requests, is_full)
     }
 
@@ -86,7 +88,7 @@ impl Recorder {
             Some((step, place)) => {
                 Some(Request { kind: step.kind, key: step.key, ..*self.requests.get(*place)? })
             }
-            None => self.requests.iter().find(|request| is_it(request.id)).copied(),
+            None => self.requests.iter().chain(&self.probes).find(|request| is_it(request.id)).copied(),
         }
     }
 
@@ -146,9 +148,7 @@ impl Recorder {
 
     fn output(&mut self, now: SimTime, client: NodeId, output: &Output) {
         let (done, is_write) = match output {
-            Output::Client(ClientEvent::Completed(done)) if done.probe.is_none() => {
-                (done, done.kind.is_write())
-            }
+            Output::Client(ClientEvent::Completed(done)) => (done, done.kind.is_write()),
             Output::Client(ClientEvent::Concluded { done, has_writes }) => (done, *has_writes),
             // A client reports the steps of a request just before the request.
             Output::Client(ClientEvent::Step(done))
@@ -160,11 +160,13 @@ impl Recorder {
         };
         self.is_answered |= self.is_recording() && self.ids[0] == without_attempt(done.id);
         if self.ids.first().is_none_or(|id| *id == without_attempt(done.id))
-            && self.requests.len() < REQUESTS_MAX
+            && self.requests.len().max(self.probes.len()) < REQUESTS_MAX
         {
             let (id, kind, key, invoked, outcome) =
                 (done.id, done.kind, done.key, done.invoked, done.outcome);
-            self.requests.push(Request { id, kind, is_write, key, client, invoked, completed: now, outcome });
+            let is_listed = done.probe.is_none() || !self.ids.is_empty();
+            let list = if is_listed { &mut self.requests } else { &mut self.probes };
+            list.push(Request { id, kind, is_write, key, client, invoked, completed: now, outcome });
         }
     }
 

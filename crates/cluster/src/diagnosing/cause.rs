@@ -118,6 +118,8 @@ pub struct Cause {
     pub mechanism: Mechanism,
     /// The index of the fault among the cluster's injected faults. `None` if no fault is to blame.
     pub fault: Option<usize>,
+    /// A second fault without which the mechanism would not have worked.
+    pub accessory: Option<usize>,
     /// The node at which the first traced request ended, and its trouble.
     pub root: RootCause,
     /// That node, and all others at which the mechanism was seen.
@@ -178,6 +180,7 @@ impl Finding {
             effect,
             mechanism,
             fault,
+            accessory: None,
             root,
             nodes,
             peer,

@@ -233,6 +233,17 @@ impl Diagnosis<'_> {
             });
             let cause = &mut causes[place];
             cause.nodes.extend((!cause.nodes.contains(&loss.node)).then_some(loss.node));
+            if let Some(write) = loss.example.filter(|_| loss.cause == LossCause::Failover) {
+                let unsent = Window { from: write.acknowledged, to: write.acknowledged };
+                let mut peers =
+                    self.group_of(loss.node).into_iter().filter(|peer| self.was_primary(*peer, unsent));
+                let hit = peers.find_map(|primary| self.hit_on_call(primary, loss.node, unsent));
+                let other = hit
+                    .map(|hit| hit.fault)
+                    .filter(|other| Some(*other) != fault && !self.faults[*other].is_mild());
+                cause.accessory = cause.accessory.or(other);
+            }
+
             (cause.count, cause.last) = (cause.count + loss.writes, cause.last.max(loss.until));
             let example =
                 loss.example.map(|write| Example { id: OperationId(write.id), ended: write.acknowledged });

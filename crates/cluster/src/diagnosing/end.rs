@@ -1,6 +1,6 @@
 //! Finds what stopped the harm of a fault.
 
-use super::cause::{Cause, Effect};
+use super::cause::{Cause, Effect, Mechanism};
 use crate::building::view::ClusterView;
 use crate::measuring::harm::{Harm, Reaction, Recovery};
 use faultline_engine::{SimDuration, SimTime};
@@ -63,6 +63,14 @@ pub(crate) fn end_of(view: ClusterView, harm: &Harm, causes: &[&Cause], timeout:
         let shard =
             |node: faultline_engine::NodeId| view.blueprint.directory.seats[node.index()].post.numbers().0;
         let is_near = match recovery.reaction {
+            // Noticing brings no copy back.
+            Reaction::Conviction
+                if causes.iter().any(|cause| {
+                    cause.mechanism == Mechanism::NoQuorum && cause.last_sent > recovery.at + SLACK
+                }) =>
+            {
+                false
+            }
             // Callers outside a ring have their own way to notice.
             Reaction::Conviction => causes.iter().any(|cause| {
                 let mut waiters = cause.root.through.iter().chain(&cause.peer);

@@ -68,6 +68,8 @@ pub(crate) struct Diagnostics {
     pub blame: Blame,
     lost: LostWrites,
     usual_ages: UsualAges,
+    /// The age of the oldest stale read up to the last interval.
+    oldest: SimDuration,
     history: NodeHistory,
     /// The largest backlog of a counting service's log before any fault.
     usual_lag: u64,
@@ -89,6 +91,7 @@ impl Diagnostics {
             blame: Blame::default(),
             lost: LostWrites::default(),
             usual_ages: UsualAges::default(),
+            oldest: SimDuration::ZERO,
             history: NodeHistory::default(),
             usual_lag: 0,
             counts: Counts::default(),
@@ -128,7 +131,16 @@ impl Diagnostics {
         }
         let slow = slowest.and_then(|sample| Some((sample, unusual_p99_ms(simulation, &sample)?)));
         if counts.failures() + counts.stale_reads > 0 || slow.is_some() {
-            for traced in self.trace(simulation, &counts, [&failed, &stale], slow) {
+            let mut found = self.trace(simulation, &counts, [&failed, &stale], slow);
+            // The oldest read need not be among the samples, but its age is the one that reports give.
+            let oldest = simulation.recorder().stale_age_max;
+            if replace(&mut self.oldest, oldest) < oldest {
+                let of_reads = found.iter_mut().filter(|traced| traced.effect == Effect::StaleReads);
+                if let Some(traced) = of_reads.max_by(|one, other| one.peak.total_cmp(&other.peak)) {
+                    traced.peak = oldest.as_ms_f64();
+                }
+            }
+            for traced in found {
                 if let Some((_, age)) = traced
                     .sample
                     .and_then(|sample| sample.missed)

@@ -21,6 +21,8 @@ struct Past {
     saturated: Option<Window>,
     blocked: Option<(Obstacle, Window)>,
     away_until: SimTime,
+    disk_requests: u64,
+    disk_used_until: SimTime,
 }
 
 #[derive(Clone, Default)]
@@ -45,6 +47,10 @@ impl NodeHistory {
             let machine = view.world.body(node).machine();
             let busy = machine.busy_time().0;
             let used = busy.saturating_sub(std::mem::replace(&mut past.busy_ns, busy));
+            let requests = view.world.body(node).disk().request_count();
+            if std::mem::replace(&mut past.disk_requests, requests) < requests {
+                past.disk_used_until = now;
+            }
             if super::status::outage_of(view, node).is_some() {
                 past.away_until = now;
                 continue;
@@ -87,6 +93,11 @@ impl NodeHistory {
     /// Returns the time until which a node may have been down, starting or paused.
     pub fn away_until(&self, node: NodeId) -> SimTime {
         self.nodes.get(node.index()).map_or(SimTime::ZERO, |past| past.away_until + self.interval)
+    }
+
+    /// Whether a node may have asked its disk for anything since a time.
+    pub fn has_used_disk(&self, node: NodeId, since: SimTime) -> bool {
+        self.nodes.get(node.index()).is_some_and(|past| past.disk_used_until > since)
     }
 
     /// The length of the last interval, which is the precision of these times.

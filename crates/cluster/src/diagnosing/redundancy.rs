@@ -70,9 +70,17 @@ impl Diagnosis<'_> {
                 Mechanism::PartitionLeader
             }
             (Trouble::CutOff { .. }, _) => Mechanism::Partition,
+            (_, NodeRole::RingNode(_)) if self.lacks_quorum(&group, is_by_peer, window) => {
+                Mechanism::NoQuorum
+            }
             _ => self.without_node(node, waiter, &group, since_fault),
         };
         let mut finding = Finding { peer: peer.or(Some(waiter)), ..Finding::new(mechanism, node, trouble) };
+        if mechanism == Mechanism::NoQuorum && matches!(self.role_of(node), NodeRole::RingNode(_)) {
+            finding.others =
+                group.iter().copied().filter(|other| self.stopped_among(&[*other], window) > 0).collect();
+        }
+
         // Of the two ends of a cut, the one with fewer servers on its side is cut off.
         if let Trouble::CutOff { from } = trouble {
             let side = |node: NodeId| self.faults[fault].side_of(self.view, node);
@@ -88,6 +96,19 @@ impl Diagnosis<'_> {
     fn stopped_among(&self, nodes: &[NodeId], window: Window) -> usize {
         let hits = nodes.iter().filter_map(|node| self.hit_on_node(*node, window));
         hits.filter(|hit| hit.trouble != Some(Trouble::Slow)).count()
+    }
+
+    /// Whether so many nodes of a ring are stopped that a request would fail even if its callers knew of them.
+    fn lacks_quorum(&self, nodes: &[NodeId], is_at_coordinator: bool, window: Window) -> bool {
+        let Some(ring) = self.view.blueprint.design.ring_at(self.view.part_of(nodes[0])) else {
+            return false;
+        };
+        let stopped = self.stopped_among(nodes, window) as u32;
+        let is_strict = !ring.sloppy_quorum && ring.read_level.or(ring.write_level).is_none();
+        let left = ring.nodes.saturating_sub(stopped);
+        is_strict
+            && left > 0
+            && (left < ring.r.min(ring.w) || is_at_coordinator && stopped + ring.r.max(ring.w) > ring.n)
     }
 
     fn without_server(&self, node: NodeId, waiter: NodeId, servers: &[NodeId], window: Window) -> Mechanism {

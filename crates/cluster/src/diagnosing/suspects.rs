@@ -70,7 +70,24 @@ impl<'a> Diagnosis<'a> {
         let hit = |(fault, injected): (usize, &InjectedFault)| {
             Some(Hit { fault, node, trouble: Some(injected.on_node(self.view, node)?) })
         };
-        self.strongest_in(window).find_map(hit).or_else(|| {
+        let is_of_disk = |hit: &Hit| matches!(self.faults[hit.fault].spec, FaultSpec::SlowDisk { .. });
+        let mut hits = Vec::from_iter(self.strongest_in(window).filter_map(hit));
+        hits.retain(|hit| !is_of_disk(hit) || self.history.has_used_disk(node, self.faults[hit.fault].began));
+        // Where both the disk and the cores are slow, a queue for the cores decides, and then the greater factor.
+        let strength = |hit: &Hit| self.faults[hit.fault].strength();
+        let disk = hits.iter().find(|hit| is_of_disk(hit));
+        let other = hits.iter().find(|hit| !is_of_disk(hit));
+        let found = match disk.zip(other).filter(|(_, other)| other.trouble == Some(Trouble::Slow)) {
+            Some((_, cores))
+                if self.history.saturated_since(node, window).is_some()
+                    && !self.faults[cores.fault].is_mild() =>
+            {
+                Some(cores)
+            }
+            Some((disk, cores)) if strength(disk) == strength(cores) => Some(disk),
+            _ => hits.first(),
+        };
+        found.copied().or_else(|| {
             let restarted = self.view.world.body(node).restarted_at();
             let back = restarted?.max(self.history.away_until(node));
             let stops = self.faults_in(window.earlier_by(LONG_AFTERMATH)).filter_map(hit);

@@ -1,7 +1,7 @@
 //! Describes what users suffered. The numbers are those of the design's figures.
 
 use super::names::Names;
-use super::{Suffered, seconds};
+use super::{Suffered, escapes_outage, seconds};
 use crate::answers::{milliseconds, percent};
 use crate::copy_figures::CopyFigures;
 use crate::frame::Figures;
@@ -111,7 +111,10 @@ pub(super) fn describe(
             // The requests that just escape an outage are slow too.
             Effect::Slowness
                 if !worst.root.trouble.is_of_load()
-                    && own.iter().any(|cause| cause.effect == Effect::Failures) =>
+                    && own.iter().any(|cause| {
+                        cause.effect == Effect::Failures
+                            && (cause.fault == worst.fault || escapes_outage(worst))
+                    }) =>
             {
                 return None;
             }

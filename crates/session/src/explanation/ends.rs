@@ -15,12 +15,18 @@ const WITH_THE_RECOVERY: SimDuration = SimDuration::from_ms(1_500);
 /// Harm that was seen this shortly before the end of a run has lasted until then.
 const AT_THE_END: SimDuration = SimDuration::from_ms(300);
 
+/// Maximum number of outages whose ends one explanation tells.
+const OUTAGES_MAX: usize = 3;
+
 /// Describes the end of the most visible effect in full, and says when stale reads and a backlog ended.
 pub(super) fn describe(names: &Names, causes: &[&Cause], is_over: bool) -> String {
     let has_fault = causes.iter().any(|cause| cause.fault.is_some());
     let mut sentences = Vec::new();
-    for effect in [Effect::Failures, Effect::StaleReads, Effect::Backlog, Effect::Slowness] {
-        let mut own = Vec::from_iter(causes.iter().copied().filter(|cause| cause.effect == effect));
+    let of = |effect: Effect| Vec::from_iter(causes.iter().copied().filter(|cause| cause.effect == effect));
+    let others = [Effect::StaleReads, Effect::Backlog, Effect::Slowness].map(of);
+    for mut own in outages(of(Effect::Failures)).into_iter().chain(others) {
+        let Some(effect) = own.first().map(|cause| cause.effect) else { continue };
+
         let (last, total) =
             (own.iter().map(|cause| cause.last).max(), own.iter().map(|cause| cause.count).sum::<u64>());
         // A minor cause that stops early says nothing about the end.
@@ -28,6 +34,7 @@ pub(super) fn describe(names: &Names, causes: &[&Cause], is_over: bool) -> Strin
         let (Some(end), Some(last)) = (names.run.end_of(&own), last) else { continue };
         let (at, lasts) = (seconds(last), matches!(end, End::Lasts { .. }));
         let harm = match effect {
+            Effect::Failures if !sentences.is_empty() => text!("explanation.end.of-later-failures"),
             Effect::Failures => text!("explanation.end.of-failures"),
             Effect::StaleReads => text!("explanation.end.of-old-reads"),
             Effect::Backlog => text!("explanation.end.of-backlog"),
@@ -44,7 +51,7 @@ pub(super) fn describe(names: &Names, causes: &[&Cause], is_over: bool) -> Strin
             }
             (Effect::StaleReads, _) if !sentences.is_empty() => text!("explanation.end.old-goes-on", is_over),
             (Effect::Backlog, _) if !sentences.is_empty() && !lasts => text!("explanation.end.drained", at),
-            _ if !sentences.is_empty() => continue,
+            _ if !sentences.is_empty() && effect != Effect::Failures => continue,
             (_, End::Lasts { fault_ended: Some(_) })
                 if is_over && names.run.world().now().since(last) > AT_THE_END =>
             {
@@ -109,6 +116,21 @@ pub(super) fn describe(names: &Names, causes: &[&Cause], is_over: bool) -> Strin
         sentences.push(text!("explanation.end.wrong").to_string());
     }
     sentences.join(" ")
+}
+
+/// Divides causes of failures into outages, which have different faults and a time without failures between them.
+fn outages(mut causes: Vec<&Cause>) -> Vec<Vec<&Cause>> {
+    causes.sort_by_key(|cause| cause.first);
+    let mut outages: Vec<Vec<&Cause>> = Vec::new();
+    for cause in causes {
+        let goes_on =
+            |other: &&Cause| other.fault == cause.fault || cause.first <= other.last + WITH_THE_RECOVERY;
+        let joined = outages.iter().position(|outage| outage.iter().any(goes_on)).unwrap_or(outages.len());
+        let mut outage = outages.split_off(joined).concat();
+        outage.push(cause);
+        outages.push(outage);
+    }
+    outages.split_off(outages.len().saturating_sub(OUTAGES_MAX))
 }
 
 /// Finds an operation, or the fault of one of `causes`, that ended at about the time `at`.

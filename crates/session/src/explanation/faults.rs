@@ -61,15 +61,15 @@ fn selected(designs: &[Names], selector: &Selector) -> (String, bool) {
         _ if selector.all => (text!("said.fault.everything").to_string(), true),
         0 => (selector.describe(), true),
         count => {
-            let are_users = selector.parts.iter().any(|key| designs.iter().any(|names| names.are_users(key)));
-            (list(names), count == 1 && !are_users)
+            let is_plural = selector.parts.iter().any(|key| designs.iter().any(|names| names.is_plural(key)));
+            (list(names), count == 1 && !is_plural)
         }
     }
 }
 
 /// Returns a clause that says what happened.
 fn event(designs: &[Names], fault: &FaultSpec) -> String {
-    let percent = |share: f64| (share * 1_000.0).round() / 10.0;
+    let percent = |share: f64| (share * 1e7).round() / 1e5;
     let (nodes, one) =
         fault.selectors().first().map(|selector| selected(designs, selector)).unwrap_or_default();
     let on_way = |fault: String, from: &Selector, to: &Selector| {

@@ -1,5 +1,6 @@
 //! Describes each mechanism in plain words, and then by the field's term.
 
+use super::faults;
 use super::names::{Names, bold};
 use crate::loss_words;
 use faultline_cluster::causes::{Cause, Effect, Mechanism, WrongData};
@@ -31,7 +32,14 @@ pub(super) fn describe(names: &Names, cause: &Cause) -> (&'static str, String) {
         (first, names.beside(to, from))
     };
     let fault = cause.fault.map(|fault| &run.injected_faults()[fault].spec);
+    let design = &run.blueprint().design;
+    let is_bypassed = cause.effect == Effect::Slowness
+        && design.wires_to(run.part_of(root)).any(|wire| wire.meaning == Meaning::Caches);
     let (name, mut sentence) = match cause.mechanism {
+        Mechanism::SinglePointOfFailure | Mechanism::NoNodeLeft if is_bypassed => {
+            ("cache_timeout", text!("explanation.why.cache-timeout", who = who()))
+        }
+
         Mechanism::SinglePointOfFailure => (
             "single_point_of_failure",
             text!("explanation.why.single-point-of-failure", who = who(), one = cause.nodes.len() == 1),
@@ -203,7 +211,17 @@ fn of_loss(names: &Names, cause: &Cause, loss: LossCause) -> (&'static str, Stri
                 text!("explanation.why.lost-split-brain", group, who = names.in_group(&cause.nodes)),
             );
         }
-        LossCause::Failover => return ("replication_lag", text!("explanation.why.lost-failover", who)),
+        LossCause::Failover => {
+            let accessory = cause.accessory.map(|fault| {
+                let other =
+                    faults::sentence(std::slice::from_ref(names), &names.run.injected_faults()[fault].spec);
+                text!("explanation.why.held-back", other)
+            });
+            return (
+                "replication_lag",
+                text!("explanation.why.lost-failover", who) + &accessory.unwrap_or_default(),
+            );
+        }
         LossCause::Crash | LossCause::Restart => {
             return ("unsynced_writes", text!("explanation.why.lost-unsynced", who));
         }

@@ -17,6 +17,7 @@ use crate::frame::{Checked, Figures, Severity};
 use crate::frames::figures;
 use crate::tracing::Example;
 use faultline_cluster::causes::{Cause, Effect, End, InjectedFault, Mechanism};
+use faultline_cluster::root_cause::Trouble;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_ledger::loss::LossCause;
 use faultline_measure::written::{decimals, whole};
@@ -132,6 +133,9 @@ pub(crate) fn with_figures(session: &Session, cluster: usize, figures: &Figures)
     }
     let all_names = Names::of_designs(session);
     let names = &all_names[cluster];
+    let is_too_late = |fault: &InjectedFault| {
+        fault.began + run.request_timeout() > session.now() && run.open_operations() > 0
+    };
     let explain = |group: Option<Range<usize>>| {
         let is_own = |cause: &&Cause| match (&group, cause.fault) {
             (Some(group), Some(fault)) => group.contains(&fault),
@@ -143,6 +147,11 @@ pub(crate) fn with_figures(session: &Session, cluster: usize, figures: &Figures)
         let effect = match effects.is_empty() {
             true if faults.is_some_and(|faults| faults.iter().all(|fault| fault.has_no_target())) => {
                 text!("explanation.no-target").to_string()
+            }
+            true if session.is_over()
+                && faults.is_some_and(|faults| faults.iter().all(|fault| is_too_late(fault))) =>
+            {
+                text!("explanation.too-late").to_string()
             }
             true if figures.checked != Checked::All => {
                 text!("explanation.no-harm", is_over = session.is_over())
@@ -188,6 +197,11 @@ pub fn sentence(names: &Names, cause: &Cause) -> String {
     }
 }
 
+/// Whether a cause of slowness is a node or link that is down, so that its requests have just escaped failing.
+fn escapes_outage(cause: &Cause) -> bool {
+    !cause.root.trouble.is_of_load() && !matches!(cause.root.trouble, Trouble::Slow | Trouble::BadLink { .. })
+}
+
 /// Whether a fault only lowers the load, as scenarios do to let their workers finish.
 fn is_relief(fault: &InjectedFault) -> bool {
     matches!(fault.spec, FaultSpec::LoadSpike { factor } if factor <= 1.0)
@@ -221,8 +235,7 @@ fn reasons(names: &Names, causes: &[&Cause], has_several_faults: bool) -> Vec<Re
             // Slowness before and after an outage needs no cause of its own.
             Effect::Slowness
                 if causes.iter().any(|other| {
-                    other.effect == Effect::Failures
-                        && (other.fault == cause.fault || !cause.root.trouble.is_of_load())
+                    other.effect == Effect::Failures && (other.fault == cause.fault || escapes_outage(cause))
                 }) =>
             {
                 false

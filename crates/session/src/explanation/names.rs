@@ -131,9 +131,15 @@ impl<'a> Names<'a> {
         Some(self.part(self.design.parts.iter().position(|part| part.key == key)?))
     }
 
-    pub(super) fn are_users(&self, key: &str) -> bool {
+    /// Whether a part is of a kind whose title is a plural, as its own name usually is then.
+    pub(super) fn is_plural(&self, key: &str) -> bool {
         let part = self.design.parts.iter().position(|part| part.key == key);
-        part.is_some_and(|part| self.design.kind_of(part) == Kind::Users)
+        part.is_some_and(|part| {
+            matches!(
+                self.design.kind_of(part),
+                Kind::Users | Kind::Workers | Kind::Collectors | Kind::Readers
+            )
+        })
     }
 
     /// Replaces the names by which files know nodes with their display names.

@@ -273,6 +273,12 @@ fn a_cut_zone_is_told_as_a_zone_with_a_split_brain_and_the_old_reads_of_the_ring
     );
     assert_eq!(mechanisms(&ring), ["weak_quorum", "partition"]);
     assert_eq!(ring.effects[0].count, Some(session.clusters()[1].recorder().counts.stale_reads));
+    let oldest = session.clusters()[1]
+        .causes()
+        .iter()
+        .filter(|cause| cause.effect == faultline_cluster::causes::Effect::StaleReads);
+    let oldest = oldest.map(|cause| cause.peak).fold(0.0, f64::max);
+    assert_eq!(oldest, session.clusters()[1].recorder().stale_age_max.as_ms_f64());
     assert_examples_are_real(&session);
 }
 
@@ -472,4 +478,92 @@ fn an_anomaly_in_a_second_database_is_told_of_that_database() {
         "{}",
         told(&session)
     );
+}
+
+#[test]
+fn the_example_of_an_old_read_can_be_a_probe() {
+    let mut file = json!(
+        faultline_content::presets::PRESETS
+            .iter()
+            .find(|preset| preset.name == "pbs-lnkd-ssd")
+            .unwrap()
+            .scenario()
+            .unwrap()
+    );
+    file["duration_ms"] = 3_000.into();
+    let session = run(scenario(&file));
+    assert!(explanations(&session, 0)[0].causes[0].example.is_some());
+    assert_examples_are_real(&session);
+}
+
+/// Explains a run of 20 s in which a service calls `parts`.
+fn told_of(parts: Value, reads: f64, faults: Value) -> String {
+    let mut file = shop(json!({}), faults);
+    (file["duration_ms"], file["workload"]) = (20_000.into(), json!({"rate_per_s": 200, "reads": reads}));
+    for (key, part) in parts.as_object().unwrap() {
+        let design = &mut file["clusters"][0]["design"];
+        design["parts"][key] = part.clone();
+        design["wires"].as_array_mut().unwrap().extend((key != "db").then(|| json!(["app", key])));
+    }
+    told(&run(scenario(&file))).replace("**", "")
+}
+
+fn fault(at_ms: u32, for_ms: Option<u32>, kind: &str, node: &str, mut fields: Value) -> Value {
+    fields["nodes"] = json!({"nodes": [node]});
+    json!({"at_ms": at_ms, "for_ms": for_ms, "do": {kind: fields}})
+}
+
+#[test]
+fn of_two_faults_each_is_told_for_what_it_did() {
+    let (server, service) = ("db-mysql-1-1", "app-service-1");
+    let slow = |kind: &str, factor: u32| fault(5_000, Some(5_000), kind, server, json!({"factor": factor}));
+    let crash = |at_ms: u32, node: &str| fault(at_ms, None, "crash", node, json!({}));
+    let errors =
+        |at_ms: u32, share: f64| fault(at_ms, Some(4_000), "errors", service, json!({"share": share}));
+    let ring = json!({"db": {"ring": {"r": 2, "w": 2}}});
+    let second_crash = fault(8_000, Some(3_000), "crash", "db-ring-2", json!({}));
+    let failover = json!({"db": {"database": {"replicas": 1, "config_nodes": 3}}});
+    let cut = json!({"at_ms": 4_000, "for_ms": 3_000, "do": {"one_way_cut": {"from": {"nodes": [server]}, "to": {"nodes": ["db-mysql-1-2"]}}}});
+    for (parts, reads, faults, says, says_not) in [
+        (
+            json!({}),
+            1.0,
+            json!([slow("slow_machine", 30), slow("slow_disk", 100)]),
+            "Requests queued for",
+            "waited for the disk",
+        ),
+        (ring, 0.7, json!([crash(5_000, "db-ring-1"), second_crash]), "no quorum", "A failure detector"),
+        (
+            failover.clone(),
+            0.7,
+            json!([crash(3_000, server), errors(12_000, 0.5)]),
+            "took over at 4.",
+            "did not end it",
+        ),
+        (
+            json!({}),
+            0.7,
+            json!([slow("slow_machine", 30), errors(6_000, 0.005)]),
+            "Slow requests (the p99)",
+            "noticed nothing",
+        ),
+        (
+            json!({"cache": {"cache": {}}}),
+            0.7,
+            json!([crash(5_000, "cache-cache-1")]),
+            "a cache outage",
+            "single point",
+        ),
+        (
+            failover,
+            0.7,
+            json!([cut, crash(6_000, server)]),
+            "held them back: No message from",
+            "noticed nothing",
+        ),
+        (json!({}), 0.7, json!([crash(19_500, server)]), "ended too soon", "noticed nothing"),
+    ] {
+        let told = told_of(parts, reads, faults);
+        assert!(told.contains(says) && !told.contains(says_not), "{says}: {told}");
+    }
 }
