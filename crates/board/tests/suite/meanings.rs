@@ -292,3 +292,14 @@ fn a_write_can_be_confirmed_without_a_part_that_gets_only_a_share() {
             .ends_with("Confirmed when db has it, or when db and mail have it.")
     );
 }
+
+#[test]
+fn a_second_write_is_not_offered_where_it_would_carry_nothing() {
+    let parts = "people=users lb=load_balancer writer=service reader=service db=database files=object_store";
+    let mut sheet =
+        Sheet::of(parts, "people>lb lb>writer writer>db reader>files reader>db writer>files lb>reader");
+    assert!(sheet.choose("lb", "reader", "reads"));
+    let is_offered = sheet.choose("writer", "files", "writes");
+    let reaches_files = sheet.paths(true).iter().any(|path| path.contains("files"));
+    assert!(reaches_files, "offered: {is_offered}, {}", sheet.scenario["clusters"][0]["design"]["wires"]);
+}

@@ -171,7 +171,15 @@ impl Wiring {
                     && !is_only_for_writes
                     && !self.only_searches(wire.to)
             }
-            Choice::Writes => routes().any(|other| other.applies_to(false)) && !self.only_searches(wire.to),
+            Choice::Writes => {
+                // A store with rows of its own gets no copy of another store's, so the wire would carry nothing.
+                let key = &design.parts[wire.to].key;
+                let is_idle = design.own_kinds().contains(key)
+                    && design
+                        .parts_of(Kind::Users)
+                        .all(|users| !design.passed([users], key, true).contains(&wire.from));
+                routes().any(|other| other.applies_to(false)) && !self.only_searches(wire.to) && !is_idle
+            }
             _ => true,
         }
     }
