@@ -276,6 +276,11 @@ impl Diagnosis<'_> {
             WrongData::ViewsLost if let Some((node, fault)) = self.last_destructive(&pipelines, at) => {
                 (Some(node), Some(fault))
             }
+            WrongData::CopyRepeats | WrongData::CopyLacks | WrongData::CopyOrphans
+                if let Some(fault) = part.and_then(|copy| self.last_fault(&self.way_to(copy), at)) =>
+            {
+                (worker, Some(fault))
+            }
             _ => (worker, self.last_fault(&pipelines, at).or_else(|| self.last_fault(&all, at))),
         };
         let node = part.and_then(|part| view.nodes_of(part).next()).or(node).unwrap_or(NodeId(0));
@@ -288,6 +293,24 @@ impl Diagnosis<'_> {
         Finding { others, ..Finding::new(Mechanism::Wrong(kind), node, Trouble::Conflicts) }
             .by(fault)
             .into_cause(effect, at)
+    }
+
+    /// Returns the nodes of a copy, and of the parts through which its writes come.
+    fn way_to(&self, copy: usize) -> Vec<NodeId> {
+        let design = &self.view.blueprint.design;
+        let (mut parts, mut next) = (vec![copy], 0);
+        while let Some(part) = parts.get(next).copied() {
+            let senders =
+                design.wires_to(part).filter(|wire| wire.meaning != Meaning::Reads).map(|wire| wire.from);
+            for other in senders
+                .chain(design.channels_read_by(part))
+                .filter(|other| design.kind_of(*other) != Kind::Users)
+            {
+                parts.extend((!parts.contains(&other)).then_some(other));
+            }
+            next += 1;
+        }
+        parts.into_iter().flat_map(|part| self.view.nodes_of(part)).collect()
     }
 
     /// Finds the last fault up to `at` that can destroy data at one of `nodes`, with that node.

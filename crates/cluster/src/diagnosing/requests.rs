@@ -14,6 +14,7 @@ use faultline_describe::status::{Belief, Obstacle};
 use faultline_engine::NodeId;
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::kind::Kind;
+use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::ReplicationMode;
 use faultline_workload::operation::{Cause as Error, KeyId};
@@ -91,7 +92,16 @@ impl Diagnosis<'_> {
     /// Returns the node that most of a node's open requests ultimately wait for.
     pub(super) fn waited_for(&self, node: NodeId) -> Option<NodeId> {
         let now = Window { from: self.view.now(), to: self.view.now() };
-        Some(self.by_awaited(node, now, &mut vec![node])?.root.node)
+        let root = self.by_awaited(node, now, &mut vec![node])?.root;
+        // Without a cache, requests wait for it briefly, and then for the store that is overloaded in its place.
+        let is_bypassed = self
+            .view
+            .blueprint
+            .design
+            .wires_to(self.view.part_of(root.node))
+            .any(|wire| wire.meaning == Meaning::Caches);
+        let mut behind = self.nodes_behind(node, None, now).into_iter().filter(|_| is_bypassed);
+        Some(behind.find(|other| self.history.saturated_since(*other, now).is_some()).unwrap_or(root.node))
     }
 
     /// Explains an error that a node has raised. `None` if the error only says that a wait was too long.

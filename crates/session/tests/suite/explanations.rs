@@ -567,3 +567,27 @@ fn of_two_faults_each_is_told_for_what_it_did() {
         assert!(told.contains(says) && !told.contains(says_not), "{says}: {told}");
     }
 }
+
+#[test]
+fn repeated_calls_are_blamed_on_a_fault_on_their_own_way() {
+    let wires = "people>app app>db app>queue1 queue1>workers1 workers1>mail1 app>queue2 queue2>workers2 workers2>mail2";
+    let mut file = faultline_test_runs::sketches::drawn(wires);
+    file["duration_ms"] = 15_000.into();
+    let crash = |at_ms: u32, part: &str| json!({"at_ms": at_ms, "for_ms": 6_000, "do": {"crash": {"nodes": {"parts": [part]}}}});
+    file["faults"] = json!([crash(2_500, "workers2"), crash(3_000, "workers1")]);
+    let session = run(scenario(&file));
+    let run = &session.clusters()[0];
+    let repeats = explanations(&session, 0)
+        .remove(0)
+        .causes
+        .into_iter()
+        .filter(|cause| cause.mechanism == "redelivery");
+    let provider =
+        |node: u16| run.blueprint().design.parts[run.part_of(faultline_engine::NodeId(node))].key.clone();
+    let blamed = Vec::from_iter(repeats.map(|cause| (provider(cause.nodes[0]), cause.fault)));
+    assert!(blamed.contains(&("mail2".to_string(), Some(0))), "{blamed:?}");
+    assert!(
+        blamed.iter().all(|(provider, fault)| (provider == "mail2") == (*fault == Some(0))),
+        "{blamed:?}"
+    );
+}
