@@ -11,6 +11,8 @@ const { FAULTLINE_BEFORE: before, FAULTLINE_PROFILE: profile, FAULTLINE_ROUNDS: 
 const site = await serve({ folder: SITE });
 process.env.FAULTLINE_URL = process.env.FAULTLINE_DEEP_URL = site.url;
 const { launchBrowser, openPage, runCommandLine, withCores } = await import("./harness.mjs");
+const { benchHardening } = await import("./bench-harden.mjs");
+
 
 const SHARE_OF_NATIVE_MIN = 0.7;
 
@@ -28,6 +30,8 @@ console.log(`${cores} cores, Chromium ${browser.version()}, median of ${rounds} 
 const share = await compare("video-views");
 await compare("count-views");
 await searches();
+await benchHardening(browser, site.url);
+
 await browser.close();
 if (share < SHARE_OF_NATIVE_MIN) console.error(`video-views has to keep ${100 * SHARE_OF_NATIVE_MIN} % of native speed.`);
 process.exit(share < SHARE_OF_NATIVE_MIN ? 1 : 0);

@@ -31,6 +31,7 @@ test("three workers find the faults and the run that the command line finds, als
   await page.keyboard.press("Escape");
   await press("Can it be broken?");
   await press("Continue");
+  await page.getByRole("button", { name: "Find the smallest break" }).click({ timeout: 90_000 });
   await page.getByText(titled(broken.sentence)).waitFor({ timeout: 90_000 });
 
   await press("Open the run at that moment");
@@ -39,17 +40,8 @@ test("three workers find the faults and the run that the command line finds, als
   assert.equal(new URL(page.url()).hash, broken.address);
 
   await page.keyboard.press("Escape");
-  await press("Can it be broken?");
-  await press("What would have held?");
-  const unchanged = page.locator(".remedies li", { hasText: "The design as it is" });
-  await page.locator(".remedies li .hint").first().waitFor({ state: "detached", timeout: 180_000 });
-  await unchanged.locator("summary").click();
-  await unchanged.getByText(titled(broken.harm)).waitFor();
-  const use = page.getByRole("button", { name: /^Use it: Commits wait for a replica/ });
-  await page.locator(".remedies li", { has: use }).locator("summary").getByText(/holds/i).waitFor();
-  await use.click();
-  // The change is a step of the board.
-  await page.locator(".tools").getByRole("button", { name: /^Undo/ }).click();
+    await press("Can it be broken?");
+  await page.getByRole("dialog").getByText(titled(broken.sentence)).waitFor();
   opened.assertNoProblems();
   await opened.close();
 });

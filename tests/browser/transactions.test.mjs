@@ -53,7 +53,7 @@ test("two clients lock the same row by hand, and the second waits until the firs
   await opened.close();
 });
 
-test("one press makes requests take from stock, and the search mends their lost updates with a lock", long, async () => {
+test("one press makes requests take from stock, and the search mends their lost updates by the isolation level", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/build` });
   const { page } = opened;
   await addParts(page, "Users", "Service", "Database");
@@ -61,12 +61,14 @@ test("one press makes requests take from stock, and the search mends their lost 
   await button(page, "Take from stock").click();
   await page.getByRole("region", { name: "The SQL that the steps stand for" }).getByText("UPDATE stock SET v = :stock - 1").waitFor();
   await button(page, "Can it be broken?").click();
+    for (const promise of [/No acknowledged write is lost/, /At least 95.*succeed$/]) await page.getByRole("checkbox", { name: promise }).uncheck();
+  await page.getByRole("checkbox", { name: /serializable/i }).check();
   await button(page, "Try to break it").click();
-  await page.getByText(/lost update/).first().waitFor({ timeout: 120_000 });
-  await button(page, "What would have held?").click();
-  await page.getByRole("button", { name: /^Use .*for update/ }).click({ timeout: 120_000 });
-  await partIn(page, "Users").click();
-  assert.match(await page.getByRole("textbox", { name: "What a request does" }).inputValue(), /read stock for update/);
+
+    await page.getByRole("row", { name: /^Without any fault/ }).locator("summary").click({ timeout: 120_000 });
+  await page.getByText(/lost update|weak isolation/).first().waitFor();
+  await button(page, "Make it hold").click({ timeout: 120_000 });
+  await page.locator(".repair li", { hasText: "(serializable)" }).first().waitFor({ timeout: 240_000 });
   opened.assertNoProblems();
   await opened.close();
 });

@@ -38,6 +38,7 @@ mod transactions;
 mod translations;
 mod whole_numbers;
 
+mod harden;
 #[path = "../../crates/search/tests/suite/known_designs.rs"]
 pub mod known_designs;
 mod paths;

@@ -275,7 +275,7 @@ fn with_root_cause(said: String, report: &Value) -> String {
 /// Appends the report's advice for the first of these kinds of data error that occurred.
 fn with_remedy(said: String, report: &Value, kinds: &[&str]) -> String {
     match kinds.iter().find_map(|kind| report["remedies"][0][kind].as_str()) {
-        Some(remedy) => format!("{said} {remedy}"),
+        Some(advice) => format!("{said} {}", text!("advice.try", advice)),
         None => said,
     }
 }

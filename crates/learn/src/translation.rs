@@ -28,7 +28,7 @@ const OF_FIRST_MINUTE: &str = "static/scenarios/first-minute.json";
 /// For each translatable data file: its path prefix, its translation area, and its human-readable fields.
 /// Names of designs and parts are excluded, because expressions and submissions refer to them. They are translated
 /// where they are shown.
-const FILES: [(&str, &str, &[&str]); 9] = [
+const FILES: [(&str, &str, &[&str]); 8] = [
     (OF_SETTINGS, SETTINGS, &["label", "help", "part"]),
     (OF_GLOSSARY, GLOSSARY, &["term", "means"]),
     ("static/first-minute.json", FIRST_MINUTE, &["say", "ask", "press", "meanwhile", "note", "design"]),
@@ -36,7 +36,6 @@ const FILES: [(&str, &str, &[&str]); 9] = [
     ("static/lessons/index.json", "lessons", &["title", "about", "topic", "chapter"]),
     ("static/plans/", "plans", &["title", "about", "heading"]),
     (OF_TOPICS, TOPICS, &["title", "about"]),
-    ("static/remedies.json", "remedies", &["label"]),
     ("static/anomalies.json", "anomalies", &["title", "about"]),
 ];
 

@@ -49,6 +49,8 @@ pub struct ClusterNow {
     pub wires: Rc<Vec<WireFrame>>,
     /// Pairs of a node index and the number that is drawn at it: that of a cause, or of a step of a path.
     pub numbers: Rc<Vec<(u16, u16)>>,
+    /// The first node of each part that is known to be a single point of failure.
+    pub weak_spots: Rc<Vec<u16>>,
     pub cuts: Rc<Vec<CutView>>,
     pub partitions: Rc<Vec<PartitionView>>,
 }
@@ -86,6 +88,13 @@ pub struct Run {
 }
 
 impl Run {
+    pub fn mark_weak_spots(&mut self, cluster: usize, keys: &[String]) {
+        if let Some((now, layout)) = self.clusters.get_mut(cluster).zip(self.layout.clusters.get(cluster)) {
+            let parts = layout.parts.iter().filter(|part| keys.contains(&part.key));
+            now.weak_spots = Rc::new(parts.filter_map(|part| part.nodes.first().copied()).collect());
+        }
+    }
+
     /// Returns the counting-service faults that apply to the run. Empty if it has no counting workers.
     pub fn faults_of_counting(&self) -> Vec<crate::faults::Kind> {
         let counts = self.clusters.iter().any(|cluster| !cluster.partitions.is_empty());
@@ -177,12 +186,11 @@ impl Run {
             .for_each(|branch| branch.label = self.in_labels.put_briefly_into(&branch.label));
         for (cluster, now) in (0..).zip(&mut frame.clusters) {
             // The explanation beside the ending has the cause.
-            if let Some((cause, advice)) = &mut now.figures.root_cause {
-                (*cause, *advice) = (String::new(), self.titled(Some(cluster), advice));
+            if let Some((cause, _)) = &mut now.figures.root_cause {
+                cause.clear();
             }
             if let Some(views) = now.figures.views.as_mut().filter(|views| views.waiting > 0) {
                 views.waits_for = self.titled(Some(cluster), &views.waits_for);
-                views.advice = self.titled(Some(cluster), &views.advice);
             }
         }
         self.moment = Moment {

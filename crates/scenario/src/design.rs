@@ -39,7 +39,7 @@ pub struct Design {
     /// several stores and no wire names a kind of data.
     pub(super) own_kinds: Vec<String>,
     pub(super) own_shares: Vec<f64>,
-    board: BoardSection,
+    drawn: DesignSection,
 }
 
 /// One component of a design, such as a service or a database. The board draws it as a box.
@@ -165,11 +165,11 @@ impl Design {
             wires: wires.collect(),
             counting: counting(&drawn).map(Box::new),
             placement: drawn.placement.clone(),
-            regions: drawn.regions,
+            regions: drawn.regions.clone(),
             own_kinds: Vec::new(),
             own_shares: Vec::new(),
-            board: drawn.board,
             parts,
+            drawn,
         };
         design.interpret_wires();
         design
@@ -177,7 +177,13 @@ impl Design {
 
     /// Returns how the design is drawn on the board: positions, notes and node titles.
     pub fn board(&self) -> &BoardSection {
-        &self.board
+        &self.drawn.board
+    }
+
+    /// Returns the design as a file has it.
+    #[doc(hidden)]
+    pub fn drawn(&self) -> &DesignSection {
+        &self.drawn
     }
 
     /// Returns the identifier of the design's built-in architecture (`sharded_sql` or `gossip_ring`), or else

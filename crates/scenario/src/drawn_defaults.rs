@@ -4,8 +4,8 @@
 //! is deserialized, this module fills in each omitted field whose simplest value differs from that default.
 //! It also expands wires that are written as pairs into objects.
 
-use crate::kind::OF_COUNTING_WORKERS;
-use crate::schema::WorkersSection;
+use crate::kind::{Kind, OF_COUNTING_WORKERS};
+use crate::schema::{PartSection, WorkersSection};
 use serde_json::{Map, Value, json};
 
 /// Returns the scenario with the defaults of drawn parts filled in; `None` if no cluster is a drawn design.
@@ -28,6 +28,16 @@ pub fn written_out(tree: &Value) -> Option<Value> {
         }
     }
     Some(tree)
+}
+
+impl PartSection {
+    /// Returns a part of a kind with the defaults that it has in a drawing. A `name` that equals the `key` is no name.
+    #[doc(hidden)]
+    pub fn drawn(kind: Kind, name: &str, key: &str) -> Option<PartSection> {
+        let section = if name == key { json!({}) } else { json!({"name": name}) };
+        let tree = written_out(&json!({"clusters": [{"design": {"parts": {key: {kind.name(): section}}}}]}))?;
+        crate::document::read_closed(&tree["clusters"][0]["design"]["parts"][key]).ok()
+    }
 }
 
 fn write_out(name: &str, part: &mut Value) {

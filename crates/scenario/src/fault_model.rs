@@ -191,14 +191,14 @@ impl FaultModel {
     /// Returns sentences that describe the faults which the model allows.
     pub fn describe(&self) -> String {
         let kinds: Vec<&str> = self.kinds.iter().map(|kind| kind.describe()).collect();
-        let mut said = vec![text!(
-            "model.allows",
-            kinds = kinds.join(separator()),
-            at_a_time = self.at_a_time.min(self.in_all),
-            in_all = self.in_all,
-            least = self.shortest_ms / 1e3,
-            seconds = self.longest_ms / 1e3
-        )];
+        let (kinds, least, seconds) =
+            (kinds.join(separator()), self.shortest_ms / 1e3, self.longest_ms / 1e3);
+        let mut said = vec![match self.in_all {
+            1 => text!("model.allows-one", kinds, least, seconds),
+            in_all => {
+                text!("model.allows", kinds, at_a_time = self.at_a_time.min(in_all), in_all, least, seconds)
+            }
+        }];
         said.extend(self.zones.then(|| text!("model.zones").to_string()));
         said.extend((!self.only.is_empty()).then(|| text!("model.only", names = in_words(&self.only))));
         said.extend((!self.spare.is_empty()).then(|| text!("model.spare", names = in_words(&self.spare))));

@@ -1,50 +1,29 @@
-//! Generates design changes that might have kept the promise, to be [tested](super::evaluation) against the
-//! breaking schedule.
-//!
-//! The candidates are listed in `static/remedies.json`. Each changes only what its label says.
-//!
-//! **To add a remedy.** Add an entry to `static/remedies.json`. `crates/search/tests/suite/search.rs` tests
-//! it automatically.
+//! Lists the design changes that might have kept the promise, to be [tested](super::evaluation) against the
+//! breaking schedule. They are the [fixes](faultline_fixes) for the causes of that run's harm.
 
 use super::Schedule;
 pub use super::evaluation::{FURTHER_SCHEDULES, Weighed, worth_a_second};
+use super::rig::finished;
 use super::setup::SearchSetup;
+use faultline_cluster::causes::Cause;
 use faultline_engine::NodeId;
+use faultline_fixes::{Change, against, against_promise, cluster, is_relevant};
 use faultline_scenario::Scenario;
-use faultline_scenario::design::{Content, Wire, draw};
-use faultline_scenario::document::{parse_tree, read};
+use faultline_scenario::design::{Design, draw};
 use faultline_scenario::parse::from_tree;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::requests::statement::Statement;
+use faultline_scenario::validate::validate;
+use faultline_session::Session;
+use faultline_session::explanation::{causes, part_title};
+use faultline_session::frames::figures;
 use faultline_sweep::path::tree_of;
-use faultline_texts::{content, text};
+use faultline_texts::text;
 use faultline_workload::steps::Act;
-use serde::Deserialize;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
-/// An entry of `static/remedies.json`.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Choice {
-    /// The kind of component to which the proposed fix applies.
-    part: String,
-    label: String,
-    /// The names of the guarantees that the proposed fix can help to keep.
-    helps: Vec<String>,
-    /// Whether the proposed fix only affects transactions.
-    #[serde(default)]
-    for_transactions: bool,
-    /// A component setting that must not be 0 or off for the proposed fix to apply, such as `query_proxies`.
-    #[serde(default)]
-    needs: Option<String>,
-    /// Whether the proposed fix can help even if the fault is far downstream of the component that it
-    /// changes.
-    #[serde(default)]
-    at_any_fault: bool,
-    /// The new setting values, keyed by their path in the part, such as `failover/fencing`. See
-    /// [`resolve_value`].
-    set: Map<String, Value>,
-}
+/// A cause gets no fixes below this share of its effect.
+const MINOR: f64 = 0.1;
 
 /// A design with one change that might make it keep the violated guarantee.
 pub struct Remedy {
@@ -54,119 +33,130 @@ pub struct Remedy {
     pub scenario: Scenario,
 }
 
-/// Returns the unchanged design, followed by every valid change that could affect the guarantee.
+/// Returns the unchanged design, followed by every valid change that could cure what the faults do to it. This runs
+/// the faults once.
 pub fn remedies(setup: &SearchSetup, faults: &Schedule) -> Vec<Remedy> {
-    let file = parse_tree(include_str!("../../../static/remedies.json")).expect("it is JSON");
-    let choices: Vec<Choice> = read(&file).expect("a test reads it");
     let mut scenario = setup.scenario_with(faults);
+    let changes = finished(scenario.clone(), 0)
+        .map_or(Vec::new(), |session| cures(setup, &session, faults, setup.promise).concat());
     draw(&mut scenario);
-    let tree = tree_of(&scenario);
-    let parts = tree["clusters"][0]["design"]["parts"].as_object().cloned().unwrap_or_default();
-    let mut all =
-        vec![Remedy { label: text!("search.remedy.none").to_string(), change: String::new(), scenario }];
-    all.extend(balanced(setup, &tree));
-    all.extend(locking(setup, &tree));
-    let promise =
-        if let Promise::Available { .. } = setup.promise { "answered" } else { setup.promise.name() };
-    let can_help = |choice: &&Choice| {
-        choice.helps.iter().any(|name| name == promise)
-            && (!choice.for_transactions || setup.scenario.has_transactions())
+    let (design, locking) = (Design::of(&scenario.clusters[0]), locking(setup, &tree_of(&scenario)));
+    let remedy = |change: &Change| {
+        let changed = change.applied_to(&design, scenario.workload.timeout_ms)?;
+        let mut scenario = Scenario { clusters: vec![cluster(changed.drawn().clone())], ..scenario.clone() };
+        scenario.faults = aimed_at(&design, &changed, &scenario);
+        validate(&scenario).ok()?;
+        let part = part_title(&design, design.parts.iter().position(|part| part.key == change.part)?);
+        let label = text!("search.remedy.label", part, fix = change.title(&changed));
+        Some(Remedy { label, change: difference(&design, &changed), scenario })
     };
-    for choice in choices.iter().filter(can_help) {
-        let of_kind: Vec<_> =
-            parts.iter().filter_map(|(key, part)| Some((key, part.get(&choice.part)?))).collect();
-        let fits = |part: &Value| {
-            // Raft shards have no configuration service, whatever the file says.
-            let is_off = |field: &String| {
-                part[field] == 0
-                    || part[field].is_null()
-                    || field == "config_nodes" && part["replication"] == "raft"
-            };
-            !choice.needs.as_ref().is_some_and(is_off)
-        };
-        for (key, old) in of_kind
-            .iter()
-            .filter(|(key, part)| fits(part) && (choice.at_any_fault || can_matter(setup, faults, key)))
-        {
-            let (mut changed, mut settings) = (tree.clone(), Vec::new());
-            for (path, value) in &choice.set {
-                let part = &mut changed["clusters"][0]["design"]["parts"][key][&choice.part];
-                let field = path.split('/').fold(part, |section, name| &mut section[name]);
-                let new = resolve_value(value, field, old);
-                if new != *field {
-                    settings.push(format!("{} = {new}", path.replace('/', ".")));
-                    *field = new;
-                }
-            }
-            if let Ok(scenario) = from_tree(&changed, None)
-                && all.iter().all(|other| other.scenario != scenario)
-            {
-                let name = setup
-                    .design
-                    .parts
-                    .iter()
-                    .find(|part| part.key == **key)
-                    .map_or(key.as_str(), |part| part.name());
-                let label = if of_kind.len() > 1 {
-                    format!("{name}: {}", content("remedies", &choice.label))
-                } else {
-                    content("remedies", &choice.label).to_string()
-                };
-                all.push(Remedy { label, change: format!("{key}: {}", settings.join(", ")), scenario });
-            }
+    let mut all = vec![Remedy {
+        label: text!("search.remedy.none").to_string(),
+        change: String::new(),
+        scenario: scenario.clone(),
+    }];
+    for remedy in changes.iter().filter_map(remedy).chain(locking) {
+        if all.iter().all(|other| other.scenario != remedy.scenario) {
+            all.push(remedy);
         }
     }
     all
 }
 
-/// Returns whether changing a component could matter under the given faults. Failed requests are not helped
-/// by a change downstream of the faulty component.
-fn can_matter(setup: &SearchSetup, faults: &Schedule, key: &str) -> bool {
-    let hit = faults.iter().flat_map(|one| setup.directory.acts_on(&one.fault));
-    let mut parts: Vec<usize> = hit.map(|node| usize::from(setup.part(NodeId(node)))).collect();
-    parts.extend(parts.clone().into_iter().flat_map(|part| setup.design.callers_of(part)));
-    let is_cache = |part: &usize| matches!(setup.design.parts[*part].content, Content::Cache(_));
-    // Without its cache a store has more to do, and so have all parts under more load.
-    !setup.promise.is_about_answers()
-        || setup.design.kind != "design"
-        || parts.is_empty()
-        || parts.iter().any(|part| is_cache(part) || setup.design.parts[*part].key == key)
+/// Returns the fixes for each cause by which a finished run can have broken a promise, the worst cause first. The last
+/// list has those that help to keep the promise in general.
+#[doc(hidden)]
+pub fn cures(
+    setup: &SearchSetup,
+    session: &Session,
+    faults: &Schedule,
+    promise: Promise,
+) -> Vec<Vec<Change>> {
+    let run = &session.clusters()[0];
+    let mut all = causes(run, &figures(session, run));
+    all.retain(|cause| is_relevant(cause.effect, promise));
+    all.sort_by_key(|cause| (cause.effect, std::cmp::Reverse(cause.count)));
+    let is_major = |cause: &&Cause| {
+        let total: u64 =
+            all.iter().filter(|other| other.effect == cause.effect).map(|other| other.count).sum();
+        cause.count as f64 >= MINOR * total as f64
+    };
+    let struck = faults.iter().flat_map(|one| setup.directory.acts_on(&one.fault));
+    let mut parts = Vec::from_iter(struck.map(|node| usize::from(setup.part(NodeId(node)))));
+    parts.dedup();
+    parts.extend(
+        (0..setup.design.parts.len()).filter(|_| faults.is_empty() || promise.is_about_transactions()),
+    );
+    let mut lists = Vec::from_iter(all.iter().filter(is_major).map(|cause| against(run, cause)));
+    let has_none = lists.iter().all(Vec::is_empty) || promise.is_about_transactions();
+    lists.push(if has_none { against_promise(run, promise, &parts) } else { Vec::new() });
+    lists
 }
 
-/// Returns the remedy that adds a load balancer in front of a service that users call directly, if
-/// applicable.
-fn balanced(setup: &SearchSetup, tree: &Value) -> Option<Remedy> {
-    let parts = &setup.design.parts;
-    let is_direct = |wire: &&Wire| {
-        matches!(
-            (&parts[wire.from].content, &parts[wire.to].content),
-            (Content::Users(_), Content::Service(_))
+/// Returns a scenario's faults, in which the first node of a part that has changed its kind stands for its old nodes.
+fn aimed_at(before: &Design, after: &Design, scenario: &Scenario) -> Schedule {
+    let names = |design: &Design, key: &str| {
+        let seats = faultline_scenario::names::seats(design, &scenario.workload).into_iter();
+        Vec::from_iter(
+            seats
+                .filter(|seat| design.parts[usize::from(seat.part)].key == key)
+                .map(|seat| design.node_name(seat)),
         )
     };
-    let wire = setup.design.wires.iter().find(is_direct).filter(|_| setup.promise.is_about_answers())?;
-    let (users, service, balancer) = (&parts[wire.from].key, &parts[wire.to].key, "balancer");
-    let mut changed = tree.clone();
-    let design =
-        Some(&mut changed["clusters"][0]["design"]).filter(|design| design["parts"][balancer].is_null())?;
-    design["parts"][balancer] =
-        json!({"load_balancer": {"health_check": {"interval_ms": 200, "fall": 2, "http": true}}});
-    let nodes = &mut design["parts"][service]["service"]["nodes"];
-    *nodes = nodes.as_u64().max(Some(2)).into();
-    let wires = design["wires"].as_array_mut()?;
-    *wires.iter_mut().find(|wire| **wire == json!([users, service]))? = json!([users, balancer]);
-    wires.push(json!([balancer, service]));
-    // Let the board lay out all parts again.
-    design
-        .as_object_mut()?
-        .get_mut("board")
-        .and_then(Value::as_object_mut)
-        .map(|board| board.remove("places"));
-    let change = format!("{users} → {} → {service}", design["parts"][balancer]);
-    Some(Remedy {
-        label: text!("search.remedy.balancer").to_string(),
-        change,
-        scenario: from_tree(&changed, None).ok()?,
-    })
+    let mut faults = json!(scenario.faults).to_string();
+    for part in &before.parts {
+        let (old, new) = (names(before, &part.key), names(after, &part.key));
+        for (name, first) in
+            old.iter().filter(|name| !new.contains(name)).filter_map(|name| Some((name, new.first()?)))
+        {
+            faults = faults.replace(&json!(name).to_string(), &json!(first).to_string());
+        }
+    }
+    serde_json::from_str(&faults).unwrap_or_else(|_| scenario.faults.clone())
+}
+
+/// Describes what differs between two designs, with the keys and the field names of a scenario file.
+#[doc(hidden)]
+pub fn difference(before: &Design, after: &Design) -> String {
+    fn settings(path: &str, old: &Value, new: &Value, found: &mut Vec<String>) {
+        match (old, new) {
+            _ if old == new => {}
+            (Value::Object(old), Value::Object(new)) => {
+                for field in new.keys().chain(old.keys().filter(|field| !new.contains_key(*field))) {
+                    let [old, new] = [old, new].map(|fields| fields.get(field).unwrap_or(&Value::Null));
+                    settings(format!("{path}.{field}").trim_start_matches('.'), old, new, found);
+                }
+            }
+            _ => found.push(format!("{path} = {new}")),
+        }
+    }
+    let mut said = Vec::new();
+    for (key, part) in &after.drawn().parts {
+        let (kind, mut found) = (part.kind().name(), Vec::new());
+        match before.drawn().parts.get(key).filter(|old| old.kind() == part.kind()) {
+            Some(old) => settings("", &json!(old)[kind], &json!(part)[kind], &mut found),
+            None => found.push(kind.to_string()),
+        }
+        said.extend((!found.is_empty()).then(|| format!("{key}: {}", found.join(", "))));
+    }
+    let wires = |design: &Design| {
+        let wire = |wire: &faultline_scenario::design::Wire| {
+            let (from, to) = wire.drawn();
+            let caching =
+                wire.cache.map(|caching| format!(", cache = {}", json!(caching))).unwrap_or_default();
+            format!(
+                "{} → {} ({}{caching})",
+                design.parts[from].key,
+                design.parts[to].key,
+                wire.meaning.name()
+            )
+        };
+        Vec::from_iter(design.wires.iter().map(wire))
+    };
+    let (old, new) = (wires(before), wires(after));
+    said.extend(new.iter().filter(|wire| !old.contains(wire)).map(|wire| format!("+ {wire}")));
+    said.extend(old.iter().filter(|wire| !new.contains(wire)).map(|wire| format!("− {wire}")));
+    said.join(", ")
 }
 
 /// Returns the remedy that makes read-modify-write requests use locking reads in a transaction, if
@@ -208,22 +198,4 @@ fn with_locking_reads(steps: &[String]) -> Option<Vec<String>> {
         steps.push("commit".to_string());
     }
     Some(steps)
-}
-
-/// Resolves the value that a proposed fix gives a setting. `+1` adds one, `>=2` means at least two, and `>=2
-/// if any` does too but leaves zero alone. `majority` and `all` refer to a leaderless store's replicas, and
-/// `on` enables a section.
-fn resolve_value(value: &Value, field: &Value, part: &Value) -> Value {
-    let (old, copies) = (field.as_u64().unwrap_or(0), part["n"].as_u64());
-    match (value.as_str().unwrap_or_default(), copies) {
-        (">=2 if any", _) => if old == 0 { 0 } else { old.max(2) }.into(),
-        ("+1", _) => (old + 1).into(),
-        ("majority", Some(copies)) => old.max(copies / 2 + 1).into(),
-        ("all", Some(copies)) => copies.into(),
-        ("on", _) => field.as_object().cloned().unwrap_or_default().into(),
-        (word, _) => match word.strip_prefix(">=").and_then(|least| least.parse::<u64>().ok()) {
-            Some(least) => old.max(least).into(),
-            None => value.clone(),
-        },
-    }
 }

@@ -8,6 +8,7 @@ use super::evaluation::{Weighed, weigh, weigh_pair};
 use super::finding::Break;
 use super::forks::Forks;
 use super::lineage::Lineage;
+use super::plan::Plan;
 use super::setup::{SearchSetup, end_ms};
 use super::survey::{Role, SLICE_MS, SURVEY_MS, Survey};
 use super::{Schedule, SearchError, SearchRequest};
@@ -107,6 +108,17 @@ impl Rig {
             Job::Pair { faults, number } => weigh_pair(&self.request, &self.setup, faults, *number)
                 .map_or(Done::NoPair, |weighed| Done::Weighed(Box::new(weighed))),
         }
+    }
+
+    /// Returns the schedules of the single-fault pass, as a search with the same request tries them.
+    #[doc(hidden)]
+    pub fn single_faults(&mut self) -> Vec<Schedule> {
+        let script = FaultSchedule::new(&self.setup.with_operations(&Vec::new()), &[]);
+        let mut state = self.calm_until(SimTime::ZERO, &script);
+        if let Job::Try { look_ms: Some(look_ms), .. } = Plan::new(&self.request).calm(&self.setup) {
+            state.run_until(moment(look_ms), &script);
+        }
+        super::single_faults::schedules(&self.setup, &self.survey(state, &script))
     }
 
     fn trial(&mut self, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {

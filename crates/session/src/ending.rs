@@ -40,12 +40,14 @@ pub struct Remedies {
 
 impl Remedies {
     pub fn of(figures: &Figures) -> Remedies {
-        let of_views =
-            figures.views.as_ref().map(|views| views.advice.clone()).filter(|said| !said.is_empty());
+        let or_none = |advice: &Option<String>| advice.as_deref().unwrap_or(text!("advice.none")).to_string();
+        // Without a fix of the design, what is left is to change the requests.
+        let of_requests =
+            |remedy: &str| figures.loss_advice.clone().or((!remedy.is_empty()).then(|| remedy.to_string()));
         Remedies {
-            lost: of_views.clone().or(figures.loss_advice.clone()).filter(|_| lost(figures) > 0),
-            inconsistent: inconsistency(figures).map(|(.., remedy)| of_views.unwrap_or(remedy.to_string())),
-            stale: figures.stale_advice.clone().filter(|_| figures.stale_reads > 0),
+            lost: (lost(figures) > 0).then(|| or_none(&figures.loss_advice)),
+            inconsistent: inconsistency(figures).map(|(.., remedy)| or_none(&of_requests(remedy))),
+            stale: (figures.stale_reads > 0).then(|| or_none(&figures.stale_advice)),
         }
     }
 }
@@ -79,7 +81,10 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
         had_faults |= figures.before_fault.is_some();
         if wrong > worst {
             (worst, worst_kind, remedies) = (wrong, kind, Remedies::of(figures));
-            advice = figures.root_cause.as_ref().map(|(_, advice)| advice.as_str());
+            advice = match wrong {
+                Wrong::Behind => figures.loss_advice.as_deref(),
+                _ => figures.root_cause.as_ref().map(|(_, advice)| advice.as_str()),
+            };
         }
         let if_checked = |count: u64| match figures.checked {
             Checked::Nothing if count == 0 => "–".to_string(),
@@ -101,11 +106,11 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
     let next = match worst {
         Wrong::Nothing if had_faults => text!("ending.next.harder"),
         Wrong::Nothing => text!("ending.next.nothing"),
-        Wrong::Behind => text!("ending.next.backlog"),
+
         Wrong::Old => remedies.stale.as_deref().unwrap_or_default(),
         Wrong::Rejected => text!("ending.next.too-late"),
 
-        Wrong::Failed => advice.unwrap_or(text!("ending.next.failed")),
+        Wrong::Failed | Wrong::Behind => advice.unwrap_or(text!("advice.none")),
         Wrong::Inconsistent => remedies.inconsistent.as_deref().unwrap_or_default(),
         Wrong::Lost => remedies.lost.as_deref().unwrap_or_default(),
     };

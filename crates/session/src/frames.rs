@@ -143,7 +143,7 @@ pub fn figures(session: &Session, run: &ClusterRun) -> Figures {
         failed: summary.failed,
         rejected: counts.rejected,
         root_cause: run.most_blamed().filter(|_| over).map(|blamed| {
-            (root_cause_words::describe(run, &blamed.cause), root_cause_words::advice(run, &blamed.cause))
+            (root_cause_words::describe(run, &blamed.cause), super::advice::against_root(run, &blamed.cause))
         }),
         unknown: if over { summary.unknown } else { counts.unknown },
         cut_short: if over { summary.unknown.saturating_sub(counts.unknown) } else { 0 },
@@ -164,8 +164,8 @@ pub fn figures(session: &Session, run: &ClusterRun) -> Figures {
         overwritten_unseen: run.recorder().lost_at_birth.last_write_wins,
         copies: CopyFigures::of(run, over),
         writes_waiting: run.writes_waiting(),
-        loss_advice: super::advice::against_losses(run),
-        stale_advice: super::advice::against_stale_reads(run),
+        loss_advice: None,
+        stale_advice: None,
         has_backlog: !run.backlogs(now).is_empty(),
         replication_lag_ms: if over { summary.replication_lag_ms_max } else { run.replication_lag_ms() },
         visible_after_ms: probes.and_then(|_| visibility.t_visibility_ms()),
@@ -188,6 +188,7 @@ pub fn figures(session: &Session, run: &ClusterRun) -> Figures {
         figures.unanswered_as_told = figures.unanswered();
         figures.answers.answered = share(answered(&figures), ended(&figures));
         figures.answers.p99_ms = slower(quantiles[1], quantiles[3]);
+        super::advice::add_to(&mut figures, run);
     }
     figures
 }
@@ -221,9 +222,8 @@ pub fn ending_of(session: &Session) -> Ending {
 pub fn ending_beside_explanations(session: &Session) -> Ending {
     let without_cause = |run: &ClusterRun| {
         let (mut figures, names) = (figures(session, run), Names::of(run));
-        figures.root_cause = figures.root_cause.map(|(_, advice)| (String::new(), names.put_into(&advice)));
-        let of_views = figures.views.iter_mut().flat_map(|views| [&mut views.advice, &mut views.waits_for]);
-        of_views.chain(&mut figures.loss_advice).for_each(|text| *text = names.put_into(text));
+        figures.root_cause = figures.root_cause.map(|(_, advice)| (String::new(), advice));
+        figures.views.iter_mut().for_each(|views| views.waits_for = names.put_into(&views.waits_for));
         figures
     };
     ending_with(session, session.clusters().iter().map(without_cause).collect())

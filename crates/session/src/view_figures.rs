@@ -4,10 +4,9 @@
 use super::frame::Severity;
 use super::narrator::name;
 use super::story::Topic;
-use faultline_cluster::counted::{Obstacle, ViewFinding, ViewOutcome};
+use faultline_cluster::counted::{Obstacle, ViewFinding};
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
-use faultline_service::settings::Delivery;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
@@ -30,7 +29,7 @@ pub struct ViewFigures {
     pub is_undecided: bool,
     /// A sentence on what delays the overdue video views. Empty if none is waiting.
     pub waits_for: String,
-    /// Advice against the worst problem in the counting of video views. Empty if there is none.
+    /// Advice against the worst problem in the counting of video views. Empty if there is none, and until the run is over.
     pub advice: String,
 }
 
@@ -47,7 +46,7 @@ impl ViewFigures {
             counted_twice: outcome.counted_twice,
             is_undecided: outcome.is_undecided,
             waits_for: outcome.obstacle.map(|obstacle| waits_for(run, obstacle)).unwrap_or_default(),
-            advice: advice(run, outcome).unwrap_or_default(),
+            advice: String::new(),
         })
     }
 
@@ -108,27 +107,4 @@ fn waits_for(run: &ClusterRun, obstacle: Obstacle) -> String {
         Obstacle::Database => text!("said.views.wait_for_database").to_string(),
         _ => text!("said.views.wait_for_workers").to_string(),
     }
-}
-
-fn advice(run: &ClusterRun, outcome: ViewOutcome) -> Option<String> {
-    let delivery = run.blueprint().counting()?.processing.delivery;
-    let has_late_views = run.recorder().service.as_ref()?.counts.dead_letters_late > 0;
-    let advice = match outcome.obstacle {
-        _ if outcome.lost > 0 && has_late_views => text!("ending.next.late-views"),
-        _ if outcome.lost + outcome.maybe_lost > 0 && delivery == Delivery::AtMostOnce => {
-            text!("ending.next.lost-views")
-        }
-        _ if outcome.lost + outcome.maybe_lost > 0 => text!("ending.next.lost-view-copies"),
-        _ if outcome.counted_twice > 0 && delivery == Delivery::AtLeastOnce => {
-            text!("ending.next.views-repeated")
-        }
-        _ if outcome.counted_twice > 0 => text!("ending.next.views-sent-twice"),
-        Some(Obstacle::Node(node)) => return Some(text!("ending.next.views-wait", node = name(run, node))),
-        Some(Obstacle::MalformedView(_)) => text!("ending.next.views-malformed"),
-        Some(Obstacle::Database) => text!("ending.next.views-database"),
-        Some(_) => text!("ending.next.backlog"),
-        None if outcome.is_undecided => text!("ending.next.views-undecided"),
-        None => return None,
-    };
-    Some(advice.to_string())
 }

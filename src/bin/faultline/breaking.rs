@@ -205,16 +205,22 @@ pub fn model_named(asked: &str) -> Result<FaultModel, SearchError> {
     }
 }
 
-fn model(options: &BreakOptions) -> Result<FaultModel, CommandError> {
-    let (asked, path) = (&options.faults, Path::new(&options.faults));
-    let mut model = match model_named(asked) {
-        Ok(model) => model,
+/// Reads the value of `--faults`: a name, a list of kinds, or a file.
+pub fn model_of(asked: &str) -> Result<FaultModel, CommandError> {
+    let path = Path::new(asked);
+    match model_named(asked) {
+        Ok(model) => Ok(model),
         _ if input::exists(path) || asked.ends_with(".json") => {
             read_file(&input::text(path)?, |_| Vec::new())
-                .map_err(|error| CommandError::Scenario { path: path.to_path_buf(), error })?
+                .map_err(|error| CommandError::Scenario { path: path.to_path_buf(), error })
         }
-        Err(error) => return Err(error.into()),
-    };
+        Err(error) => Err(error.into()),
+    }
+}
+
+fn model(options: &BreakOptions) -> Result<FaultModel, CommandError> {
+    let mut model = model_of(&options.faults)?;
+
     model.at_a_time = options.at_a_time.unwrap_or(model.at_a_time);
     model.in_all = options.in_all.unwrap_or(model.in_all.max(options.at_a_time.unwrap_or(0)));
     model.longest_ms = options.longest_ms.map_or(model.longest_ms, f64::from);

@@ -5,6 +5,8 @@
 
 mod anomalies;
 mod breaking;
+mod harden;
+
 mod challenge;
 mod check;
 mod error;
@@ -116,6 +118,9 @@ enum Command {
     Script(script::ScriptOptions),
     /// Looks for the fewest faults that break a promise of a design.
     Break(breaking::BreakOptions),
+    /// Lists all weak spots of a design, and finds the fewest fixes that make it hold.
+    Harden(harden::HardenOptions),
+
     /// Runs a scenario with every combination of some values and seeds; prints a row of CSV for each.
     Sweep(SweepOptions),
     /// Searches for the cheapest configuration of a cluster that keeps a target.
@@ -538,6 +543,8 @@ pub fn main() -> ExitCode {
         Command::Run(options) => run::run(&options),
         Command::Script(options) => script::script(&options),
         Command::Break(options) => breaking::run(&options),
+        Command::Harden(options) => harden::run(&options),
+
         Command::Sweep(options) => sweep::sweep(&options),
         Command::RightSize(options) => right_size::right_size(&options),
         Command::Check(options) => check::check(&options),

@@ -87,7 +87,8 @@ impl App {
     /// Performs `then`. `link` is the open run's share link, or `None` if there is none, as in a traffic
     /// replay, which has its own URL.
     pub(super) fn run_deferred(&mut self, then: Deferred, link: Option<String>) -> bool {
-        let comes_back_by_itself = matches!(then, Deferred::ByHand { .. }) && Route::current().keeps_board();
+        let comes_back_by_itself =
+            matches!(then, Deferred::ByHand { .. } | Deferred::GoTo { .. }) && Route::current().keeps_board();
         let is_left = self.page == Page::Playground
             && !self.is_interviewed
             && !matches!(then, Deferred::TakePicture)

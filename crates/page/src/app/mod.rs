@@ -160,6 +160,9 @@ pub enum Message {
     OpenBoard,
     /// Sets which designs are editable.
     ShowBoards(Boards),
+    /// Marks the parts of a design with these keys as single points of failure, until the design changes.
+    MarkWeakSpots(usize, Vec<String>),
+
     /// Reports the number of settings that differ from the scenario as opened.
     Changed(usize),
     /// Overrides the USD price of an item on the price sheet. `None` restores the default.
@@ -527,6 +530,9 @@ impl Component for App {
             Message::Ask(question) => self.ask(question),
             Message::ShowDesign(cluster) => self.show_design(cluster),
             Message::OpenBoard => route::go_to(route::BUILD) || self.go(Route::Build),
+            Message::MarkWeakSpots(cluster, parts) => {
+                self.player.run.as_mut().map(|run| run.mark_weak_spots(cluster, &parts)).is_some()
+            }
             Message::ShowBoards(boards) => self.show_boards(boards),
             Message::Changed(settings) => std::mem::replace(&mut self.changed, settings) != settings,
             Message::SetPrice(item, usd) => self.set_price(&item, usd),

@@ -101,6 +101,8 @@ pub enum Act {
     /// Loads the bundled scenario with this name onto the board.
     Fetch(String),
     Fetched(Result<String, String>),
+    /// A scenario that may have idle parts, and what is said about the change.
+    Proposed(yew::AttrValue, yew::AttrValue),
     /// Another browser tab has changed the same stored design.
     KeptElsewhere,
     /// The list of bundled scenarios has loaded.
@@ -129,6 +131,7 @@ impl Act {
                 | Act::Rename(..)
                 | Act::Begin(_)
                 | Act::Fetched(Ok(_))
+                | Act::Proposed(..)
                 | Act::KeptElsewhere
         )
     }
@@ -254,6 +257,9 @@ impl Editor {
             }
             Act::Fetched(Ok(text)) => {
                 self.replace(props, as_on_board(&parse_tree(&text).unwrap_or_default()), String::new());
+            }
+            Act::Proposed(text, said) => {
+                self.replace(props, as_on_board(&parse_tree(&text).unwrap_or_default()), said.to_string());
             }
             Act::Fetched(Err(why)) => self.toast = Some(Toast::refusal(self.touched, "", why)),
             Act::KeptElsewhere => return self.follow_other_tab(all).is_some(),

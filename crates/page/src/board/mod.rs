@@ -74,19 +74,35 @@ pub struct Boards {
     pub sought: Option<AttrValue>,
     /// A changed scenario (JSON) that the board applies as its next undoable edit.
     pub proposed: Option<AttrValue>,
+    /// What the board says about that edit.
+    pub said: AttrValue,
 }
 
 impl Boards {
     /// Opens one design in front of the others, or none.
     pub fn one(open: Option<u8>, sought: Option<AttrValue>) -> Boards {
-        Boards { are_there: true, open, are_beside: false, sought, proposed: None }
+        Boards {
+            are_there: true,
+            open,
+            are_beside: false,
+            sought,
+            proposed: None,
+            said: AttrValue::default(),
+        }
     }
 
     /// Opens a design for editing. If no design is a prebuilt cluster, all are small enough to be edited side
     /// by side.
     pub fn open(layout: &Layout, open: u8, sought: Option<AttrValue>) -> Boards {
         let are_beside = layout.clusters.iter().all(|cluster| cluster.kind == "design");
-        Boards { are_there: true, open: Some(open), are_beside, sought, proposed: None }
+        Boards {
+            are_there: true,
+            open: Some(open),
+            are_beside,
+            sought,
+            proposed: None,
+            said: AttrValue::default(),
+        }
     }
 
     /// Returns whether the design with this index is editable.

@@ -106,7 +106,10 @@ impl Editor {
     /// Applies a scenario change proposed from elsewhere in the UI, and clears the proposal.
     pub(super) fn take_proposal(&self, all: &super::BoardEditors) {
         if let Some(scenario) = &all.boards.proposed {
-            self.act.emit(Act::Fetched(written_out(scenario)));
+            self.act.emit(match all.boards.said.is_empty() {
+                true => Act::Fetched(written_out(scenario)),
+                false => Act::Proposed(scenario.clone(), all.boards.said.clone()),
+            });
             all.send.emit(Message::ShowBoards(super::Boards { proposed: None, ..all.boards.clone() }));
         }
     }

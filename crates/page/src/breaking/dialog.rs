@@ -1,17 +1,16 @@
 //! The fault search dialog: a form, then the result.
 
-use super::BreakPanel;
 use super::answer::{answer, progress};
 use super::fault_search::FaultSearch;
 use super::form::{Change, Form};
+use super::inquiry::Inquiry;
+use super::{BreakPanel, fixes, using, weak_spots};
 use crate::app::Message;
-use crate::board::Boards;
 use crate::dialog::Dialog;
 use crate::route::Route;
 use crate::worker_pool::WorkerEvent;
+use faultline_harden::Step;
 use faultline_scenario::{self as scenario, Scenario};
-use faultline_search::remedies::remedies;
-use faultline_session::link::ShareLink;
 use faultline_session::protocol::ToWorker;
 use faultline_session::titles::Titles;
 use faultline_texts::text;
@@ -19,12 +18,12 @@ use std::cell::RefCell;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-/// Number of random fault schedules tried per button press. The first press also tries each single fault.
+/// Number of fault schedules that a search tries after the single faults, and for each press of its button.
 pub const SCHEDULES: u32 = 100;
 
 thread_local! {
-    /// The last form and its search, kept so that reopening the dialog restores them.
-    static KEPT: RefCell<Option<(Form, Option<FaultSearch>)>> = const { RefCell::new(None) };
+    /// The last form and its results, kept so that reopening the dialog restores them.
+    static KEPT: RefCell<Option<(Form, Option<Inquiry>)>> = const { RefCell::new(None) };
 }
 
 pub enum Act {
@@ -32,10 +31,14 @@ pub enum Act {
     Begin,
     Stop,
     GoOn,
-    More,
-    Remedies,
-    /// Applies the suggested fix with this index to the open design.
+    /// Lets the search with this index try more schedules.
+    More(usize),
+    FindSmallest,
+    MakeItHold,
+    /// Ticks or unticks a fix of the repair with this index.
+    Tick(usize, faultline_harden::Change),
     Use(usize),
+    Compare(usize),
     /// Returns from the result to the search form.
     AskAnother,
     WorkerEvent(WorkerEvent),
@@ -44,7 +47,9 @@ pub enum Act {
 pub struct Breaking {
     /// The search form, or `None` if the run's scenario cannot be parsed.
     form: Option<Form>,
-    fault_search: Option<FaultSearch>,
+    inquiry: Option<Inquiry>,
+    /// Whether the run behind the dialog is a copy that was opened from the inquiry.
+    is_in_copy: bool,
     refusal: Option<String>,
     body: NodeRef,
 }
@@ -55,65 +60,80 @@ impl Component for Breaking {
 
     fn create(context: &Context<Self>) -> Breaking {
         let BreakPanel { running, layout, cluster, .. } = context.props();
-        let mut dialog = Breaking { form: None, fault_search: None, refusal: None, body: NodeRef::default() };
+        let mut dialog = Breaking {
+            form: None,
+            inquiry: None,
+            is_in_copy: false,
+            refusal: None,
+            body: NodeRef::default(),
+        };
         let scenario = match scenario::parse(&running.text) {
             Ok(scenario) => Scenario { seed: layout.seed, ..scenario },
             Err(error) => return Breaking { refusal: Some(error.to_string()), ..dialog },
         };
-        let (kept, fault_search) = KEPT.take().unzip();
-        let is_its_run = |fault_search: &FaultSearch| {
-            let staged = &fault_search.search.stage().scenario;
-            *staged == Scenario { faults: Vec::new(), question: staged.question.clone(), ..scenario.clone() }
-        };
+        let (kept, inquiry) = KEPT.take().unzip();
         let is_same = kept.as_ref().is_some_and(|form| form.scenario == scenario);
-        dialog.fault_search =
-            fault_search.flatten().filter(|fault_search| is_same || is_its_run(fault_search));
+        dialog.inquiry = inquiry.flatten().filter(|inquiry| is_same || is_opened_from(inquiry, &scenario));
+        dialog.is_in_copy = !is_same && dialog.inquiry.is_some();
         dialog.form = match kept {
-            Some(form) if dialog.fault_search.is_some() => Some(form),
+            Some(form) if dialog.inquiry.is_some() => Some(form),
             kept => Some(Form::new(scenario, usize::from(*cluster), kept)),
         };
+        dialog.mark_board(context.props());
         dialog
     }
 
     fn destroy(&mut self, _: &Context<Self>) {
-        self.fault_search.iter_mut().for_each(FaultSearch::stop);
-        KEPT.set(self.form.take().map(|form| (form, self.fault_search.take())));
+        self.inquiry.iter_mut().for_each(Inquiry::stop);
+        KEPT.set(self.form.take().map(|form| (form, self.inquiry.take())));
     }
 
     fn update(&mut self, context: &Context<Self>, act: Act) -> bool {
+        let (props, heard) = (context.props(), context.link().callback(Act::WorkerEvent));
         let Some(form) = &mut self.form else { return false };
-        let works = matches!(act, Act::Begin | Act::GoOn | Act::More | Act::Remedies);
-        match (act, &mut self.fault_search) {
+        let works =
+            matches!(act, Act::Begin | Act::GoOn | Act::More(_) | Act::FindSmallest | Act::MakeItHold);
+        let was_at_table = self.inquiry.as_ref().is_some_and(|inquiry| inquiry.step() == Step::Table);
+        match (act, &mut self.inquiry) {
             (Act::Change(change), _) => {
                 form.change(change);
                 self.refusal = None;
             }
-            (Act::Begin, _) => match form.request(SCHEDULES).and_then(FaultSearch::new) {
-                Ok(mut fault_search) => {
-                    let layout = &context.props().layout;
-                    let searched = layout
-                        .clusters
-                        .iter()
-                        .position(|cluster| cluster.name == fault_search.search.stage().design.name);
-                    fault_search.titles = Titles::with_added(layout, searched.unwrap_or(0) as u8);
-                    self.fault_search = Some(fault_search);
-                }
-                Err(why) => self.refusal = Some(why),
-            },
-            (Act::AskAnother, _) => self.fault_search = None,
-            (Act::Use(number), Some(fault_search)) => {
-                apply(fault_search, number, context.props()).unwrap_or_default()
+            (Act::Begin, _) => {
+                let begun = form.request().and_then(|request| {
+                    let titles = Titles::of(&props.layout, Some(request.cluster as u8));
+                    Inquiry::new(request, titles)
+                });
+                (self.refusal, self.inquiry) = (begun.as_ref().err().cloned(), begun.ok());
             }
-            (Act::Stop, Some(fault_search)) => fault_search.stop(),
-            (Act::More, Some(fault_search)) => fault_search.search.allow_more(SCHEDULES),
-            (Act::Remedies, Some(fault_search)) => fault_search.ask_for_remedies(),
-            (Act::WorkerEvent(heard), Some(fault_search)) => fault_search.receive(heard),
+            (Act::AskAnother, _) => self.inquiry = None,
+            (Act::Stop, Some(inquiry)) => inquiry.stop(),
+            (Act::More(place), Some(inquiry)) => {
+                inquiry
+                    .searches
+                    .get_mut(place)
+                    .into_iter()
+                    .for_each(|search| search.search.allow_more(SCHEDULES));
+            }
+            (Act::FindSmallest, Some(inquiry)) => inquiry.find_smallest(),
+            (Act::MakeItHold, Some(inquiry)) => inquiry.make_it_hold(),
+            (Act::Tick(repair, change), Some(inquiry)) => {
+                if !inquiry.unticked.remove(&(repair, change.clone())) {
+                    inquiry.unticked.insert((repair, change));
+                }
+            }
+            (Act::Use(repair), Some(inquiry)) => using::apply(inquiry, repair, props),
+            (Act::Compare(repair), Some(inquiry)) => using::compare(inquiry, repair, &props.send),
+            (Act::WorkerEvent(event), Some(inquiry)) => inquiry.receive(event, &heard),
             (Act::GoOn, _) | (_, None) => {}
         }
-        if let Some(fault_search) = self.fault_search.as_mut().filter(|_| works) {
+        if let Some(inquiry) = self.inquiry.as_mut().filter(|_| works) {
             // Pause the run behind the dialog, to free a core.
-            context.props().send.emit(Message::Send(ToWorker::Pause));
-            fault_search.resume(&context.link().callback(Act::WorkerEvent));
+            props.send.emit(Message::Send(ToWorker::Pause));
+            inquiry.resume(&heard);
+        }
+        if was_at_table && self.inquiry.as_ref().is_some_and(|inquiry| inquiry.step() != Step::Table) {
+            self.mark_board(props);
         }
         true
     }
@@ -134,7 +154,7 @@ impl Component for Breaking {
                 <div class="breaking-body" ref={self.body.clone()} tabindex="-1">
                     if matches!(Route::current(), Route::Traffic(_)) { <p class="hint">{ text!("break.recorded") }</p> }
                     if context.props().running.refusal.is_some() { <p class="refusal">{ text!("break.not-as-drawn") }</p> }
-                    if let Some(fault_search) = &self.fault_search { { search_view(fault_search, &act, send) } }
+                    if let Some(inquiry) = &self.inquiry { { results(inquiry, self.is_in_copy, &act, send) } }
                     else if let Some(form) = &self.form { { form.view(&act) } }
                     if let Some(why) = &self.refusal { <p class="refusal" role="alert">{ why.clone() }</p> }
                 </div>
@@ -143,43 +163,82 @@ impl Component for Breaking {
     }
 }
 
-fn apply(
-    fault_search: &FaultSearch,
-    number: usize,
-    BreakPanel { running, send, .. }: &BreakPanel,
-) -> Option<()> {
-    let (stage, broken) = (fault_search.search.stage(), fault_search.finding.as_ref()?.broken.as_ref()?);
-    let mut scenario = scenario::parse(&running.text).ok()?;
-    let place = scenario.clusters.iter().position(|cluster| cluster.name() == stage.design.name)?;
-    let are_beside = scenario.clusters.iter().all(|cluster| cluster.kind() == "design");
-    let mut changed = match number.checked_sub(fault_search.remedies.len()) {
-        None => remedies(stage, &broken.faults).swap_remove(number).scenario,
-        Some(pair) => ShareLink::decode(fault_search.pairs.get(pair)?.address.as_ref()?).ok()?.scenario,
-    };
-    scenario.clusters[place] = changed.clusters.pop()?;
-    scenario.workload.requests = changed.workload.requests;
-    let proposed = Some(serde_json::to_string(&scenario).ok()?.into());
-    send.emit(Message::ClosePopup);
-    send.emit(Message::ShowBoards(Boards { proposed, are_beside, ..Boards::one(Some(place as u8), None) }));
-    Some(())
+impl Breaking {
+    fn mark_board(&self, props: &BreakPanel) {
+        if let Some(inquiry) = self.inquiry.as_ref().filter(|_| !self.is_in_copy) {
+            let progress = inquiry.hardener.hardening.progress();
+            let parts =
+                progress.rows.iter().filter_map(|row| row.single_point_of_failure()).map(str::to_string);
+            props.send.emit(Message::MarkWeakSpots(inquiry.request().cluster, parts.collect()));
+        }
+    }
 }
 
-fn search_view(fault_search: &FaultSearch, act: &Callback<Act>, send: &Callback<Message>) -> Html {
-    let stage = fault_search.search.stage();
+/// Whether a scenario is a copy that was opened from an inquiry's results: one of its runs, or a comparison.
+fn is_opened_from(inquiry: &Inquiry, scenario: &Scenario) -> bool {
+    let request = inquiry.request();
+    matches!(Route::current(), Route::Link(_))
+        && (&scenario.name, &scenario.workload) == (&request.scenario.name, &request.scenario.workload)
+        && scenario.clusters.first() == request.scenario.clusters.get(request.cluster)
+}
+
+/// Whether fixes would do the user's task for them.
+fn is_graded() -> bool {
+    matches!(
+        Route::current(),
+        Route::Interview(_) | Route::Challenge(_) | Route::Learn(_) | Route::Study(_) | Route::OnCall(_)
+    )
+}
+
+fn results(inquiry: &Inquiry, is_in_copy: bool, act: &Callback<Act>, send: &Callback<Message>) -> Html {
+    let (request, hardening) = (inquiry.request(), &inquiry.hardener.hardening);
+    let promises = Vec::from_iter(
+        request.promises.iter().map(|promise| text!("harden.sentence", clause = promise.describe())),
+    );
+    let search = |(place, search): (usize, &FaultSearch)| match &search.finding {
+        Some(finding) => answer((place, search), finding, act, send),
+        None => progress(search),
+    };
+    let (done, open) = hardening.runs();
+    let doing = if inquiry.is_under_way() {
+        hardening.progress().doing()
+    } else {
+        text!("break.stopped").to_string()
+    };
+    let can_fix = inquiry.step() == Step::TableDone && inquiry.is_broken();
     html! {
         <>
             <div class="asked">
-                <p><b>{ faultline_texts::name(&stage.design.name).to_string() }{ ": " }{ stage.promise.describe() }{ "." }</b>{ " " }{ stage.model.describe() }</p>
+                <p>
+                    <b>{ faultline_texts::name(request.scenario.clusters[request.cluster].name()).to_string() }{ ": " }{ promises.join(" ") }</b>
+                    { " " }{ request.faults.describe() }{ " " }{ hardening.progress().lengths.clone() }
+                </p>
                 <button onclick={act.reform(|_| Act::AskAnother)}>{ text!("break.ask-another") }</button>
             </div>
-            if let Some(finding) = &fault_search.finding { { answer(fault_search, finding, act, send) } } else { { progress(fault_search) } }
-            if let Some(why) = &fault_search.failure { <p class="refusal" role="alert">{ why.clone() }</p> }
-            if fault_search.has_work() {
-                <div class="form-foot">
-                    if fault_search.is_under_way() { <button onclick={act.reform(|_| Act::Stop)}>{ text!("break.stop") }</button> }
-                    else { <button class="primary" onclick={act.reform(|_| Act::GoOn)}>{ text!("break.go-on") }</button> }
+            if inquiry.has_work() || can_fix {
+                <div class="doing">
+                    if can_fix && !is_graded() { <button class="primary" onclick={act.reform(|_| Act::MakeItHold)}>{ text!("harden.make-it-hold") }</button> }
+                    if can_fix && inquiry.searches.is_empty() { <button onclick={act.reform(|_| Act::FindSmallest)}>{ text!("harden.find-smallest") }</button> }
+                    if !hardening.is_over() {
+                        <label class="progress">
+                            if inquiry.step() == Step::Table { <progress max={(done + open).to_string()} value={done.to_string()} /> }
+                            else if inquiry.is_under_way() { <progress /> }
+                            { doing }{ " " }{ text!("harden.runs", count = done) }
+                        </label>
+                    }
+                    if inquiry.is_under_way() { <button onclick={act.reform(|_| Act::Stop)}>{ text!("break.stop") }</button> }
+                    else if inquiry.has_work() { <button onclick={act.reform(|_| Act::GoOn)}>{ text!("break.go-on") }</button> }
                 </div>
             }
+            if let Some(why) = inquiry.failure() { <p class="refusal" role="alert">{ why.clone() }</p> }
+            if is_in_copy { <p class="hint">{ text!("break.opened") }</p> }
+            { fixes::repairs(inquiry, !is_in_copy, act, send) }
+            if inquiry.is_broken() {
+                // The searches that held would contradict the one that did not, and all concern the design without fixes.
+                { for inquiry.searches.iter().enumerate().filter(|(_, search)| can_fix && !search.has_held()).map(search) }
+            }
+            { weak_spots::weak_spots(&hardening.progress(), inquiry.is_broken() && !inquiry.has_weak_spots(), send) }
+            if !inquiry.is_broken() { { for inquiry.searches.iter().enumerate().map(search) } }
         </>
     }
 }

@@ -2,8 +2,7 @@
 
 use crate::worker_pool::{WorkerEvent, WorkerPool, pool_size};
 use faultline_scenario::document::{parse_tree, read};
-use faultline_search::remedies::{Weighed, remedies, worth_a_second};
-use faultline_search::rig::{Done, Job};
+
 use faultline_search::{Finding, Search, SearchRequest};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::{Answer, Question};
@@ -11,14 +10,7 @@ use faultline_session::titles::Titles;
 use yew::Callback;
 
 /// Maximum number of search workers. Each holds a simulation and its checkpoints in memory.
-const WORKERS_MAX: usize = 32;
-
-#[derive(Clone, Copy, PartialEq)]
-enum Task {
-    Ticket(u32),
-    Remedy(usize),
-    Pair(usize),
-}
+pub const WORKERS_MAX: usize = 32;
 
 pub struct FaultSearch {
     pub search: Search,
@@ -26,16 +18,11 @@ pub struct FaultSearch {
     pub titles: Titles,
     /// The search result, or `None` while the search is unfinished.
     pub finding: Option<Finding>,
-    /// The label of each design change proposed against the failure, with its result once evaluated.
-    pub remedies: Vec<(String, Option<Weighed>)>,
-    /// Indexes of the design changes still to be tried in pairs. Used only if no single change prevents the
-    /// failure.
-    pub firsts: Vec<usize>,
-    pub pairs: Vec<Weighed>,
     pub failure: Option<String>,
     /// The search request as JSON, for the workers.
     request: String,
-    workers: WorkerPool<Task>,
+    /// Each worker's task is the ticket of its job.
+    workers: WorkerPool<u32>,
 }
 
 impl FaultSearch {
@@ -46,9 +33,7 @@ impl FaultSearch {
             search,
             titles: Titles::default(),
             finding: None,
-            remedies: Vec::new(),
-            firsts: Vec::new(),
-            pairs: Vec::new(),
+
             failure: None,
             request: text,
             workers: WorkerPool::new(),
@@ -59,11 +44,13 @@ impl FaultSearch {
         self.workers.size() > 0
     }
 
+    pub fn has_held(&self) -> bool {
+        self.finding.as_ref().is_some_and(Finding::has_held)
+    }
+
     /// Returns whether any jobs remain, running or not.
     pub fn has_work(&self) -> bool {
         !self.search.is_over()
-            || self.remedies.iter().any(|(_, weighed)| weighed.is_none())
-            || !self.firsts.is_empty()
     }
 
     /// Starts a worker on every core but one, which is left to the page. Forward `heard`'s messages to
@@ -85,14 +72,6 @@ impl FaultSearch {
         self.search.cancel();
     }
 
-    /// Queues the evaluation of design changes that might prevent the failure found.
-    pub fn ask_for_remedies(&mut self) {
-        if let Some(broken) = self.finding.as_ref().and_then(|finding| finding.broken.as_ref()) {
-            let all = remedies(self.search.stage(), &broken.faults);
-            self.remedies = all.into_iter().map(|remedy| (remedy.label, None)).collect();
-        }
-    }
-
     pub fn receive(&mut self, WorkerEvent(worker, said): WorkerEvent) {
         if !self.workers.contains(worker) {
             return;
@@ -103,21 +82,7 @@ impl FaultSearch {
             Ok(_) => return,
         };
         match (self.workers.finish(worker), done) {
-            (Some(Task::Ticket(ticket)), Some(done)) => self.search.hear(ticket, done),
-            (Some(Task::Remedy(number)), Some(Done::Weighed(weighed))) => {
-                self.remedies[number].1 = Some(*weighed);
-                let all: Option<Vec<&Weighed>> =
-                    self.remedies.iter().map(|(_, weighed)| weighed.as_ref()).collect();
-                self.firsts = all.map_or(Vec::new(), |all| worth_a_second(self.search.quest().promise, &all));
-            }
-            (Some(Task::Pair(number)), Some(done)) => {
-                self.firsts.retain(|first| *first != number);
-                if let Done::Weighed(pair) = done
-                    && !self.pairs.iter().any(|other| other.is_same_pair(&pair))
-                {
-                    self.pairs.push(*pair);
-                }
-            }
+            (Some(ticket), Some(done)) => self.search.hear(ticket, done),
             _ => return self.fail(faultline_texts::text!("break.not-understood").to_string()),
         }
         self.feed();
@@ -136,31 +101,17 @@ impl FaultSearch {
             return self.stop();
         }
         while self.workers.has_idle()
-            && let Some((task, job)) = self.take()
+            && let Some((ticket, job)) = self.search.take()
         {
             let job = serde_json::to_string(&job).expect("a job is JSON");
             let question = Question::Work { quest: self.request.clone(), job };
-            self.workers.submit(task, ToWorker::Ask(question.to_bytes()));
-        }
-    }
-
-    fn take(&mut self) -> Option<(Task, Job)> {
-        if let Some((ticket, job)) = self.search.take() {
-            return Some((Task::Ticket(ticket), job));
-        }
-        let singles = (0..self.remedies.len()).filter(|number| self.remedies[*number].1.is_none());
-        let mut left = singles.map(Task::Remedy).chain(self.firsts.iter().copied().map(Task::Pair));
-        let task = left.find(|task| self.workers.tasks().all(|taken| taken != task))?;
-        let faults = self.finding.as_ref()?.broken.as_ref()?.faults.clone();
-        match task {
-            Task::Remedy(number) => Some((task, Job::Remedy { faults, number })),
-            Task::Pair(number) => Some((task, Job::Pair { faults, number })),
-            Task::Ticket(_) => None,
+            self.workers.submit(ticket, ToWorker::Ask(question.to_bytes()));
         }
     }
 }
 
-fn done_in(answer: &[u8]) -> Option<Done> {
+/// Reads the result of a job from a worker's answer.
+pub fn done_in<D: serde::de::DeserializeOwned>(answer: &[u8]) -> Option<D> {
     let Answer::Worked(done) = postcard::from_bytes(answer).ok()? else { return None };
     read(&parse_tree(&done).ok()?).ok()
 }

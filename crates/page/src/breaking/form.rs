@@ -1,23 +1,26 @@
-//! The fault search form: the design, the promise to test and the fault model.
+//! The fault search form: the design, the promises to test and the fault model.
 
 use super::dialog::Act;
 use crate::icon::icon;
 use crate::number_field::NumberField;
 use crate::playground::load_model_card;
+use faultline_harden::{Request, default_promises};
 use faultline_quantity::typed::{Field, Typed};
 use faultline_report::promises::misfit;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::fault_model::{FAULTS_MAX, FaultModel, Kind, LONGEST_MS_MAX};
 use faultline_scenario::promise::{LIMIT_MS_MAX, Promise};
-use faultline_search::{SearchRequest, likely_promise};
+
 use faultline_texts::text;
 use yew::prelude::*;
 
 #[derive(Clone)]
 pub enum Change {
     Cluster(usize),
+    /// Adds a promise, or removes it.
     Promise(Promise),
+
     Model(FaultModel),
     Kind(Kind),
     Spare(String),
@@ -27,7 +30,8 @@ pub enum Change {
 /// The numeric fields of the fault search form.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Number {
-    Limit,
+    /// The limit of the promise with this name.
+    Limit(&'static str),
     AtATime,
     InAll,
     Longest,
@@ -36,22 +40,29 @@ pub enum Number {
 pub struct Form {
     pub scenario: Scenario,
     cluster: usize,
-    promise: Promise,
+    promises: Vec<Promise>,
     model: FaultModel,
     /// The fields whose text is not a valid number.
     unclear: Vec<(Number, Typed)>,
 }
 
 impl Form {
-    /// Creates the fault search form, reusing the previous guarantee and fault model if the scenario has the
+    /// Creates the fault search form, reusing the previous promises and fault model if the scenario has the
     /// same name.
     pub fn new(scenario: Scenario, cluster: usize, before: Option<Form>) -> Form {
         let cluster = cluster.min(scenario.clusters.len() - 1);
-        let (promise, model) = match before.filter(|before| before.scenario.name == scenario.name) {
-            Some(before) => (before.promise, before.model),
-            None => (likely_promise(&scenario, cluster), FaultModel::default()),
+        let (promises, model) = match before.filter(|before| before.scenario.name == scenario.name) {
+            Some(before) => (before.promises, before.model),
+            None => {
+                let promises = default_promises(&scenario, cluster);
+                // A builder asks about one crash first.
+                let model = FaultModel::named("one-crash")
+                    .ok()
+                    .filter(|_| promises.len() > 1 && scenario.checks == Default::default());
+                (promises, model.unwrap_or_default())
+            }
         };
-        let mut form = Form { scenario, cluster, promise, model, unclear: Vec::new() };
+        let mut form = Form { scenario, cluster, promises, model, unclear: Vec::new() };
         form.change(Change::Cluster(cluster));
         form
     }
@@ -62,17 +73,21 @@ impl Form {
                 self.cluster = cluster;
                 let design = self.design();
                 self.model.spare.retain(|key| design.parts.iter().any(|part| part.key == *key));
-                if misfit(self.promise, &design, &self.scenario.workload).is_some() {
-                    self.change(Change::Promise(likely_promise(&self.scenario, cluster)));
+                self.promises.retain(|promise| misfit(*promise, &design, &self.scenario.workload).is_none());
+                if self.promises.is_empty() {
+                    self.promises = default_promises(&self.scenario, cluster);
                 }
             }
             Change::Promise(promise) => {
-                self.promise = promise;
-                self.unclear.retain(|(number, _)| *number != Number::Limit);
+                match self.promises.iter().position(|own| own.name() == promise.name()) {
+                    Some(place) => drop(self.promises.remove(place)),
+                    None => self.promises.push(promise),
+                }
+                self.unclear.retain(|(number, _)| *number != Number::Limit(promise.name()));
             }
             Change::Model(model) => {
                 self.model = model;
-                self.unclear.retain(|(number, _)| *number == Number::Limit);
+                self.unclear.retain(|(number, _)| matches!(number, Number::Limit(_)));
             }
             Change::Kind(kind) => {
                 let is_on = |other: &Kind| self.model.kinds.contains(other) != (*other == kind);
@@ -86,7 +101,11 @@ impl Form {
                 self.unclear.retain(|(number, _)| *number != which);
                 match (which, typed.number()) {
                     (_, None) => self.unclear.push((which, typed)),
-                    (Number::Limit, Some(limit)) => self.promise = self.promise.with_limit(limit),
+                    (Number::Limit(name), Some(limit)) => self
+                        .promises
+                        .iter_mut()
+                        .filter(|own| own.name() == name)
+                        .for_each(|own| *own = own.with_limit(limit)),
                     (Number::AtATime, Some(faults)) => self.model.at_a_time = faults as u32,
                     (Number::InAll, Some(faults)) => self.model.in_all = faults as u32,
                     (Number::Longest, Some(seconds)) => self.model.longest_ms = libm::round(seconds * 1e3),
@@ -95,15 +114,11 @@ impl Form {
         }
     }
 
-    pub fn request(&self, schedules: u32) -> Result<SearchRequest, String> {
+    pub fn request(&self) -> Result<Request, String> {
         if let Some((number, _)) = self.unclear.first() {
             return Err(text!("break.unclear", field = number.label()));
         }
-        Ok(SearchRequest {
-            schedules,
-            pass: faultline_search::Pass::Whole,
-            ..SearchRequest::new(self.scenario.clone(), self.cluster, self.promise, self.model.clone())
-        })
+        Ok(Request::new(self.scenario.clone(), self.cluster, self.promises.clone(), self.model.clone()))
     }
 
     fn design(&self) -> Design {
@@ -125,9 +140,19 @@ impl Form {
             .into_iter()
             .filter(|promise| misfit(*promise, &design, &self.scenario.workload).is_none());
         let promises = fitting.map(|promise| {
-            let promise = if promise.name() == self.promise.name() { self.promise } else { promise };
-            chip(promise.describe(), promise == self.promise, Change::Promise(promise), act)
+            let own = self.promises.iter().find(|own| own.name() == promise.name());
+            chip(own.unwrap_or(&promise).describe(), own.is_some(), Change::Promise(promise), act)
         });
+        let about = |promise: &Promise| {
+            html! {
+                <>
+                    <p class="hint">{ meaning(*promise) }</p>
+                    if let Some((limit, unit)) = promise.limit() {
+                        { self.number(Number::Limit(promise.name()), limit, unit, (0.0, if unit == "%" { 100.0 } else { LIMIT_MS_MAX }), act) }
+                    }
+                </>
+            }
+        };
         let models = FaultModel::ready_made().into_iter();
         let models = models
             .map(|(_, title, model)| chip(title.to_string(), model == self.model, Change::Model(model), act));
@@ -136,10 +161,7 @@ impl Form {
                 <p>{ text!("break.about") }</p>
                 if self.scenario.clusters.len() > 1 { { group(text!("break.design"), clusters.collect()) } }
                 { group(text!("break.promise"), promises.collect()) }
-                <p class="hint">{ meaning(self.promise) }</p>
-                if let Some((limit, unit)) = self.promise.limit() {
-                    { self.number(Number::Limit, limit, unit, (0.0, if unit == "%" { 100.0 } else { LIMIT_MS_MAX }), act) }
-                }
+                { for self.promises.iter().map(about) }
                 { group(text!("break.model"), models.collect()) }
                 <p class="hint">{ self.model.describe() }</p>
                 <details><summary>{ text!("break.own-model") }</summary>{ self.own_model(&design, act) }</details>
@@ -191,7 +213,7 @@ impl Form {
         (least, most): (f64, f64),
         act: &Callback<Act>,
     ) -> Html {
-        let id = format!("break-number-{}", which as u8);
+        let id = format!("break-number-{}", which.name());
         let unclear = self.unclear.iter().find(|(number, _)| *number == which);
         let value = unclear.map_or(Typed::Number(value), |(_, typed)| typed.clone());
         html! {
@@ -205,9 +227,18 @@ impl Form {
 }
 
 impl Number {
+    fn name(self) -> &'static str {
+        match self {
+            Number::Limit(promise) => promise,
+            Number::AtATime => "at-a-time",
+            Number::InAll => "in-all",
+            Number::Longest => "longest",
+        }
+    }
+
     fn label(self) -> &'static str {
         match self {
-            Number::Limit => text!("break.limit"),
+            Number::Limit(_) => text!("break.limit"),
             Number::AtATime => text!("break.at-a-time"),
             Number::InAll => text!("break.in-all"),
             Number::Longest => text!("break.longest"),
@@ -242,7 +273,7 @@ fn group(title: &'static str, chips: Vec<Html>) -> Html {
 fn chip(words: String, checked: bool, change: Change, act: &Callback<Act>) -> Html {
     let (kind, name) = match change {
         Change::Cluster(_) => ("radio", "break-design"),
-        Change::Promise(_) => ("radio", "break-promise"),
+        Change::Promise(_) => ("checkbox", "break-promise"),
         Change::Model(_) => ("radio", "break-model"),
         _ => ("checkbox", "break-own"),
     };

@@ -1,13 +1,19 @@
-//! "Can it be broken?": a search for the fewest faults that break a promise of the open design.
+//! "Can it be broken?": the weak spots of the open design, and the fixes that make it hold.
 //!
-//! [`fault_search`] runs the search on a worker pool. [`dialog`] shows the [`form`] and the [`answer`]. [`attacked`]
-//! is a search embedded in a task.
+//! [`dialog`] shows the [`form`], and then the [`inquiry`]: the table of [`weak_spots`], the [`answer`] of a search for several
+//! faults, and the [`fixes`]. [`hardener`] and [`fault_search`] do their work on worker pools. [`attacked`] is a search
+//! embedded in a task.
 
 mod answer;
 mod attacked;
 mod dialog;
 mod fault_search;
+mod fixes;
 mod form;
+mod hardener;
+mod inquiry;
+mod using;
+mod weak_spots;
 
 pub use attacked::Attacked;
 

@@ -253,7 +253,9 @@ impl Picture {
                 <path class="beliefs" d={picture.beliefs(&props.now.nodes).into_iter().map(belief).collect::<String>()} />
                 <g>{ for self.cuts.iter().map(|cut| cut_mark(&cut.marks, picture.size.0)) }</g>
                 <g>{ for cards(false) }</g>
+                                { weak_spots(picture, &props.now.weak_spots) }
                 { numbers(picture, &props.now.numbers) }
+
                 if let Some(stroke) = &self.stroke { <path class="stroke" d={stroke.path()} /> }
             </svg>
         }
@@ -362,6 +364,24 @@ impl Picture {
 
 fn is_button(card: &Card) -> bool {
     matches!(card.form, Form::Nodes | Form::Disc { is_twin: false })
+}
+
+/// Renders a tag on the lower edge of each card that is a single point of failure.
+fn weak_spots(picture: &Cards, nodes: &[u16]) -> Html {
+    let tag = |node: &u16| {
+        let Card { rect, .. } = picture.cards.iter().find(|card| card.nodes.contains(node))?;
+        let label = text!("harden.mark");
+        let width =
+            12.0 + label.chars().map(|letter| if letter.is_ascii() { 6.8 } else { 12.0 }).sum::<f32>();
+        Some(html! {
+            <g class="weak-spot" transform={format!("translate({:.1} {:.1})", rect.x + rect.width / 2.0, rect.y + rect.height)}>
+                <title>{ text!("harden.mark.about") }</title>
+                <rect x={(-width / 2.0).to_string()} y="-6" width={width.to_string()} height="17" rx="8" />
+                <text y="7">{ label }</text>
+            </g>
+        })
+    };
+    html! { { for nodes.iter().filter_map(tag) } }
 }
 
 /// Renders the numbers of narration lines at the top left of the boxes that the lines are about. A component

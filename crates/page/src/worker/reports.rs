@@ -103,6 +103,7 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
             wasm_bindgen_futures::spawn_local(teach(job));
             return Ok(Reply::Now(None));
         }
+        Question::Work { quest, job } if quest.is_empty() => Answer::Worked(harden(&job)?),
         Question::Work { quest: request, job } => Answer::Worked(work(request, &job)?),
         Question::Shrink { link, cluster, broken } => {
             let run = ShareLink::decode(&link).map_err(|error| error.to_string())?;
@@ -168,4 +169,14 @@ fn work(request: String, job: &str) -> Result<String, String> {
     let done = rig.work(&read_file(job, |_| Vec::new()).map_err(said)?);
     RIG.set(Some((request, rig)));
     serde_json::to_string(&done).map_err(|error| error.to_string())
+}
+
+/// Does a job of hardening. The job and its result are JSON.
+fn harden(job: &str) -> Result<String, String> {
+    thread_local! {
+        static WORKER: RefCell<faultline_harden::Worker> = RefCell::default();
+    }
+    let job = read_file(job, |_| Vec::new()).map_err(|error| error.to_string())?;
+    serde_json::to_string(&WORKER.with_borrow_mut(|worker| worker.work(job)))
+        .map_err(|error| error.to_string())
 }

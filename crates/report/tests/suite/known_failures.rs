@@ -74,7 +74,7 @@ fn advice_for_a_replicated_memory_store_is_about_its_failover() {
         .run();
     let (node, trouble, advice) = cause(&report);
     assert_eq!((node, trouble), ("cache-cache-1", "dead"));
-    assert!(advice.contains("Shorten the time until a failover") && !advice.contains("Give it"), "{advice}");
+    assert!(advice.contains("Notice a dead node sooner") && !advice.contains("Add a replica"), "{advice}");
 }
 
 // Queues.
@@ -355,8 +355,8 @@ fn advice_says_when_no_copy_was_left_to_take_over() {
         let design = draw("people>app app>db").set("db", json!({"replicas": 1, "config_nodes": 1}));
         cause(&design.lasting(20_000).fault(2_000, 10_000, on("crash", nodes)).run()).2.to_string()
     };
-    assert!(advice(&["db-mysql-1-1", "db-mysql-1-2"]).contains("Keep more copies"));
-    assert!(advice(&["db-mysql-1-1"]).contains("check more often"));
+    assert!(advice(&["db-mysql-1-1", "db-mysql-1-2"]).contains("Keep five copies"));
+    assert!(advice(&["db-mysql-1-1"]).contains("Notice a dead node sooner"));
 }
 
 #[test]
@@ -368,7 +368,11 @@ fn advice_names_an_edge_that_waits_longer_than_the_users() {
             .fault(4_000, 6_000, json!({"crash": {"nodes": {"parts": ["app"]}}}))
             .run()
     };
-    assert!(cause(&with(5_000)).2.contains("Shorten the CDN's time-out"), "{}", cause(&with(5_000)).2);
+    assert!(
+        cause(&with(5_000)).2.contains("At CDN: Stop waiting for a call before the users do"),
+        "{}",
+        cause(&with(5_000)).2
+    );
     assert_eq!(unanswered(&with(300)), 0);
 }
 
@@ -387,7 +391,7 @@ fn a_promotion_by_hand_outlasts_every_restart() {
         design
     };
     let plain = promoted(38_000).run();
-    assert!(cause(&plain).2.contains("a person promoted"), "{}", cause(&plain).2);
+    assert!(cause(&plain).2.contains("Add a configuration service"), "{}", cause(&plain).2);
     let restarts = [
         promoted(38_000).fault(8_000, 100, kill("app")),
         promoted(38_000).fault(8_000, 100, on("kill", &["db-mysql-1-2"])),
@@ -405,7 +409,7 @@ fn advice_says_when_the_configuration_service_had_no_majority() {
     let design = draw("people>app app>db").set("db", json!({"replicas": 1, "config_nodes": 3}));
     let report =
         design.fault(2_000, 8_000, on("crash", &["db-mysql-1-1", "db-config-1", "db-config-2"])).run();
-    assert!(cause(&report).2.contains("lost its majority"), "{}", cause(&report).2);
+    assert!(cause(&report).2.contains("leaves a majority"), "{}", cause(&report).2);
 }
 
 #[test]

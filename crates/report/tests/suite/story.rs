@@ -205,7 +205,7 @@ fn a_run_ends_with_what_it_lost_and_one_thing_to_try() {
     assert!(sql.sentence.contains("lost 197") && !sql.is_good, "{sql:?}");
     assert_eq!(ring.cells[1], "0");
     assert!(ring.sentence.contains("of all requests failed"), "{ring:?}");
-    assert!(ended.next.contains("only once a replica has it"), "{}", ended.next);
+    assert!(ended.next.contains("(synchronous replication)"), "{}", ended.next);
 
     let all_well = Figures { invoked: 10_000, ok: 10_000, ..Figures::default() };
     let worse = Figures { ok: 9_000, failed: 1_000, lost_acknowledged_writes: 7, ..all_well.clone() };
@@ -291,7 +291,10 @@ fn a_backlog_is_told_at_the_end_and_on_a_terminal() {
         faultline_report::run_report::RunReport::of(&session, None, None),
         faultline_session::frames::ending_of(&session),
     );
-    assert!(!ending.designs[0].is_good && ending.next.contains("consumer lag"), "{ending:?}");
+    assert!(
+        !ending.designs[0].is_good && ending.next.starts_with("At **Workers**: Run a second node."),
+        "{ending:?}"
+    );
     let brief = faultline_report::brief::text(&report, &ending);
     let waiting = report.clusters[0].writes_waiting.expect("there is a log");
     let said = [

@@ -131,7 +131,7 @@ fn views_behind_a_dead_query_proxy_wait_and_are_not_lost() {
     let waiting =
         "**1,649** confirmed views are overdue, but not lost. Counting waits for **query-proxy-1**.";
     assert!(ending.designs[0].sentence.starts_with(waiting), "{}", ending.designs[0].sentence);
-    assert!(ending.next.starts_with("The views wait for **query-proxy-1**"), "{}", ending.next);
+    assert!(ending.next.starts_with("At **Database**: Run two of each proxy."), "{}", ending.next);
 }
 
 #[test]
@@ -169,7 +169,7 @@ fn views_behind_a_malformed_one_wait_although_they_will_never_be_counted() {
     let session = ran(&json!({"dead_letters": false}), &[poison], 30_000);
     assert_eq!(agreed(&session), [0, 1_533, 0]);
     let advice = ending_of(&session).next;
-    assert!(advice.contains("Dead-letter queue"), "{advice}");
+    assert!(advice.contains("(a dead-letter queue)"), "{advice}");
 }
 
 #[test]

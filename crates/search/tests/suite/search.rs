@@ -178,7 +178,7 @@ fn a_promise_that_breaks_by_itself_needs_no_fault() {
 }
 
 #[test]
-fn a_remedy_that_only_dodges_the_schedule_is_told_from_one_that_holds() {
+fn a_remedy_that_holds_is_told_from_one_that_does_not() {
     let quest = known("Semi-sync");
     let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
     let all = remedies(&SearchSetup::new(&quest).expect("it is valid"), &faults);
@@ -189,65 +189,49 @@ fn a_remedy_that_only_dodges_the_schedule_is_told_from_one_that_holds() {
             other => panic!("{other:?}"),
         }
     };
-    let (same, replica, synchronous) =
-        (weighed("as it is"), weighed("One more replica"), weighed("all replicas"));
+    let (same, synchronous) = (weighed("as it is"), weighed("(synchronous replication)"));
     assert!(!same.holds && synchronous.holds_further, "{same:?}, {synchronous:?}");
-    assert!(
-        replica.holds && !replica.holds_further && replica.usd_per_month > same.usd_per_month + 100.0,
-        "{replica:?}"
+    assert!(synchronous.usd_per_month > same.usd_per_month + 100.0, "{synchronous:?}");
+
+    let lease = weighed("(fencing)");
+    assert!(!lease.holds_further, "{lease:?}");
+}
+
+#[test]
+fn the_remedies_of_a_store_in_memory_concern_only_that_store_and_begin_with_persistence() {
+    let scenario =
+        faultline_test_runs::scenario(&faultline_test_runs::sketches::drawn("people>app app>cache"));
+    let quest = SearchRequest::new(
+        scenario,
+        0,
+        Promise::NoAcknowledgedWriteLost,
+        FaultModel::named("one-crash").unwrap(),
     );
+    let faults = find(quest.clone()).unwrap().broken.unwrap().faults;
+    let all = remedies(&SearchSetup::new(&quest).unwrap(), &faults);
+    assert!(
+        all[1..]
+            .iter()
+            .all(|remedy| remedy.label.starts_with("Cache: ") && remedy.change.starts_with("cache: "))
+    );
+    assert!(all[1].label.ends_with("(persistence)"), "{}", all[1].label);
+    assert!(!judge(&all[1].scenario, 0, &quest.promise).unwrap().is_broken);
 }
 
 #[test]
-fn no_remedy_switches_on_a_cache_and_each_names_its_part() {
-    let mut quest = known("One server");
-    quest.promise = "answered".parse().expect("a promise");
-    let mut tree = serde_json::to_value(&quest.scenario).expect("it is JSON");
-    tree["clusters"][0]["design"]["parts"]["db"]["database"]["query_proxies"] = json!(1);
-    quest.scenario = serde_json::from_value(tree).expect("it is a scenario");
-    let all = remedies(&SearchSetup::new(&quest).expect("it is valid"), &Vec::new());
-    assert!(all.iter().any(|remedy| remedy.change.contains("query_proxies")), "none adds proxies");
-    for remedy in &all[1..] {
-        let design = serde_json::to_value(&remedy.scenario.clusters[0]).expect("it is JSON");
-        let database = &design["design"]["parts"]["db"]["database"];
-        assert!(database["shard_proxies"] == 0 || database["cache"]["entries"] == 0, "{}", remedy.label);
-        assert!(remedy.change.starts_with("db: "), "{}", remedy.change);
-    }
-}
-
-#[test]
-fn every_remedy_changes_some_design_and_names_promises_that_exist() {
-    let mut all = quests(BREAKABLE, 1);
-    let careless = json!({"design": {
-        "parts": {
-            "people": {"users": {}}, "front": {"load_balancer": {}}, "app": {"service": {"acks": "leader"}}, "log": {"event_log": {"in_sync": {}}},
-            "work": {"workers": {"attempts": 10}},
-            "db": {"database": {"query_proxies": 1, "shard_proxies": 1, "retries": {}, "binlog_sync": {"every_ms": 1000}}}, "ring": {"ring": {}},
-        },
-        "wires": [["people", "front"], ["front", "app"], ["app", "db"], ["app", "log"], ["work", "log"], ["work", "db"], ["work", "ring"]],
-    }});
-    let mut tree = json!(all[0].scenario);
-    tree["clusters"] = json!([careless]);
-    all.push(SearchRequest { scenario: faultline_test_runs::scenario(&tree), ..all[0].clone() });
-    tree["clusters"] = json!([{"design": {
-        "parts": {
-            "people": {"users": {}}, "cdn": {"cdn": {}}, "app": {"service": {}}, "db": {"database": {}},
-            "queue": {"queue": {"durable": false, "ordered": false}}, "work": {"workers": {}}, "mail": {"third_party": {}},
-        },
-        "wires": [["people", "cdn"], ["cdn", "app"], ["app", "db"], ["app", "queue"], ["work", "queue"], ["work", "mail"]],
-    }}]);
-    all.push(SearchRequest { scenario: faultline_test_runs::scenario(&tree), ..all[0].clone() });
-    let stages = all.iter().flat_map(|quest| {
-        Promise::ALL.map(|promise| SearchSetup::new(&SearchRequest { promise, ..quest.clone() }))
-    });
-    let offered: Vec<String> =
-        stages.flatten().flat_map(|stage| remedies(&stage, &Vec::new())).map(|remedy| remedy.label).collect();
-    let file: Vec<Value> =
-        serde_json::from_str(include_str!("../../../../static/remedies.json")).expect("it is JSON");
-    for remedy in file {
-        assert!(offered.iter().any(|label| remedy["label"] == **label), "never offered: {remedy}");
-        serde_json::from_value::<Vec<Promise>>(remedy["helps"].clone()).expect("names of promises");
-    }
+fn a_crashed_queue_is_offered_a_log_and_its_crash_then_strikes_a_broker() {
+    let file = faultline_test_runs::sketches::drawn("people>app app>db app>queue queue>workers workers>db");
+    let promise = Promise::Answered { percent: 80.0 };
+    let quest = SearchRequest::new(faultline_test_runs::scenario(&file), 0, promise, FaultModel::default());
+    let crash =
+        json!([{"at_ms": 2000, "for_ms": 5000, "do": {"crash": {"nodes": {"nodes": ["queue-queue"]}}}}]);
+    let all = remedies(&SearchSetup::new(&quest).unwrap(), &serde_json::from_value(crash).unwrap());
+    assert!(all[1].label.ends_with("(a replicated log)"), "{}", all[1].label);
+    assert!(json!(all[1].scenario.faults).to_string().contains("queue-broker-1"));
+    assert_eq!(
+        [0, 1].map(|place| judge(&all[place].scenario, 0, &promise).unwrap().is_broken),
+        [true, false]
+    );
 }
 
 #[test]

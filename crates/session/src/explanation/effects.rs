@@ -10,7 +10,9 @@ use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
 use faultline_texts::text;
 
-pub(super) fn name(effect: Effect) -> &'static str {
+/// Returns an effect's name in reports.
+#[doc(hidden)]
+pub fn name(effect: Effect) -> &'static str {
     match effect {
         Effect::LostWrites => "lost_writes",
         Effect::WrongData => "wrong_data",

@@ -10,7 +10,8 @@ mod faults;
 mod mechanisms;
 mod names;
 
-pub use names::Names;
+pub use effects::name as effect_name;
+pub use names::{Names, part_title};
 
 use crate::Session;
 use crate::frame::{Checked, Figures, Severity};
@@ -18,6 +19,7 @@ use crate::frames::figures;
 use crate::tracing::Example;
 use faultline_cluster::causes::{Cause, Effect, End, InjectedFault, Mechanism};
 use faultline_cluster::root_cause::Trouble;
+use faultline_cluster::run::ClusterRun;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_ledger::loss::LossCause;
 use faultline_measure::written::{decimals, whole};
@@ -120,14 +122,7 @@ pub fn explanations(session: &Session, cluster: usize) -> Vec<Explanation> {
 pub(crate) fn with_figures(session: &Session, cluster: usize, figures: &Figures) -> Vec<Explanation> {
     let run = &session.clusters()[cluster];
     let wrong = effects::wrong_data(run, figures);
-    let mut causes = [run.causes_of_losses(), run.causes().to_vec()].concat();
-    causes.extend(wrong.iter().map(|(cause, _)| cause.clone()));
-    // Workers begin with a backlog, which is harmless if they catch up.
-    let has_drained = |cause: &Cause| {
-        !matches!(run.end_of(&[cause]), Some(End::Lasts { .. })) || cause.last.since(cause.first) < START_UP
-    };
-    causes.retain(|cause| cause.effect != Effect::Backlog || cause.fault.is_some() || !has_drained(cause));
-    causes.sort_by_key(|cause| cause.effect);
+    let causes = with_wrong_data(run, &wrong);
     if causes.is_empty() && run.injected_faults().is_empty() {
         return Vec::new();
     }
@@ -181,6 +176,24 @@ pub(crate) fn with_figures(session: &Session, cluster: usize, figures: &Figures)
         )
     };
     overlapping(run.injected_faults()).into_iter().map(Some).chain([None]).filter_map(explain).collect()
+}
+
+/// Returns the causes of all harm in a run so far, the worst effect first.
+#[doc(hidden)]
+pub fn causes(run: &ClusterRun, figures: &Figures) -> Vec<Cause> {
+    with_wrong_data(run, &effects::wrong_data(run, figures))
+}
+
+fn with_wrong_data(run: &ClusterRun, wrong: &[(Cause, String)]) -> Vec<Cause> {
+    let mut causes = [run.causes_of_losses(), run.causes().to_vec()].concat();
+    causes.extend(wrong.iter().map(|(cause, _)| cause.clone()));
+    // Workers begin with a backlog, which is harmless if they catch up.
+    let has_drained = |cause: &Cause| {
+        !matches!(run.end_of(&[cause]), Some(End::Lasts { .. })) || cause.last.since(cause.first) < START_UP
+    };
+    causes.retain(|cause| cause.effect != Effect::Backlog || cause.fault.is_some() || !has_drained(cause));
+    causes.sort_by_key(|cause| cause.effect);
+    causes
 }
 
 /// Returns a cause in full: a sentence on its fault, if it has one, and one on its mechanism.
@@ -281,7 +294,7 @@ fn reasons(names: &Names, causes: &[&Cause], has_several_faults: bool) -> Vec<Re
     reasons
 }
 
-/// Formats a time of the run in seconds, without the unit.
+/// Formats a time of the run in seconds, without the unit. It is rounded down, as on the page's clock.
 fn seconds(at: SimTime) -> String {
-    decimals(at.as_ms_f64() / 1e3, 1)
+    decimals((at.0 / 100_000_000) as f64 / 10.0, 1)
 }

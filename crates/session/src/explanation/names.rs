@@ -35,6 +35,15 @@ pub(super) fn list(mut names: Vec<String>) -> String {
     }
 }
 
+/// Returns the name that a part has in the picture.
+#[doc(hidden)]
+pub fn part_title(design: &Design, part: usize) -> String {
+    let own = &design.parts[part];
+    let name = part_name(design, own);
+    let is_whole = design.system() != "design" && name == design.name;
+    title_of_part(own.content.kind(), (&own.key, &name), is_whole)
+}
+
 impl<'a> Names<'a> {
     /// Uses the names that the design had when its run began.
     pub fn of(run: &'a ClusterRun) -> Names<'a> {
@@ -48,10 +57,7 @@ impl<'a> Names<'a> {
     }
 
     pub(super) fn part(&self, part: usize) -> String {
-        let own = &self.design.parts[part];
-        let name = part_name(&self.design, own);
-        let is_whole = self.design.system() != "design" && name == self.run.name();
-        title_of_part(own.content.kind(), (&own.key, &name), is_whole)
+        part_title(&self.design, part)
     }
 
     fn place(&self, node: NodeId) -> Place<'static> {
@@ -64,7 +70,7 @@ impl<'a> Names<'a> {
         self.run.world().node_ids().filter(move |node| self.run.part_of(*node) == part)
     }
 
-    pub(super) fn node(&self, node: NodeId) -> String {
+    pub(crate) fn node(&self, node: NodeId) -> String {
         let (part, name) = (self.run.part_of(node), self.run.world().body(node).name());
         let all = Vec::from_iter(self.nodes_of(part).map(|other| self.place(other)));
         match self.design.board().names.iter().find(|given| given.node == name) {
@@ -127,7 +133,7 @@ impl<'a> Names<'a> {
         Some(self.node(self.run.blueprint().directory.find(name)?))
     }
 
-    pub(super) fn find_part(&self, key: &str) -> Option<String> {
+    pub(crate) fn find_part(&self, key: &str) -> Option<String> {
         Some(self.part(self.design.parts.iter().position(|part| part.key == key)?))
     }
 

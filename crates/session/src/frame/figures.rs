@@ -60,9 +60,9 @@ pub struct Figures {
     /// Number of acknowledged writes that are in transit to their store. `None` if there are none and the
     /// design has no log.
     pub writes_waiting: Option<u64>,
-    /// Advice against the cause that has lost the most writes.
+    /// Advice against the worst harm to writes: that they are lost, wrong or waiting. `None` until the run is over.
     pub loss_advice: Option<String>,
-    /// Advice against stale reads.
+    /// Advice against stale reads. `None` until the run is over.
     pub stale_advice: Option<String>,
     /// Statistics on derived copies of the data, such as search indexes. `None` if the design has none.
     pub copies: Option<crate::copy_figures::CopyFigures>,

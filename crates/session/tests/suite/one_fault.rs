@@ -82,32 +82,46 @@ fn redundant(advice: &str, design: &Value, part: &str) -> Option<&'static str> {
             .filter(|(_, to)| to == part)
             .map(|(from, _)| from),
     );
-    let all_callers = |kind: &str, field: &str| {
-        callers.iter().filter(|key| key.starts_with(kind)).all(|key| is_on(&section(key)[field]))
+    let all_callers = |kind: &str, has: &dyn Fn(Value) -> bool| {
+        let mut own = callers.iter().filter(|key| key.starts_with(kind)).peekable();
+        own.peek().is_some() && own.all(|key| has(section(key)))
     };
     let own = section(part);
     let proposals = [
-        ("Give it a replica", is_on(&own["replica"])),
-        ("Turn on the append-only file", is_on(&own["persistence"])),
-        ("Give the database a replica", is_on(&own["replicas"])),
-        ("Add a second replica", own["replicas"].as_u64() >= Some(2)),
+        ("Add a replica that takes over", is_on(&own["replica"]) || is_on(&own["replicas"])),
+        ("(persistence)", own["persistence"] == "every_write"),
+        (
+            "either of two replicas",
+            own["replicas"].as_u64() >= Some(2) && own["replication"] != "synchronous",
+        ),
         ("Add a configuration service", is_on(&own["config_nodes"])),
-        ("Give the database a configuration service", is_on(&own["config_nodes"])),
-        ("buffer requests", is_on(&own["buffering"])),
+        ("(buffering)", is_on(&own["buffering"])),
         ("(pre-vote)", is_on(&own["raft"]["pre_vote"])),
         ("(check-quorum)", is_on(&own["raft"]["check_quorum"])),
         ("(a sloppy quorum)", is_on(&own["sloppy_quorum"])),
-        ("Put a proxy", is_on(&own["query_proxies"])),
-        ("Put a second one", own["nodes"].as_u64() >= Some(2)),
-        ("join requests", is_on(&own["join_requests"])),
-        ("keep its messages on disk", is_on(&own["durable"])),
+        ("Run a second node", own["nodes"].as_u64() >= Some(2)),
+        ("(request coalescing)", is_on(&own["join_requests"])),
         (
-            "Save every write to disk",
-            [&own["persistence"], &own["sync"], &own["commit_log_sync"]].contains(&&json!("every_write")),
+            "(fsync)",
+            is_on(&own["durable"])
+                || [&own["sync"], &own["commit_log_sync"]].contains(&&json!("every_write")),
         ),
-        ("however long that takes", own["replication"] == "synchronous" || own["replication"] == "raft"),
-        ("Turn on the health checks", all_callers("balancer", "health_check")),
-        ("Turn on retries", all_callers("app", "retries")),
+        ("(synchronous replication)", own["replication"] == "synchronous" || own["replication"] == "raft"),
+        ("(Raft)", own["replication"] == "raft"),
+        (
+            "(health checks)",
+            all_callers("balancer", &|own| {
+                own["health_check"]["http"] == true
+                    && own["health_check"]["interval_ms"].as_f64() <= Some(100.0)
+                    && own["health_check"]["fall"].as_u64() <= Some(2)
+            }),
+        ),
+        (
+            "(time-outs and retries)",
+            all_callers("app", &|own| {
+                own["retries"]["attempt_timeout_ms"].as_f64().is_some_and(|ms| ms <= 300.0)
+            }),
+        ),
     ];
     proposals.into_iter().find(|(words, has)| *has && advice.contains(words)).map(|(words, _)| words)
 }
@@ -198,16 +212,16 @@ fn one_fault_many() {
 #[test]
 fn the_crash_of_every_kind_of_part_that_users_need_has_its_cause_and_advice() {
     for (wires, part, words) in [
-        ("people>cdn cdn>app app>db", "cdn", "Users kept asking"),
-        ("people>balancer balancer>app app>db", "balancer", "Put a second one"),
-        ("people>app app>db", "app", "Put a second one"),
-        ("people>app app>db", "db", "Give the database a replica"),
-        ("people>app app>ring", "ring", "notice a dead node"),
-        ("people>app app>cache", "cache", "Give it a replica"),
-        ("people>app app>db app>search", "search", "Shorten the time-out"),
-        ("people>app app>db app>mail", "mail", "Put a queue and workers"),
-        ("people>app app>db app>queue queue>workers workers>mail", "queue", "event log with several brokers"),
-        ("people>app app>db app>log log>workers workers>db", "log", "other brokers"),
+        ("people>cdn cdn>app app>db", "cdn", "(scale out)"),
+        ("people>balancer balancer>app app>db", "balancer", "Run a second node"),
+        ("people>app app>db", "app", "behind a pair of load balancers"),
+        ("people>app app>db", "db", "Add a replica that takes over"),
+        ("people>app app>ring", "ring", "Keep five copies"),
+        ("people>app app>cache", "cache", "Add a replica that takes over"),
+        ("people>app app>db app>search", "search", "(change data capture)"),
+        ("people>app app>db app>mail", "mail", "Call it later"),
+        ("people>app app>db app>queue queue>workers workers>mail", "queue", "(a replicated log)"),
+        ("people>app app>db app>log log>workers workers>db", "log", "Keep five copies"),
     ] {
         let mut file = drawn(wires);
         file["faults"] = json!([{"at_ms": 2_000, "do": {"crash": {"nodes": {"parts": [part]}}}}]);

@@ -134,29 +134,29 @@ fn each_cause_gets_the_advice_that_fits_it() {
         (
             shop(&usual, &two, &plain, crash("db-mysql-1-1")),
             "**Database** crashed. Requests needed **Database**, and nothing could take its place",
-            "a replica. Add a configuration service",
+            "Add a replica that takes over by itself",
         ),
         (
             shop(&usual, &two, &json!({"replicas": 1, "config_nodes": 1}), crash("db-mysql-1-1")),
             "**Database, copy 1** was the primary",
-            "check more often",
+            "Notice a dead node sooner",
         ),
         (
             shop(&usual, &two, &waits, crash("db-mysql-1-2")),
             "waited for its replica, **Database, copy 2**",
-            "Add a second replica",
+            "either of two replicas",
         ),
         (
             shop(&usual, &two, &plain, crash("app-service-2")),
             "requests to **Service, node 2**, because it does not test its backends",
             "health checks",
         ),
-        (shop(&usual, &plain, &plain, crash("app-service-1")), "**Service** crashed", "a second one"),
-        (shop(&usual, &json!({"service": heavy}), &plain, None), "**Service** got more work", "more nodes"),
+        (shop(&usual, &plain, &plain, crash("app-service-1")), "**Service** crashed", "Run a second node"),
+        (shop(&usual, &json!({"service": heavy}), &plain, None), "**Service** got more work", "Run 2 nodes"),
         (
             shop(&usual, &two, &json!({"read_service": heavy}), None),
             "**Database** got more work",
-            "more shards",
+            "(scale up)",
         ),
         (
             shop(&usual, &storm, &json!({"read_service": heavy, "connections": {"max": 2000}}), None),
@@ -185,15 +185,15 @@ fn advice_names_no_setting_that_the_caller_lacks_or_has_already() {
     let waits =
         json!({"replicas": 1, "config_nodes": 1, "replication": {"semi_synchronous": {"replicas": 1}}});
     for (said, words) in [
-        (next(json!({"nodes": 2}), json!({}), "lb-load-balancer-1"), "Users kept asking"),
-        (next(json!({"health_check": {}}), json!({}), "app-service-1"), "Let it check more often"),
-        (next(json!({}), waits, "db-mysql-1-1"), "no replica to confirm"),
+        (next(json!({"nodes": 2}), json!({}), "lb-load-balancer-1"), "(DNS failover)"),
+        (next(json!({"health_check": {}}), json!({}), "app-service-1"), "several times a second"),
+        (next(json!({}), waits, "db-mysql-1-1"), "either of two replicas"),
     ] {
         assert!(said.contains(words), "{said}");
     }
 }
 
-/// Returns the advice against the main root cause, after ten seconds of a fault in a database.
+/// Returns the node of the main root cause and the advice against it, after ten seconds of a fault in a database.
 fn advice_for(database: Value, fault: Value) -> Option<String> {
     let session = run(scenario(&json!({
         "version": 1, "name": "advice", "title": "Advice", "duration_ms": 20_000, "workload": {"rate_per_s": 100},
@@ -201,7 +201,12 @@ fn advice_for(database: Value, fault: Value) -> Option<String> {
         "faults": [{"at_ms": 2_000, "for_ms": 10_000, "do": fault}]
     })));
     let run = &session.clusters()[0];
-    run.most_blamed().map(|blamed| faultline_session::root_cause_words::advice(run, &blamed.cause))
+    let cause = &run.most_blamed()?.cause;
+    Some(format!(
+        "**{}** {}",
+        run.world().body(cause.node).name(),
+        faultline_session::root_cause_words::advice(run, cause)
+    ))
 }
 
 fn servers(members: &[u32]) -> Value {
@@ -215,13 +220,13 @@ fn a_cut_in_a_raft_shard_names_the_server_without_a_majority_and_the_setting_tha
     let deaf = json!({"one_way_cut": {"from": servers(&[2, 3]), "to": servers(&[1])}});
     for (settings, fault, named, words) in [
         (json!({"pre_vote": false}), cut(&[3], &[1, 2]), "**db-mysql-1-3**", "(pre-vote)"),
-        (json!({}), cut(&[1], &[2, 3]), "**db-mysql-1-1**", "A shorter election time-out"),
+        (json!({}), cut(&[1], &[2, 3]), "**db-mysql-1-1**", "Notice a dead node sooner"),
         (json!({"check_quorum": false}), deaf, "**db-mysql-1-1**", "(check-quorum)"),
         // Each server reaches a majority, and either end of the cut is right.
         (json!({"pre_vote": false, "check_quorum": false}), cut(&[1], &[3]), "**db-mysql-1-", "(pre-vote)"),
     ] {
         let advice = advice_for(raft(settings), fault.clone()).unwrap_or_default();
-        assert!(advice.contains(named) && advice.contains(words), "{fault}: {advice}");
+        assert!(advice.starts_with(named) && advice.contains(words), "{fault}: {advice}");
     }
     assert_eq!(advice_for(raft(json!({})), cut(&[3], &[1, 2])), None, "pre-vote helps");
 }
@@ -230,7 +235,12 @@ fn a_cut_in_a_raft_shard_names_the_server_without_a_majority_and_the_setting_tha
 fn nobody_is_asked_to_take_over_from_a_replica() {
     let advice =
         advice_for(json!({"replicas": 1, "reads": "replica"}), json!({"crash": {"nodes": servers(&[2])}}));
-    assert!(advice.as_ref().is_some_and(|advice| advice.starts_with("Reads kept going to")), "{advice:?}");
+    assert!(
+        advice.as_ref().is_some_and(
+            |advice| advice.contains("which notices a dead server") && !advice.contains("Add a replica")
+        ),
+        "{advice:?}"
+    );
 }
 
 #[test]
@@ -261,5 +271,5 @@ fn requests_that_a_restore_turns_away_are_put_down_to_it() {
     let cause = main_cause(&session);
     assert!(cause.contains("copied a backup"), "{cause}");
     let next = ending_of(&session).next;
-    assert!(next.contains("Take snapshots more often"), "{next}");
+    assert!(next.contains("Take snapshots"), "{next}");
 }

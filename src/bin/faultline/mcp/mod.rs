@@ -6,6 +6,7 @@
 mod call;
 mod designs;
 mod format;
+mod harden;
 mod runs;
 mod search;
 mod server;

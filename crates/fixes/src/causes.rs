@@ -1,0 +1,302 @@
+//! Lists the fixes for a cause, by its mechanism and its part.
+//!
+//! Each list begins with what the mechanism lacks most directly, and then rises in price: settings, machines, and other
+//! kinds of part. A list serves all kinds of part, because a fix that does not fit a part changes nothing and is left out.
+
+use crate::Change;
+use crate::Fix::{self, *};
+use faultline_cluster::causes::{Cause, Effect, Mechanism, WrongData};
+use faultline_cluster::run::ClusterRun;
+use faultline_engine::NodeId;
+use faultline_ledger::loss::LossCause;
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::kind::Kind;
+use faultline_scenario::names::NodeRole;
+use faultline_scenario::promise::Promise;
+
+/// The parts that a fix is meant for.
+#[derive(Clone, Copy)]
+enum At {
+    /// The part of the cause's node.
+    Own,
+    /// The parts that call it.
+    Callers,
+    /// The parts at which requests waited for it.
+    Waiters,
+    /// The other part that the mechanism involves: the one that is overloaded, or in which events pile up.
+    Peer,
+    /// The part, and all that writes pass on their way to it, or that take them from it.
+    Way,
+}
+
+use At::*;
+
+type List = &'static [(At, &'static [Fix])];
+
+/// Whether an effect can break a promise.
+pub fn is_relevant(effect: Effect, promise: Promise) -> bool {
+    match promise {
+        Promise::P99Below { .. } => matches!(effect, Effect::Slowness | Effect::Failures),
+        _ if promise.is_about_answers() => effect == Effect::Failures,
+        Promise::Linearizable | Promise::NeverOlderThan { .. } | Promise::OnePrimary => {
+            effect <= Effect::StaleReads
+        }
+        Promise::EveryViewCountedOnce => effect <= Effect::WrongData || effect == Effect::Backlog,
+        _ => effect <= Effect::WrongData,
+    }
+}
+
+/// Returns the changes that can cure a cause, and that the design does not have yet.
+pub fn against(run: &ClusterRun, cause: &Cause) -> Vec<Change> {
+    let (design, own) = (&run.blueprint().design, run.part_of(cause.root.node));
+    let of_nodes = |nodes: &[NodeId]| Vec::from_iter(nodes.iter().rev().map(|node| run.part_of(*node)));
+    let parts = |at: At| match at {
+        Own => vec![own],
+        Callers => design.callers_of(own).collect(),
+        Waiters => of_nodes(&cause.root.through).into_iter().chain(design.callers_of(own)).collect(),
+        Peer => of_nodes(cause.root.overloads.or(cause.peer).as_slice()),
+        Way => way_of(design, own),
+    };
+    let lists = lists(run, cause).into_iter().flatten();
+    let all = lists.flat_map(|(at, fixes)| {
+        let parts = parts(*at);
+        fixes.iter().flat_map(move |fix| parts.clone().into_iter().map(|part| (*fix, part)))
+    });
+    // An edge that would serve old rows does not help if the users give up before it does.
+    let waits_too_long = |part: &usize| {
+        matches!(&design.parts[*part].content, Content::Cdn(cdn)
+            if cause.effect == Effect::Failures && cdn.stale_if_error_ms > 0.0 && cdn.timeout_ms >= run.request_timeout().as_ms_f64())
+    };
+    fitting(
+        run,
+        parts(Waiters).into_iter().filter(waits_too_long).map(|edge| (ShortTimeout, edge)).chain(all),
+    )
+}
+
+/// Returns the changes that help to keep a promise in general, for harm whose cause has no fix. They concern the `parts`
+/// that a fault has struck, and the ways of their writes.
+pub fn against_promise(run: &ClusterRun, promise: Promise, parts: &[usize]) -> Vec<Change> {
+    let fixes: &[Fix] = match promise {
+        Promise::P99Below { .. } => &[ShortTimeout, HealthChecks, LargerMachine, MoreNodes],
+        Promise::BackWithin { .. } => {
+            &[NoEjection, RetryBudget, ShorterBreaker, Failover, Watcher, FastFailover]
+        }
+        _ if promise.is_about_answers() => &[],
+        Promise::Linearizable | Promise::NeverOlderThan { .. } => {
+            &[PrimaryReads, NoProxyCache, ConfirmReads, NoWriteRetries, Majority, CompareAndSet, Raft]
+        }
+        Promise::OnePrimary => &[SyncReplica, Fencing, Raft, DatabaseInstead],
+        Promise::Serializable
+        | Promise::SnapshotIsolation
+        | Promise::NeverNegative
+        | Promise::TotalUnchanged => &[Serializable, TwoPhase, NoWriteRetries, SyncReplica],
+        Promise::EachEffectOnce => &[IdempotencyKeys, NoWriteRetries, TwoPhase, Outbox],
+        Promise::StoresAgree => &[Outbox, CaptureChanges, KeepOrder],
+        _ => &[SyncDisk, Persistence, AcksAll, MajorityLog, EffectivelyOnce, SyncReplica],
+    };
+    let design = &run.blueprint().design;
+    let parts = Vec::from_iter(parts.iter().flat_map(|part| way_of(design, *part)));
+    fitting(run, fixes.iter().flat_map(|fix| parts.iter().map(|part| (*fix, *part))))
+}
+
+fn fitting(run: &ClusterRun, all: impl Iterator<Item = (Fix, usize)>) -> Vec<Change> {
+    let (design, timeout_ms) = (&run.blueprint().design, run.request_timeout().as_ms_f64());
+    let (mut changes, mut results) = (Vec::new(), Vec::new());
+    for (fix, part) in all.filter(|(fix, _)| *fix != ReadReplicas || run.recorder().has_reads) {
+        let change = Change::new(fix, &design.parts[part].key);
+        if let Some(result) = change.applied_to(design, timeout_ms).filter(|result| !results.contains(result))
+        {
+            changes.push(change);
+            results.push(result);
+        }
+    }
+    changes
+}
+
+/// Returns a part, the parts that its writes come through, the nearest first, and the stores that its workers fill.
+fn way_of(design: &Design, part: usize) -> Vec<usize> {
+    let (mut parts, mut next) = (vec![part], 0);
+    while let Some(known) = parts.get(next).copied() {
+        let onward =
+            design.called_by(known).filter(|_| design.kind_of(known) == Kind::Workers).map(|wire| wire.to);
+        for other in design.callers_of(known).chain(onward) {
+            parts.extend((!parts.contains(&other)).then_some(other));
+        }
+        next += 1;
+    }
+    parts
+}
+
+fn lists(run: &ClusterRun, cause: &Cause) -> Vec<List> {
+    use Mechanism as M;
+    let away = || while_away(run, cause.root.node);
+    let list: List = match cause.mechanism {
+        M::NoNodeLeft => return vec![&[(Own, &[ThreeCopies, MoreCopies])], away()],
+        M::SinglePointOfFailure | M::SlowDetection | M::NoHealthCheck | M::Failover | M::NoFailover => away(),
+        M::WorkersAway | M::WorkersBlocked => return vec![away(), &[(Peer, &[LargerQueue])], OVERLOAD],
+        M::Partition | M::Election | M::PartitionLeader => {
+            return vec![&[(Own, &[PreVote, CheckQuorum])], away(), &[(Waiters, &[RegionFailover])]];
+        }
+        M::SlowCores | M::SlowDisk => &[
+            (Callers, &[HealthChecks]),
+            (Own, &[Balance, SecondNode, Failover]),
+            (Callers, &[Retries, ShortTimeout, CircuitBreaker]),
+        ],
+        M::SlowNetwork => &[(Own, &[PreVote]), (Waiters, &[Retries, LongTimeout])],
+        M::BlockedFailover | M::LeaseExpiry => &[(Own, &[ConfigMajority, Raft])],
+        M::NoQuorum => &[(
+            Own,
+            &[PreVote, CheckQuorum, ThreeCopies, FastFailover, SloppyQuorum, SmallQuorum, MoreCopies],
+        )],
+        M::SynchronousReplica => &[(Own, &[SecondReplica, FastFailover, Asynchronous, Raft])],
+        M::Errors | M::Refusal(_) => &[(Callers, &[Retries, RegionFailover]), (Own, &[CallLater])],
+        M::Ejection => &[(Own, &[NoEjection])],
+        M::CircuitBreaker => &[(Own, &[ShorterBreaker])],
+        M::Handover => &[(Own, &[Buffering]), (Callers, &[Retries])],
+        M::Restore | M::Loss(LossCause::Restore) => &[(Own, &[FrequentBackups])],
+
+        M::Overload | M::ThunderingHerd | M::BackgroundWork => OVERLOAD,
+        M::HotPartition => &[(Waiters, &[JoinRequests]), (Own, &[LargerMachine, ReadReplicas])],
+        M::LostCapacity | M::CacheAway | M::ColdCache => &[
+            (Own, &[JoinRequests]),
+            (Peer, &[ScaleOutSooner, MoreNodes, LargerMachine, ReadReplicas]),
+            (Own, &[MoreNodes]),
+        ],
+        M::RetryStorm => {
+            return vec![&[(Way, &[RetryBudget]), (Callers, &[CircuitBreaker, FewerRetries])], OVERLOAD];
+        }
+        M::ScaleIn => &[(Own, &[ScaleByRequests, ScaleInLater])],
+        M::PoolExhaustion => &[(Own, &[LargerPools, MoreNodes])],
+        M::Throttling => &[(Own, &[CallLater])],
+        M::ShortTimeout => &[(Waiters, &[LongTimeout])],
+        M::MetadataLock => &[(Own, &[OnlineSchemaChange])],
+        M::AbandonedLocks => &[(Own, &[EndIdleTransactions])],
+        M::Conflicts => &[(Callers, &[TransactionRetries])],
+        M::WorkersTooSlow => &[(Own, &[Aggregate, MoreNodes, LargerMachine])],
+        M::PoisonMessage => &[(Own, &[DeadLetters])],
+
+        M::ReplicationLag => &[(Own, &[PrimaryReads])],
+        M::StaleCache => &[(Own, &[Invalidate, NoProxyCache, Refresh, ShortTtl])],
+        M::WeakQuorum | M::SloppyQuorum => &[(Own, &[Majority])],
+        M::DeferredWrite => &[(Way, &[CacheAside])],
+        M::ForgottenWrite => &[(Own, &[SyncDisk, Persistence, Majority, CompareAndSet])],
+        M::SplitBrain => &[(Own, &[ConfirmReads, Fencing, Raft])],
+        M::Loss(loss) => against_loss(loss),
+        M::Wrong(kind) => against_wrong_data(kind),
+        // Only other requests help against the rest: hot rows, deadlocks and contention.
+        _ => &[],
+    };
+    vec![list]
+}
+
+const OVERLOAD: List = &[(Own, &[ScaleOutSooner, MoreNodes, LargerMachine, ReadReplicas])];
+
+/// Returns the fixes by which a design gets by without a node.
+fn while_away(run: &ClusterRun, node: NodeId) -> List {
+    let blueprint = run.blueprint();
+    let part = run.part_of(node);
+    match (blueprint.directory.seats[node.index()].post, blueprint.design.kind_of(part)) {
+        (NodeRole::QueryProxy(_) | NodeRole::ShardProxy { .. }, _) => {
+            &[(Own, &[SecondProxy, Retries]), (Callers, &[Retries, RetryWrites])]
+        }
+        (NodeRole::Service(_), Kind::EventLog) => &[(Own, &[Gateway])],
+        (NodeRole::Config(_), _) => &[(Own, &[ConfigMajority])],
+        (_, Kind::Database) => &[
+            (Own, &[Failover, Watcher, ThreeCopies, FastFailover, SecondReplica, Buffering]),
+            (Callers, &[Retries, RetryWrites]),
+            (Own, &[PrimaryReads, Raft]),
+        ],
+        (_, Kind::Ring | Kind::EventLog) => &[
+            (Own, &[ThreeCopies, FastFailover]),
+            (Callers, &[Retries, RetryWrites]),
+            (Own, &[Outbox, SloppyQuorum, SmallQuorum, MoreNodes]),
+        ],
+        (_, Kind::Cache) if blueprint.design.is_store(part) => {
+            &[(Own, &[Failover, FastFailover, DatabaseInstead])]
+        }
+        (_, Kind::Cache) => &[(Own, &[CacheAside]), (Callers, &[ShortTimeout])],
+        (_, Kind::Queue) => &[(Own, &[ReplicatedLog, Outbox])],
+        (_, Kind::SearchIndex) => {
+            &[(Own, &[CaptureChanges, CallLater, SecondIndex]), (Callers, &[Retries, CircuitBreaker])]
+        }
+        (_, Kind::ThirdParty | Kind::ObjectStore) => {
+            &[(Own, &[CallLater]), (Callers, &[ShortTimeout, CircuitBreaker])]
+        }
+        _ => &[
+            (Own, &[Balance, SecondNode]),
+            (Callers, &[HealthChecks, Retries, RegionFailover]),
+            (Own, &[SecondAddress]),
+            (Callers, &[RetryWrites]),
+            (Own, &[MoreNodes]),
+            (Callers, &[ServeStale]),
+        ],
+    }
+}
+
+fn against_loss(cause: LossCause) -> List {
+    use LossCause as L;
+    match cause {
+        L::Crash | L::Restart => &[
+            (
+                Own,
+                &[
+                    SyncDisk,
+                    Persistence,
+                    CacheAside,
+                    AtLeastOnce,
+                    Majority,
+                    MajorityLog,
+                    SyncReplica,
+                    DatabaseInstead,
+                ],
+            ),
+            (Way, &[AcksAll]),
+        ],
+        L::Failover | L::ReplacedPrimary => {
+            &[(Callers, &[AcksAll]), (Own, &[SyncReplica, MajorityLog, Fencing, Raft, DatabaseInstead])]
+        }
+        L::DiskLost | L::Moved | L::HintExpired => &[
+            (Callers, &[AcksAll]),
+            (
+                Own,
+                &[
+                    CacheAside,
+                    ThreeCopies,
+                    Majority,
+                    SyncReplica,
+                    MajorityLog,
+                    ReplicatedLog,
+                    DatabaseInstead,
+                    MoreCopies,
+                ],
+            ),
+        ],
+        L::Retention => &[(Own, &[Retention])],
+        L::Skipped | L::DeadLetter => &[(Way, &[AtLeastOnce, NeverGiveUp])],
+        L::RolledBack => &[(Own, &[TwoPhase, SyncReplica])],
+        L::Resurrected => &[(Own, &[KeepTombstones])],
+        L::Restore => &[],
+        L::Overtaken | L::Tombstone | L::Overwritten => &[
+            (Way, &[Siblings, CompareAndSet, KeepOrder, NoWriteRetries, CacheAside]),
+            (Callers, &[LongTimeout]),
+        ],
+    }
+}
+
+fn against_wrong_data(kind: WrongData) -> List {
+    match kind {
+        WrongData::Anomalies => &[(Own, &[Serializable, TwoPhase, PrimaryReads])],
+        WrongData::TotalChanged => &[(Own, &[TwoPhase, Serializable]), (Way, &[NoWriteRetries])],
+        WrongData::RepeatedRequests => &[(Way, &[NoWriteRetries])],
+        WrongData::CopyLacks | WrongData::CopyDiffers => {
+            &[(Way, &[AtLeastOnce, NeverGiveUp, SyncDisk, KeepOrder, AcksAll, Outbox, CaptureChanges])]
+        }
+        WrongData::CopyRepeats => &[(Own, &[IdempotencyKeys]), (Way, &[LongerVisibility, NoWriteRetries])],
+        WrongData::CopyOrphans => &[(Way, &[SyncReplica])],
+        WrongData::ViewsLost => {
+            &[(Way, &[EffectivelyOnce, AcksAll, MajorityLog, SyncDisk, SyncReplica, Retention, Lateness])]
+        }
+        WrongData::ViewsTwice => &[(Way, &[EffectivelyOnce, Deduplicate, NoWriteRetries])],
+        _ => &[],
+    }
+}

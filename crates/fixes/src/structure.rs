@@ -1,0 +1,269 @@
+//! The fixes that add or replace parts and wires. All other parts keep their places, and all other wires their meanings.
+
+use crate::Fix::{self, *};
+use crate::settings::{self, Context};
+use faultline_scenario::design::{Design, Wire};
+use faultline_scenario::kind::Kind;
+use faultline_scenario::limits::{NAME_CHARS_MAX, PART_CHARS_MAX};
+use faultline_scenario::meaning::{Meaning, Operations};
+use faultline_scenario::schema::{
+    BalancerSection, Caching, DesignSection, PartSection, SearchIndexSection, WireSection,
+};
+
+/// The end of the key of a part's copy.
+pub(crate) const TWIN: &str = "-twin";
+/// How far below a part its twin is placed on the board.
+const BELOW: f64 = 90.0;
+
+/// Returns the design with a fix of structure. `None` if the fix is none, or does not fit the part.
+pub(crate) fn changed(fix: Fix, design: &Design, part: usize) -> Option<DesignSection> {
+    let edit: fn(&mut Edit) -> Option<()> = match (fix, design.kind_of(part)) {
+        // The wires of a counting service are fixed.
+        _ if design.service().is_some() || design.wires.len() != design.drawn().wires.len() => return None,
+        (Balance, Kind::Service) => balance,
+        (SecondAddress, Kind::LoadBalancer) => second_address,
+        (DatabaseInstead, Kind::Cache) => database_instead,
+        (CacheAside, Kind::Cache) => cache_aside,
+        (Invalidate, Kind::Cache) => invalidate,
+        (SecondIndex, Kind::SearchIndex) => second_index,
+        (CaptureChanges, Kind::SearchIndex) | (Outbox, Kind::Queue | Kind::EventLog) => capture,
+        (ReplicatedLog, Kind::Queue) => |edit| edit.replace(Kind::EventLog),
+        (CallLater, Kind::ThirdParty | Kind::SearchIndex) => call_later,
+        (Gateway, Kind::EventLog) => gateway,
+        _ => return None,
+    };
+    let mut drawn = design.drawn().clone();
+    drawn
+        .wires
+        .iter_mut()
+        .zip(&design.wires)
+        .for_each(|(drawn, wire)| drawn.meaning = drawn.meaning.or(Some(wire.meaning)));
+    let mut state = Edit { design, part, key: &design.parts[part].key, drawn };
+    edit(&mut state).map(|()| state.drawn)
+}
+
+struct Edit<'a> {
+    /// The design before the edit. Its wires have the same indices as those of `drawn`, until one is removed.
+    design: &'a Design,
+    part: usize,
+    key: &'a str,
+    drawn: DesignSection,
+}
+
+impl Edit<'_> {
+    /// Returns the indices of the wanted wires to the part. `None` if there is none.
+    fn wires_in(&self, is_wanted: impl Fn(&Wire, Kind) -> bool) -> Option<Vec<usize>> {
+        let wires = self.design.wires.iter().enumerate();
+        let own =
+            wires.filter(|(_, wire)| wire.to == self.part && is_wanted(wire, self.design.kind_of(wire.from)));
+        Some(Vec::from_iter(own.map(|(place, _)| place))).filter(|places| !places.is_empty())
+    }
+
+    /// Adds a part in the regions of the fix's part. On the board it stands `share` of the way to the part `towards`,
+    /// or else below. Its key does not depend on other fixes.
+    fn add(&mut self, suffix: &str, section: PartSection, towards: Option<(&str, f64)>) -> Option<String> {
+        let stem = &self.key[..self.key.len().min(PART_CHARS_MAX - suffix.len() - 1)];
+        let key = Some(format!("{stem}-{suffix}")).filter(|key| !self.drawn.parts.contains_key(key))?;
+        self.drawn.plain_names &= self.drawn.parts.values().all(|other| other.kind() != section.kind());
+        self.drawn.parts.insert(key.clone(), section);
+        let regions =
+            self.drawn.regions.iter_mut().filter(|region| region.parts.iter().any(|part| part == self.key));
+        regions.for_each(|region| region.parts.push(key.clone()));
+        let places = &mut self.drawn.board.places;
+        if let Some(&[x, y]) = places.get(self.key) {
+            let place = match towards.and_then(|(other, share)| Some((*places.get(other)?, share))) {
+                Some(([to_x, to_y], share)) => {
+                    [(x + (to_x - x) * share).round(), (y + (to_y - y) * share).round()]
+                }
+                None => [x, y + BELOW],
+            };
+            places.insert(key.clone(), place);
+        }
+        Some(key)
+    }
+
+    fn connect(&mut self, from: &str, to: &str, meaning: Meaning) {
+        if !self.drawn.wires.iter().any(|wire| wire.from == from && wire.to == to) {
+            let (from, to) = (from.to_string(), to.to_string());
+            self.drawn.wires.push(WireSection { from, to, meaning: Some(meaning), ..WireSection::default() });
+        }
+    }
+
+    /// Adds a copy of the part, with copies of all its wires.
+    fn twin(&mut self) -> Option<()> {
+        let (mut copy, own) = (
+            self.drawn.parts[self.key].clone(),
+            self.name().unwrap_or(self.design.kind_of(self.part).title()),
+        );
+        if let PartSection::LoadBalancer(BalancerSection { name, .. })
+        | PartSection::SearchIndex(SearchIndexSection { name, .. }) = &mut copy
+        {
+            *name = format!("{own} 2");
+        }
+        let twin = self.add(&TWIN[1..], copy, None)?;
+        let renamed = |end: &String| if end == self.key { twin.clone() } else { end.clone() };
+        let own = self.drawn.wires.iter().filter(|wire| wire.from == self.key || wire.to == self.key);
+        let copies =
+            own.map(|wire| WireSection { from: renamed(&wire.from), to: renamed(&wire.to), ..wire.clone() });
+        self.drawn.wires.extend(Vec::from_iter(copies));
+        Some(())
+    }
+
+    /// Returns the name that the part was given, shortened so that a word can follow.
+    fn name(&self) -> Option<&str> {
+        let name = Some(self.design.parts[self.part].name()).filter(|name| *name != self.key)?;
+        Some(name.char_indices().nth(NAME_CHARS_MAX / 2).map_or(name, |(end, _)| &name[..end]))
+    }
+
+    /// Gives the part another kind, with that kind's defaults. It keeps its key. Its name may be that of a product, so the
+    /// kind is added to it.
+    fn replace(&mut self, kind: Kind) -> Option<()> {
+        let name = self.name().map_or(self.key.to_string(), |name| format!("{name} ({})", kind.title()));
+        self.drawn.plain_names &= self.design.parts_of(kind).next().is_none();
+        self.drawn.parts.insert(self.key.to_string(), PartSection::drawn(kind, &name, self.key)?);
+        Some(())
+    }
+}
+
+fn is_in_front(_: &Wire, caller: Kind) -> bool {
+    matches!(caller, Kind::Users | Kind::Cdn)
+}
+
+fn balance(edit: &mut Edit) -> Option<()> {
+    let wires = edit.wires_in(is_in_front)?;
+    let mut section = BalancerSection { nodes: 2, ..BalancerSection::default() };
+    settings::balancer(
+        HealthChecks,
+        &mut section,
+        &Context { design: edit.design, part: edit.part, timeout_ms: 0.0 },
+    );
+    let caller = edit.drawn.wires[wires[0]].from.clone();
+    let balancer = edit.add("balancer", PartSection::LoadBalancer(section), Some((&caller, 0.5)))?;
+    wires.into_iter().for_each(|wire| edit.drawn.wires[wire].to = balancer.clone());
+    edit.connect(&balancer, edit.key, Meaning::Asks);
+    let (nodes, _) = settings::nodes(edit.drawn.parts.get_mut(edit.key)?)?;
+    *nodes = (*nodes).max(2);
+    Some(())
+}
+
+fn second_address(edit: &mut Edit) -> Option<()> {
+    let is_other = |wire: &Wire, caller: Kind| !is_in_front(wire, caller) || wire.share.is_some();
+    (edit.wires_in(is_other).is_none() && !edit.key.ends_with(TWIN)).then(|| edit.twin())?
+}
+
+fn second_index(edit: &mut Edit) -> Option<()> {
+    if let PartSection::SearchIndex(index) = edit.drawn.parts.get_mut(edit.key)? {
+        index.searches /= 2.0;
+    }
+    for wire in edit.wires_in(|wire, _| wire.meaning == Meaning::Searches)? {
+        edit.drawn.wires[wire].share.iter_mut().for_each(|share| *share /= 2.0);
+    }
+    (!edit.key.ends_with(TWIN)).then(|| edit.twin())?
+}
+
+fn gateway(edit: &mut Edit) -> Option<()> {
+    let wires = edit.wires_in(|_, caller| caller == Kind::Users)?;
+    let first = edit.drawn.wires[wires[0]].clone();
+    let gateway =
+        edit.add("gateway", PartSection::drawn(Kind::Service, "", "")?, Some((&first.from, 0.33)))?;
+    for place in wires {
+        let wire = &mut edit.drawn.wires[place];
+        (wire.to, wire.meaning, wire.on) = (gateway.clone(), Some(Meaning::Asks), Some(Operations::Writes));
+    }
+    edit.connect(&gateway, edit.key, first.meaning?);
+    Some(())
+}
+
+fn database_instead(edit: &mut Edit) -> Option<()> {
+    edit.design.is_store(edit.part).then(|| edit.replace(Kind::Database))??;
+    for wire in edit.wires_in(|wire, _| wire.meaning == Meaning::Stores).unwrap_or_default() {
+        let (design, caller) = (edit.design, edit.design.wires[wire].from);
+        let has_store =
+            design.called_by(caller).any(|other| other.meaning == Meaning::Asks && other.data().is_empty());
+        let is_own = has_store && design.wires[wire].data().is_empty() && design.wires[wire].on.is_none();
+        let wire = &mut edit.drawn.wires[wire];
+        (wire.meaning, wire.cache) = (Some(if is_own { Meaning::OwnData } else { Meaning::Asks }), None);
+    }
+    Some(())
+}
+
+/// Takes a cache that writes behind, or reads through, out of the way between its services and their store.
+fn cache_aside(edit: &mut Edit) -> Option<()> {
+    let design = edit.design;
+    let is_onward = |wire: &Wire| {
+        wire.from == edit.part && matches!(wire.meaning, Meaning::WritesBehind | Meaning::ReadsThrough)
+    };
+    let onward = design.wires.iter().position(is_onward)?;
+    for wire in edit.wires_in(|_, caller| caller == Kind::Service)? {
+        let direct = WireSection {
+            to: edit.drawn.wires[onward].to.clone(),
+            meaning: Some(Meaning::Asks),
+            cache: None,
+            ..edit.drawn.wires[wire].clone()
+        };
+        let wires = &mut edit.drawn.wires;
+        (wires[wire].meaning, wires[wire].cache, wires[wire].on) = (Some(Meaning::Caches), None, None);
+        match wires.iter_mut().find(|other| other.from == direct.from && other.to == direct.to) {
+            Some(known) => known.on = None,
+            None => wires.push(direct),
+        }
+    }
+    edit.drawn.wires.remove(onward);
+    Some(())
+}
+
+fn invalidate(edit: &mut Edit) -> Option<()> {
+    let design = edit.design;
+    let wires =
+        edit.wires_in(|wire, _| wire.meaning == Meaning::Caches && design.caching(wire) == Caching::Expire)?;
+    wires.into_iter().for_each(|wire| edit.drawn.wires[wire].cache = Some(Caching::Aside));
+    Some(())
+}
+
+/// Lets the databases of the services that write to the part send it their changes instead.
+fn capture(edit: &mut Edit) -> Option<()> {
+    let design = edit.design;
+    let is_second_write = |wire: &Wire, caller: Kind| {
+        caller == Kind::Service
+            && wire.on.is_none()
+            && wire.share.is_none()
+            && matches!(wire.meaning, Meaning::Indexes | Meaning::Notifies)
+    };
+    for place in edit.wires_in(is_second_write)?.into_iter().rev() {
+        let wire = &design.wires[place];
+        let mut stores =
+            design.called_by(wire.from).filter(|other| design.is_route(other) && other.applies_to(true));
+        let database = stores
+            .next()
+            .filter(|store| design.kind_of(store.to) == Kind::Database && stores.next().is_none())?;
+        edit.connect(&design.parts[database.to].key, edit.key, Meaning::Captures);
+        match wire.meaning {
+            Meaning::Indexes => edit.drawn.wires[place].meaning = Some(Meaning::Searches),
+            _ => drop(edit.drawn.wires.remove(place)),
+        }
+    }
+    Some(())
+}
+
+fn call_later(edit: &mut Edit) -> Option<()> {
+    let wires = edit.wires_in(|wire, caller| {
+        caller == Kind::Service && matches!(wire.meaning, Meaning::Notifies | Meaning::Indexes)
+    })?;
+    let caller = edit.drawn.wires[wires[0]].from.clone();
+    let log = edit.add("log", PartSection::drawn(Kind::EventLog, "", "")?, Some((&caller, 0.67)))?;
+    let workers = edit.add("workers", PartSection::drawn(Kind::Workers, "", "")?, Some((&caller, 0.33)))?;
+    for place in wires {
+        let wire = &mut edit.drawn.wires[place];
+        if wire.meaning == Some(Meaning::Indexes) {
+            wire.meaning = Some(Meaning::Searches);
+            let service = wire.from.clone();
+            edit.connect(&service, &log, Meaning::Notifies);
+        } else {
+            wire.to = log.clone();
+        }
+    }
+
+    edit.connect(&log, &workers, Meaning::Reads);
+    edit.connect(&workers, edit.key, Meaning::Notifies);
+    Some(())
+}

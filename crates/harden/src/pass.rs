@@ -1,0 +1,144 @@
+//! Tries the single faults of a design, and finds for each part the first one that breaks a promise.
+
+use crate::job::{Outcome, Spot, Task, Trial};
+use crate::queue::{Pending, Queue};
+use crate::report::{Progress, Step};
+use crate::request::Request;
+use faultline_report::verdict::Verdict;
+use faultline_scenario::Scenario;
+use faultline_scenario::promise::Promise;
+use faultline_search::Schedule;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::rc::Rc;
+
+/// How many other seeds of the traffic a near miss is tried with.
+const OTHER_SEEDS: u64 = 3;
+
+/// What faults are aimed at, and the index of the group of promises that they are meant to break.
+pub(crate) type Aim = (Spot, usize);
+
+/// A run that breaks a promise.
+#[derive(Clone)]
+pub(crate) struct Obstacle {
+    pub aim: Aim,
+    /// It lists only the promises that it breaks.
+    pub trial: Trial,
+}
+
+/// Which faults a pass tries.
+#[derive(Clone, Default)]
+pub(crate) struct Scope {
+    /// All spots if `None`. The run without faults is always tried.
+    pub spots: Option<BTreeSet<Spot>>,
+    pub skipped: BTreeSet<Aim>,
+    /// Runs that are tried first, whatever their spot.
+    pub known: Vec<Obstacle>,
+    pub ends_at_first: bool,
+    /// Whether the runs fill the table, which has the scenario's own seed only.
+    pub is_table: bool,
+}
+
+impl Scope {
+    pub fn table() -> Scope {
+        Scope { is_table: true, ..Scope::default() }
+    }
+}
+
+#[derive(Clone)]
+pub(crate) struct Tester {
+    pub request: Rc<Request>,
+    pub queue: Queue,
+    pub progress: Rc<RefCell<Progress>>,
+}
+
+impl Tester {
+    pub fn task(&self, scenario: &Scenario, group: usize, faults: &Schedule, seed: u64) -> Task {
+        let promises = self.request.groups().swap_remove(group);
+        let mut search = self.request.search(scenario, promises[0]);
+        search.scenario.seed = seed;
+        Task::Try {
+            search,
+            promises,
+            faults: faults.clone(),
+            is_whole: self.progress.borrow().step == Step::Table,
+        }
+    }
+
+    /// Returns the first run that breaks a promise for each aim.
+    pub async fn pass(&self, scenario: &Scenario, scope: Scope) -> Vec<Obstacle> {
+        let (groups, seed) = (self.request.groups(), scenario.seed);
+        let plans = Vec::from_iter(
+            groups.iter().map(|group| self.queue.submit(Task::Plan(self.request.search(scenario, group[0])))),
+        );
+        let mut open: VecDeque<(Aim, Pending)> = VecDeque::new();
+        let mut submit = |aim: Aim, faults: &Schedule, seed: u64| {
+            if !scope.skipped.contains(&aim) || aim.0 == Spot::Nothing {
+                open.push_back((aim.clone(), self.queue.submit(self.task(scenario, aim.1, faults, seed))));
+            }
+        };
+        (0..groups.len()).for_each(|group| submit((Spot::Nothing, group), &Vec::new(), seed));
+        scope.known.iter().for_each(|known| submit(known.aim.clone(), &known.trial.faults, known.trial.seed));
+        let (mut planned, mut ranks) = (Vec::new(), BTreeMap::new());
+        for (group, plan) in plans.into_iter().enumerate() {
+            let Outcome::Planned(schedules) = plan.await else { continue };
+            for (spot, faults) in schedules
+                .into_iter()
+                .filter(|(spot, _)| scope.spots.as_ref().is_none_or(|spots| spots.contains(spot)))
+            {
+                let rank = ranks.entry((spot.clone(), group)).and_modify(|rank| *rank += 1).or_insert(0);
+                planned.push((*rank, (spot, group), faults));
+            }
+        }
+        // Each part gets its first run before any gets its second.
+        planned.sort_by_key(|(rank, ..)| *rank);
+        planned.into_iter().for_each(|(_, aim, faults)| submit(aim, &faults, seed));
+
+        let (mut obstacles, mut broken_anyway) = (Vec::new(), Vec::<Promise>::new());
+        while let Some((aim, pending)) = open.pop_front() {
+            let Outcome::Tried(mut trial) = pending.await else { continue };
+            if !scope.is_table {
+                trial = self.with_other_seeds(scenario, aim.1, trial).await;
+            }
+            // A fault is not to blame for a promise that is broken without it, unless it adds such harm.
+            trial.promises.retain(|judged| judged.is_by_faults || !broken_anyway.contains(&judged.promise));
+            let is_broken = trial.verdict() == Verdict::Broken;
+            if is_broken {
+                open.retain(|(other, _)| *other != aim);
+            }
+            if scope.is_table {
+                let is_complete = open.iter().all(|((spot, _), _)| *spot != aim.0);
+                self.progress.borrow_mut().add_to_table(&self.request.design(), &aim.0, &trial, is_complete);
+            }
+            trial.promises.retain(|judged| judged.verdict == Verdict::Broken);
+            broken_anyway.extend(
+                trial.promises.iter().filter(|_| aim.0 == Spot::Nothing).map(|judged| judged.promise),
+            );
+            if is_broken && !scope.skipped.contains(&aim) {
+                obstacles.push(Obstacle { aim, trial });
+                if scope.ends_at_first {
+                    break;
+                }
+            }
+        }
+        obstacles
+    }
+
+    /// Repeats a run that has nearly broken a promise with other traffic. Returns the first that breaks one, if any does.
+    async fn with_other_seeds(&self, scenario: &Scenario, group: usize, trial: Trial) -> Trial {
+        if trial.verdict() == Verdict::Broken || !trial.promises.iter().any(|judged| judged.is_near_miss) {
+            return trial;
+        }
+        let tasks = (1..=OTHER_SEEDS)
+            .rev()
+            .map(|step| self.task(scenario, group, &trial.faults, scenario.seed.wrapping_add(step)));
+        for pending in Vec::from_iter(tasks.map(|task| self.queue.submit_first(task))).into_iter().rev() {
+            if let Outcome::Tried(other) = pending.await
+                && other.verdict() == Verdict::Broken
+            {
+                return other;
+            }
+        }
+        trial
+    }
+}

@@ -1,0 +1,337 @@
+//! What hardening has found so far, and its words. The page, the command line and the tools all show these.
+
+use crate::job::{Price, Spot, Trial};
+use crate::pass::Obstacle;
+use crate::request::Request;
+use faultline_fixes::Change;
+use faultline_quantity::Unit;
+use faultline_report::verdict::Verdict;
+use faultline_scenario::design::Design;
+use faultline_scenario::kind::Kind;
+use faultline_scenario::promise::Promise;
+use faultline_search::remedies::difference;
+use faultline_session::explanation::part_title;
+use faultline_texts::{separator, text};
+
+/// A p99 that moves by less than this share, or this many ms, may have done so by chance.
+const LATENCY_NOISE: (f64, f64) = (0.1, 0.5);
+/// The same for the percentage of old reads, in points.
+const STALE_NOISE: f64 = 0.15;
+
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Progress {
+    pub step: Step,
+    /// In the order in which they got their first run.
+    pub rows: Vec<Row>,
+    /// The repair for all promises. If that does not hold, one for each promise follows.
+    pub repairs: Vec<Repair>,
+    /// The names of the parts at which the fault model allows no fault. Known once the table is complete.
+    untried: Vec<String>,
+    /// A sentence on the length of the runs. Known once the table is complete.
+    pub lengths: String,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Step {
+    #[default]
+    Table,
+    TableDone,
+    Fixing {
+        fixes: usize,
+    },
+    TakingOut,
+    TryingAll,
+    Confirming,
+    Done,
+}
+
+/// What the single faults of one part or zone do.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Row {
+    pub spot: Spot,
+    pub title: String,
+    pub verdict: Verdict,
+    /// The runs that break a promise, or else the one that did most harm.
+    pub trials: Vec<Trial>,
+    /// Whether all its faults have been tried that could change its verdict.
+    pub is_complete: bool,
+}
+
+/// A fix of a repair.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Made {
+    pub change: Change,
+    /// The name of the part that it changes.
+    pub part: String,
+    pub title: String,
+    /// The settings and wires that it changes, as a scenario file calls them.
+    pub settings: String,
+    /// A run that breaks a promise if only this fix is left out.
+    pub without: Trial,
+    /// That run in words.
+    pub need: String,
+}
+
+/// The fewest fixes that were found for some promises.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Repair {
+    pub promises: Vec<Promise>,
+    pub fixes: Vec<Made>,
+    /// The price of the design without fixes, and then with each further one. Shorter while it is being measured.
+    pub prices: Vec<Price>,
+    /// What still breaks a promise.
+    pub left: Vec<Row>,
+    /// `None` until the confirming searches are over. No single fault has broken a promise by then.
+    pub verdict: Option<Verdict>,
+    /// The result of each promise's confirming search.
+    pub searches: Vec<(Promise, String)>,
+}
+
+impl Trial {
+    /// Returns the worst verdict among the run's promises.
+    pub fn verdict(&self) -> Verdict {
+        self.promises.iter().map(|judged| judged.verdict).max().unwrap_or(Verdict::Kept)
+    }
+
+    /// Says in short what the run did: how it broke promises or why they are undecided, or else what users suffered.
+    pub fn outcome(&self) -> String {
+        let worst = self.promises.iter().filter(|judged| judged.verdict == self.verdict());
+        let said = Vec::from_iter(worst.map(|judged| judged.said.as_str())).join(separator());
+        match self.verdict() {
+            Verdict::Broken => text!("harden.row.broken", said),
+            Verdict::Undecided => text!("harden.row.undecided", said),
+            Verdict::Kept if self.effect.is_empty() => text!("harden.row.calm").to_string(),
+            Verdict::Kept => self.effect.clone(),
+        }
+    }
+}
+
+impl Row {
+    fn new(design: &Design, spot: &Spot) -> Row {
+        let title = match spot {
+            Spot::Part(key) => title_of(design, key),
+            Spot::Zone(zone) => text!("harden.spot.zone", zone),
+            Spot::Nothing => text!("harden.spot.nothing").to_string(),
+            Spot::Load => text!("harden.spot.load").to_string(),
+            Spot::Several => text!("harden.spot.several").to_string(),
+        };
+        Row { spot: spot.clone(), title, verdict: Verdict::Kept, trials: Vec::new(), is_complete: true }
+    }
+
+    fn add(&mut self, trial: &Trial) {
+        let rank = |trial: &Trial| (trial.verdict(), trial.harm);
+        if self.verdict == Verdict::Broken {
+            self.trials.extend((trial.verdict() == Verdict::Broken).then(|| trial.clone()));
+        } else if self.trials.first().is_none_or(|worst| rank(trial) > rank(worst)) {
+            (self.verdict, self.trials) = (trial.verdict(), vec![trial.clone()]);
+        }
+    }
+
+    /// Returns the key of the row's part, if stopping one of its nodes breaks a promise.
+    pub fn single_point_of_failure(&self) -> Option<&str> {
+        use faultline_scenario::fault_model::Kind;
+
+        let mut faults =
+            self.trials.iter().flat_map(|trial| &trial.faults).filter_map(|one| Kind::of(&one.fault));
+        let is_stopped =
+            faults.any(|kind| !matches!(kind, Kind::Clock | Kind::Spike | Kind::Slow | Kind::Loss));
+        match &self.spot {
+            Spot::Part(key) if self.verdict == Verdict::Broken && is_stopped => Some(key),
+            _ => None,
+        }
+    }
+}
+
+/// Rounds up, so that some old reads never read as none.
+fn stale_percent(price: &Price) -> Option<f64> {
+    Some(libm::ceil(price.stale_percent? * 10.0) / 10.0)
+}
+
+fn title_of(design: &Design, key: &str) -> String {
+    design
+        .parts
+        .iter()
+        .position(|part| part.key == key)
+        .map_or(key.to_string(), |part| part_title(design, part))
+}
+
+fn row_of<'r>(rows: &'r mut Vec<Row>, design: &Design, spot: &Spot) -> &'r mut Row {
+    let place = rows.iter().position(|row| row.spot == *spot).unwrap_or_else(|| {
+        rows.push(Row::new(design, spot));
+        rows.len() - 1
+    });
+    &mut rows[place]
+}
+
+impl Progress {
+    pub(crate) fn add_to_table(&mut self, design: &Design, spot: &Spot, trial: &Trial, is_complete: bool) {
+        let row = row_of(&mut self.rows, design, spot);
+        row.add(trial);
+        row.is_complete = is_complete;
+    }
+
+    pub(crate) fn complete_table(&mut self, request: &Request) {
+        let design = request.design();
+        let has_row = |part: &usize| {
+            self.rows.iter().any(|row| row.spot == Spot::Part(design.parts[*part].key.clone()))
+        };
+        let parts = (0..design.parts.len())
+            .filter(|part| design.kind_of(*part) != Kind::Users && !request.faults.zones);
+        self.untried = parts.filter(|part| !has_row(part)).map(|part| part_title(&design, part)).collect();
+        (self.lengths, self.step) = (request.describe_runs(), Step::TableDone);
+    }
+
+    /// Says which parts have no row, if any.
+    pub fn untried(&self) -> Option<String> {
+        (!self.untried.is_empty())
+            .then(|| text!("harden.table.untried", parts = self.untried.join(separator())))
+    }
+
+    /// Returns the table's rows, those that break a promise first once it is complete. The run without faults has a row
+    /// only if it does not keep all promises.
+    pub fn table(&self) -> Vec<&Row> {
+        let mut rows = Vec::from_iter(
+            self.rows.iter().filter(|row| row.spot != Spot::Nothing || row.verdict != Verdict::Kept),
+        );
+        rows.sort_by_key(|row| std::cmp::Reverse(Some(row.verdict).filter(|_| self.step != Step::Table)));
+        rows
+    }
+
+    /// Returns the worst verdict in the table.
+    pub fn verdict(&self) -> Verdict {
+        self.rows.iter().map(|row| row.verdict).max().unwrap_or(Verdict::Undecided)
+    }
+
+    /// Sums up the complete table.
+    pub fn headline(&self) -> String {
+        let broken = || self.rows.iter().filter(|row| row.verdict == Verdict::Broken);
+        let is_calm = broken().any(|row| row.spot == Spot::Nothing);
+        match (broken().count() - usize::from(is_calm), self.verdict()) {
+            (0, Verdict::Kept) => text!("harden.table.held").to_string(),
+            (0, Verdict::Undecided) => text!("harden.table.undecided").to_string(),
+            (0, _) => text!("harden.table.calm").to_string(),
+            (count, _) if is_calm => text!("harden.table.calm-and-more", count),
+            (count, _) => text!("harden.table.broken", count),
+        }
+    }
+
+    /// Says what is being done.
+    pub fn doing(&self) -> String {
+        match self.step {
+            Step::Table => text!("harden.doing.table").to_string(),
+            Step::Fixing { fixes } => text!("harden.doing.fixing", fixes),
+            Step::TakingOut => text!("harden.doing.taking-out").to_string(),
+            Step::TryingAll => text!("harden.doing.trying-all").to_string(),
+            Step::Confirming => text!("harden.doing.confirming").to_string(),
+            Step::TableDone | Step::Done => String::new(),
+        }
+    }
+}
+
+impl Repair {
+    pub(crate) fn new(request: &Request, fixes: &[(Change, Obstacle)], obstacles: &[Obstacle]) -> Repair {
+        let changes = Vec::from_iter(fixes.iter().map(|(change, _)| change.clone()));
+        let designs = Vec::from_iter((0..=changes.len()).map(|made| request.design_with(&changes[..made])));
+        let made = |((change, obstacle), pair): (&(Change, Obstacle), &[Design])| Made {
+            change: change.clone(),
+            part: title_of(&pair[0], &change.part),
+            title: change.title(&pair[1]),
+            settings: difference(&pair[0], &pair[1]),
+            without: obstacle.trial.clone(),
+            need: {
+                let Trial { heading, seed, .. } = &obstacle.trial;
+                let other = (*seed != request.scenario.seed).then(|| text!("harden.other-traffic", seed));
+                format!("{heading} {}{}", obstacle.trial.outcome(), other.unwrap_or_default())
+                    .trim_start()
+                    .to_string()
+            },
+        };
+        let mut left = Vec::new();
+        obstacles.iter().for_each(|obstacle| {
+            row_of(&mut left, &designs[changes.len()], &obstacle.aim.0).add(&obstacle.trial)
+        });
+        Repair {
+            promises: request.promises.clone(),
+            fixes: fixes.iter().zip(designs.windows(2)).map(made).collect(),
+            prices: Vec::new(),
+            verdict: (!left.is_empty()).then_some(Verdict::Broken),
+            left,
+            searches: Vec::new(),
+        }
+    }
+
+    pub fn changes(&self) -> Vec<Change> {
+        self.fixes.iter().map(|made| made.change.clone()).collect()
+    }
+
+    /// Says whether the design holds with the fixes.
+    pub fn headline(&self) -> String {
+        let (count, promises) = (self.fixes.len(), self.promises.len());
+        match self.verdict {
+            Some(Verdict::Broken) if count == 0 => text!("harden.repair.none", promises),
+            Some(Verdict::Broken) => {
+                text!("harden.repair.none", promises) + &text!("harden.repair.some-help", count)
+            }
+            Some(Verdict::Undecided) => text!("harden.repair.undecided").to_string(),
+            _ if count == 0 => text!("harden.repair.as-it-is").to_string(),
+            Some(Verdict::Kept) => text!("harden.repair.confirmed", count),
+            None => text!("harden.repair.held", count),
+        }
+    }
+
+    /// Returns what a fix adds to the design with the fixes before it. `None` until that is measured.
+    pub fn price_of(&self, fix: usize) -> Option<String> {
+        let (before, after) = (self.prices.get(fix)?, self.prices.get(fix + 1)?);
+        let signed = |unit: Unit, change: f64| {
+            format!("{}{}", if change < 0.0 { '−' } else { '+' }, unit.written(change.abs()))
+        };
+        let latency = |of: fn(&Price) -> Option<f64>| {
+            let (before, after) = of(before).zip(of(after))?;
+            let change = libm::round((after - before) * 10.0) / 10.0;
+            (change.abs() >= (LATENCY_NOISE.0 * before).max(LATENCY_NOISE.1))
+                .then(|| signed(Unit::Ms, change))
+        };
+        let usd = libm::round(after.usd_per_month) - libm::round(before.usd_per_month);
+        let stale = stale_percent(before).zip(stale_percent(after)).map(|(before, after)| after - before);
+        let parts = [
+            Some(if usd == 0.0 {
+                text!("harden.price.free").to_string()
+            } else {
+                text!("break.price", usd = signed(Unit::Usd, usd))
+            }),
+            latency(|price| price.read_ms_p99).map(|time| text!("harden.price.read", time)),
+            latency(|price| price.write_ms_p99).map(|time| text!("harden.price.write", time)),
+            stale
+                .filter(|points| points.abs() > STALE_NOISE)
+                .map(|points| text!("harden.price.stale", share = signed(Unit::Share, points / 100.0))),
+        ];
+        Some(Vec::from_iter(parts.into_iter().flatten()).join(separator()))
+    }
+
+    /// Compares the design with all fixes to the design without any. `None` until both are measured.
+    pub fn total(&self) -> Option<String> {
+        let (before, after) =
+            (self.prices.first()?, self.prices.get(self.fixes.len()).filter(|_| !self.fixes.is_empty())?);
+        let both = |unit: Unit, of: fn(&Price) -> Option<f64>| {
+            Some((unit.written(of(after)?), unit.written(of(before)?))).filter(|(now, before)| now != before)
+        };
+        let stale = |price: &Price| Some(stale_percent(price)? / 100.0);
+
+        let sentences = [
+            both(Unit::Usd, |price| Some(libm::round(price.usd_per_month)))
+                .map(|(now, before)| text!("harden.total.cost", now, before)),
+            both(Unit::Ms, |price| price.read_ms_p99)
+                .map(|(now, before)| text!("harden.total.read", now, before)),
+            both(Unit::Ms, |price| price.write_ms_p99)
+                .map(|(now, before)| text!("harden.total.write", now, before)),
+            both(Unit::Share, stale).map(|(now, before)| text!("harden.total.stale", now, before)),
+        ];
+        let said = Vec::from_iter(sentences.into_iter().flatten()).join(" ");
+        (!said.is_empty()).then(|| text!("harden.total", said))
+    }
+}

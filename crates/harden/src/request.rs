@@ -1,0 +1,156 @@
+//! What is asked: a design, its promises and the faults that may happen.
+
+use crate::job::Trial;
+use faultline_fixes::{Change, cluster};
+use faultline_quantity::Unit;
+use faultline_report::promises::misfit;
+use faultline_scenario::Scenario;
+use faultline_scenario::design::Design;
+use faultline_scenario::fault_model::FaultModel;
+use faultline_scenario::limits::NAME_CHARS_MAX;
+use faultline_scenario::names::seats;
+use faultline_scenario::promise::Promise;
+use faultline_scenario::schema::ChecksSection;
+
+use faultline_search::setup::SearchSetup;
+use faultline_search::{Pass, Search, SearchError, SearchRequest, likely_promise};
+use faultline_texts::{separator, text};
+
+/// The number of schedules that the confirming search tries after all single faults, by default.
+const GUESSES: u32 = 100;
+
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Request {
+    /// Its own faults are ignored, apart from operations such as a join.
+    pub scenario: Scenario,
+    pub cluster: usize,
+    pub promises: Vec<Promise>,
+    pub faults: FaultModel,
+    /// The number of schedules that the confirming search tries for each promise, after all single faults.
+    pub guesses: u32,
+}
+
+/// Returns what a design is taken to promise: the promises among its scenario's checks. A drawing without checks promises that
+/// no confirmed write is lost, and that 95 % of the requests succeed.
+pub fn default_promises(scenario: &Scenario, cluster: usize) -> Vec<Promise> {
+    let design = Design::of(&scenario.clusters[cluster]);
+    let mut promises = match design.kind == "design" && scenario.checks == ChecksSection::default() {
+        true => vec![Promise::NoAcknowledgedWriteLost, Promise::Answered { percent: 95.0 }],
+        false => scenario.checks.promised().collect(),
+    };
+    promises.retain(|promise| misfit(*promise, &design, &scenario.workload).is_none());
+    if promises.is_empty() { vec![likely_promise(scenario, cluster)] } else { promises }
+}
+
+impl Request {
+    pub fn new(scenario: Scenario, cluster: usize, promises: Vec<Promise>, faults: FaultModel) -> Request {
+        Request { scenario, cluster, promises, faults, guesses: GUESSES }
+    }
+
+    pub(crate) fn check(&self) -> Result<(), SearchError> {
+        if self.promises.is_empty() {
+            return Err(SearchError::Model(text!("harden.no-promise").to_string()));
+        }
+        self.promises
+            .iter()
+            .try_for_each(|promise| Search::new(self.search(&self.scenario, *promise)).map(drop))
+    }
+
+    /// Returns the full search for one promise of a variant of the scenario.
+    pub fn search(&self, scenario: &Scenario, promise: Promise) -> SearchRequest {
+        let search = SearchRequest::new(scenario.clone(), self.cluster, promise, self.faults.clone());
+        SearchRequest { schedules: self.guesses, pass: Pass::Whole, ..search }
+    }
+
+    /// Says how long the runs are. That depends on the promise, and differs from the scenario's duration.
+    pub fn describe_runs(&self) -> String {
+        let setups = self
+            .groups()
+            .into_iter()
+            .filter_map(|group| SearchSetup::new(&self.search(&self.scenario, group[0])).ok());
+        let mut lengths = Vec::from_iter(setups.map(|setup| Unit::Ms.written(setup.scenario.duration_ms)));
+        lengths.dedup();
+        text!("harden.lengths", count = lengths.len(), lengths = lengths.join(separator()))
+    }
+
+    /// Divides the promises into groups for which a search tries the same faults, in runs of the same length.
+    pub(crate) fn groups(&self) -> Vec<Vec<Promise>> {
+        let kind = |promise: Promise| match promise {
+            Promise::Answered { .. } | Promise::Available { .. } | Promise::P99Below { .. } => Err(true),
+            Promise::BackWithin { .. } | Promise::NeverOlderThan { .. } => Ok(promise),
+            _ => Err(false),
+        };
+        let mut groups: Vec<Vec<Promise>> = Vec::new();
+        for promise in self.promises.iter().copied() {
+            match groups.iter_mut().find(|group| kind(group[0]) == kind(promise)) {
+                Some(group) => group.extend((!group.contains(&promise)).then_some(promise)),
+                None => groups.push(vec![promise]),
+            }
+        }
+        groups
+    }
+
+    pub(crate) fn design(&self) -> Design {
+        Design::of(&self.scenario.clusters[self.cluster])
+    }
+
+    /// Returns the design with some changes. A change that does not apply after those before it is left out.
+    pub(crate) fn design_with(&self, changes: &[Change]) -> Design {
+        let timeout_ms = self.scenario.workload.timeout_ms;
+        changes
+            .iter()
+            .fold(self.design(), |design, change| change.applied_to(&design, timeout_ms).unwrap_or(design))
+    }
+
+    /// Returns the scenario in which the design has some changes.
+    pub fn scenario_with(&self, changes: &[Change]) -> Scenario {
+        let mut scenario = self.scenario.clone();
+        if !changes.is_empty() {
+            scenario.clusters[self.cluster] = cluster(self.design_with(changes).drawn().clone());
+        }
+        scenario
+    }
+
+    /// Returns a scenario in which the design stands beside itself with some changes. It repeats the first of `runs` whose faults
+    /// are aimed at nodes of both.
+    pub fn side_by_side<'f>(
+        &self,
+        changes: &[Change],
+        mut runs: impl Iterator<Item = &'f Trial>,
+    ) -> Scenario {
+        let (own, mut drawn) =
+            (self.scenario.clusters[self.cluster].clone(), self.design_with(changes).drawn().clone());
+        let name = String::from_iter(faultline_texts::name(own.name()).chars().take(NAME_CHARS_MAX / 2));
+        drawn.name = text!("harden.with-fixes", name);
+        let alone = |design| Scenario {
+            clusters: vec![design],
+            faults: Vec::new(),
+            things_to_try: Vec::new(),
+            ..self.scenario.without_draft()
+        };
+        let both = [alone(own), alone(cluster(drawn))];
+        let has_node = |one: &Scenario, name: &String| {
+            let design = Design::of(&one.clusters[0]);
+            seats(&design, &one.workload).into_iter().any(|seat| design.node_name(seat) == *name)
+        };
+        let fits = |Trial { faults, .. }: &&Trial| {
+            let mut nodes = faults.iter().flat_map(|one| one.fault.selectors()).flat_map(|side| &side.nodes);
+            !faults.is_empty() && nodes.all(|name| both.iter().all(|one| has_node(one, name)))
+        };
+        let (faults, seed) =
+            runs.find(fits).map_or((Vec::new(), self.scenario.seed), |run| (run.faults.clone(), run.seed));
+        let [original, fixed] = both;
+        Scenario { clusters: [original.clusters, fixed.clusters.clone()].concat(), faults, seed, ..fixed }
+    }
+
+    /// Returns the scenario with some changes, if the same question can be asked of it and no further part is idle.
+    pub(crate) fn valid_with(&self, changes: &[Change]) -> Option<Scenario> {
+        let scenario = self.scenario_with(changes);
+        let setups =
+            self.promises.iter().map(|promise| SearchSetup::new(&self.search(&scenario, *promise)).ok());
+        let design = setups.collect::<Option<Vec<_>>>()?.pop()?.design;
+        (design.flows(&scenario).idle.len() <= self.design().flows(&self.scenario).idle.len())
+            .then_some(scenario)
+    }
+}

@@ -1,0 +1,134 @@
+//! Known weak spots get the fixes that the books give, and nothing else changes.
+
+use crate::{ANSWERED, NO_LOSS, design, hardened, request};
+use faultline_fixes::{Change, Fix, cluster};
+use faultline_harden::Hardening;
+use faultline_report::verdict::Verdict;
+use faultline_scenario::Scenario;
+use faultline_scenario::design::Design;
+use faultline_scenario::validate::validate;
+use faultline_test_runs::scenario;
+use faultline_test_runs::sketches::{drawn, sketch};
+use faultline_test_runs::variation::vary;
+use serde_json::json;
+use std::collections::BTreeSet;
+
+fn fixes(hardening: &Hardening, repair: usize) -> Vec<(Fix, String)> {
+    hardening.progress().repairs[repair]
+        .changes()
+        .into_iter()
+        .map(|change| (change.fix, change.part))
+        .collect()
+}
+
+#[test]
+fn a_store_in_memory_gets_persistence_and_nothing_else_changes() {
+    let hardening = hardened(request(&design("people>app app>cache"), &[NO_LOSS], "one-crash"), 2);
+    assert_eq!(fixes(&hardening, 0), [(Fix::Persistence, "cache".to_string())]);
+    let (repair, asked) = (&hardening.progress().repairs[0], hardening.request());
+    assert_eq!(repair.verdict, Some(Verdict::Kept));
+    assert_eq!(repair.fixes[0].settings, r#"cache: persistence = "every_write""#);
+    assert!(repair.price_of(0).unwrap().starts_with("no extra cost, writes +"), "{:?}", repair.price_of(0));
+    let fixed = asked.scenario_with(&repair.changes());
+    assert_eq!(Scenario { clusters: asked.scenario.clusters.clone(), ..fixed }, asked.scenario);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn a_queue_becomes_a_log_and_the_result_does_not_depend_on_the_threads() {
+    let file = design("people>app app>db app>queue queue>workers workers>mail");
+    let [one, three] =
+        [1, 3].map(|threads| hardened(request(&file, &[NO_LOSS, ANSWERED], "one-crash"), threads));
+    assert_eq!(format!("{:?}", one.progress()), format!("{:?}", three.progress()));
+    assert_eq!(one.progress().repairs[0].verdict, Some(Verdict::Kept));
+    for (fix, part) in [
+        (Fix::ReplicatedLog, "queue"),
+        (Fix::Balance, "app"),
+        (Fix::Failover, "db"),
+        (Fix::SyncReplica, "db"),
+    ] {
+        assert!(fixes(&one, 0).contains(&(fix, part.to_string())), "{fix:?}: {:?}", fixes(&one, 0));
+    }
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn under_a_cut_no_design_is_both_available_and_linearizable() {
+    let mut file = design("people>ring");
+    file["workload"] = json!({"rate_per_s": 30, "reads": 0.7, "keys": 50, "clients": 6});
+    let hardening = hardened(request(&file, &["linearizable", "answered:90%"], "one-zone"), 2);
+    let verdicts = Vec::from_iter(hardening.progress().repairs.iter().map(|repair| repair.verdict.unwrap()));
+    assert_eq!(
+        verdicts,
+        [Verdict::Broken, Verdict::Kept, Verdict::Kept],
+        "{:#?}",
+        hardening.progress().repairs
+    );
+    assert!(hardening.progress().repairs[0].headline().starts_with("No design was found that keeps all"));
+}
+
+#[test]
+fn a_load_balancer_is_put_between_its_neighbours_and_no_other_part_moves() {
+    let mut file = drawn("people>app app>db");
+    file["clusters"][0]["design"]["board"] =
+        json!({"places": {"people": [100, 200], "app": [500, 300], "db": [800, 50]}});
+    let before = Design::of(&scenario(&file).clusters[0]);
+    let mut places =
+        Change::new(Fix::Balance, "app").applied_to(&before, 1_000.0).unwrap().board().places.clone();
+    assert_eq!(places.remove("app-balancer"), Some([300.0, 250.0]));
+    assert_eq!(places, before.board().places);
+}
+
+/// A fix that the design already has must change nothing, or it would be proposed again.
+#[test]
+fn a_fix_is_made_once_and_every_fix_of_structure_gives_a_design_that_runs() {
+    let mut valid = BTreeSet::new();
+    let extra = [
+        "people>app app>cache",
+        "people>app app>db app>search",
+        "people>app app>cache cache>db",
+        "people>app app>db app>mail",
+        "people>log log>workers workers>db",
+        "people>app app>db app>search db>search",
+    ];
+    for (seed, wires) in (0..12).map(sketch).chain(extra.map(String::from)).enumerate() {
+        let mut file = drawn(&wires);
+        vary(
+            &mut file,
+            0.2,
+            &mut faultline_engine::Stream::new(seed as u64, faultline_engine::Purpose::Swarm, 0),
+        );
+        let scenario = scenario(&file);
+        let design = Design::of(&scenario.clusters[0]);
+        for (fix, part) in
+            Fix::ALL.into_iter().flat_map(|fix| design.parts.iter().map(move |part| (fix, part)))
+        {
+            let change = Change::new(fix, &part.key);
+            let Some(changed) = change.applied_to(&design, 1_000.0) else { continue };
+            assert!(
+                fix.times_max() > 1 || change.applied_to(&changed, 1_000.0).is_none(),
+                "{change:?} in {wires}"
+            );
+            if validate(&Scenario { clusters: vec![cluster(changed.drawn().clone())], ..scenario.clone() })
+                .is_ok()
+            {
+                valid.insert(fix);
+            }
+        }
+    }
+    use Fix::*;
+    for fix in [
+        Balance,
+        SecondAddress,
+        DatabaseInstead,
+        CacheAside,
+        SecondIndex,
+        CaptureChanges,
+        Outbox,
+        ReplicatedLog,
+        CallLater,
+        Gateway,
+    ] {
+        assert!(valid.contains(&fix), "{fix:?}");
+    }
+}

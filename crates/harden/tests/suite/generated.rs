@@ -1,0 +1,140 @@
+//! Generated and published designs end in one that holds, as a separate search confirms, and none has a fix too many.
+
+use crate::{ANSWERED, NO_LOSS, design, hardened, request};
+use faultline_board::Drawing;
+use faultline_board::meanings::settle;
+use faultline_harden::{Request, Spot};
+use faultline_report::verdict::Verdict;
+use faultline_scenario::Scenario;
+use faultline_scenario::idle::without_idle;
+use faultline_search::{Search, SearchRequest, judge, threads};
+use faultline_test_runs::sketches::sketch;
+use serde_json::{Value, json};
+
+/// Larger sketches only repeat the same parts.
+const PARTS_MAX: usize = 8;
+const OTHER_SEED: u64 = 77;
+
+fn cores() -> usize {
+    std::thread::available_parallelism().map_or(1, usize::from)
+}
+
+/// Returns why a design did not end in one that holds. Panics if a fix is not needed.
+fn failure(request: Request) -> Option<String> {
+    let hardening = hardened(request, cores());
+    let (asked, progress) = (hardening.request(), hardening.progress());
+    let (repair, changes) = (&progress.repairs[0], progress.repairs[0].changes());
+    println!(
+        "  {}",
+        Vec::from_iter(changes.iter().map(|one| format!("{}:{:?}x{}", one.part, one.fix, one.times)))
+            .join(" ")
+    );
+    // No fix gives a store to requests that were drawn without one, so nothing checks their writes.
+    let is_unchecked =
+        progress.rows.iter().any(|row| row.spot == Spot::Nothing && row.verdict == Verdict::Undecided);
+    let best = if is_unchecked { Verdict::Undecided } else { Verdict::Kept };
+    if repair.verdict != Some(best) {
+        let left = repair
+            .left
+            .iter()
+            .flat_map(|row| &row.trials)
+            .map(|run| format!("{} {} {:?}", run.heading, run.outcome(), run.why));
+        return Some(format!("{:?} {:?}", Vec::from_iter(left), repair.searches));
+    }
+    for (place, made) in repair.fixes.iter().enumerate() {
+        let mut without = asked.scenario_with(&[&changes[..place], &changes[place + 1..]].concat());
+        let promise = made.without.promises[0].promise;
+        without.seed = made.without.seed;
+        let run =
+            Search::new(asked.search(&without, promise)).unwrap().stage().scenario_with(&made.without.faults);
+        assert!(judge(&run, 0, &promise).unwrap().is_broken, "{:?} is not needed", made.change);
+    }
+    let fixed = Scenario { seed: OTHER_SEED, ..asked.scenario_with(&changes) };
+    asked.promises.iter().find_map(|promise| {
+        let mut search =
+            Search::new(SearchRequest { shrinks: false, ..asked.search(&fixed, *promise) }).unwrap();
+        threads::finish(&mut search, cores(), &mut ());
+        (search.finding().verdict > best).then(|| format!("another seed: {}", search.finding().sentence()))
+    })
+}
+
+/// Returns the sketches that run as they are drawn, each once.
+fn sensible() -> impl Iterator<Item = String> {
+    let mut seen = std::collections::BTreeSet::new();
+    (0..).map(sketch).filter(move |wires| {
+        let runs = without_idle(&design(wires)).is_ok_and(|(_, idle)| idle.is_empty());
+        runs && design(wires)["clusters"][0]["design"]["parts"].as_object().unwrap().len() <= PARTS_MAX
+            && seen.insert(wires.clone())
+    })
+}
+
+fn failures(designs: impl Iterator<Item = (String, Value)>, promises: &[&str], model: &str) -> Vec<String> {
+    let failed = |(name, file): (String, Value)| {
+        println!("{name}");
+        let failure = failure(request(&file, promises, model))?;
+        println!("  FAILED {failure}");
+        Some(format!("{name}: {failure}"))
+    };
+    designs.filter_map(failed).collect()
+}
+
+fn named(wires: String) -> (String, Value) {
+    (wires.clone(), design(&wires))
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn of_a_hundred_generated_designs_at_least_97_hold_against_one_crash() {
+    let number = |name: &str, usual: usize| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
+    let designs = sensible().take(number("FAULTLINE_DESIGNS", 100)).skip(number("FAULTLINE_FIRST_DESIGN", 0));
+    let failed = failures(designs.map(named), &[NO_LOSS, ANSWERED], "one-crash");
+    assert!(failed.len() <= 3, "{failed:#?}");
+}
+
+/// A third of the users are in the zone that is cut off. No design that loses nothing can take their writes while the cut
+/// lasts, and that is more than half of the run. An object store stands in one zone, and no fix brings it across a cut.
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn a_sample_of_generated_designs_holds_against_one_zone() {
+    let failed = failures(
+        sensible().filter(|wires| !wires.contains("files")).take(5).map(named),
+        &[NO_LOSS, "answered:60%"],
+        "one-zone",
+    );
+    assert!(failed.is_empty(), "{failed:#?}");
+}
+
+/// Draws an architecture on the board, as `crates/board/tests/suite/meanings.rs` does.
+fn published(architecture: &Value) -> (String, Value) {
+    let key = |name: &Value| name.as_str().unwrap().to_lowercase().replace(' ', "-");
+    let mut file = design("people>app");
+    let parts = architecture["parts"].as_object().unwrap().iter();
+    let parts =
+        Value::from_iter(parts.map(|(name, kind)| (key(&json!(name)), json!({kind.as_str().unwrap(): {}}))));
+    file["clusters"][0]["design"] = json!({"parts": parts, "wires": []});
+    let mut edit = |change: &dyn Fn(&mut Drawing)| {
+        let (before, mut drawing) = (file.clone(), Drawing::new(file["clusters"][0]["design"].clone()));
+        change(&mut drawing);
+        file["clusters"][0]["design"] = drawing.design().clone();
+        settle(&before, &mut file, 0, true);
+    };
+    for wire in architecture["wires"].as_array().unwrap() {
+        let (from, to) = (key(&wire[0]), key(&wire[1]));
+        edit(&|drawing| drawing.wire(&from, &to).unwrap());
+        edit(&|drawing| {
+            let chosen =
+                drawing.choices((&from, &to)).unwrap().1.into_iter().find(|choice| wire[2] == choice.name());
+            chosen.into_iter().for_each(|choice| drawing.choose((&from, &to), choice));
+        });
+    }
+    (architecture["name"].to_string(), file)
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn the_published_architectures_hold_against_one_crash() {
+    let all: Vec<Value> =
+        serde_json::from_str(include_str!("../../../../tests/architectures/published.json")).unwrap();
+    let failed = failures(all.iter().map(published), &[NO_LOSS, ANSWERED], "one-crash");
+    assert!(failed.is_empty(), "{failed:#?}");
+}

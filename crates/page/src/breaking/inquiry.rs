@@ -1,0 +1,143 @@
+//! All work on one question about a design: the table, the searches for several faults, and the fixes.
+//!
+//! One of them runs at a time. If no single fault breaks the design, a search for each promise follows by itself.
+
+use super::dialog::SCHEDULES;
+use super::fault_search::FaultSearch;
+use super::hardener::Hardener;
+use crate::worker_pool::WorkerEvent;
+use faultline_harden::{Change, Request, Step};
+use faultline_report::verdict::Verdict;
+use faultline_scenario::promise::Promise;
+use faultline_search::{Pass, SearchRequest};
+use faultline_session::titles::Titles;
+use std::collections::BTreeSet;
+use yew::Callback;
+
+pub struct Inquiry {
+    pub hardener: Hardener,
+    /// The searches that have begun, for one promise each.
+    pub searches: Vec<FaultSearch>,
+    /// The fixes that the user has unticked, each with the index of its repair.
+    pub unticked: BTreeSet<(usize, Change)>,
+    titles: Titles,
+}
+
+impl Inquiry {
+    pub fn new(request: Request, titles: Titles) -> Result<Inquiry, String> {
+        Ok(Inquiry {
+            hardener: Hardener::new(request)?,
+            searches: Vec::new(),
+            unticked: BTreeSet::new(),
+            titles,
+        })
+    }
+
+    pub fn request(&self) -> &Request {
+        self.hardener.hardening.request()
+    }
+
+    pub fn step(&self) -> Step {
+        self.hardener.hardening.progress().step
+    }
+
+    pub fn has_weak_spots(&self) -> bool {
+        self.hardener.hardening.progress().verdict() == Verdict::Broken
+    }
+
+    pub fn is_broken(&self) -> bool {
+        self.has_weak_spots() || self.searches.iter().any(|search| search.search.has_found())
+    }
+
+    pub fn has_work(&self) -> bool {
+        !self.hardener.hardening.is_over()
+            || self.step() == Step::TableDone && self.searches.iter().any(FaultSearch::has_work)
+    }
+
+    pub fn is_under_way(&self) -> bool {
+        self.hardener.is_under_way() || self.searches.iter().any(FaultSearch::is_under_way)
+    }
+
+    pub fn failure(&self) -> Option<&String> {
+        self.hardener.failure.iter().chain(self.searches.iter().flat_map(|search| &search.failure)).next()
+    }
+
+    pub fn stop(&mut self) {
+        self.hardener.stop();
+        self.searches.iter_mut().for_each(FaultSearch::stop);
+    }
+
+    pub fn resume(&mut self, heard: &Callback<WorkerEvent>) {
+        self.stop();
+        if !self.hardener.hardening.is_over() {
+            self.hardener.resume(heard);
+        } else if self.has_work()
+            && let Some(search) = self.searches.iter_mut().find(|search| search.has_work())
+        {
+            search.resume(heard);
+        }
+    }
+
+    pub fn receive(&mut self, event: WorkerEvent, heard: &Callback<WorkerEvent>) {
+        let was_under_way = self.is_under_way();
+        self.hardener.receive(&event);
+        if let Some(search) = self.searches.iter_mut().find(|search| search.is_under_way()) {
+            search.receive(event);
+        }
+        if was_under_way && !self.is_under_way() && self.failure().is_none() {
+            let is_open = self.step() == Step::TableDone && !self.has_work() && !self.is_broken();
+            if let Some(promise) = self.request().promises.get(self.searches.len()).filter(|_| is_open) {
+                self.search(*promise, Pass::Skipped);
+            }
+            self.resume(heard);
+        }
+    }
+
+    /// Begins a search for the smallest fault that breaks a promise which the table has broken.
+    pub fn find_smallest(&mut self) {
+        let progress = self.hardener.hardening.progress().clone();
+        let mut judged = progress.rows.iter().flat_map(|row| &row.trials).flat_map(|trial| &trial.promises);
+        if let Some(broken) = judged.find(|judged| judged.verdict == Verdict::Broken) {
+            self.search(broken.promise, Pass::Whole);
+        }
+    }
+
+    pub fn make_it_hold(&mut self) {
+        let found = self.searches.iter().filter(|search| search.search.has_found() && !self.has_weak_spots());
+        let faults = |search: &FaultSearch| {
+            let shrunk = search.finding.as_ref().and_then(|finding| Some(&finding.broken.as_ref()?.faults));
+            Some((search.search.quest().promise, shrunk.or(search.search.trying())?.clone()))
+        };
+        let breaks = found.filter_map(faults).collect();
+        self.searches.iter_mut().for_each(FaultSearch::stop);
+        self.hardener.hardening.make_it_hold(breaks);
+    }
+
+    /// Returns the ticked changes of a repair.
+    pub fn chosen(&self, repair: usize) -> Vec<Change> {
+        let mut changes = self
+            .hardener
+            .hardening
+            .progress()
+            .repairs
+            .get(repair)
+            .map_or(Vec::new(), |repair| repair.changes());
+        changes.retain(|change| !self.unticked.contains(&(repair, change.clone())));
+        changes
+    }
+
+    fn search(&mut self, promise: Promise, pass: Pass) {
+        let request = self.request();
+        match FaultSearch::new(SearchRequest {
+            schedules: SCHEDULES,
+            pass,
+            ..request.search(&request.scenario, promise)
+        }) {
+            Ok(mut search) => {
+                search.titles = self.titles.clone();
+                self.searches.push(search);
+            }
+            Err(why) => self.hardener.failure = Some(why),
+        }
+    }
+}
