@@ -1,4 +1,4 @@
-//! Finds all weak spots of a design, and the fewest fixes that make it keep its promises.
+//! Finds all weak spots of a design, and fixes that make it keep its promises.
 //!
 //! A [`Hardening`] first fills a table (`pass`): every single fault that the search would try, with what it does to
 //! users and data. On request it then makes the design hold (`repair`): it applies the [fixes](faultline_fixes) for the

@@ -76,7 +76,7 @@ pub struct Made {
     pub need: String,
 }
 
-/// The fewest fixes that were found for some promises.
+/// The fixes that were found for some promises. Each is needed, but a shorter list may exist.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Repair {

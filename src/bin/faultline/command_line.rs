@@ -118,7 +118,7 @@ enum Command {
     Script(script::ScriptOptions),
     /// Looks for the fewest faults that break a promise of a design.
     Break(breaking::BreakOptions),
-    /// Lists all weak spots of a design, and finds the fewest fixes that make it hold.
+    /// Lists all weak spots of a design, and finds fixes that make it hold.
     Harden(harden::HardenOptions),
 
     /// Runs a scenario with every combination of some values and seeds; prints a row of CSV for each.

@@ -1,4 +1,4 @@
-//! `faultline harden`: lists a design's weak spots, and finds the fewest fixes that make it hold.
+//! `faultline harden`: lists a design's weak spots, and finds fixes that make it hold.
 
 use super::breaking::{choices, model_of};
 use super::error::CommandError;

@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::Value;
 
-/// Lists what each part's single faults do, then finds the fewest fixes with which the design keeps its promises, each with its price.
+/// Lists what each part's single faults do, then finds fixes with which the design keeps its promises, each with its price.
 /// A design that held comes with an id and a link.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
