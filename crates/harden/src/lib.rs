@@ -15,6 +15,7 @@ mod report;
 mod request;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod threads;
+mod words;
 
 pub use faultline_fixes::Change;
 pub use job::{Done, Job, Judged, Price, Spot, Trial, Worker};

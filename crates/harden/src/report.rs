@@ -1,22 +1,16 @@
-//! What hardening has found so far, and its words. The page, the command line and the tools all show these.
+//! What hardening has found so far.
 
 use crate::job::{Price, Spot, Trial};
 use crate::pass::Obstacle;
 use crate::request::Request;
 use faultline_fixes::Change;
-use faultline_quantity::Unit;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::design::Design;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::promise::Promise;
 use faultline_search::remedies::difference;
 use faultline_session::explanation::part_title;
-use faultline_texts::{separator, text};
-
-/// A p99 that moves by less than this share, or this many ms, may have done so by chance.
-const LATENCY_NOISE: (f64, f64) = (0.1, 0.5);
-/// The same for the percentage of old reads, in points.
-const STALE_NOISE: f64 = 0.15;
+use faultline_texts::text;
 
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
@@ -27,7 +21,7 @@ pub struct Progress {
     /// The repair for all promises. If that does not hold, one for each promise follows.
     pub repairs: Vec<Repair>,
     /// The names of the parts at which the fault model allows no fault. Known once the table is complete.
-    untried: Vec<String>,
+    pub(crate) untried: Vec<String>,
     /// A sentence on the length of the runs. Known once the table is complete.
     pub lengths: String,
 }
@@ -97,18 +91,6 @@ impl Trial {
     pub fn verdict(&self) -> Verdict {
         self.promises.iter().map(|judged| judged.verdict).max().unwrap_or(Verdict::Kept)
     }
-
-    /// Says in short what the run did: how it broke promises or why they are undecided, or else what users suffered.
-    pub fn outcome(&self) -> String {
-        let worst = self.promises.iter().filter(|judged| judged.verdict == self.verdict());
-        let said = Vec::from_iter(worst.map(|judged| judged.said.as_str())).join(separator());
-        match self.verdict() {
-            Verdict::Broken => text!("harden.row.broken", said),
-            Verdict::Undecided => text!("harden.row.undecided", said),
-            Verdict::Kept if self.effect.is_empty() => text!("harden.row.calm").to_string(),
-            Verdict::Kept => self.effect.clone(),
-        }
-    }
 }
 
 impl Row {
@@ -147,11 +129,6 @@ impl Row {
     }
 }
 
-/// Rounds up, so that some old reads never read as none.
-fn stale_percent(price: &Price) -> Option<f64> {
-    Some(libm::ceil(price.stale_percent? * 10.0) / 10.0)
-}
-
 fn title_of(design: &Design, key: &str) -> String {
     design
         .parts
@@ -186,12 +163,6 @@ impl Progress {
         (self.lengths, self.step) = (request.describe_runs(), Step::TableDone);
     }
 
-    /// Says which parts have no row, if any.
-    pub fn untried(&self) -> Option<String> {
-        (!self.untried.is_empty())
-            .then(|| text!("harden.table.untried", parts = self.untried.join(separator())))
-    }
-
     /// Returns the table's rows, those that break a promise first once it is complete. The run without faults has a row
     /// only if it does not keep all promises.
     pub fn table(&self) -> Vec<&Row> {
@@ -205,31 +176,6 @@ impl Progress {
     /// Returns the worst verdict in the table.
     pub fn verdict(&self) -> Verdict {
         self.rows.iter().map(|row| row.verdict).max().unwrap_or(Verdict::Undecided)
-    }
-
-    /// Sums up the complete table.
-    pub fn headline(&self) -> String {
-        let broken = || self.rows.iter().filter(|row| row.verdict == Verdict::Broken);
-        let is_calm = broken().any(|row| row.spot == Spot::Nothing);
-        match (broken().count() - usize::from(is_calm), self.verdict()) {
-            (0, Verdict::Kept) => text!("harden.table.held").to_string(),
-            (0, Verdict::Undecided) => text!("harden.table.undecided").to_string(),
-            (0, _) => text!("harden.table.calm").to_string(),
-            (count, _) if is_calm => text!("harden.table.calm-and-more", count),
-            (count, _) => text!("harden.table.broken", count),
-        }
-    }
-
-    /// Says what is being done.
-    pub fn doing(&self) -> String {
-        match self.step {
-            Step::Table => text!("harden.doing.table").to_string(),
-            Step::Fixing { fixes } => text!("harden.doing.fixing", fixes),
-            Step::TakingOut => text!("harden.doing.taking-out").to_string(),
-            Step::TryingAll => text!("harden.doing.trying-all").to_string(),
-            Step::Confirming => text!("harden.doing.confirming").to_string(),
-            Step::TableDone | Step::Done => String::new(),
-        }
     }
 }
 
@@ -267,71 +213,5 @@ impl Repair {
 
     pub fn changes(&self) -> Vec<Change> {
         self.fixes.iter().map(|made| made.change.clone()).collect()
-    }
-
-    /// Says whether the design holds with the fixes.
-    pub fn headline(&self) -> String {
-        let (count, promises) = (self.fixes.len(), self.promises.len());
-        match self.verdict {
-            Some(Verdict::Broken) if count == 0 => text!("harden.repair.none", promises),
-            Some(Verdict::Broken) => {
-                text!("harden.repair.none", promises) + &text!("harden.repair.some-help", count)
-            }
-            Some(Verdict::Undecided) => text!("harden.repair.undecided").to_string(),
-            _ if count == 0 => text!("harden.repair.as-it-is").to_string(),
-            Some(Verdict::Kept) => text!("harden.repair.confirmed", count),
-            None => text!("harden.repair.held", count),
-        }
-    }
-
-    /// Returns what a fix adds to the design with the fixes before it. `None` until that is measured.
-    pub fn price_of(&self, fix: usize) -> Option<String> {
-        let (before, after) = (self.prices.get(fix)?, self.prices.get(fix + 1)?);
-        let signed = |unit: Unit, change: f64| {
-            format!("{}{}", if change < 0.0 { '−' } else { '+' }, unit.written(change.abs()))
-        };
-        let latency = |of: fn(&Price) -> Option<f64>| {
-            let (before, after) = of(before).zip(of(after))?;
-            let change = libm::round((after - before) * 10.0) / 10.0;
-            (change.abs() >= (LATENCY_NOISE.0 * before).max(LATENCY_NOISE.1))
-                .then(|| signed(Unit::Ms, change))
-        };
-        let usd = libm::round(after.usd_per_month) - libm::round(before.usd_per_month);
-        let stale = stale_percent(before).zip(stale_percent(after)).map(|(before, after)| after - before);
-        let parts = [
-            Some(if usd == 0.0 {
-                text!("harden.price.free").to_string()
-            } else {
-                text!("break.price", usd = signed(Unit::Usd, usd))
-            }),
-            latency(|price| price.read_ms_p99).map(|time| text!("harden.price.read", time)),
-            latency(|price| price.write_ms_p99).map(|time| text!("harden.price.write", time)),
-            stale
-                .filter(|points| points.abs() > STALE_NOISE)
-                .map(|points| text!("harden.price.stale", share = signed(Unit::Share, points / 100.0))),
-        ];
-        Some(Vec::from_iter(parts.into_iter().flatten()).join(separator()))
-    }
-
-    /// Compares the design with all fixes to the design without any. `None` until both are measured.
-    pub fn total(&self) -> Option<String> {
-        let (before, after) =
-            (self.prices.first()?, self.prices.get(self.fixes.len()).filter(|_| !self.fixes.is_empty())?);
-        let both = |unit: Unit, of: fn(&Price) -> Option<f64>| {
-            Some((unit.written(of(after)?), unit.written(of(before)?))).filter(|(now, before)| now != before)
-        };
-        let stale = |price: &Price| Some(stale_percent(price)? / 100.0);
-
-        let sentences = [
-            both(Unit::Usd, |price| Some(libm::round(price.usd_per_month)))
-                .map(|(now, before)| text!("harden.total.cost", now, before)),
-            both(Unit::Ms, |price| price.read_ms_p99)
-                .map(|(now, before)| text!("harden.total.read", now, before)),
-            both(Unit::Ms, |price| price.write_ms_p99)
-                .map(|(now, before)| text!("harden.total.write", now, before)),
-            both(Unit::Share, stale).map(|(now, before)| text!("harden.total.stale", now, before)),
-        ];
-        let said = Vec::from_iter(sentences.into_iter().flatten()).join(" ");
-        (!said.is_empty()).then(|| text!("harden.total", said))
     }
 }
