@@ -12,7 +12,7 @@ const CARDS_MAX: (usize, usize) = (14, 24);
 /// Maximum number of tiers (stages of the request path) in a grid layout. Every way of merging tiers into
 /// columns is tried, which takes exponential time.
 pub(crate) const TIERS_MAX: usize = 10;
-const CARD_WIDTH_MAX: f32 = 190.0;
+pub(crate) const CARD_WIDTH_MAX: f32 = 190.0;
 /// The minimum and maximum gap between two cards of a column (`GAP`), and between two columns (`GUTTER`), in
 /// pixels.
 const GAP: Pair = (7.0, 22.0);

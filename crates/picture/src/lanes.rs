@@ -1,7 +1,7 @@
 //! Lays out the cards of a design's nodes, in a horizontal lane for each zone or region if the lanes fit.
 
 use crate::folding::{self, Fold};
-use crate::{Cards, TEXT_SIZE, grid, lettering, shows_nodes, wires};
+use crate::{Cards, TEXT_SIZE, grid, lettering, rows, shows_nodes, wires};
 use faultline_board::layout::Pair;
 use faultline_session::frame::{ClusterLayout, Layout};
 use faultline_texts::text;
@@ -58,8 +58,14 @@ fn places(layout: &Layout) -> Vec<(String, Vec<u8>)> {
 /// Lays out a design's nodes without bands for zones. If not even one card for each part fits, the diagram
 /// becomes taller than requested.
 fn without_lanes(cluster: &ClusterLayout, (width, height): Pair) -> Cards {
-    let fitting = Fold::ALL
-        .iter()
-        .find_map(|fold| grid::place(&folding::fold(cluster, *fold, &[]), 1, (width, height)));
+    let fitting = Fold::ALL.iter().find_map(|fold| {
+        let groups = folding::fold(cluster, *fold, &[]);
+        let sideways = grid::place(&groups, 1, (width, height));
+        // Where several tiers share columns, their wires merge.
+        let tiers = groups.chunk_by(|one, other| one.tier == other.tier).count();
+        let columns = sideways.iter().flat_map(|picture| &picture.cards).filter_map(|card| card.column).max();
+        let is_tangled = columns.unwrap_or(0) + 2 < tiers;
+        is_tangled.then(|| rows::place(cluster, &groups, (width, height))).flatten().or(sideways)
+    });
     fitting.unwrap_or_else(|| grid::stack(&folding::fold(cluster, Fold::Parts, &[]), (width, height)))
 }

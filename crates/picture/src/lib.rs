@@ -21,7 +21,7 @@
 //! | module | job |
 //! |---|---|
 //! | `folding` | which nodes share a card, and its title |
-//! | `lanes`, `grid` | the cards of nodes, in columns and lanes |
+//! | `lanes`, `grid`, `rows` | the cards of nodes, in columns and lanes, or in rows |
 //! | `board`, `open_part`, `labels` | a card for each part of a drawing, the inside of an open one, and the words on wires |
 //! | `ring` | a ring with its tokens and keys |
 //! | `wires`, `routes` | which cards are connected, and paths that cross no card |
@@ -41,6 +41,7 @@ mod part_state;
 mod rect;
 mod ring;
 mod routes;
+mod rows;
 mod state;
 mod wires;
 
@@ -104,11 +105,25 @@ pub struct Card {
     pub colour: Option<usize>,
     /// The card's column in a grid. `None` outside a grid.
     column: Option<usize>,
+    /// The card's row, if requests travel downwards.
+    row: Option<usize>,
 }
 
 impl Card {
     fn new(form: Form, nodes: Vec<u16>, title: Vec<String>, icon: Kind, rect: Rect, lines: usize) -> Card {
-        Card { form, nodes, title, icon, rect, lines, lane: 0, part: None, colour: None, column: None }
+        Card {
+            form,
+            nodes,
+            title,
+            icon,
+            rect,
+            lines,
+            lane: 0,
+            part: None,
+            colour: None,
+            column: None,
+            row: None,
+        }
     }
 
     /// Returns the area that holds the card's text: the header of an expanded part, or else the whole card.

@@ -55,6 +55,13 @@ impl Cards {
     /// Computes the path of a line from the edge of one card in a grid layout to the edge of another.
     pub(crate) fn route(&self, from: usize, to: usize) -> Vec<Pair> {
         let (one, other) = (&self.cards[from], &self.cards[to]);
+        match one.row.zip(other.row).filter(|_| one.column != other.column) {
+            Some((upper, lower)) if lower == upper + 1 => return to_next_row(one.rect, other.rect),
+            Some((lower, upper)) if lower == upper + 1 => {
+                return self.route(to, from).into_iter().rev().collect();
+            }
+            _ => {}
+        }
         if (other.column, other.rect.y) < (one.column, one.rect.y) {
             return self.route(to, from).into_iter().rev().collect();
         }
@@ -109,6 +116,17 @@ impl Cards {
         along_trunk(&mut path, right + SWING, (right, to));
         path
     }
+}
+
+/// Returns a path from the bottom of a card to the top of one in the next row and another column. Its ends lie beside the
+/// cards' middles, which are left to the wires that go straight down.
+fn to_next_row(upper: Rect, lower: Rect) -> Vec<Pair> {
+    let aside = (upper.width / 4.0).copysign(lower.x - upper.x);
+    let (start, end) = ((upper.centre().0 + aside, upper.bottom()), (lower.centre().0 - aside, lower.y));
+    let reach = (end.1 - start.1) / 3.0;
+    let mut path = vec![start];
+    curve(&mut path, [(start.0, start.1 + reach), (end.0, end.1 - reach), end]);
+    path
 }
 
 /// Extends a path to a point in the next column. Wires with a large vertical offset share one vertical trunk

@@ -176,3 +176,18 @@ fn a_drawing_that_is_too_wide_wraps_and_keeps_the_size_of_its_cards() {
     let sizes = |picture: &Cards| Vec::from_iter(picture.boxes().iter().map(|place| place.size));
     assert_eq!((narrow.size, sizes(&narrow)), ((640.0, 500.0), sizes(&wide)));
 }
+
+#[test]
+fn in_a_narrow_picture_requests_travel_downwards_and_no_two_wires_share_an_end() {
+    let layout = layout_of("failover-replication");
+    let picture = picture_of(&layout, 0, SIZES[2]);
+    assert_eq!((picture.cards.len(), picture.wires.len()), (12, 12));
+    for (place, wire) in picture.wires.iter().enumerate() {
+        assert!(picture.cards[wire.ends.0].rect.bottom() < picture.cards[wire.ends.1].rect.y, "{wire:?}");
+        for other in &picture.wires[..place] {
+            for end in [wire.path[0], wire.path[wire.path.len() - 1]] {
+                assert!(!other.path.contains(&end), "{wire:?} {other:?}");
+            }
+        }
+    }
+}
