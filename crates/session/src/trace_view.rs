@@ -5,6 +5,7 @@
 
 use super::answers::milliseconds;
 use super::layout::layout;
+use super::protocol::ToWorker;
 use super::run::Session;
 use super::trace_words::Traced;
 use super::tracing::{self, Example};
@@ -74,6 +75,21 @@ fn tagged(message: &impl Serialize) -> Vec<u8> {
 
 fn untagged<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
     postcard::from_bytes(bytes.strip_prefix(&[TAG])?).ok()
+}
+
+/// Returns the message that tells a worker to load its code for traces in the background. It has no answer.
+pub fn prepare() -> ToWorker {
+    ToWorker::Ask(vec![TAG])
+}
+
+/// Whether a message is the one of [`prepare`].
+pub fn is_preparation(message: &ToWorker) -> bool {
+    matches!(message, ToWorker::Ask(bytes) if bytes == &[TAG])
+}
+
+/// Whether a message asks for a trace, or prepares one.
+pub fn is_about_traces(message: &ToWorker) -> bool {
+    matches!(message, ToWorker::Ask(bytes) if bytes.first() == Some(&TAG))
 }
 
 impl TraceQuestion {

@@ -55,6 +55,7 @@ impl App {
 
     pub(super) fn ask(&mut self, question: Question) -> bool {
         self.question = (question, self.question != (question, true));
+        self.send_to_worker(faultline_session::trace_view::prepare());
         true
     }
 

@@ -5,6 +5,7 @@ use crate::app::{Message, Popup};
 use crate::view::View;
 use faultline_session::explanation::{Explanation, Reason};
 use faultline_session::frame::Severity;
+use faultline_session::trace_view;
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -39,9 +40,11 @@ impl View for Explanations {
             }
         };
         let sections = self.all.chunk_by(|one, other| one.began_ns == other.began_ns);
+        let onpointerenter =
+            self.send.as_ref().map(|send| send.reform(|_| Message::Send(trace_view::prepare())));
         html! {
             // Scrollable regions must be reachable by keyboard.
-            <div class="explanations" tabindex="0" role="group" aria-label={text!("explanation.title")}>
+            <div class="explanations" tabindex="0" role="group" aria-label={text!("explanation.title")} {onpointerenter}>
                 { for sections.enumerate().map(section) }
             </div>
         }

@@ -5,6 +5,7 @@ use super::{Worker, clock, post, resume};
 use faultline_session::driver::Driver;
 use faultline_session::lanes::{Leader, Outgoing};
 use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_session::trace_view;
 use faultline_texts::text;
 use js_sys::Uint8Array;
 use std::cell::RefCell;
@@ -59,6 +60,11 @@ impl LanePool {
 
     pub fn is_waiting(&self) -> bool {
         self.leader.is_waiting()
+    }
+
+    /// Whether a message goes to the helper workers, so that this worker needs no code for it.
+    pub fn forwards(&self, message: &ToWorker) -> bool {
+        self.leader.lanes().is_some() && trace_view::is_about_traces(message)
     }
 
     pub fn hear_page(&mut self, driver: &mut Driver, message: ToWorker) -> Option<ToWorker> {
@@ -118,7 +124,7 @@ impl LanePool {
         if lane == self.lanes.len() {
             self.lanes.push(self.start(lane)?);
         }
-        self.owed += 1;
+        self.owed += usize::from(!trace_view::is_preparation(message));
         self.lanes.get_mut(lane)?.send(postcard::to_allocvec(message).ok()?)
     }
 

@@ -10,6 +10,7 @@ mod reports;
 use crate::in_later_part;
 use faultline_session::driver::{Driver, TrafficReader};
 use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_session::trace_view;
 use faultline_texts::text;
 use js_sys::Function;
 use lane_pool::LanePool;
@@ -100,6 +101,13 @@ fn resume(owner: &Rc<RefCell<Worker>>) {
                 worker.waiting.push_front(bytes);
                 worker.is_loading = true;
                 wasm_bindgen_futures::spawn_local(load_traffic_reader(owner.clone()));
+            }
+            Ok(message) if worker.lane_pool.as_ref().is_some_and(|pool| pool.forwards(&message)) => {
+                worker.handle(message);
+            }
+            // A failure is reported when the code is needed.
+            Ok(message) if trace_view::is_preparation(&message) => {
+                wasm_bindgen_futures::spawn_local(async { drop(reports::load().await) });
             }
             Ok(message) if worker.reports.is_none() && is_for_reports(&message) => {
                 worker.waiting.push_front(bytes);

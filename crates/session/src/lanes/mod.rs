@@ -21,7 +21,7 @@ use super::frame::Frame;
 use super::protocol::{FromWorker, ToWorker};
 use super::question::{Question, Sight};
 use super::run::lane_support::{SessionPosition, Stepped};
-use super::trace_view::TraceQuestion;
+use super::trace_view::{self, TraceQuestion};
 use faultline_engine::{SimDuration, SimTime};
 use merge::Merger;
 use order::{Order, Progress, lane_of};
@@ -131,6 +131,10 @@ impl Leader {
                 driver.session_mut();
                 self.begin_round(driver, None, None, clock);
                 self.posts.push(Outgoing::Lane(0, message));
+            }
+            _ if trace_view::is_preparation(&message) => {
+                self.posts
+                    .extend((0..self.run.lanes).map(|lane| Outgoing::Lane(lane, trace_view::prepare())));
             }
             ToWorker::Ask(question) if let Some(question) = TraceQuestion::from_bytes(question) => {
                 self.posts.push(Outgoing::Lane(lane_of(question.cluster, self.run.lanes), message));
