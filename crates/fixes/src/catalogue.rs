@@ -3,9 +3,10 @@
 use faultline_scenario::promise::Promise;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
+use strum_macros::VariantArray;
 
 /// A change to one part of a design. Its title says what it is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, VariantArray)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Fix {
@@ -95,89 +96,7 @@ pub enum Fix {
 use Fix::*;
 
 impl Fix {
-    pub const ALL: [Fix; 81] = [
-        Balance,
-        SecondNode,
-        MoreNodes,
-        SecondAddress,
-        LargerMachine,
-        HealthChecks,
-        NoEjection,
-        Retries,
-        RetryWrites,
-        NoWriteRetries,
-        RetryBudget,
-        FewerRetries,
-        CircuitBreaker,
-        ShorterBreaker,
-        ShortTimeout,
-        LongTimeout,
-        LargerPools,
-        ScaleByRequests,
-        ScaleInLater,
-        ScaleOutSooner,
-        RegionFailover,
-        Failover,
-        Watcher,
-        FastFailover,
-        ConfigMajority,
-        SecondProxy,
-        Buffering,
-        SyncReplica,
-        SecondReplica,
-        Asynchronous,
-        Fencing,
-        Raft,
-        PreVote,
-        CheckQuorum,
-        ConfirmReads,
-        MoreCopies,
-        ThreeCopies,
-        SyncDisk,
-        Persistence,
-        DatabaseInstead,
-        ReadReplicas,
-        PrimaryReads,
-        NoProxyCache,
-        Serializable,
-        TwoPhase,
-        TransactionRetries,
-        EndIdleTransactions,
-        OnlineSchemaChange,
-        FrequentBackups,
-        Majority,
-        SloppyQuorum,
-        SmallQuorum,
-        Siblings,
-        CompareAndSet,
-        KeepTombstones,
-        Invalidate,
-        ShortTtl,
-        CacheAside,
-        JoinRequests,
-        ServeStale,
-        Refresh,
-        SecondIndex,
-        CaptureChanges,
-        Outbox,
-        ReplicatedLog,
-        MajorityLog,
-        AcksAll,
-        Retention,
-        LargerQueue,
-        KeepOrder,
-        NeverGiveUp,
-        LongerVisibility,
-        AtLeastOnce,
-        EffectivelyOnce,
-        Deduplicate,
-        DeadLetters,
-        Lateness,
-        Aggregate,
-        IdempotencyKeys,
-        CallLater,
-        Gateway,
-    ];
+    pub const ALL: &[Fix] = <Fix as strum::VariantArray>::VARIANTS;
 
     /// Returns how often a fix can be made. Each time doubles a number.
     pub fn times_max(self) -> u8 {

@@ -4,11 +4,13 @@
 //! the mechanism of a cause. A fix that would change nothing is never proposed, so no design is told what it already
 //! does. All advice, the remedies of a search, and hardening take their changes from here.
 
+mod aiming;
 mod catalogue;
 mod causes;
 mod settings;
 mod structure;
 
+pub use aiming::with_design;
 pub use catalogue::Fix;
 pub use causes::{against, against_promise, is_relevant};
 
@@ -43,6 +45,9 @@ impl Change {
             (section != design.drawn().parts[&self.part]).then(|| {
                 let mut drawn = design.drawn().clone();
                 drawn.parts.insert(self.part.clone(), section);
+                if self.fix == Fix::RetryWrites {
+                    settings::limit_waits_behind(&mut drawn, &context);
+                }
                 drawn
             })
         })?;

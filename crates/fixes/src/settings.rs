@@ -186,6 +186,24 @@ fn service(fix: Fix, service: &mut AppSection, context: &Context) {
     }
 }
 
+/// Makes the services behind a part drop a call that has waited for a connection as long as the part waits for its answer.
+/// Otherwise the first attempt of a repeated write could arrive much later, and overwrite a newer write.
+pub(crate) fn limit_waits_behind(drawn: &mut DesignSection, context: &Context) {
+    let (design, mut behind, mut next) = (context.design, vec![context.part], 0);
+    while let Some(caller) = behind.get(next).copied() {
+        for wire in design.called_by(caller) {
+            let is_on_the_way = matches!(design.kind_of(wire.to), Kind::Service | Kind::LoadBalancer);
+            behind.extend((is_on_the_way && !behind.contains(&wire.to)).then_some(wire.to));
+        }
+        next += 1;
+    }
+    for part in &behind[1..] {
+        if let Some(PartSection::Service(service)) = drawn.parts.get_mut(&design.parts[*part].key) {
+            lower(&mut service.pool_timeout_ms, context.attempt_ms());
+        }
+    }
+}
+
 fn cache(fix: Fix, cache: &mut CachePartSection, context: &Context) {
     match (fix, context.design.is_store(context.part)) {
         (Persistence, true) => cache.persistence = Some(SyncPolicy::EveryWrite),

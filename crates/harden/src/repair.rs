@@ -139,6 +139,15 @@ impl Repairer {
     /// Adds a change, or makes it once more. Returns false if that is not allowed, or changes nothing.
     fn add(&mut self, change: &Change, obstacle: &Obstacle) -> bool {
         let (request, before) = (&self.tester.request, self.changes());
+        // A list never has a fix together with the one that takes it back.
+        let repeating = Change::new(Fix::RetryWrites, &change.part);
+        if let Some(place) =
+            before.iter().position(|made| change.fix == Fix::NoWriteRetries && *made == repeating)
+        {
+            self.fixes[place].0.fix = Fix::Retries;
+            self.attempts.insert((repeating.fix, repeating.part), ATTEMPTS_MAX);
+            return true;
+        }
         let attempts = self.attempts.entry((change.fix, change.part.clone())).or_default();
         let mut fixes = self.fixes.clone();
         match fixes.iter_mut().find(|(known, _)| (known.fix, &known.part) == (change.fix, &change.part)) {

@@ -1,7 +1,7 @@
 //! What is asked: a design, its promises and the faults that may happen.
 
 use crate::job::Trial;
-use faultline_fixes::{Change, cluster};
+use faultline_fixes::{Change, cluster, with_design};
 use faultline_quantity::Unit;
 use faultline_report::promises::misfit;
 use faultline_scenario::Scenario;
@@ -105,11 +105,10 @@ impl Request {
 
     /// Returns the scenario in which the design has some changes.
     pub fn scenario_with(&self, changes: &[Change]) -> Scenario {
-        let mut scenario = self.scenario.clone();
-        if !changes.is_empty() {
-            scenario.clusters[self.cluster] = cluster(self.design_with(changes).drawn().clone());
+        match changes {
+            [] => self.scenario.clone(),
+            _ => with_design(&self.scenario, self.cluster, &self.design_with(changes)),
         }
-        scenario
     }
 
     /// Returns a scenario in which the design stands beside itself with some changes. It repeats the first of `runs` whose faults

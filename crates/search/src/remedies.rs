@@ -7,7 +7,7 @@ use super::rig::finished;
 use super::setup::SearchSetup;
 use faultline_cluster::causes::Cause;
 use faultline_engine::NodeId;
-use faultline_fixes::{Change, against, against_promise, cluster, is_relevant};
+use faultline_fixes::{Change, against, against_promise, is_relevant, with_design};
 use faultline_scenario::Scenario;
 use faultline_scenario::design::{Design, draw};
 use faultline_scenario::parse::from_tree;
@@ -43,8 +43,7 @@ pub fn remedies(setup: &SearchSetup, faults: &Schedule) -> Vec<Remedy> {
     let (design, locking) = (Design::of(&scenario.clusters[0]), locking(setup, &tree_of(&scenario)));
     let remedy = |change: &Change| {
         let changed = change.applied_to(&design, scenario.workload.timeout_ms)?;
-        let mut scenario = Scenario { clusters: vec![cluster(changed.drawn().clone())], ..scenario.clone() };
-        scenario.faults = aimed_at(&design, &changed, &scenario);
+        let scenario = with_design(&scenario, 0, &changed);
         validate(&scenario).ok()?;
         let part = part_title(&design, design.parts.iter().position(|part| part.key == change.part)?);
         let label = text!("search.remedy.label", part, fix = change.title(&changed));
@@ -91,28 +90,6 @@ pub fn cures(
     let has_none = lists.iter().all(Vec::is_empty) || promise.is_about_transactions();
     lists.push(if has_none { against_promise(run, promise, &parts) } else { Vec::new() });
     lists
-}
-
-/// Returns a scenario's faults, in which the first node of a part that has changed its kind stands for its old nodes.
-fn aimed_at(before: &Design, after: &Design, scenario: &Scenario) -> Schedule {
-    let names = |design: &Design, key: &str| {
-        let seats = faultline_scenario::names::seats(design, &scenario.workload).into_iter();
-        Vec::from_iter(
-            seats
-                .filter(|seat| design.parts[usize::from(seat.part)].key == key)
-                .map(|seat| design.node_name(seat)),
-        )
-    };
-    let mut faults = json!(scenario.faults).to_string();
-    for part in &before.parts {
-        let (old, new) = (names(before, &part.key), names(after, &part.key));
-        for (name, first) in
-            old.iter().filter(|name| !new.contains(name)).filter_map(|name| Some((name, new.first()?)))
-        {
-            faults = faults.replace(&json!(name).to_string(), &json!(first).to_string());
-        }
-    }
-    serde_json::from_str(&faults).unwrap_or_else(|_| scenario.faults.clone())
 }
 
 /// Describes what differs between two designs, with the keys and the field names of a scenario file.

@@ -101,7 +101,7 @@ fn a_fix_is_made_once_and_every_fix_of_structure_gives_a_design_that_runs() {
         let scenario = scenario(&file);
         let design = Design::of(&scenario.clusters[0]);
         for (fix, part) in
-            Fix::ALL.into_iter().flat_map(|fix| design.parts.iter().map(move |part| (fix, part)))
+            Fix::ALL.iter().copied().flat_map(|fix| design.parts.iter().map(move |part| (fix, part)))
         {
             let change = Change::new(fix, &part.key);
             let Some(changed) = change.applied_to(&design, 1_000.0) else { continue };
@@ -131,4 +131,53 @@ fn a_fix_is_made_once_and_every_fix_of_structure_gives_a_design_that_runs() {
     ] {
         assert!(valid.contains(&fix), "{fix:?}");
     }
+}
+
+#[test]
+fn the_scenarios_own_faults_follow_a_part_that_is_replaced() {
+    let mut file = design("people>app app>db app>queue queue>workers workers>db2");
+    let crash = |nodes| json!({"at_ms": 1000, "for_ms": 500, "do": {"crash": {"nodes": nodes}}});
+    file["faults"] = json!([
+        crash(json!({"nodes": ["queue-queue", "app-service-1"]})),
+        crash(json!({"roles": ["queue"]})),
+        crash(json!({"roles": ["mysql"]}))
+    ]);
+    let fixed =
+        request(&file, &[ANSWERED], "one-crash").scenario_with(&[Change::new(Fix::ReplicatedLog, "queue")]);
+    let aims = Vec::from_iter(fixed.faults.iter().map(|one| json!(one.fault.selectors()[0])));
+    assert_eq!(
+        aims,
+        [
+            json!({"nodes": ["queue-broker-1", "app-service-1"]}),
+            json!({"roles": ["queue"], "parts": ["queue"]}),
+            json!({"roles": ["mysql"]})
+        ]
+    );
+}
+
+#[test]
+fn an_abandoned_attempt_of_a_repeated_write_does_not_overwrite_a_newer_write() {
+    let mut file = design("people>app app>app2 app2>db");
+    file["workload"] = json!({"rate_per_s": 200, "reads": 0.5, "keys": 500, "clients": 6});
+    file["clusters"][0]["design"]["parts"]["app2"]["service"]["nodes"] = 2.into();
+    file["duration_ms"] = 8_000.into();
+    file["faults"] =
+        json!([{"at_ms": 2000, "for_ms": 1500, "do": {"crash": {"nodes": {"nodes": ["db-mysql-1-1"]}}}}]);
+    let fixes = [
+        (Fix::Failover, "db"),
+        (Fix::SyncReplica, "db"),
+        (Fix::FastFailover, "db"),
+        (Fix::RetryWrites, "app"),
+    ];
+    let fixed = request(&file, &[NO_LOSS], "one-crash")
+        .scenario_with(&fixes.map(|(fix, part)| Change::new(fix, part)));
+    let losses = |file: &serde_json::Value| {
+        let runs = (1..=3).map(|seed| Scenario { seed, ..scenario(file) });
+        runs.filter(|run| faultline_search::judge(run, 0, &NO_LOSS.parse().unwrap()).unwrap().is_broken)
+            .count()
+    };
+    let mut file = json!(fixed);
+    assert_eq!(losses(&file), 0);
+    file["clusters"][0]["design"]["parts"]["app2"]["service"]["pool_timeout_ms"] = 30_000.into();
+    assert_ne!(losses(&file), 0);
 }

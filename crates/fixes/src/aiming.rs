@@ -1,0 +1,70 @@
+//! Keeps a scenario's faults aimed at the same parts when a fix renames or replaces their nodes.
+
+use faultline_scenario::Scenario;
+use faultline_scenario::design::Design;
+use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::names::{NodeSlot, node_names, seats};
+
+/// Returns the scenario with `changed` in place of one of its designs. A fault on a node that is gone strikes the first
+/// node of that node's part, and a fault on a role of a replaced part strikes the whole new part.
+pub fn with_design(scenario: &Scenario, place: usize, changed: &Design) -> Scenario {
+    let before = Design::of(&scenario.clusters[place]);
+    let (old, new) = (seats(&before, &scenario.workload), seats(changed, &scenario.workload));
+    let key = |seat: &NodeSlot| &before.parts[usize::from(seat.part)].key;
+    let successors = |seat: &NodeSlot| {
+        let own = new.iter().filter(|other| changed.parts[usize::from(other.part)].key == *key(seat));
+        Vec::from_iter(own.copied())
+    };
+    let renamed = |name: &String| {
+        let seat = old.iter().find(|seat| before.node_name(**seat) == *name)?;
+        let own = successors(seat);
+        let successor = own.iter().find(|other| other.post == seat.post).or(own.first())?;
+        Some(changed.node_name(*successor)).filter(|new| new != name)
+    };
+    let is_in_another_design = |name: &String| {
+        let mut others = scenario.clusters.iter().enumerate().filter(|(other, _)| *other != place);
+        others.any(|(_, other)| {
+            node_names(&Design::of(other), &scenario.workload).iter().any(|(known, _)| known == name)
+        })
+    };
+
+    let mut result = scenario.clone();
+    result.clusters[place] = crate::cluster(changed.drawn().clone());
+    for fault in result.faults.iter_mut().map(|scheduled| &mut scheduled.fault) {
+        for selector in fault.selectors_mut() {
+            for name in std::mem::take(&mut selector.nodes) {
+                let new = renamed(&name);
+                let old = (new.is_none() || is_in_another_design(&name)).then_some(name);
+                old.into_iter().chain(new).for_each(|name| add(&mut selector.nodes, name));
+            }
+            for seat in old.iter().filter(|seat| selector.roles.iter().any(|role| role == seat.role())) {
+                let kind = |design: &Design| design.drawn().parts.get(key(seat)).map(|part| part.kind());
+                if kind(changed).is_some_and(|new| Some(new) != kind(&before)) {
+                    add(&mut selector.parts, key(seat).clone());
+                }
+            }
+        }
+        for name in single_nodes(fault).into_iter().filter(|name| !is_in_another_design(name)) {
+            *name = renamed(name).unwrap_or_else(|| name.clone());
+        }
+    }
+    result
+}
+
+fn add(names: &mut Vec<String>, name: String) {
+    if !names.contains(&name) {
+        names.push(name);
+    }
+}
+
+/// Returns the nodes that a fault names outside a selector.
+fn single_nodes(fault: &mut FaultSpec) -> Vec<&mut String> {
+    match fault {
+        FaultSpec::Join { node }
+        | FaultSpec::Leave { node }
+        | FaultSpec::Promote { node }
+        | FaultSpec::RemoveVoter { node } => vec![node],
+        FaultSpec::Replace { node, by } => vec![node, by],
+        _ => Vec::new(),
+    }
+}
