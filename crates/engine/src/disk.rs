@@ -292,6 +292,15 @@ impl<D: DiskImage, K: Copy> Disk<D, K> {
         }
     }
 
+    /// Makes the oldest unsynced records of the first file durable, at most `records` of them.
+    pub(super) fn write_back_prefix(&mut self, records: usize) {
+        let buffer = &mut self.buffers[File::First as usize];
+        buffer.covered_records = buffer.covered_records.saturating_sub(records);
+        for record in buffer.unsynced.drain(..records.min(buffer.unsynced.len())) {
+            self.image.apply(record);
+        }
+    }
+
     /// Drops all unsynced records and pending requests. If `disk_lost`, also erases the durable state.
     pub(super) fn crash(&mut self, disk_lost: bool) {
         self.buffers = Default::default();

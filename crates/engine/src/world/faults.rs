@@ -41,6 +41,12 @@ impl<P: Process> World<P> {
         id
     }
 
+    /// Makes the oldest unsynced records of a node's first file durable, as the operating system may do at any time. A
+    /// crash that follows then keeps this prefix of the writes.
+    pub fn write_back(&mut self, node: NodeId, records: usize) {
+        self.nodes[node.index()].body.disk.write_back_prefix(records);
+    }
+
     fn begin_on_node(&mut self, id: FaultId, node: NodeId, kind: &FaultKind<P::Control>) {
         match kind {
             FaultKind::Crash { disk_lost, .. } => {
