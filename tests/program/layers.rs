@@ -159,3 +159,10 @@ fn checkers_know_no_protocol_and_stores_do_not_know_each_other() {
         );
     }
 }
+
+#[test]
+fn labs_link_nothing_of_designs() {
+    let linked = built_from("lab");
+    assert!(linked.contains("engine") && linked.contains("check"), "{linked:?}");
+    assert!(["scenario", "node", "cluster"].iter().all(|name| !linked.contains(*name)), "{linked:?}");
+}

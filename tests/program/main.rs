@@ -16,6 +16,7 @@ mod histories;
 mod inputs;
 mod interface;
 mod labelled_histories;
+mod labs;
 mod layers;
 mod lessons;
 mod manual;

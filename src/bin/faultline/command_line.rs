@@ -6,6 +6,7 @@
 mod anomalies;
 mod breaking;
 mod harden;
+mod lab;
 
 mod challenge;
 mod check;
@@ -120,7 +121,9 @@ enum Command {
     Break(breaking::BreakOptions),
     /// Lists all weak spots of a design, and finds fixes that make it hold.
     Harden(harden::HardenOptions),
-
+    /// Checks a node's program, written in JavaScript, under faults.
+    #[command(subcommand)]
+    Lab(lab::LabCommand),
     /// Runs a scenario with every combination of some values and seeds; prints a row of CSV for each.
     Sweep(SweepOptions),
     /// Searches for the cheapest configuration of a cluster that keeps a target.
@@ -544,7 +547,7 @@ pub fn main() -> ExitCode {
         Command::Script(options) => script::script(&options),
         Command::Break(options) => breaking::run(&options),
         Command::Harden(options) => harden::run(&options),
-
+        Command::Lab(command) => lab::run(&command),
         Command::Sweep(options) => sweep::sweep(&options),
         Command::RightSize(options) => right_size::right_size(&options),
         Command::Check(options) => check::check(&options),

@@ -27,6 +27,8 @@ export const ENVIRONMENTS = [
     globals: globals.nodeBuiltin,
     compilerOptions: { ...TYPE_CHECKED, module: "node16", lib: [`es${EDITION}`], types: ["node"] },
   },
+  // These run in QuickJS, which has the newest edition and no other globals.
+  { path: /^crates\/lab_runtime\//, globals: {}, compilerOptions: { ...TYPE_CHECKED, lib: ["es2024"], types: [] } },
   { path: /^tests\/(browser\/lint|twins)\//, globals: globals.nodeBuiltin },
   // Tests run in Node.js, and hold functions that they send to the page.
   { path: /^tests\//, globals: { ...globals.nodeBuiltin, ...globals.browser } },

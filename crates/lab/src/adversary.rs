@@ -1,0 +1,376 @@
+//! Makes up a run's requests and faults while it watches the run, by that run's [tactics](crate::tactics).
+
+use crate::node::Happening;
+use crate::schedule::{Action, Fate, Move, Schedule};
+use crate::simulation::Agenda;
+use crate::tactics::{self, Kinds, Span, Strike, Tactic, pick};
+use crate::workload::{KEYS_MAX, Request};
+use crate::{Lab, MS};
+use faultline_engine::{Purpose, Stream};
+use faultline_lab_runtime::Role;
+use std::collections::BTreeMap;
+
+/// A move comes this long after the event that prompted it.
+const JUST_AFTER_NS: u64 = 1_000;
+/// How long an adversary is at work. One in sixteen is slower by this factor, for programs with long time-outs.
+const LENGTH: Span = Span(900.0, 4_000.0);
+const SLOWER: u64 = 3;
+/// A run that is not whole is read this long after its faults.
+const RECOVERY_NS: u64 = 700 * MS;
+/// The limits on a run's requests and crashes. Each restart compiles the program again.
+const REQUESTS_MAX: usize = 40;
+const CRASHES_MAX: usize = 7;
+/// The share of runs with many more requests, which fill batches and let nodes fall far behind, and their limit.
+const BUSY: f64 = 0.06;
+const BUSY_REQUESTS_MAX: usize = 200;
+
+pub(crate) struct Adversary<'l> {
+    lab: &'l Lab,
+    dice: Stream,
+    tactics: Vec<Tactic>,
+    from_ns: u64,
+    until_ns: u64,
+    /// The factor of all its durations.
+    scale: u64,
+    /// The times of its next request (`None`), and of the next moves of tactics.
+    turns: BTreeMap<Option<usize>, u64>,
+    is_over: bool,
+    gap: Span,
+    requests_left: usize,
+    keys: u32,
+    /// The chances that a request goes to the node that was last taken out, and that a reply is followed by a read elsewhere.
+    to_victim: f64,
+    follow_up: f64,
+    requests: Vec<Request>,
+    /// The crashes so far, each with its node and its end.
+    crashes: Vec<(u16, u64)>,
+    /// The node that a hunt or a swap has last chosen, the move that takes it out, and the one before it.
+    victim: Option<(u16, usize)>,
+    former_victim: Option<u16>,
+    rests_until_ns: u64,
+}
+
+impl<'l> Adversary<'l> {
+    /// Returns an adversary that continues a schedule from a time on.
+    pub fn new(
+        lab: &'l Lab,
+        kinds: &Kinds,
+        seed: u64,
+        (before, from_ns): (&Schedule, u64),
+        has_faults: bool,
+    ) -> Adversary<'l> {
+        let mut dice = Stream::new(seed, Purpose::Search, 0);
+        let tactics = if has_faults { tactics::draw(lab, kinds, &mut dice) } else { Vec::new() };
+        let scale = if dice.chance(0.0625) { SLOWER } else { 1 };
+        let begin_ns =
+            from_ns + scale * pick(&mut dice, &[Span(1.0, 50.0), Span(300.0, 800.0)]).draw(&mut dice);
+        let mut turns = BTreeMap::from([(None, begin_ns)]);
+        for (place, tactic) in tactics.iter().enumerate() {
+            match tactic {
+                Tactic::Divide { .. } | Tactic::Swap { .. } => turns.insert(
+                    Some(place),
+                    from_ns + pick(&mut dice, &[Span::INSTANT, Span(1.0, 1_000.0)]).draw(&mut dice),
+                ),
+                Tactic::Blind { every, .. } => {
+                    turns.insert(Some(place), from_ns + scale * every.draw(&mut dice))
+                }
+                _ => None,
+            };
+        }
+        let is_hunt = tactics.iter().any(|tactic| matches!(tactic, Tactic::Hunt { .. }));
+        let is_long = is_hunt
+            || tactics.iter().any(|tactic| matches!(tactic, Tactic::Swap { .. } | Tactic::Strand { .. }));
+        let is_busy = dice.chance(BUSY);
+        Adversary {
+            lab,
+            tactics,
+            from_ns,
+            until_ns: from_ns
+                + scale * if is_long { Span(2.0 * LENGTH.0, LENGTH.1) } else { LENGTH }.draw(&mut dice),
+            scale,
+            turns,
+            is_over: false,
+            gap: if is_busy {
+                Span(3.0, 40.0)
+            } else {
+                pick(&mut dice, &[Span(4.0, 100.0), Span(20.0, 300.0), Span(80.0, 400.0), Span(80.0, 400.0)])
+            },
+            requests_left: if is_busy { BUSY_REQUESTS_MAX } else { REQUESTS_MAX },
+            keys: 1 + dice.below(KEYS_MAX),
+            to_victim: if is_hunt { pick(&mut dice, &[0.0, 0.5, 1.0, 1.0]) } else { 0.0 },
+            follow_up: pick(&mut dice, &[0.0, 0.0, 0.5]),
+            requests: before.requests(),
+            crashes: Vec::new(),
+            victim: None,
+            former_victim: None,
+            rests_until_ns: 0,
+            dice,
+        }
+    }
+
+    pub fn next_turn_ns(&self) -> Option<u64> {
+        (!self.is_over).then(|| self.turns.values().copied().fold(self.until_ns, u64::min))
+    }
+
+    /// Makes the moves that depend only on the time.
+    pub fn take_turn(&mut self, now_ns: u64, agenda: &mut Agenda) {
+        let at_ns = now_ns + JUST_AFTER_NS;
+        let Some(turn) = self
+            .turns
+            .iter()
+            .find(|(_, due_ns)| **due_ns == now_ns && now_ns < self.until_ns)
+            .map(|(turn, _)| *turn)
+        else {
+            return self.finish(agenda);
+        };
+        self.turns.remove(&turn);
+        let (node, mut again) = (self.any_node(), None);
+        match turn.map(|place| self.tactics[place].clone()) {
+            None => {
+                let node = if self.dice.chance(self.to_victim) {
+                    self.absent_node(now_ns, agenda)
+                } else {
+                    Some(node)
+                };
+                let request = self.lab.workload.draw(&mut self.dice, self.keys, &self.requests);
+                node.into_iter().for_each(|node| self.request(at_ns, node, request, agenda));
+                again = Some(self.gap);
+            }
+            Some(Tactic::Divide { sides: [from, to] }) => {
+                _ = agenda.add(self.lasting(at_ns, u64::MAX, Action::Cut { from, to, both_ways: true }))
+            }
+            Some(Tactic::Blind { every, lasts, strike }) => {
+                let (lasts_ns, by_ms) =
+                    (self.draw(lasts), (Span(5.0, 20_000.0).draw(&mut self.dice) / MS) as i32);
+                match strike {
+                    Some(strike) => _ = self.strike(strike, node, (at_ns, lasts_ns), agenda),
+                    None => {
+                        _ = agenda.add(Move::new(
+                            at_ns,
+                            0,
+                            Action::Clock { node, by_ms: by_ms * pick(&mut self.dice, &[-1, 1]) },
+                        ))
+                    }
+                }
+                again = Some(every);
+            }
+            Some(Tactic::Swap { strike, .. }) => self.replace_victim(strike, node, (at_ns, 0), agenda),
+            Some(_) => {}
+        }
+        if let Some(again) = again {
+            let next_ns = now_ns + self.draw(again);
+            self.turns.insert(turn, next_ns);
+        }
+    }
+
+    /// Ends its work. A run that is not whole gets reads at all nodes, once they have had time to recover.
+    fn finish(&mut self, agenda: &mut Agenda) {
+        self.is_over = true;
+        let at_ns = self.until_ns + self.scale * RECOVERY_NS;
+        for node in (0..self.lab.nodes).filter(|_| !agenda.schedule.is_whole).collect::<Vec<_>>() {
+            for body in self.lab.workload.reads(&self.requests) {
+                agenda.add(Move::new(at_ns, 0, Action::Request { node, body }));
+            }
+        }
+    }
+
+    /// Reacts to what a node has just done. It has `unsynced` writes that are not durable.
+    pub fn watch(
+        &mut self,
+        now_ns: u64,
+        (node, unsynced): (u16, usize),
+        happening: &Happening,
+        agenda: &mut Agenda,
+    ) {
+        let (at_ns, clients) = (now_ns + JUST_AFTER_NS, self.lab.nodes);
+        let is_unsynced = unsynced > 0;
+        if now_ns < self.from_ns || at_ns >= self.until_ns {
+            return;
+        }
+        let sent = match happening {
+            Happening::Received(packet)
+                if node == clients && matches!(packet.envelope.role, Role::Reply(_)) =>
+            {
+                if &*packet.envelope.kind != "error" && self.dice.chance(self.follow_up) {
+                    let (reads, node) = (self.lab.workload.reads(&self.requests), self.any_node());
+                    let read = pick(&mut self.dice, &reads);
+                    self.request(at_ns, node, read, agenda);
+                }
+                return;
+            }
+            Happening::Sent { to: Ok(to), packet, .. } if node != clients => {
+                Some((*to, &*packet.envelope.kind))
+            }
+            Happening::Waits { is_sync: true, .. } => None,
+            _ => return,
+        };
+        for place in 0..self.tactics.len() {
+            match (&self.tactics[place], sent) {
+                (&Tactic::CrashAfterSend { ref aim, down, with_all, if_unsynced }, Some((to, kind)))
+                    if (is_unsynced || !if_unsynced) && aim.hits((node, to), kind, &mut self.dice) =>
+                {
+                    for victim in (0..clients).filter(|other| with_all || *other == node) {
+                        let down_ns = self.draw(down);
+                        if self.strike(Strike::Crash, victim, (at_ns, down_ns), agenda).is_some()
+                            && victim == node
+                        {
+                            self.swap(now_ns, (node, to), at_ns, agenda);
+                        }
+                    }
+                }
+                (&Tactic::CrashBeforeSync { node: own, chance, down }, None)
+                    if own.is_none_or(|own| own == node) && self.dice.chance(chance) =>
+                {
+                    let down_ns = self.draw(down);
+                    self.strike(Strike::Crash, node, (at_ns, down_ns), agenda);
+                }
+                (&Tactic::Hunt { ref aim, wait, rest, strike }, Some((to, kind)))
+                    if to != clients
+                        && now_ns >= self.rests_until_ns
+                        && self.victim.is_none_or(|(victim, _)| victim != node)
+                        && aim.hits((node, to), kind, &mut self.dice) =>
+                {
+                    let times = (now_ns + self.draw(wait), self.draw(rest));
+                    self.replace_victim(strike, node, times, agenda);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Decides what becomes of a message that is about to arrive, and by how much it is late.
+    pub fn fate(
+        &mut self,
+        at_ns: u64,
+        link: (u16, u16),
+        kind: &str,
+        agenda: &mut Agenda,
+    ) -> Option<(Fate, u64)> {
+        if at_ns <= self.from_ns || at_ns >= self.until_ns {
+            return None;
+        }
+        let stranding = self.tactics.iter().find_map(|tactic| match tactic {
+            Tactic::Strand { aim, strike }
+                if at_ns >= self.rests_until_ns && aim.hits(link, kind, &mut self.dice) =>
+            {
+                Some(*strike)
+            }
+            _ => None,
+        });
+        if let Some(strike) = stranding {
+            let for_ns = self.draw(Span(500.0, 1_800.0)).min(self.until_ns - at_ns);
+            self.strike(strike, link.1, (at_ns + JUST_AFTER_NS, for_ns), agenda)?;
+            self.rests_until_ns = at_ns + for_ns + self.draw(Span(50.0, 500.0));
+            return Some((Fate::Held, for_ns + self.draw(Span(0.01, 20.0))));
+        }
+        let (fate, delay) = self.tactics.iter().find_map(|tactic| match tactic {
+            Tactic::Meddle { aim, fate, delay } if aim.hits(link, kind, &mut self.dice) => {
+                Some((*fate, *delay))
+            }
+            _ => None,
+        })?;
+        let delay_ns = if fate == Fate::Lost { 0 } else { self.draw(delay) };
+        if fate != Fate::Lost {
+            self.swap(at_ns, (link.1, link.0), at_ns + delay_ns, agenda);
+        }
+        Some((fate, delay_ns))
+    }
+
+    /// Follows up on the damage that a node takes at `at_ns`, by taking its peer out in place of the absent node.
+    fn swap(&mut self, now_ns: u64, (damaged, peer): (u16, u16), at_ns: u64, agenda: &mut Agenda) {
+        let Some(&Tactic::Swap { wait, strike }) =
+            self.tactics.iter().find(|tactic| matches!(tactic, Tactic::Swap { .. }))
+        else {
+            return;
+        };
+        let are_present = self.victim.is_some_and(|(absent, _)| absent != damaged && absent != peer);
+        if are_present
+            && peer != damaged
+            && peer != self.lab.nodes
+            && now_ns >= self.rests_until_ns
+            && self.dice.chance(0.5)
+        {
+            let times = (at_ns + self.draw(wait), self.draw(Span(400.0, 900.0)));
+            self.replace_victim(strike, peer, times, agenda);
+        }
+    }
+
+    /// Takes a node out at a time, lets the one before come back then, and chooses no other for `rest_ns`.
+    fn replace_victim(
+        &mut self,
+        strike: Strike,
+        node: u16,
+        (at_ns, rest_ns): (u64, u64),
+        agenda: &mut Agenda,
+    ) {
+        let Some(new) = self.strike(strike, node, (at_ns, u64::MAX), agenda) else { return };
+        self.rests_until_ns = at_ns + rest_ns;
+        if let Some((former, old)) = self.victim.replace((node, new)) {
+            agenda.end(old, at_ns);
+            self.former_victim = Some(former);
+        }
+    }
+
+    fn draw(&mut self, span: Span) -> u64 {
+        self.scale * span.draw(&mut self.dice)
+    }
+
+    fn any_node(&mut self) -> u16 {
+        self.dice.below(self.lab.nodes.into()) as u16
+    }
+
+    /// Returns the node that a hunt keeps out now.
+    fn absent_node(&self, now_ns: u64, agenda: &Agenda) -> Option<u16> {
+        let (victim, place) = self.victim?;
+        if agenda.schedule.moves[place].at_ns <= now_ns { Some(victim) } else { self.former_victim }
+    }
+
+    fn request(&mut self, at_ns: u64, node: u16, body: Request, agenda: &mut Agenda) {
+        if self.requests_left > 0 {
+            self.requests_left -= 1;
+            self.requests.push(body);
+            agenda.add(Move::new(at_ns, 0, Action::Request { node, body }));
+        }
+    }
+
+    /// Returns a fault that ends with the adversary's work at the latest.
+    fn lasting(&self, at_ns: u64, for_ns: u64, action: Action) -> Move {
+        Move::new(at_ns, for_ns.min(self.until_ns.saturating_sub(at_ns)).max(1), action)
+    }
+
+    /// Takes a node out, and returns the move's place. `None` if that is too late, or one crash too many.
+    fn strike(
+        &mut self,
+        strike: Strike,
+        node: u16,
+        (at_ns, for_ns): (u64, u64),
+        agenda: &mut Agenda,
+    ) -> Option<usize> {
+        // In a larger cluster, a minority of the others may be cut off with it.
+        let mut own = vec![node];
+        for _ in 0..self.dice.below(u32::from(self.lab.nodes.saturating_sub(1) / 2).max(1)) {
+            own.push(self.any_node());
+        }
+        let (own, others): (Vec<u16>, Vec<u16>) = (0..self.lab.nodes).partition(|other| own.contains(other));
+        let is_down = self
+            .crashes
+            .iter()
+            .any(|(down, until_ns)| *down == node && at_ns <= *until_ns && for_ns < u64::MAX);
+        let action = match strike {
+            _ if at_ns >= self.until_ns => return None,
+            Strike::Crash if is_down || self.crashes.len() == CRASHES_MAX => return None,
+            Strike::Crash => {
+                self.crashes.push((node, at_ns.checked_add(for_ns).unwrap_or(0)));
+                let some = self.dice.below(101) as u8;
+                Action::Crash { node, keeps_percent: pick(&mut self.dice, &[0, 0, 0, 100, some]) }
+            }
+            Strike::Pause => Action::Pause { node },
+            _ if others.is_empty() => return None,
+            Strike::Isolate | Strike::Mute => {
+                Action::Cut { from: own, to: others, both_ways: strike == Strike::Isolate }
+            }
+            Strike::Deafen => Action::Cut { from: others, to: own, both_ways: false },
+        };
+        Some(agenda.add(self.lasting(at_ns, for_ns, action)))
+    }
+}

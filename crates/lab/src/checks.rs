@@ -1,0 +1,247 @@
+//! Whether a history keeps its workload's promise.
+
+use crate::history::{Call, NO_SUCH_KEY, Outcome};
+use crate::workload::{Request, Workload};
+use faultline_check::calls::{self, Function};
+use faultline_check::linearizability::search::Limits;
+use faultline_check::linearizability::{self, HistoryVerdict, Object};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+const LIMITS: Limits = Limits { steps: 2_000_000, bytes: 128 << 20 };
+
+/// A broken promise. Calls are given by their places in the history.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Violation {
+    /// One of the last requests got no answer.
+    NoProgress(usize),
+    /// A reply lacks a field, or has it with the wrong type.
+    Malformed(usize, &'static str),
+    SameId([usize; 2]),
+    /// One of the last reads lacks an acknowledged message.
+    Lost {
+        broadcast: usize,
+        read: usize,
+    },
+    Invented {
+        read: usize,
+        message: Value,
+    },
+    /// A read has a message whose broadcast was refused.
+    NotRefused {
+        broadcast: usize,
+        read: usize,
+    },
+    Disagree([usize; 2]),
+    WrongTotal {
+        read: usize,
+        acknowledged: i64,
+        unknown: Vec<i64>,
+    },
+    /// `needs_refusals` says that only an error 22 shows it.
+    NotLinearizable {
+        key: u32,
+        needs_refusals: bool,
+    },
+}
+
+/// The checker has reached its limit.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Undecided;
+
+/// Returns the first violation of a history, which need not be complete.
+pub(crate) fn check(workload: Workload, calls: &[Call]) -> Result<Option<Violation>, Undecided> {
+    let unsafe_reply = match workload {
+        Workload::UniqueIds => Ok(unique_ids(calls)),
+        Workload::Broadcast => Ok(broadcast(calls)),
+        Workload::PnCounter => Ok(counter(calls)),
+        Workload::Register | Workload::LinKv => key_value(calls),
+    };
+    match (unsafe_reply, calls.iter().position(|call| call.is_last && !call.is_answered())) {
+        (Ok(None) | Err(_), Some(call)) => Ok(Some(Violation::NoProgress(call))),
+        (found, _) => found,
+    }
+}
+
+fn done(calls: &[Call]) -> impl Iterator<Item = (usize, &Call)> + Clone {
+    calls.iter().enumerate().filter(|(_, call)| call.outcome() == Outcome::Done)
+}
+
+fn reads(calls: &[Call]) -> impl Iterator<Item = (usize, &Call)> + Clone {
+    done(calls).filter(|(_, call)| matches!(call.request, Request::Read { .. }))
+}
+
+fn unique_ids(calls: &[Call]) -> Option<Violation> {
+    let mut owners = BTreeMap::new();
+    done(calls).find_map(|(place, call)| {
+        let mut id = call.field("id").clone();
+        id.sort_all_objects();
+        match id {
+            Value::Null => Some(Violation::Malformed(place, "id")),
+            id => Some(Violation::SameId([owners.insert(id.to_string(), place)?, place])),
+        }
+    })
+}
+
+fn broadcast(calls: &[Call]) -> Option<Violation> {
+    let sent = |(place, call): (usize, &Call)| {
+        if let Request::Broadcast { message } = call.request { Some((message, place)) } else { None }
+    };
+    let broadcasts = BTreeMap::from_iter(calls.iter().enumerate().filter_map(sent));
+    reads(calls).find_map(|(read, call)| {
+        let Some(messages) = call.field("messages").as_array() else {
+            return Some(Violation::Malformed(read, "messages"));
+        };
+        let ended = call.reply.as_ref()?.at;
+        let wrong = messages.iter().find_map(|message| {
+            let known = message.as_i64().and_then(|message| broadcasts.get(&message).copied());
+            match known.filter(|broadcast| calls[*broadcast].sent < ended) {
+                None => Some(Violation::Invented { read, message: message.clone() }),
+                Some(broadcast) => (calls[broadcast].outcome() == Outcome::NoEffect)
+                    .then_some(Violation::NotRefused { broadcast, read }),
+            }
+        });
+        let has = BTreeSet::from_iter(messages.iter().filter_map(Value::as_i64));
+        let is_lost = |(message, broadcast): &(&i64, &usize)| {
+            call.is_last
+                && !calls[**broadcast].is_last
+                && calls[**broadcast].outcome() == Outcome::Done
+                && !has.contains(message)
+        };
+        wrong.or_else(|| {
+            broadcasts
+                .iter()
+                .find(is_lost)
+                .map(|(_, broadcast)| Violation::Lost { broadcast: *broadcast, read })
+        })
+    })
+}
+
+fn counter(calls: &[Call]) -> Option<Violation> {
+    if let Some((read, _)) = reads(calls).find(|(_, call)| !call.field("value").is_number()) {
+        return Some(Violation::Malformed(read, "value"));
+    }
+    let mut last =
+        reads(calls).filter(|(_, call)| call.is_last).map(|(read, call)| (read, call.field("value")));
+    let (read, value) = last.next()?;
+    if let Some((other, _)) = last.find(|(_, other)| *other != value) {
+        return Some(Violation::Disagree([read, other]));
+    }
+    let deltas = |outcome: Outcome| {
+        let own = calls.iter().filter(move |call| !call.is_last && call.outcome() == outcome);
+        own.filter_map(|call| if let Request::Add { delta } = call.request { Some(delta) } else { None })
+    };
+    let (acknowledged, unknown) =
+        (deltas(Outcome::Done).sum::<i64>(), Vec::from_iter(deltas(Outcome::Unknown)));
+    let mut totals = vec![acknowledged];
+    for delta in &unknown {
+        totals.extend(Vec::from_iter(totals.iter().map(|total| total + delta)));
+        totals.sort();
+        totals.dedup();
+    }
+    let is_possible = value.as_i64().is_some_and(|value| totals.contains(&value));
+    (!is_possible).then_some(Violation::WrongTotal { read, acknowledged, unknown })
+}
+
+fn key_value(calls: &[Call]) -> Result<Option<Violation>, Undecided> {
+    if let Some((read, _)) = reads(calls).find(|(_, call)| !call.field("value").is_number()) {
+        return Ok(Some(Violation::Malformed(read, "value")));
+    }
+    let mut result = Ok(None);
+    for key in BTreeSet::from_iter(calls.iter().filter_map(|call| call.request.key())) {
+        match linearizable(calls, key, |_| true) {
+            HistoryVerdict::Ok => {}
+            HistoryVerdict::Unknown => {
+                result = result.and_then(|found: Option<Violation>| found.map(Some).ok_or(Undecided))
+            }
+            HistoryVerdict::Violated
+                if linearizable(calls, key, |call| !is_refusal(&calls[call])) == HistoryVerdict::Violated =>
+            {
+                return Ok(Some(Violation::NotLinearizable { key, needs_refusals: false }));
+            }
+            HistoryVerdict::Violated => {
+                result = Ok(Some(Violation::NotLinearizable { key, needs_refusals: true }))
+            }
+        }
+    }
+    result
+}
+
+fn is_refusal(call: &Call) -> bool {
+    matches!(call.outcome(), Outcome::Answered(code) if code != NO_SUCH_KEY)
+}
+
+/// Checks the calls of one key. A call whose reply is not `believed` counts as if it had got none.
+fn linearizable(calls: &[Call], key: u32, is_believed: impl Fn(usize) -> bool) -> HistoryVerdict {
+    let number = calls::Value::Number;
+    let convert = |(place, call): (usize, &Call)| {
+        let (function, value) = match (call.request, call.outcome()) {
+            (_, Outcome::Answered(NO_SUCH_KEY)) => (Function::Read, calls::Value::Nil),
+            (Request::Write { value, .. }, _) => (Function::Write, number(value)),
+            (Request::Cas { from, to, .. }, _) => {
+                (Function::CompareAndSet, calls::Value::Many([number(from), number(to)].into()))
+            }
+            _ => {
+                let value = call.field("value");
+                (
+                    Function::Read,
+                    value.as_i64().map_or_else(|| calls::Value::Word(value.to_string().into()), number),
+                )
+            }
+        };
+        let outcome = match (call.outcome(), is_believed(place)) {
+            (Outcome::Done | Outcome::Answered(NO_SUCH_KEY), true) => calls::Outcome::Ok,
+            (Outcome::Answered(_), true) => calls::Outcome::Refused,
+            (Outcome::Done | Outcome::Unknown, _) if function != Function::Read => calls::Outcome::Unknown,
+            _ => return None,
+        };
+        let returned =
+            call.reply.as_ref().filter(|_| outcome != calls::Outcome::Unknown).map(|reply| reply.at.order);
+        Some(calls::Call {
+            client: place as i64,
+            key: None,
+            function,
+            value,
+            outcome,
+            invoked: call.sent.order,
+            returned,
+            line: place + 1,
+        })
+    };
+    let own = Vec::from_iter(
+        calls.iter().enumerate().filter(|(_, call)| call.request.key() == Some(key)).filter_map(convert),
+    );
+    linearizability::check(&own, Object::CasRegister, LIMITS)
+        .map_or(HistoryVerdict::Unknown, |checked| linearizability::verdict(&checked))
+}
+
+impl Violation {
+    /// Returns the calls whose replies show the violation, in the order in which they were sent.
+    pub fn witnesses(&self, calls: &[Call]) -> Vec<usize> {
+        match *self {
+            Violation::NoProgress(call) | Violation::Malformed(call, _) => vec![call],
+            Violation::Invented { read, .. } | Violation::WrongTotal { read, .. } => vec![read],
+            Violation::SameId(both) | Violation::Disagree(both) => both.to_vec(),
+            Violation::Lost { broadcast, read } | Violation::NotRefused { broadcast, read } => {
+                vec![broadcast, read]
+            }
+            // Each reply that stays is needed: without it, some order would explain the others.
+            Violation::NotLinearizable { key, needs_refusals } => {
+                let is_candidate = |call: &Call| {
+                    call.request.key() == Some(key)
+                        && call.is_answered()
+                        && (needs_refusals || !is_refusal(call))
+                };
+                let mut needed = Vec::from_iter((0..calls.len()).filter(|call| is_candidate(&calls[*call])));
+                for spared in needed.clone().into_iter().rev() {
+                    if linearizable(calls, key, |call| call != spared && needed.contains(&call))
+                        == HistoryVerdict::Violated
+                    {
+                        needed.retain(|call| *call != spared);
+                    }
+                }
+                needed
+            }
+        }
+    }
+}

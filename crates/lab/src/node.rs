@@ -1,0 +1,278 @@
+//! A node's program, and the clients, as processes of the engine.
+
+use crate::{Lab, MS, node_name};
+use faultline_engine::process::LOCAL_EPOCH_NS;
+use faultline_engine::random::{mix, name_hash};
+use faultline_engine::{
+    Context, DiskImage, DiskSpeed, Distribution, Message, NetworkSpec, NodeId, NodeSpec, Output, Process,
+    Purpose, SimDuration, SimTime, Stream, Transport, World,
+};
+use faultline_lab_runtime::{Clocks, Disk, Effect, Envelope, Input, Interpreter, ProgramError, Role, Setup};
+use std::rc::Rc;
+
+/// What `Date.now()` gives when a run begins.
+const EPOCH_MS: i64 = 1_700_000_000_000;
+/// Each link and each disk gets one constant time from these ranges. So a link keeps its order, and a fault moves no
+/// other event.
+const LINK_MS: (f64, f64) = (1.0, 5.0);
+const SYNC_MS: (f64, f64) = (1.0, 3.0);
+/// No run lasts as long as this timer.
+const TIMER_MS_MAX: f64 = 1e9;
+
+/// Identifies a message by its sender, that one's start, and its number among those that the start has sent.
+pub(crate) type PacketId = (u16, u32, u64);
+
+#[derive(Clone, Debug)]
+pub(crate) struct Packet {
+    pub id: PacketId,
+    pub envelope: Envelope,
+    /// Whether a fault has already acted on it.
+    pub is_late: bool,
+}
+
+impl Message for Packet {
+    fn transport(&self) -> Transport {
+        Transport::Datagram
+    }
+
+    fn class(&self) -> u8 {
+        0
+    }
+
+    fn bytes(&self) -> u32 {
+        self.envelope.body.len() as u32
+    }
+}
+
+/// What a process tells the simulation.
+#[derive(Clone, Debug)]
+pub(crate) enum Happening {
+    Started,
+    Received(Packet),
+    /// The timer or the sync with this id has ended.
+    Woke(i32),
+    /// `to` is `Err` with a name that no node has, and the message then goes nowhere.
+    Sent {
+        to: Result<u16, String>,
+        packet: Packet,
+        line: Option<u32>,
+    },
+    Waits {
+        id: i32,
+        is_sync: bool,
+    },
+    Wrote {
+        bytes: usize,
+    },
+    Logged(String),
+    /// The program has taken this many more steps.
+    Worked(u64),
+    Failed(ProgramError),
+}
+
+impl Output for Happening {
+    fn word(&self) -> u64 {
+        match self {
+            Happening::Sent { packet, .. } => name_hash(&packet.envelope.body),
+            _ => 0,
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Image(pub Disk);
+
+impl DiskImage for Image {
+    type Record = (Rc<str>, Option<Rc<str>>);
+
+    fn apply(&mut self, (key, value): Self::Record) {
+        match value {
+            Some(value) => self.0.insert(key, value),
+            None => self.0.remove(&key),
+        };
+    }
+}
+
+/// What all processes of a run share.
+struct Cluster {
+    source: String,
+    names: Vec<String>,
+    seed: u64,
+    has_lines: bool,
+}
+
+/// A node, or the one process that stands for all clients. The engine clones it only before it has started.
+#[derive(Clone)]
+pub(crate) struct Node {
+    cluster: Rc<Cluster>,
+    interpreter: Option<Rc<Interpreter>>,
+    started: SimTime,
+    sent: u64,
+}
+
+/// Returns a cluster whose last process is the clients.
+pub(crate) fn world(lab: &Lab, seed: u64, has_lines: bool) -> World<Node> {
+    let (count, mut dice) = (usize::from(lab.nodes) + 1, Stream::new(seed, Purpose::Delay, 0));
+    let mut constant =
+        |(least, most): (f64, f64)| Distribution::constant_ms(least + (most - least) * dice.unit());
+    let network = NetworkSpec {
+        zones: count,
+        regions: vec![0; count],
+        delays: (0..count * count).map(|_| constant(LINK_MS)).collect(),
+        local_delay: Distribution::constant_ms(0.0),
+        class_delays: vec![None],
+        class_zone_extras: vec![None],
+        loss: 0.0,
+        bandwidth: None,
+        stream_timeout: SimDuration::ZERO,
+    };
+    let names = (0..lab.nodes).map(node_name).collect();
+    let cluster = Rc::new(Cluster { source: lab.source.clone(), names, seed, has_lines });
+    let process = |node: u16| {
+        let spec = NodeSpec {
+            name: node_name(node),
+            zone: node as u8,
+            cores: 1,
+            queue_limit: u32::MAX,
+            disk: DiskSpeed { sync: constant(SYNC_MS), ..DiskSpeed::default() },
+            clock_offset_ns: 0,
+            start_time: SimDuration::ZERO,
+        };
+        (spec, Node { cluster: cluster.clone(), interpreter: None, started: SimTime::ZERO, sent: 0 })
+    };
+    World::new(seed, network, (0..=lab.nodes).map(process).collect())
+}
+
+impl Node {
+    fn clients(&self) -> u16 {
+        self.cluster.names.len() as u16
+    }
+
+    fn clocks(&self, now: SimTime, wall_error_ns: i64) -> Clocks {
+        let wall_ms = EPOCH_MS + (now.0 as i64 + wall_error_ns).div_euclid(MS as i64);
+        Clocks { uptime_ns: now.since(self.started).0, wall_ms: wall_ms as f64 }
+    }
+
+    /// Returns the values of `node.show`, as JSON. The run must not go on afterwards.
+    pub fn shown(&self, now: SimTime, wall_error_ns: i64) -> Option<String> {
+        self.interpreter.as_ref()?.shown(self.clocks(now, wall_error_ns))
+    }
+
+    fn run(&mut self, input: Input, ctx: &mut Context<Node>) {
+        let Some(interpreter) = self.interpreter.clone() else { return };
+        let (now, steps, mut effects) = (ctx.monotonic(), interpreter.steps(), Vec::new());
+        let wall_error_ns = ctx.local_time() as i64 - LOCAL_EPOCH_NS - now.0 as i64;
+        let result = interpreter.run(input, self.clocks(now, wall_error_ns), &mut effects);
+        effects.into_iter().for_each(|effect| self.carry_out(effect, ctx));
+        if interpreter.steps() > steps {
+            ctx.output(Happening::Worked(interpreter.steps() - steps));
+        }
+        if let Err(error) = result {
+            ctx.output(Happening::Failed(error));
+        }
+    }
+
+    fn carry_out(&mut self, effect: Effect, ctx: &mut Context<Node>) {
+        match effect {
+            Effect::Send { dest, envelope, line } => {
+                let node = self.cluster.names.iter().position(|name| *name == dest).map(|node| node as u16);
+                // Only a reply can go to a client.
+                let to =
+                    node.or(matches!(envelope.role, Role::Reply(_)).then_some(self.clients())).ok_or(dest);
+                self.sent += 1;
+                self.send(
+                    to,
+                    Packet { id: (ctx.id().0, ctx.incarnation(), self.sent), envelope, is_late: false },
+                    line,
+                    ctx,
+                );
+            }
+            Effect::Timer { id, ms } => {
+                ctx.set_timer(
+                    SimDuration::from_ms_f64(if ms > 0.0 { ms.min(TIMER_MS_MAX) } else { 0.0 }),
+                    id,
+                );
+                ctx.output(Happening::Waits { id, is_sync: false });
+            }
+            Effect::Write { key, value } => {
+                ctx.output(Happening::Wrote {
+                    bytes: key.len() + value.as_ref().map_or(0, |value| value.len()),
+                });
+                ctx.disk_append((key, value));
+            }
+            Effect::Sync { id } => {
+                ctx.disk_sync(id);
+                ctx.output(Happening::Waits { id, is_sync: true });
+            }
+            Effect::Log(text) => ctx.output(Happening::Logged(text)),
+        }
+    }
+
+    fn send(&self, to: Result<u16, String>, packet: Packet, line: Option<u32>, ctx: &mut Context<Node>) {
+        if let Ok(to) = to {
+            ctx.send(NodeId(to), packet.clone());
+        }
+        ctx.output(Happening::Sent { to, packet, line });
+    }
+}
+
+impl Process for Node {
+    type Message = Packet;
+    type Timer = i32;
+    type Token = i32;
+    type Disk = Image;
+    type Output = Happening;
+    /// Tells the clients to send a request to a node.
+    type Control = (u16, Packet);
+
+    fn on_start(&mut self, disk: &Image, ctx: &mut Context<Node>) {
+        let (own, cluster) = (ctx.id().index(), self.cluster.clone());
+        let Some(id) = cluster.names.get(own) else { return };
+        let count = cluster.names.len();
+        let is_neighbour = |other: &usize| *other != own && [1, count - 1].contains(&other.abs_diff(own));
+        let setup = Setup {
+            id: id.clone(),
+            ids: cluster.names.clone(),
+            neighbours: (0..count).filter(is_neighbour).map(|other| cluster.names[other].clone()).collect(),
+            restarts: ctx.incarnation(),
+            seed: mix(cluster.seed ^ mix((own as u64) << 32 | u64::from(ctx.incarnation()))),
+            disk: disk.0.clone(),
+            has_lines: cluster.has_lines,
+        };
+        self.started = ctx.monotonic();
+        ctx.output(Happening::Started);
+        match Interpreter::new(setup) {
+            Ok(interpreter) => self.interpreter = Some(Rc::new(interpreter)),
+            Err(error) => ctx.output(Happening::Failed(error)),
+        }
+        self.run(Input::Start(&cluster.source), ctx);
+    }
+
+    fn on_message(&mut self, from: NodeId, packet: Packet, ctx: &mut Context<Node>) {
+        ctx.output(Happening::Received(packet.clone()));
+        let src =
+            self.cluster.names.get(from.index()).cloned().unwrap_or_else(|| format!("c{}", packet.id.2));
+        self.run(Input::Message { src: &src, envelope: &packet.envelope }, ctx);
+    }
+
+    fn on_timer(&mut self, id: i32, ctx: &mut Context<Node>) {
+        ctx.output(Happening::Woke(id));
+        self.run(Input::Wake(id), ctx);
+    }
+
+    fn on_done(&mut self, id: i32, ctx: &mut Context<Node>) {
+        self.on_timer(id, ctx);
+    }
+
+    fn on_control(&mut self, (to, packet): (u16, Packet), ctx: &mut Context<Node>) {
+        self.send(Ok(to), packet, None, ctx);
+    }
+
+    fn on_shed(&mut self, _: NodeId, _: Packet, _: &mut Context<Node>) {}
+
+    fn on_broken(&mut self, _: NodeId, _: &mut Context<Node>) {}
+
+    fn service_time(&self, _: NodeId, _: &Packet, _: SimDuration, _: &mut Stream) -> SimDuration {
+        SimDuration::ZERO
+    }
+}

@@ -1,0 +1,73 @@
+//! Makes a schedule that breaks a program smaller: fewer requests and faults, and shorter ones.
+
+use crate::schedule::{Action, Schedule};
+use crate::simulation::{Problem, Simulation};
+use crate::{Lab, MS};
+
+/// The [cost](Simulation::cost) of all runs that shrinking may use. Each start of the nodes counts too.
+const BUDGET: u64 = 600_000;
+const START_COST: u64 = 200;
+
+struct Shrinker<'l> {
+    lab: &'l Lab,
+    best: Schedule,
+    problem: Problem,
+    spent: u64,
+}
+
+/// Returns the smallest schedule found that fails in the same way.
+pub(crate) fn shrink(lab: &Lab, schedule: Schedule) -> Schedule {
+    let run = Simulation::run(lab, &schedule, None, false);
+    let (Some(problem), ended_ns) = (run.problem.clone(), run.world.now().0) else { return schedule };
+    let mut shrinker = Shrinker { lab, best: schedule, problem, spent: run.cost() };
+    shrinker.attempt(|schedule| schedule.moves.retain(|one| one.at_ns <= ended_ns));
+    shrinker.attempt(|schedule| schedule.is_whole = false);
+    shrinker.attempt(|schedule| schedule.moves.retain(|one| matches!(one.action, Action::Request { .. })));
+    shrinker.attempt(|schedule| schedule.moves.retain(|one| !matches!(one.action, Action::Message { .. })));
+    loop {
+        let before = shrinker.best.clone();
+        shrinker.remove_moves();
+        shrinker.shorten_moves();
+        if shrinker.best.moves.len() == before.moves.len() {
+            return shrinker.best;
+        }
+    }
+}
+
+impl Shrinker<'_> {
+    /// Keeps a change if the program still fails in the same way.
+    fn attempt(&mut self, change: impl FnOnce(&mut Schedule)) -> bool {
+        let mut changed = self.best.clone();
+        change(&mut changed);
+        if self.spent > BUDGET || changed == self.best {
+            return false;
+        }
+        let run = Simulation::run(self.lab, &changed, None, false);
+        self.spent += run.cost() + START_COST;
+        let Some(problem) = run.problem.filter(|problem| self.problem.is_like(problem)) else { return false };
+        (self.best, self.problem) = (changed, problem);
+        true
+    }
+
+    /// Removes ever smaller stretches of moves, the latest first.
+    fn remove_moves(&mut self) {
+        let mut length = self.best.moves.len();
+        while length > 0 {
+            let mut end = self.best.moves.len();
+            while end > 0 {
+                let begin = end.saturating_sub(length);
+                self.attempt(|schedule| drop(schedule.moves.drain(begin..end)));
+                end = begin;
+            }
+            length = if length == 1 { 0 } else { length.div_ceil(2) };
+        }
+    }
+
+    fn shorten_moves(&mut self) {
+        for place in 0..self.best.moves.len() {
+            while self.best.moves[place].for_ns > 2 * MS
+                && self.attempt(|schedule| schedule.moves[place].for_ns /= 2)
+            {}
+        }
+    }
+}

@@ -1,0 +1,427 @@
+//! One run: it follows a schedule, which an adversary may extend on the way, and judges the clients' history.
+//!
+//! The run of a finished schedule is the same as the one in which the adversary made it.
+
+use crate::adversary::Adversary;
+use crate::checks::{self, Undecided, Violation};
+use crate::history::{Call, Moment, PATIENCE_NS, Reply};
+use crate::journal::Journal;
+use crate::node::{self, Happening, Node, Packet};
+use crate::novelty::Novelty;
+use crate::schedule::{Action, Fate, Move, Schedule};
+use crate::workload::Request;
+use crate::{Lab, MS};
+use faultline_engine::fault::GROUP_NONE;
+use faultline_engine::world::InFlight;
+use faultline_engine::{FaultId, FaultKind, NodeId, NodeSet, SimTime, World};
+use faultline_lab_runtime::{Envelope, ProgramError, Role};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// The time without faults and requests before the last requests.
+const QUIET_NS: u64 = 10_000 * MS;
+/// How long a run that is not whole waits for replies after its last move.
+const TAIL_NS: u64 = 150 * MS;
+
+/// A limit on a whole run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RunLimit {
+    /// Messages, timers, writes, syncs and notes.
+    Effects,
+    /// Messages on their way at one time.
+    InFlight,
+    /// The bytes of messages, writes and notes.
+    Bytes,
+    Steps,
+}
+
+impl RunLimit {
+    pub fn most(self, nodes: u16) -> u64 {
+        match self {
+            RunLimit::Effects => 200_000 + 20_000 * u64::from(nodes),
+            RunLimit::InFlight => 20_000,
+            RunLimit::Bytes => 256 << 20,
+            RunLimit::Steps => 200_000_000,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Problem {
+    /// `handling` is the type of the message that the node was handling, if any.
+    Program {
+        node: u16,
+        error: ProgramError,
+        handling: Option<Rc<str>>,
+        is_starting: bool,
+    },
+    Limit(RunLimit),
+    Promise(Violation),
+}
+
+impl Problem {
+    /// Whether two runs fail in the same way.
+    pub fn is_like(&self, other: &Problem) -> bool {
+        use std::mem::discriminant;
+        match (self, other) {
+            (Problem::Program { error, .. }, Problem::Program { error: other, .. }) => {
+                discriminant(error) == discriminant(other)
+            }
+            (Problem::Limit(_), Problem::Limit(_)) => true,
+            (Problem::Promise(one), Problem::Promise(two)) => {
+                discriminant(one) == discriminant(two) && (self.is_weak() || !other.is_weak())
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether other checkers accept the history, because they ignore failed compare-and-sets.
+    pub fn is_weak(&self) -> bool {
+        matches!(self, Problem::Promise(Violation::NotLinearizable { needs_refusals: true, .. }))
+    }
+}
+
+/// A schedule, and those of its moves that are still to begin or to end.
+pub(crate) struct Agenda {
+    pub schedule: Schedule,
+    /// The time, whether the move begins, and its place. At one instant, faults end before others begin.
+    due: BTreeSet<(u64, bool, usize)>,
+    /// The moves on messages, by their time, sender, receiver and `nth`.
+    on_messages: BTreeMap<(u64, u16, u16, u32), usize>,
+}
+
+impl Agenda {
+    /// Adds a move that is not in the past, and returns its place.
+    pub fn add(&mut self, one: Move) -> usize {
+        let place = self.schedule.moves.len();
+        match one.action {
+            Action::Message { from, to, nth, .. } => {
+                self.on_messages.extend([((one.at_ns, from, to, nth), place)]);
+            }
+            Action::Request { .. } | Action::Clock { .. } => self.due.extend([(one.at_ns, true, place)]),
+            _ => self.due.extend([(one.at_ns, true, place), (one.at_ns + one.for_ns.max(1), false, place)]),
+        }
+        self.schedule.moves.push(one);
+        place
+    }
+
+    /// Makes a fault end at a later time than it began, unless it ends sooner.
+    pub fn end(&mut self, place: usize, at_ns: u64) {
+        let one = &mut self.schedule.moves[place];
+        if one.at_ns < at_ns && at_ns < one.at_ns + one.for_ns {
+            self.due.remove(&(one.at_ns + one.for_ns, false, place));
+            self.due.insert((at_ns, false, place));
+            one.for_ns = at_ns - one.at_ns;
+        }
+    }
+}
+
+pub(crate) struct Simulation<'l> {
+    lab: &'l Lab,
+    pub world: World<Node>,
+    pub agenda: Agenda,
+    adversary: Option<Adversary<'l>>,
+    faults: BTreeMap<usize, FaultId>,
+    /// The time of each link's latest arrival, and how many came before it at that time.
+    arrivals: BTreeMap<(u16, u16), (u64, u32)>,
+    pub calls: Vec<Call>,
+    moments: u64,
+    /// How many messages of each type went between nodes, and whether they were replies.
+    pub kinds: BTreeMap<Rc<str>, (u64, bool)>,
+    pub novelty: Novelty,
+    pub journal: Option<Journal>,
+    /// For each crash, the number of unsynced writes that were lost, and of those that were kept.
+    pub crashes: BTreeMap<usize, (usize, usize)>,
+    effects: u64,
+    bytes: u64,
+    steps: u64,
+    handling: Option<Rc<str>>,
+    is_starting: bool,
+    pub problem: Option<Problem>,
+    pub is_undecided: bool,
+}
+
+impl<'l> Simulation<'l> {
+    /// Runs a schedule to its end, or to the first problem.
+    pub fn run(
+        lab: &'l Lab,
+        schedule: &Schedule,
+        adversary: Option<Adversary<'l>>,
+        has_journal: bool,
+    ) -> Simulation<'l> {
+        let mut agenda = Agenda {
+            schedule: Schedule::new(schedule.seed, Vec::new(), schedule.is_whole),
+            due: BTreeSet::new(),
+            on_messages: BTreeMap::new(),
+        };
+        for one in &schedule.moves {
+            agenda.add(one.clone());
+        }
+        let mut run = Simulation {
+            lab,
+            world: node::world(lab, schedule.seed, has_journal),
+            agenda,
+            adversary,
+            faults: BTreeMap::new(),
+            arrivals: BTreeMap::new(),
+            calls: Vec::new(),
+            moments: 0,
+            kinds: BTreeMap::new(),
+            novelty: Novelty::default(),
+            journal: has_journal.then(Journal::default),
+            crashes: BTreeMap::new(),
+            effects: 0,
+            bytes: 0,
+            steps: 0,
+            handling: None,
+            is_starting: false,
+            problem: None,
+            is_undecided: false,
+        };
+        run.finish();
+        run
+    }
+
+    /// Returns a measure of the processor time that the run took, in events.
+    pub fn cost(&self) -> u64 {
+        self.world.events() + self.steps / 100 + self.bytes / 1_000
+    }
+
+    fn finish(&mut self) {
+        while let Some(turn_ns) =
+            self.adversary.as_ref().and_then(Adversary::next_turn_ns).filter(|_| self.problem.is_none())
+        {
+            self.run_until(turn_ns, |_| false);
+            if let Some(adversary) = self.adversary.as_mut().filter(|_| self.problem.is_none()) {
+                adversary.take_turn(turn_ns, &mut self.agenda);
+            }
+        }
+        self.adversary = None;
+        let calm_ns = self.agenda.schedule.calm_ns();
+        if self.agenda.schedule.is_whole {
+            self.run_until(calm_ns + QUIET_NS, |_| false);
+            self.ask_each_node();
+        } else {
+            self.run_until(calm_ns + TAIL_NS, |_| false);
+        }
+        if self.problem.is_none() {
+            match checks::check(self.lab.workload, &self.calls) {
+                Ok(violation) => self.problem = violation.map(Problem::Promise),
+                Err(Undecided) => self.is_undecided = true,
+            }
+        }
+    }
+
+    /// Sends the last requests one at a time, until one gets no answer.
+    fn ask_each_node(&mut self) {
+        let (workload, nodes) = (self.lab.workload, 0..self.lab.nodes);
+        let reads = workload.reads(&self.agenda.schedule.requests());
+        let reads = nodes.clone().flat_map(|node| reads.iter().map(move |read| (node, *read)));
+        let changes =
+            nodes.flat_map(|node| workload.last_changes(node).into_iter().map(move |change| (node, change)));
+        for (node, request) in reads.chain(changes) {
+            if self.problem.is_some()
+                || self.calls.last().is_some_and(|call| call.is_last && !call.is_answered())
+            {
+                return;
+            }
+            self.request(node, request, true);
+            self.run_until(self.world.now().0 + PATIENCE_NS, |run| {
+                run.calls.last().is_some_and(|call| call.reply.is_some())
+            });
+        }
+    }
+
+    fn run_until(&mut self, until_ns: u64, is_over: fn(&Simulation) -> bool) {
+        let mut happenings = Vec::new();
+        while self.problem.is_none() && !is_over(self) {
+            let due = self.agenda.due.first().copied().filter(|(at_ns, ..)| *at_ns <= until_ns);
+            let stop = SimTime(due.map_or(until_ns, |(at_ns, ..)| at_ns));
+            if self.world.next_event_time().is_none_or(|next| next > stop) {
+                self.world.run_until(stop, &mut |_, _, _| {});
+                let Some((_, begins, place)) = due else { return };
+                self.agenda.due.pop_first();
+                if begins { self.begin(place) } else { self.lift(place) }
+            } else if !self.stops_next_message() {
+                self.world.step(&mut |_, node, happening| happenings.push((node.0, happening)));
+                happenings.drain(..).for_each(|(node, happening)| self.notice(node, happening));
+            }
+        }
+    }
+
+    /// Applies a move to the message that arrives next, if there is one. Returns whether that has taken it away.
+    fn stops_next_message(&mut self) -> bool {
+        let Some((way, packet)) = self.world.next_arrival() else { return false };
+        let (from, to, at_ns) = (way.from.0, way.to.0, way.arrives.0);
+        if packet.is_late || from == to || from.max(to) == self.lab.nodes {
+            return false;
+        }
+        let latest = self.arrivals.entry((from, to)).or_insert((u64::MAX, 0));
+        *latest = (at_ns, if latest.0 == at_ns { latest.1 + 1 } else { 0 });
+        let (nth, kind) = (latest.1, &*packet.envelope.kind);
+        let place = self.agenda.on_messages.get(&(at_ns, from, to, nth)).copied().or_else(|| {
+            let (fate, for_ns) = self.adversary.as_mut()?.fate(at_ns, (from, to), kind, &mut self.agenda)?;
+            Some(self.agenda.add(Move::new(
+                at_ns,
+                for_ns,
+                Action::Message { from, to, kind: kind.to_string(), nth, fate },
+            )))
+        });
+        let Some(Move { for_ns, action: Action::Message { kind: wanted, fate, .. }, .. }) =
+            place.map(|place| &self.agenda.schedule.moves[place])
+        else {
+            return false;
+        };
+        if wanted != kind {
+            return false;
+        }
+        let (id, late) = (packet.id, Packet { is_late: true, ..packet.clone() });
+        if *fate != Fate::Duplicated {
+            self.world.intercept(|_, other| other.id == id);
+        }
+        match fate {
+            Fate::Lost => self.world.discard(way.to, &late),
+            Fate::Held | Fate::Duplicated => {
+                self.world.deliver(InFlight { arrives: SimTime(at_ns + for_ns.max(&1)), ..way }, late)
+            }
+        }
+        *fate != Fate::Duplicated
+    }
+
+    fn begin(&mut self, place: usize) {
+        let count = self.world.node_count();
+        let set = |nodes: &[u16]| NodeSet::new(count, nodes.iter().map(|node| NodeId(*node)));
+        let fault = match self.agenda.schedule.moves[place].action {
+            Action::Request { node, body } => return self.request(node, body, false),
+            Action::Message { .. } => return,
+            Action::Crash { node, keeps_percent } => {
+                let unsynced = self.world.body(NodeId(node)).disk().backlog();
+                let kept = ((unsynced * usize::from(keeps_percent) + 50) / 100).min(unsynced);
+                self.world.write_back(NodeId(node), kept);
+                self.crashes.insert(place, (unsynced - kept, kept));
+                FaultKind::Crash { nodes: set(&[node]), disk_lost: false }
+            }
+            Action::Pause { node } => FaultKind::Pause { nodes: set(&[node]) },
+            Action::Clock { node, by_ms } => {
+                FaultKind::ClockSkew { nodes: set(&[node]), offset_ns: i64::from(by_ms) * MS as i64 }
+            }
+            Action::Cut { ref from, ref to, both_ways: false } => {
+                FaultKind::OneWayCut { from: set(from), to: set(to) }
+            }
+            Action::Cut { ref from, ref to, both_ways: true } => {
+                let group = |node: u16| {
+                    [from, to]
+                        .iter()
+                        .position(|side| side.contains(&node))
+                        .map_or(GROUP_NONE, |side| side as u8)
+                };
+                FaultKind::Partition { group_of: (0..count as u16).map(group).collect() }
+            }
+        };
+        if self.world.active_faults().len() < faultline_engine::fault::ACTIVE_FAULTS_MAX {
+            self.faults.insert(place, self.world.begin_fault(fault, &mut |_, _, _| {}));
+        }
+    }
+
+    fn lift(&mut self, place: usize) {
+        // A node that resumes handles the messages that have waited for it at once.
+        let mut happenings = Vec::new();
+        if let Some(fault) = self.faults.remove(&place) {
+            self.world.lift_fault(fault, &mut |_, node, happening| happenings.push((node.0, happening)));
+        }
+        happenings.into_iter().for_each(|(node, happening)| self.notice(node, happening));
+    }
+
+    fn moment(&mut self) -> Moment {
+        self.moments += 1;
+        Moment { order: self.moments, ns: self.world.now().0 }
+    }
+
+    fn request(&mut self, node: u16, request: Request, is_last: bool) {
+        let (sent, clients, mut happenings) = (self.moment(), self.lab.nodes, Vec::new());
+        self.calls.push(Call { node, request, sent, has_arrived: false, reply: None, is_last });
+        let number = self.calls.len() as u64;
+        let envelope =
+            Envelope { kind: request.kind().into(), body: request.json().into(), role: Role::Call(number) };
+        let packet = Packet { id: (clients, 0, number), envelope, is_late: false };
+        self.world
+            .control(NodeId(clients), (node, packet), &mut |_, _, happening| happenings.push(happening));
+        happenings.into_iter().for_each(|happening| self.notice(clients, happening));
+    }
+
+    fn notice(&mut self, node: u16, happening: Happening) {
+        let (now_ns, clients) = (self.world.now().0, self.lab.nodes);
+        if self.problem.is_some() {
+            return;
+        }
+        self.novelty.record(now_ns, node, &happening, clients);
+        if let Some(journal) = &mut self.journal {
+            journal.record(now_ns, node, &happening, node == clients);
+        }
+        if let Some(adversary) = &mut self.adversary {
+            adversary.watch(
+                now_ns,
+                (node, self.world.body(NodeId(node)).disk().backlog()),
+                &happening,
+                &mut self.agenda,
+            );
+        }
+        match happening {
+            Happening::Started => (self.handling, self.is_starting) = (None, true),
+            Happening::Woke(_) => (self.handling, self.is_starting) = (None, false),
+            Happening::Received(packet) if node == clients => self.take_reply(packet.envelope),
+            Happening::Received(packet) => {
+                if packet.id.0 == clients {
+                    self.calls[packet.id.2 as usize - 1].has_arrived = true;
+                }
+                (self.handling, self.is_starting) = (Some(packet.envelope.kind), false);
+            }
+            Happening::Sent { to, packet: Packet { envelope, .. }, .. } => {
+                self.count(envelope.body.len());
+                if to.is_ok_and(|to| to != clients) && node != clients {
+                    self.kinds
+                        .entry(envelope.kind)
+                        .or_insert((0, matches!(envelope.role, Role::Reply(_))))
+                        .0 += 1;
+                }
+            }
+            Happening::Waits { .. } => self.count(0),
+            Happening::Wrote { bytes } => self.count(bytes),
+            Happening::Logged(text) => self.count(text.len()),
+            Happening::Worked(steps) => {
+                self.steps += steps;
+                self.count(0);
+            }
+            Happening::Failed(error) => {
+                self.problem = Some(Problem::Program {
+                    node,
+                    error,
+                    handling: self.handling.take(),
+                    is_starting: self.is_starting,
+                });
+            }
+        }
+    }
+
+    fn take_reply(&mut self, Envelope { body: json, role, .. }: Envelope) {
+        let (Role::Reply(number), at) = (role, self.moment()) else { return };
+        let call = self.calls.get_mut((number as usize).wrapping_sub(1));
+        if let Some(call) = call.filter(|call| call.reply.is_none() && at.ns <= call.sent.ns + PATIENCE_NS) {
+            call.reply = Some(Reply { at, body: serde_json::from_str(&json).unwrap_or_default(), json });
+        }
+    }
+
+    fn count(&mut self, bytes: usize) {
+        (self.effects, self.bytes) = (self.effects + 1, self.bytes + bytes as u64);
+        let used = [
+            (RunLimit::InFlight, self.world.pending_messages() as u64),
+            (RunLimit::Effects, self.effects),
+            (RunLimit::Bytes, self.bytes),
+            (RunLimit::Steps, self.steps),
+        ];
+        self.problem = used
+            .into_iter()
+            .find(|(limit, used)| *used > limit.most(self.lab.nodes))
+            .map(|(limit, _)| Problem::Limit(limit));
+    }
+}

@@ -1,0 +1,263 @@
+//! The tactics of one run, drawn at random. Each run has only a few, so that each of them gets far (swarm testing).
+//!
+//! Tactics aim at the types of message that earlier runs have sent. Half of the aims give a rare type, such as a vote, the
+//! same chance as a heartbeat.
+
+use crate::schedule::{Fate, FaultKind};
+use crate::{Lab, MS};
+use faultline_engine::Stream;
+use std::collections::BTreeMap;
+
+/// The types of message between nodes, each with its count and whether it is a reply.
+pub(crate) type Kinds = BTreeMap<String, (u64, bool)>;
+
+/// A range of durations in ms. Each order of magnitude in it is equally likely.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Span(pub f64, pub f64);
+
+impl Span {
+    pub const INSTANT: Span = Span(0.001, 0.001);
+
+    pub fn draw(self, dice: &mut Stream) -> u64 {
+        (self.0 * libm::pow(self.1 / self.0, dice.unit()) * MS as f64) as u64
+    }
+}
+
+/// The messages that a tactic reacts to.
+#[derive(Clone, Debug)]
+pub(crate) struct Aim {
+    /// Any type if `None`.
+    pub kind: Option<String>,
+    pub from: Option<u16>,
+    pub to: Option<u16>,
+    pub chance: f64,
+}
+
+impl Aim {
+    pub fn hits(&self, (from, to): (u16, u16), kind: &str, dice: &mut Stream) -> bool {
+        self.kind.as_ref().is_none_or(|own| own == kind)
+            && self.from.is_none_or(|own| own == from)
+            && self.to.is_none_or(|own| own == to)
+            && dice.chance(self.chance)
+    }
+}
+
+/// How a node is taken out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Strike {
+    Isolate,
+    /// It still hears the others.
+    Mute,
+    /// The others still hear it.
+    Deafen,
+    Crash,
+    Pause,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Tactic {
+    /// Crashes a node just after it has sent a message. `with_all` crashes all others too. `if_unsynced` waits for a
+    /// message that leaves before the node's writes are durable.
+    CrashAfterSend {
+        aim: Aim,
+        down: Span,
+        with_all: bool,
+        if_unsynced: bool,
+    },
+    CrashBeforeSync {
+        node: Option<u16>,
+        chance: f64,
+        down: Span,
+    },
+    /// Takes out one sender after another, and lets the one before come back. It is blind for `rest` after each.
+    Hunt {
+        aim: Aim,
+        wait: Span,
+        rest: Span,
+        strike: Strike,
+    },
+    /// Loses, holds or duplicates messages.
+    Meddle {
+        aim: Aim,
+        fate: Fate,
+        delay: Span,
+    },
+    /// Keeps one node out, so that the rest may be a bare majority. When a node has crashed after a message, or has got a late
+    /// one, the node at that message's other end takes the absent one's place. It then cannot repair the damage.
+    Swap {
+        wait: Span,
+        strike: Strike,
+    },
+    /// Holds a message, and keeps its receiver out until it arrives. The others have moved on by then.
+    Strand {
+        aim: Aim,
+        strike: Strike,
+    },
+    /// Cuts two groups of nodes apart, for most of the run. A node in neither reaches both.
+    Divide {
+        sides: [Vec<u16>; 2],
+    },
+    /// Strikes a random node now and then. Without a strike, it moves a clock.
+    Blind {
+        every: Span,
+        lasts: Span,
+        strike: Option<Strike>,
+    },
+}
+
+pub(crate) fn pick<T: Clone>(dice: &mut Stream, choices: &[T]) -> T {
+    choices[dice.below(choices.len() as u32) as usize].clone()
+}
+
+struct Draw<'a> {
+    lab: &'a Lab,
+    kinds: &'a Kinds,
+    dice: &'a mut Stream,
+    /// The node that the run's tactics concentrate on, if they name one.
+    focus: u16,
+}
+
+/// Returns the tactics of one run. They use only the lab's kinds of fault.
+pub(crate) fn draw(lab: &Lab, kinds: &Kinds, dice: &mut Stream) -> Vec<Tactic> {
+    let (focus, count) = (dice.below(lab.nodes.into()) as u16, pick(dice, &[1, 1, 1, 1, 2, 2, 2, 3]));
+    let mut draw = Draw { lab, kinds, dice, focus };
+    let mut tactics = Vec::from_iter((0..ATTEMPTS).filter_map(|_| draw.tactic()).take(count));
+    let crashes = tactics.iter().any(|tactic| matches!(tactic, Tactic::CrashAfterSend { .. }));
+    let delays = tactics
+        .iter()
+        .any(|tactic| matches!(tactic, Tactic::Meddle { fate: Fate::Held | Fate::Duplicated, .. }));
+    let cuts = tactics
+        .iter()
+        .any(|tactic| matches!(tactic, Tactic::Hunt { .. } | Tactic::Strand { .. } | Tactic::Divide { .. }));
+    // Where a node is all that connects the others, whatever it forgets matters.
+    if crashes && draw.dice.chance(0.3) {
+        tactics.extend(draw.divide());
+    } else if (crashes || delays) && !cuts && draw.dice.chance(0.6) {
+        tactics.extend(draw.strike().map(|strike| Tactic::Swap { wait: Span(0.5, 30.0), strike }));
+    }
+    tactics
+}
+
+/// How often a tactic is drawn at most. Many do not fit a lab with few kinds of fault.
+const ATTEMPTS: usize = 40;
+
+impl Draw<'_> {
+    fn allowed(&self, kind: FaultKind) -> Option<()> {
+        self.lab.faults.contains(&kind).then_some(())
+    }
+
+    fn pick<T: Clone>(&mut self, choices: &[T]) -> T {
+        pick(self.dice, choices)
+    }
+
+    fn focus(&mut self, chance: f64) -> Option<u16> {
+        self.dice.chance(chance).then_some(self.focus)
+    }
+
+    fn any_kind(&mut self) -> Option<String> {
+        self.kinds.keys().nth(self.dice.below(self.kinds.len().max(1) as u32) as usize).cloned()
+    }
+
+    /// Returns the most frequent type that is no reply. Its sender is the most active node.
+    fn busiest_kind(&self) -> Option<String> {
+        self.kinds
+            .iter()
+            .filter(|(_, (_, is_reply))| !is_reply)
+            .max_by_key(|(_, (count, _))| *count)
+            .map(|(kind, _)| kind.clone())
+    }
+
+    fn aim(&mut self, chances: &[f64]) -> Aim {
+        let kind = if self.dice.chance(0.5) { self.any_kind() } else { None };
+        Aim { kind, from: None, to: None, chance: self.pick(chances) }
+    }
+
+    fn strike(&mut self) -> Option<Strike> {
+        use Strike::*;
+        let strike =
+            self.pick(&[Isolate, Isolate, Isolate, Isolate, Isolate, Mute, Deafen, Crash, Crash, Pause]);
+        let kind = match strike {
+            Isolate | Mute | Deafen => FaultKind::Partition,
+            Crash => FaultKind::Crash,
+            Pause => FaultKind::Pause,
+        };
+        self.allowed(kind).map(|()| strike)
+    }
+
+    fn divide(&mut self) -> Option<Tactic> {
+        self.allowed(FaultKind::Partition)?;
+        let mut others = Vec::from_iter((0..self.lab.nodes).filter(|node| *node != self.focus));
+        let turn = self.dice.below(others.len().max(1) as u32) as usize;
+        others.rotate_left(turn);
+        let half = others.split_off(others.len() / 2);
+        (!others.is_empty()).then_some(Tactic::Divide { sides: [others, half] })
+    }
+
+    fn tactic(&mut self) -> Option<Tactic> {
+        let down = self.pick(&[Span(1.0, 20.0), Span(1.0, 20.0), Span(5.0, 1_500.0)]);
+        Some(match self.dice.below(24) {
+            0..=3 | 20 | 21 => {
+                self.allowed(FaultKind::Crash)?;
+                let if_unsynced = self.dice.chance(0.4);
+                let chances: &[f64] = if if_unsynced { &[1.0, 0.4] } else { &[1.0, 0.5, 0.15, 0.03] };
+                let aim = Aim { from: self.focus(0.6), ..self.aim(chances) };
+                Tactic::CrashAfterSend { aim, down, with_all: self.dice.chance(0.2), if_unsynced }
+            }
+            4 => {
+                self.allowed(FaultKind::Crash)?;
+                Tactic::CrashBeforeSync { node: self.focus(0.3), chance: self.pick(&[0.5, 0.15, 0.03]), down }
+            }
+            5..=10 => {
+                let kind = if self.dice.chance(0.8) { self.busiest_kind() } else { self.any_kind() };
+                Tactic::Hunt {
+                    aim: Aim { kind, from: None, to: None, chance: self.pick(&[1.0, 1.0, 1.0, 0.2]) },
+                    wait: self.pick(&[
+                        Span(0.5, 40.0),
+                        Span(15.0, 100.0),
+                        Span(15.0, 100.0),
+                        Span(20.0, 500.0),
+                    ]),
+                    rest: self.pick(&[Span(10.0, 300.0), Span(150.0, 300.0), Span(150.0, 300.0)]),
+                    strike: self.strike()?,
+                }
+            }
+            11..=15 => {
+                let (fate, kind) = self.pick(&[
+                    (Fate::Lost, FaultKind::Loss),
+                    (Fate::Held, FaultKind::Reorder),
+                    (Fate::Held, FaultKind::Reorder),
+                    (Fate::Duplicated, FaultKind::Duplicate),
+                ]);
+                self.allowed(kind)?;
+                let mut aim = self.aim(&[0.9, 0.5, 0.3, 0.1]);
+                (aim.from, aim.to) = self.pick(&[
+                    (None, None),
+                    (None, None),
+                    (None, Some(self.focus)),
+                    (Some(self.focus), None),
+                ]);
+                Tactic::Meddle {
+                    aim,
+                    fate,
+                    delay: self.pick(&[Span(2.0, 60.0), Span(20.0, 400.0), Span(100.0, 2_000.0)]),
+                }
+            }
+            22 | 23 => {
+                self.allowed(FaultKind::Reorder)?;
+                let aim =
+                    Aim { kind: self.any_kind(), from: None, to: None, chance: self.pick(&[1.0, 1.0, 0.3]) };
+                Tactic::Strand { aim, strike: self.strike().filter(|strike| *strike != Strike::Mute)? }
+            }
+            16 => self.divide()?,
+            17 => {
+                self.allowed(FaultKind::Clock)?;
+                Tactic::Blind { every: Span(50.0, 1_500.0), lasts: Span::INSTANT, strike: None }
+            }
+            _ => Tactic::Blind {
+                every: Span(50.0, 1_500.0),
+                lasts: Span(20.0, 2_500.0),
+                strike: Some(self.strike()?),
+            },
+        })
+    }
+}

@@ -1,0 +1,251 @@
+//! The sentences about a run.
+
+use crate::checks::Violation;
+use crate::history::{Call, Outcome, Reply};
+use crate::journal::Sent;
+use crate::schedule::{Action, Fate, Move};
+use crate::simulation::{Problem, RunLimit, Simulation};
+use crate::workload::Request;
+use crate::{MS, node_name};
+use faultline_lab_runtime::{Limit, ProgramError};
+use faultline_quantity::Unit;
+use faultline_texts::{separator, text};
+
+/// The number of characters of a program's text that a sentence quotes.
+const QUOTED_CHARS_MAX: usize = 160;
+
+/// Shortens a program's text, and makes its control characters visible.
+pub fn quoted(text: &str) -> String {
+    let shown = text.chars().take(QUOTED_CHARS_MAX).map(|letter| {
+        if letter.is_control() { letter.escape_default().to_string() } else { letter.to_string() }
+    });
+    shown.chain(text.chars().nth(QUOTED_CHARS_MAX).map(|_| "…".to_string())).collect()
+}
+
+fn duration(ns: u64) -> String {
+    Unit::Ms.written(ns as f64 / MS as f64)
+}
+
+fn time(ns: u64) -> String {
+    format!("{:.3}", ns as f64 / 1e9)
+}
+
+fn megabytes(bytes: u64) -> u64 {
+    bytes >> 20
+}
+
+fn nodes(nodes: &[u16]) -> String {
+    Vec::from_iter(nodes.iter().copied().map(node_name)).join(separator())
+}
+
+pub(crate) fn kind(problem: &Problem) -> &'static str {
+    match problem {
+        Problem::Program { error: ProgramError::Exception { .. }, .. } => "exception",
+        Problem::Program { error: ProgramError::NoHandler(_), .. } => "no_handler",
+        Problem::Limit(RunLimit::Effects | RunLimit::InFlight) => "storm",
+        Problem::Program { .. } | Problem::Limit(_) => "limit",
+        Problem::Promise(Violation::NoProgress(_)) => "no_progress",
+        Problem::Promise(Violation::Malformed(..)) => "malformed_reply",
+        Problem::Promise(Violation::SameId(_)) => "same_id",
+        Problem::Promise(Violation::Lost { .. }) => "lost_message",
+        Problem::Promise(Violation::Invented { .. }) => "invented_message",
+        Problem::Promise(Violation::NotRefused { .. }) => "refused_message",
+        Problem::Promise(Violation::Disagree(_)) => "disagreement",
+        Problem::Promise(Violation::WrongTotal { .. }) => "wrong_total",
+        Problem::Promise(Violation::NotLinearizable { .. }) => "not_linearizable",
+    }
+}
+
+pub(crate) fn line(problem: &Problem) -> Option<u32> {
+    match problem {
+        Problem::Program {
+            error: ProgramError::Exception { line, .. } | ProgramError::Limit { line, .. },
+            ..
+        } => *line,
+        _ => None,
+    }
+}
+
+pub(crate) fn problem(problem: &Problem, run: &Simulation, witnesses: &[usize], nodes: u16) -> String {
+    match problem {
+        Problem::Program { node, error, handling, is_starting } => {
+            let (node, at) = (node_name(*node), time(run.world.now().0));
+            let when = match handling {
+                Some(kind) => text!("lab.when.message", node, at, kind = quoted(kind)),
+                None if *is_starting => text!("lab.when.start", node, at),
+                None => text!("lab.when.timer", node, at),
+            };
+            // QuickJS knows only the line of a function's latest call.
+            let is_loop = matches!(error, ProgramError::Limit { limit: Limit::Steps, .. });
+            let line = line(problem)
+                .map(|line| if is_loop { text!("lab.line.loop", line) } else { text!("lab.line", line) })
+                .unwrap_or_default();
+            match error {
+                ProgramError::Exception { text, .. } => {
+                    text!("lab.exception", when, line, text = quoted(text))
+                }
+                ProgramError::NoHandler(kind) => text!("lab.no-handler", node, at, kind = quoted(kind)),
+                ProgramError::Limit { limit, .. } => {
+                    text!("lab.limit", when, line, what = of_one_event(*limit))
+                }
+            }
+        }
+        Problem::Limit(limit) => {
+            let (most, at) = (limit.most(nodes), time(run.world.now().0));
+            let busiest = run.kinds.iter().max_by_key(|(_, (count, _))| *count);
+            let share = busiest
+                .map(|(kind, (count, _))| text!("lab.storm.kind", kind = quoted(kind), count))
+                .unwrap_or_default();
+            match limit {
+                RunLimit::Effects => text!("lab.storm.effects", at, most) + &share,
+                RunLimit::InFlight => text!("lab.storm.in-flight", at, most) + &share,
+                RunLimit::Bytes => text!("lab.storm.bytes", at, most = megabytes(most)) + &share,
+                RunLimit::Steps => text!("lab.storm.steps", at, most = most / 1_000_000) + &share,
+            }
+        }
+        Problem::Promise(violation) => {
+            let replies = Vec::from_iter(witnesses.iter().map(|call| outcome(&run.calls[*call]))).join(" ");
+            format!("{} {replies}", promise(violation))
+        }
+    }
+}
+
+fn of_one_event(limit: Limit) -> String {
+    let (count, most) = (limit.most(), megabytes(limit.most()));
+    match limit {
+        Limit::Steps => text!("lab.limit.steps", most = count / 1_000_000),
+        Limit::Memory => text!("lab.limit.memory", most),
+        Limit::Stack => text!("lab.limit.stack").to_string(),
+        Limit::Message => text!("lab.limit.message", most),
+        Limit::Disk => text!("lab.limit.disk", most),
+        Limit::Effects => text!("lab.limit.effects", count),
+        Limit::Output => text!("lab.limit.output", most),
+    }
+}
+
+fn promise(violation: &Violation) -> String {
+    match violation {
+        Violation::NoProgress(_) => text!("lab.no-progress").to_string(),
+        Violation::Malformed(_, "id") => text!("lab.malformed.id").to_string(),
+        Violation::Malformed(_, "messages") => text!("lab.malformed.messages").to_string(),
+        Violation::Malformed(..) => text!("lab.malformed.value").to_string(),
+        Violation::SameId(_) => text!("lab.same-id").to_string(),
+        Violation::Lost { .. } => text!("lab.lost").to_string(),
+        Violation::Invented { message, .. } => text!("lab.invented", message = quoted(&message.to_string())),
+        Violation::NotRefused { .. } => text!("lab.not-refused").to_string(),
+        Violation::Disagree(_) => text!("lab.disagree").to_string(),
+        Violation::WrongTotal { acknowledged, unknown, .. } if unknown.is_empty() => {
+            text!("lab.wrong-total", acknowledged)
+        }
+        Violation::WrongTotal { acknowledged, unknown, .. } => {
+            text!(
+                "lab.wrong-total.unknown",
+                acknowledged,
+                unknown = quoted(&Vec::from_iter(unknown.iter().map(i64::to_string)).join(separator()))
+            )
+        }
+        Violation::NotLinearizable { .. } => text!("lab.not-linearizable").to_string(),
+    }
+}
+
+/// Writes a request as a call of a function.
+fn written(request: Request) -> String {
+    match request {
+        Request::Generate | Request::Read { key: None } => format!("{}()", request.kind()),
+        Request::Broadcast { message: number } | Request::Add { delta: number } => {
+            format!("{}({number})", request.kind())
+        }
+        Request::Read { key: Some(key) } => format!("read(key {key})"),
+        Request::Write { key, value } => format!("write(key {key}, {value})"),
+        Request::Cas { key, from, to } => format!("cas(key {key}, {from} → {to})"),
+    }
+}
+
+/// Returns what a reply says: its one value, its error, or else its whole body.
+fn result(call: &Call, reply: &Reply) -> String {
+    let field =
+        ["id", "messages", "value"].into_iter().map(|name| call.field(name)).find(|value| !value.is_null());
+    let wants_value = matches!(call.request, Request::Generate | Request::Read { .. });
+    match (call.outcome(), field) {
+        (Outcome::Done, _) if !wants_value => "ok".to_string(),
+        (Outcome::Done, Some(value)) => quoted(&value.to_string()),
+        (Outcome::Done, None) => quoted(&reply.json),
+        _ => text!("lab.error", code = call.field("code"), text = quoted(&call.field("text").to_string())),
+    }
+}
+
+fn outcome(call: &Call) -> String {
+    let (node, request, from) = (node_name(call.node), written(call.request), time(call.sent.ns));
+    match &call.reply {
+        Some(reply) => {
+            text!("lab.answered", node, request, from, to = time(reply.at.ns), result = result(call, reply))
+        }
+        None => text!("lab.unanswered", node, request, from),
+    }
+}
+
+pub(crate) fn request(place: usize, call: &Call) -> String {
+    format!("c{} → {}  {}", place + 1, node_name(call.node), written(call.request))
+}
+
+pub(crate) fn reply(place: usize, call: &Call, reply: &Reply) -> String {
+    format!("{} → c{}  {}: {}", node_name(call.node), place + 1, written(call.request), result(call, reply))
+}
+
+pub(crate) fn message(sent: &Sent) -> String {
+    let to = sent.to.as_ref().map_or_else(|name| quoted(name), |to| node_name(*to));
+    let line = sent.line.map(|line| text!("lab.line", line)).unwrap_or_default();
+    let fate = match (&sent.to, &sent.handled_ns[..]) {
+        (Err(_), _) => text!("lab.message.nobody").to_string(),
+        (_, []) => text!("lab.message.never").to_string(),
+        (_, [once]) if once - sent.at_ns <= 5 * MS => String::new(),
+        (_, times) => text!(
+            "lab.message.late",
+            times = Vec::from_iter(times.iter().copied().map(time)).join(separator())
+        ),
+    };
+    format!("  {} → {to}  {}{line}{fate}", node_name(sent.packet.id.0), quoted(&sent.packet.envelope.body))
+}
+
+pub(crate) fn note(node: u16, text: &str) -> String {
+    text!("lab.note", node = node_name(node), text = quoted(text))
+}
+
+/// Says how a fault begins. A crash has `lost` and `kept` unsynced writes.
+pub(crate) fn fault(one: &Move, (lost, kept): (usize, usize)) -> String {
+    match &one.action {
+        Action::Request { .. } => String::new(),
+        Action::Crash { node, .. } if lost + kept == 0 => text!("lab.fault.crash", node = node_name(*node)),
+        Action::Crash { node, .. } => {
+            text!("lab.fault.crash-with-writes", node = node_name(*node), lost, all = lost + kept)
+        }
+        Action::Pause { node } => text!("lab.fault.pause", node = node_name(*node)),
+        Action::Cut { from, to, both_ways: true } => {
+            text!("lab.fault.cut", from = nodes(from), to = nodes(to))
+        }
+        Action::Cut { from, to, .. } => text!("lab.fault.one-way", from = nodes(from), to = nodes(to)),
+        Action::Clock { node, by_ms } => text!(
+            "lab.fault.clock",
+            node = node_name(*node),
+            is_back = *by_ms < 0,
+            by = duration(u64::from(by_ms.unsigned_abs()) * MS)
+        ),
+        Action::Message { from, to, kind, fate, .. } => {
+            let (from, to, kind, by) = (node_name(*from), node_name(*to), quoted(kind), duration(one.for_ns));
+            match fate {
+                Fate::Lost => text!("lab.fault.lost", kind, from, to),
+                Fate::Held => text!("lab.fault.held", kind, from, to, by),
+                Fate::Duplicated => text!("lab.fault.duplicated", kind, from, to, by),
+            }
+        }
+    }
+}
+
+pub(crate) fn end_of(action: &Action) -> Option<String> {
+    match action {
+        Action::Crash { node, .. } => Some(text!("lab.end.crash", node = node_name(*node))),
+        Action::Pause { node } => Some(text!("lab.end.pause", node = node_name(*node))),
+        Action::Cut { from, to, .. } => Some(text!("lab.end.cut", from = nodes(from), to = nodes(to))),
+        _ => None,
+    }
+}

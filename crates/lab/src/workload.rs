@@ -1,0 +1,161 @@
+//! The workloads: what clients ask during a run, and at its end.
+
+use faultline_engine::Stream;
+use serde::{Deserialize, Serialize};
+
+/// The number of keys that a run may use.
+pub(crate) const KEYS_MAX: u32 = 3;
+/// The values of the last requests begin here, above all others.
+const LAST_VALUES: i64 = 1_000_000;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Workload {
+    UniqueIds,
+    Broadcast,
+    PnCounter,
+    Register,
+    LinKv,
+}
+
+/// A client's request. Its JSON is the message's body.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "type", rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Request {
+    Generate,
+    Broadcast {
+        message: i64,
+    },
+    Add {
+        delta: i64,
+    },
+    Read {
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        key: Option<u32>,
+    },
+    Write {
+        key: u32,
+        value: i64,
+    },
+    Cas {
+        key: u32,
+        from: i64,
+        to: i64,
+    },
+}
+
+impl Request {
+    pub(crate) fn kind(self) -> &'static str {
+        match self {
+            Request::Generate => "generate",
+            Request::Broadcast { .. } => "broadcast",
+            Request::Add { .. } => "add",
+            Request::Read { .. } => "read",
+            Request::Write { .. } => "write",
+            Request::Cas { .. } => "cas",
+        }
+    }
+
+    pub(crate) fn key(self) -> Option<u32> {
+        match self {
+            Request::Read { key } => key,
+            Request::Write { key, .. } | Request::Cas { key, .. } => Some(key),
+            _ => None,
+        }
+    }
+
+    /// Returns the value that the request stores or spreads.
+    fn value(self) -> Option<i64> {
+        match self {
+            Request::Broadcast { message: value }
+            | Request::Write { value, .. }
+            | Request::Cas { to: value, .. } => Some(value),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn json(self) -> String {
+        serde_json::to_string(&self).expect("a request is JSON")
+    }
+}
+
+impl Workload {
+    pub const ALL: [Workload; 5] =
+        [Workload::UniqueIds, Workload::Broadcast, Workload::PnCounter, Workload::Register, Workload::LinKv];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Workload::UniqueIds => "unique-ids",
+            Workload::Broadcast => "broadcast",
+            Workload::PnCounter => "pn-counter",
+            Workload::Register => "register",
+            Workload::LinKv => "lin-kv",
+        }
+    }
+
+    /// Returns the default number of nodes.
+    pub fn nodes(self) -> u16 {
+        if self == Workload::Broadcast { 5 } else { 3 }
+    }
+
+    pub(crate) fn schedules(self) -> u32 {
+        match self {
+            Workload::UniqueIds | Workload::Broadcast | Workload::PnCounter => 1_000,
+            Workload::Register => 2_000,
+            Workload::LinKv => 3_000,
+        }
+    }
+
+    /// Whether the promise is about what all nodes have at the end, so that a shorter run says little.
+    pub(crate) fn converges(self) -> bool {
+        matches!(self, Workload::Broadcast | Workload::PnCounter)
+    }
+
+    /// Returns a random request for one of the first `keys` keys. No value is used twice.
+    pub(crate) fn draw(self, dice: &mut Stream, keys: u32, earlier: &[Request]) -> Request {
+        let value = earlier.iter().rev().find_map(|request| request.value()).unwrap_or(0) + 1;
+        let key = dice.below(keys);
+        match (self, dice.below(10)) {
+            (Workload::UniqueIds, _) => Request::Generate,
+            (Workload::Broadcast | Workload::PnCounter, 0..=1) => Request::Read { key: None },
+            (Workload::Broadcast, _) => Request::Broadcast { message: value },
+            (Workload::PnCounter, _) => {
+                Request::Add { delta: i64::from(1 + dice.below(500)) * if dice.chance(0.5) { 1 } else { -1 } }
+            }
+            (_, 0..=3) => Request::Read { key: Some(key) },
+            (Workload::LinKv, 8..) => {
+                let own = earlier.iter().rev().filter(|request| request.key() == Some(key));
+                let from = own.filter_map(|request| request.value()).take(1 + dice.below(2) as usize).last();
+                Request::Cas { key, from: from.unwrap_or(0), to: value }
+            }
+            _ => Request::Write { key, value },
+        }
+    }
+
+    /// Returns the requests that only look at a node's state, for the keys that were used.
+    pub(crate) fn reads(self, earlier: &[Request]) -> Vec<Request> {
+        match self {
+            Workload::UniqueIds => vec![Request::Generate],
+            Workload::Broadcast | Workload::PnCounter => vec![Request::Read { key: None }],
+            Workload::Register | Workload::LinKv => {
+                let used = (0..KEYS_MAX)
+                    .filter(|key| *key == 0 || earlier.iter().any(|request| request.key() == Some(*key)));
+                used.map(|key| Request::Read { key: Some(key) }).collect()
+            }
+        }
+    }
+
+    /// Returns the requests by which a node shows, at the end, that it still takes changes.
+    pub(crate) fn last_changes(self, node: u16) -> Vec<Request> {
+        let value = LAST_VALUES + 2 * i64::from(node);
+        let write = Request::Write { key: 0, value };
+        match self {
+            Workload::UniqueIds => Vec::new(),
+            Workload::Broadcast => vec![Request::Broadcast { message: value }],
+            Workload::PnCounter => vec![Request::Add { delta: 1 }],
+            Workload::Register => vec![write],
+            Workload::LinKv => vec![write, Request::Cas { key: 0, from: value, to: value + 1 }],
+        }
+    }
+}

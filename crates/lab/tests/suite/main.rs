@@ -1,0 +1,33 @@
+//! The tests of this crate, in one binary.
+
+mod interface;
+mod limits;
+mod promises;
+mod search;
+
+use faultline_lab::{Action, Finding, Lab, Move, Request, Schedule, Workload, replay};
+
+const MS: u64 = 1_000_000;
+
+fn at(ms: u64, for_ms: u64, action: Action) -> Move {
+    Move::new(ms * MS, for_ms * MS, action)
+}
+
+fn ask(ms: u64, node: u16, body: Request) -> Move {
+    at(ms, 0, Action::Request { node, body })
+}
+
+/// Runs a program on three nodes, without the requests at the end.
+fn run(source: &str, moves: Vec<Move>) -> Finding {
+    let lab = Lab::new(source, Workload::UniqueIds, 3).unwrap();
+    // A clock that moves by nothing makes the run last for 3 s.
+    let moves = [moves, vec![at(3_000, 0, Action::Clock { node: 0, by_ms: 0 })]].concat();
+    replay(&lab, &Schedule::new(1, moves, false))
+}
+
+/// Returns what `n0` logs in a run that has no problem.
+fn notes(source: &str, moves: Vec<Move>) -> Vec<String> {
+    let finding = run(source, moves);
+    assert_eq!(finding.problem, None);
+    finding.lines.iter().filter_map(|line| line.text.strip_prefix("n0 logs: ")).map(String::from).collect()
+}

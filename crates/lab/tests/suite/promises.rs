@@ -1,0 +1,81 @@
+//! Each workload's checker tells right replies from wrong ones. One node suffices, and answers from a list.
+
+use crate::{ask, at};
+use faultline_lab::Request::{self, *};
+use faultline_lab::{Action, Lab, Schedule, Workload, replay};
+
+/// Returns the kind of problem. A number among the `replies` is an error, and later requests get empty replies.
+fn judged(workload: Workload, requests: &[Request], replies: &str, is_whole: bool) -> Option<&'static str> {
+    let source = format!(
+        "const replies = [{replies}];
+         for (const type of ['generate', 'broadcast', 'add', 'read', 'write', 'cas']) node.on(type, () => {{
+           const reply = replies.shift();
+           if (typeof reply === 'number') throw new RpcError(reply, 'no');
+           return reply;
+         }});"
+    );
+    let moves = (1..).zip(requests).map(|(place, request)| ask(100 * place, 0, *request)).collect();
+    replay(&Lab::new(&source, workload, 1).unwrap(), &Schedule::new(1, moves, is_whole)).kind
+}
+
+#[test]
+fn ids_are_compared_as_json() {
+    let judged = |replies| judged(Workload::UniqueIds, &[Generate], replies, true);
+    assert_eq!(judged("{id: 1}, {id: '1'}"), None);
+    assert_eq!(judged("{id: {a: 1, b: 2}}, {id: {b: 2, a: 1}}"), Some("same_id"));
+    assert_eq!(judged("{}, {id: 1}"), Some("malformed_reply"));
+    assert_eq!(judged("11, {id: 1}"), None);
+    assert_eq!(judged("{id: 1}, 20"), Some("no_progress"));
+}
+
+#[test]
+fn a_broadcast_must_arrive_may_arrive_or_must_not_by_its_reply() {
+    for (reply, with, without) in
+        [("{}", None, Some("lost_message")), ("13", None, None), ("11", Some("refused_message"), None)]
+    {
+        let judged = |read| {
+            judged(
+                Workload::Broadcast,
+                &[Broadcast { message: 7 }],
+                &format!("{reply}, {{messages: {read}}}"),
+                true,
+            )
+        };
+        assert_eq!([judged("[7]"), judged("[]"), judged("[8]")], [with, without, Some("invented_message")]);
+    }
+}
+
+#[test]
+fn a_total_has_the_acknowledged_deltas_and_any_of_the_unknown_ones() {
+    let adds = [1, 10, -100, 1_000].map(|delta| Add { delta });
+    for total in [0, 1, 11, -99, -89, 10, 1_001] {
+        let problem =
+            judged(Workload::PnCounter, &adds, &format!("{{}}, 0, 1000, 11, {{value: {total}}}"), true);
+        assert_eq!(problem, (![1, 11, -99, -89].contains(&total)).then_some("wrong_total"), "{total}");
+    }
+}
+
+#[test]
+fn errors_20_and_22_are_claims_about_the_key() {
+    let requests = [Write { key: 0, value: 1 }, Cas { key: 0, from: 1, to: 2 }, Read { key: Some(0) }];
+    let judged = |replies| judged(Workload::LinKv, &requests, replies, false);
+    for right in
+        ["{}, {}, {value: 2}", "{}, 11, {value: 1}", "0, 20, {value: 1}", "11, 20, 20", "{}, 13, {value: 2}"]
+    {
+        assert_eq!(judged(right), None, "{right}");
+    }
+    for wrong in
+        ["{}, {}, {value: 1}", "{}, 22, {value: 1}", "{}, 20, {value: 1}", "{}, 11, {value: 2}", "{}, {}, 20"]
+    {
+        assert_eq!(judged(wrong), Some("not_linearizable"), "{wrong}");
+    }
+}
+
+#[test]
+fn a_request_that_reached_no_running_node_had_no_effect() {
+    let lab =
+        Lab::new("node.on('add', () => {}); node.on('read', () => ({ value: 5 }));", Workload::PnCounter, 1)
+            .unwrap();
+    let moves = vec![at(50, 100, Action::Crash { node: 0, keeps_percent: 0 }), ask(100, 0, Add { delta: 5 })];
+    assert_eq!(replay(&lab, &Schedule::new(1, moves, true)).kind, Some("wrong_total"));
+}

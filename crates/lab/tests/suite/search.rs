@@ -1,0 +1,58 @@
+//! The search finds mistakes that need an aimed fault, and shrinks them.
+
+use faultline_lab::{Action, FaultKind, Lab, Schedule, Verdict, Workload, replay, threads};
+
+/// `WAIT` stands where it has to wait for the disk.
+const IDS: &str = r#"
+    node.on("generate", async () => {
+      const next = (disk.get("next") ?? 0) + 1;
+      disk.set("next", next);
+      WAIT disk.sync();
+      return { id: [node.id, next] };
+    });"#;
+
+fn lab(wait: &str) -> Lab {
+    let mut lab = Lab::new(&IDS.replace("WAIT", wait), Workload::UniqueIds, 3).unwrap();
+    lab.schedules = 80;
+    lab
+}
+
+#[test]
+fn a_reply_before_its_sync_is_found_and_every_move_that_stays_is_needed() {
+    let (lab, report) = (lab(""), threads::check(&lab(""), 2, |_| {}));
+    let finding = report.finding.unwrap();
+    assert_eq!((report.verdict, finding.kind), (Verdict::Broken, Some("same_id")));
+    let Schedule { seed, moves, is_whole, .. } = &finding.schedule;
+    assert_eq!(
+        moves.iter().filter(|one| !matches!(one.action, Action::Request { .. })).count(),
+        1,
+        "{moves:?}"
+    );
+    for place in 0..moves.len() {
+        let fewer = Schedule::new(*seed, [&moves[..place], &moves[place + 1..]].concat(), *is_whole);
+        assert_eq!(replay(&lab, &fewer).problem, None);
+    }
+    assert_eq!(finding.lines.iter().filter(|line| line.is_at_fault).count(), 4);
+}
+
+#[test]
+fn it_holds_once_it_waits_or_if_nodes_never_crash() {
+    let mut without_crashes = lab("");
+    without_crashes.faults.retain(|kind| *kind != FaultKind::Crash);
+    for lab in [lab("await"), without_crashes] {
+        let report = threads::check(&lab, 2, |_| {});
+        assert_eq!((report.verdict, report.schedules), (Verdict::Held, 80), "{}", report.sentence);
+    }
+}
+
+#[test]
+fn the_number_of_threads_changes_nothing_and_the_seed_does() {
+    let result = |threads: usize, seed: u64| {
+        let mut lab = lab("");
+        lab.seed = seed;
+        let report = threads::check(&lab, threads, |_| {});
+        (report.schedules, report.sentence, report.finding.unwrap().trace_hash)
+    };
+    assert_eq!(result(1, 1), result(5, 1));
+    assert_ne!(result(2, 1).2, result(2, 2).2);
+}

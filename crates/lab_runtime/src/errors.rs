@@ -1,0 +1,172 @@
+//! The ways in which a program fails: an exception that nobody catches, or a limit.
+//!
+//! QuickJS reports a full stack or heap by an exception that a program can catch. Every error passes
+//! `Error.prepareStackTrace` first, so [`prepare_stack`] notices these, and the next poll of the interrupt handler stops the
+//! program.
+
+use crate::host::Host;
+use crate::{PROGRAM, STEPS_PER_POLL};
+use rquickjs::function::This;
+use rquickjs::{Array, Coerced, Ctx, Function, Object, Persistent, Runtime, Value};
+use std::cell::RefCell;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::rc::Rc;
+
+/// The number of characters of an exception's text that are kept.
+const TEXT_CHARS_MAX: usize = 300;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ProgramError {
+    Exception {
+        text: String,
+        line: Option<u32>,
+    },
+    /// A message has this type, and no handler.
+    NoHandler(String),
+    Limit {
+        limit: Limit,
+        line: Option<u32>,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Limit {
+    /// Calls and loop iterations for one input.
+    Steps,
+    /// The heap of one node, in bytes.
+    Memory,
+    /// The stack, in bytes.
+    Stack,
+    /// The JSON of one message, in bytes.
+    Message,
+    /// The keys and values on one node's disk, in bytes.
+    Disk,
+    /// Messages, timers, writes, syncs and notes for one input.
+    Effects,
+    /// The bytes of those.
+    Output,
+}
+
+impl Limit {
+    pub const fn most(self) -> u64 {
+        match self {
+            Limit::Steps => 5_000_000,
+            Limit::Memory => 64 << 20,
+            Limit::Stack | Limit::Message => 1 << 20,
+            Limit::Disk | Limit::Output => 16 << 20,
+            Limit::Effects => 50_000,
+        }
+    }
+}
+
+/// Sets a runtime's limits, and makes it report promises that are rejected without a handler.
+pub(crate) fn watch(runtime: &Runtime, host: &Rc<RefCell<Host>>) {
+    runtime.set_memory_limit(Limit::Memory.most() as usize);
+    runtime.set_max_stack_size(Limit::Stack.most() as usize);
+    let own = host.clone();
+    runtime.set_interrupt_handler(Some(Box::new(move || {
+        let mut host = own.borrow_mut();
+        host.polls += 1;
+        if (host.polls - host.polls_before) * STEPS_PER_POLL > Limit::Steps.most() {
+            host.exceed(Limit::Steps);
+        }
+        host.error.is_some()
+    })));
+    let host = host.clone();
+    runtime.set_host_promise_rejection_tracker(Some(Box::new(move |_, promise, reason, is_handled| {
+        let mut hasher = DefaultHasher::new();
+        promise.hash(&mut hasher);
+        let promise = hasher.finish();
+        if is_handled {
+            let unhandled = &mut host.borrow_mut().unhandled;
+            if let Some(place) = unhandled.iter().rposition(|(known, _)| *known == promise) {
+                unhandled.remove(place);
+            }
+        } else {
+            let error = (!is_rpc_error(&reason)).then(|| exception(&reason));
+            host.borrow_mut().unhandled.push((promise, error));
+        }
+    })));
+}
+
+fn property<'js, V: rquickjs::FromJs<'js>>(value: &Value<'js>, name: &str) -> Option<V> {
+    let found = value.as_object()?.get::<_, Option<V>>(name);
+    found.inspect_err(|_| drop(value.ctx().catch())).ok()?
+}
+
+fn is_rpc_error(value: &Value) -> bool {
+    property(value, "isRpcError") == Some(true)
+}
+
+/// Describes a thrown value.
+pub(crate) fn exception(thrown: &Value) -> ProgramError {
+    let text = match (property::<String>(thrown, "name"), property::<String>(thrown, "message")) {
+        (Some(name), Some(message)) => format!("{name}: {message}"),
+        _ if thrown.is_object() => thrown
+            .ctx()
+            .json_stringify(thrown)
+            .ok()
+            .flatten()
+            .and_then(|json| json.to_string().ok())
+            .unwrap_or_default(),
+        _ => thrown.get::<Coerced<String>>().map(|text| text.0).unwrap_or_default(),
+    };
+    let line = property::<String>(thrown, "stack").and_then(|stack| first_line(&stack));
+    ProgramError::Exception { text: text.chars().take(TEXT_CHARS_MAX).collect(), line }
+}
+
+pub(crate) fn first_line(stack: &str) -> Option<u32> {
+    stack.split_once(PROGRAM)?.1.strip_prefix(':')?.lines().next()?.parse().ok()
+}
+
+/// Returns the stack trace of a new error, with the program's lines only.
+pub(crate) fn prepare_stack<'js>(host: &RefCell<Host>, error: Value<'js>, sites: Value<'js>) -> String {
+    let limit = match property::<String>(&error, "message").as_deref() {
+        Some("Maximum call stack size exceeded" | "stack overflow") => Some(Limit::Stack),
+        Some("out of memory") => Some(Limit::Memory),
+        _ => None,
+    };
+    let mut host = host.borrow_mut();
+    limit.into_iter().for_each(|limit| host.exceed(limit));
+    if host.error.is_some() {
+        // No function can be called now, so the line is looked up afterwards.
+        host.sites.get_or_insert_with(|| Persistent::save(&error.ctx().clone(), sites));
+        return String::new();
+    }
+    drop(host);
+    stack(&sites)
+}
+
+fn stack(sites: &Value) -> String {
+    let line = |site: Object| {
+        let ask = |name: &str| site.get::<_, Function>(name)?.call::<_, Value>((This(site.clone()),));
+        let is_of_program = ask("getFileName").ok()?.get::<String>().ok()? == PROGRAM;
+        Some(format!("    at {PROGRAM}:{}\n", ask("getLineNumber").ok().filter(|_| is_of_program)?.as_int()?))
+    };
+    sites.as_array().into_iter().flat_map(Array::iter).flatten().filter_map(line).collect()
+}
+
+/// Returns the result of one input: its first error, wherever that was noticed.
+pub(crate) fn outcome<V>(
+    ctx: &Ctx,
+    host: &RefCell<Host>,
+    result: rquickjs::Result<V>,
+) -> Result<V, ProgramError> {
+    let result = result.map_err(|error| match error {
+        rquickjs::Error::Exception => exception(&ctx.catch()),
+        other => ProgramError::Exception { text: other.to_string(), line: None },
+    });
+    let (error, sites, unhandled) = {
+        let mut host = host.borrow_mut();
+        (host.error.take(), host.sites.take(), std::mem::take(&mut host.unhandled))
+    };
+    let line = sites.and_then(|sites| first_line(&stack(&sites.restore(ctx).ok()?)));
+    host.borrow_mut().sites = None;
+    match error {
+        Some(ProgramError::Limit { limit, line: None }) => Err(ProgramError::Limit { limit, line }),
+        Some(error) => Err(error),
+        None => {
+            result.and_then(|value| unhandled.into_iter().find_map(|(_, error)| error).map_or(Ok(value), Err))
+        }
+    }
+}

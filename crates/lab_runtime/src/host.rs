@@ -1,0 +1,184 @@
+//! The functions that `interface.js` calls, and the state behind them.
+
+use crate::errors::{self, Limit, ProgramError};
+use crate::{Clocks, Effect, Envelope, Role, Setup, math};
+use faultline_engine::random::mix;
+use rquickjs::{Ctx, Exception, Function, Object, Persistent, Result, Value};
+use std::cell::RefCell;
+use std::rc::Rc;
+
+pub(crate) struct Host {
+    setup: Setup,
+    disk_bytes: u64,
+    clocks: Clocks,
+    /// The number of random draws at the current time.
+    draws: u64,
+    pub effects: Vec<Effect>,
+    effect_bytes: u64,
+    /// The polls of the interrupt handler so far, and before the current input.
+    pub polls: u64,
+    pub polls_before: u64,
+    /// The first error of the current input, and the call sites at which a limit was exceeded.
+    pub error: Option<ProgramError>,
+    pub sites: Option<Persistent<Value<'static>>>,
+    /// The rejected promises without a handler, each with its error unless that is an `RpcError`.
+    pub unhandled: Vec<(u64, Option<ProgramError>)>,
+}
+
+impl Host {
+    pub fn new(setup: Setup) -> Host {
+        Host {
+            disk_bytes: setup.disk.iter().map(|(key, value)| (key.len() + value.len()) as u64).sum(),
+            setup,
+            clocks: Clocks::default(),
+            draws: 0,
+            effects: Vec::new(),
+            effect_bytes: 0,
+            polls: 0,
+            polls_before: 0,
+            error: None,
+            sites: None,
+            unhandled: Vec::new(),
+        }
+    }
+
+    pub fn begin(&mut self, clocks: Clocks) {
+        if clocks.uptime_ns != self.clocks.uptime_ns {
+            self.draws = 0;
+        }
+        (self.clocks, self.effect_bytes, self.polls_before) = (clocks, 0, self.polls);
+    }
+
+    pub fn exceed(&mut self, limit: Limit) {
+        self.error.get_or_insert(ProgramError::Limit { limit, line: None });
+    }
+
+    /// Depends on the time, and not on earlier draws. So a schedule with one request fewer keeps its later time-outs, which
+    /// lets it shrink.
+    fn random(&mut self) -> f64 {
+        self.draws += 1;
+        let bits = mix(mix(self.setup.seed ^ mix(self.clocks.uptime_ns)).wrapping_add(self.draws));
+        (bits >> 11) as f64 / (1u64 << 53) as f64
+    }
+
+    /// Records an effect, and returns the limit that it exceeds, if any.
+    fn record(&mut self, effect: Effect) -> Option<Limit> {
+        let (bytes, of_message) = match &effect {
+            Effect::Send { dest, envelope, .. } => (dest.len() + envelope.body.len(), envelope.body.len()),
+            Effect::Write { key, value } => {
+                let bytes =
+                    |value: &Option<Rc<str>>| value.as_ref().map_or(0, |value| key.len() + value.len());
+                let before = match value {
+                    Some(value) => self.setup.disk.insert(key.clone(), value.clone()),
+                    None => self.setup.disk.remove(key),
+                };
+                self.disk_bytes = self.disk_bytes + bytes(value) as u64 - bytes(&before) as u64;
+                (bytes(value).max(key.len()), 0)
+            }
+            Effect::Log(text) => (text.len(), 0),
+            Effect::Timer { .. } | Effect::Sync { .. } => (0, 0),
+        };
+        self.effect_bytes += bytes as u64;
+        let used = [
+            (Limit::Message, of_message as u64),
+            (Limit::Disk, self.disk_bytes),
+            (Limit::Effects, self.effects.len() as u64),
+            (Limit::Output, self.effect_bytes),
+        ];
+        let exceeded = used.into_iter().find(|(limit, used)| *used > limit.most()).map(|(limit, _)| limit);
+        self.effects.extend(exceeded.is_none().then_some(effect));
+        exceeded
+    }
+}
+
+/// Records an effect. At a limit it throws, which gives the error its line.
+fn record(ctx: &Ctx, host: &RefCell<Host>, effect: Effect) -> Result<()> {
+    let mut own = host.borrow_mut();
+    if own.error.is_none()
+        && let Some(limit) = own.record(effect)
+    {
+        own.exceed(limit);
+    }
+    let has_failed = own.error.is_some();
+    drop(own);
+    if has_failed { Err(Exception::throw_internal(ctx, "the run has ended")) } else { Ok(()) }
+}
+
+/// Sets a function of `$object` that can use its own handle of `$host`.
+macro_rules! offer {
+    ($object:ident, $host:ident, $name:literal, $function:expr) => {{
+        let $host = $host.clone();
+        $object.set($name, Function::new($object.ctx().clone(), $function)?)?;
+    }};
+}
+
+/// Returns the argument of `interface.js`.
+pub(crate) fn functions<'js>(ctx: &Ctx<'js>, host: &Rc<RefCell<Host>>) -> Result<Object<'js>> {
+    let object = Object::new(ctx.clone())?;
+    let Setup { id, ids, neighbours, restarts, has_lines, .. } = &host.borrow().setup.clone();
+    object.set("id", id)?;
+    object.set("ids", ids)?;
+    object.set("neighbours", neighbours)?;
+    object.set("restarts", restarts)?;
+    let has_lines = *has_lines;
+    offer!(object, host, "send", move |ctx: Ctx,
+                                       dest: String,
+                                       kind: String,
+                                       body: String,
+                                       call: f64,
+                                       reply: f64| {
+        let role = match (call as u64, reply as u64) {
+            (0, 0) => Role::OneWay,
+            (call, 0) => Role::Call(call),
+            (_, call) => Role::Reply(call),
+        };
+        let stack = has_lines.then(|| Exception::from_message(ctx.clone(), "").ok()?.stack()).flatten();
+        let envelope = Envelope { kind: kind.into(), body: body.into(), role };
+        record(
+            &ctx,
+            &host,
+            Effect::Send { dest, envelope, line: stack.as_deref().and_then(errors::first_line) },
+        )
+    });
+    offer!(object, host, "timer", move |ctx: Ctx, id: i32, ms: f64| record(
+        &ctx,
+        &host,
+        Effect::Timer { id, ms }
+    ));
+    offer!(object, host, "sync", move |ctx: Ctx, id: i32| record(&ctx, &host, Effect::Sync { id }));
+    offer!(object, host, "log", move |ctx: Ctx, text: String| record(&ctx, &host, Effect::Log(text)));
+    offer!(object, host, "write", move |ctx: Ctx, key: String, value: Option<String>| {
+        record(&ctx, &host, Effect::Write { key: key.into(), value: value.map(Rc::from) })
+    });
+    offer!(object, host, "read", move |key: String| host
+        .borrow()
+        .setup
+        .disk
+        .get(&*key)
+        .map(|value| value.to_string()));
+    offer!(object, host, "keys", move || Vec::from_iter(
+        host.borrow().setup.disk.keys().map(|key| key.to_string())
+    ));
+    offer!(object, host, "uptime", move || host.borrow().clocks.uptime_ns as f64 / 1e6);
+    offer!(object, host, "fail", move |thrown: Value| {
+        let error = errors::exception(&thrown);
+        host.borrow_mut().error.get_or_insert(error);
+    });
+    offer!(object, host, "lacksHandler", move |kind: String| {
+        host.borrow_mut().error.get_or_insert(ProgramError::NoHandler(kind));
+    });
+    offer!(object, host, "prepareStack", move |error: Value<'js>, sites: Value<'js>| errors::prepare_stack(
+        &host, error, sites
+    ));
+    Ok(object)
+}
+
+/// Returns the argument of `date.js` and `math.js`.
+pub(crate) fn builtins<'js>(ctx: &Ctx<'js>, host: &Rc<RefCell<Host>>) -> Result<Object<'js>> {
+    let object = Object::new(ctx.clone())?;
+    offer!(object, host, "now", move || host.borrow().clocks.wall_ms);
+    offer!(object, host, "random", move || host.borrow_mut().random());
+    object.set("names", math::NAMES.to_vec())?;
+    object.set("compute", Function::new(ctx.clone(), math::compute)?)?;
+    Ok(object)
+}
