@@ -12,7 +12,7 @@ const site = await serve({ folder: SITE });
 process.env.FAULTLINE_URL = process.env.FAULTLINE_DEEP_URL = site.url;
 const { launchBrowser, openPage, runCommandLine, withCores } = await import("./harness.mjs");
 const { benchHardening } = await import("./bench-harden.mjs");
-
+const { benchTraces } = await import("./bench-trace.mjs");
 
 const SHARE_OF_NATIVE_MIN = 0.7;
 
@@ -30,6 +30,7 @@ console.log(`${cores} cores, Chromium ${browser.version()}, median of ${rounds} 
 const share = await compare("video-views");
 await compare("count-views");
 await searches();
+await benchTraces(browser, site.url);
 await benchHardening(browser, site.url);
 
 await browser.close();

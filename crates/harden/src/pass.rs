@@ -68,26 +68,35 @@ impl Tester {
     /// Returns the first run that breaks a promise for each aim.
     pub async fn pass(&self, scenario: &Scenario, scope: Scope) -> Vec<Obstacle> {
         let (groups, seed) = (self.request.groups(), scenario.seed);
-        let plans = Vec::from_iter(
-            groups.iter().map(|group| self.queue.submit(Task::Plan(self.request.search(scenario, group[0])))),
-        );
+        let plan =
+            |group: usize| self.queue.submit(Task::Plan(self.request.search(scenario, groups[group][0])));
         let mut open: VecDeque<(Aim, Pending)> = VecDeque::new();
         let mut submit = |aim: Aim, faults: &Schedule, seed: u64| {
             if !scope.skipped.contains(&aim) || aim.0 == Spot::Nothing {
                 open.push_back((aim.clone(), self.queue.submit(self.task(scenario, aim.1, faults, seed))));
             }
         };
-        (0..groups.len()).for_each(|group| submit((Spot::Nothing, group), &Vec::new(), seed));
+        // The table's first row should come soon, so it waits only for the jobs of the first group.
+        let at_once = if scope.is_table { 1 } else { groups.len() };
+        let mut plans = VecDeque::from_iter((0..at_once).map(plan));
+        (0..at_once).for_each(|group| submit((Spot::Nothing, group), &Vec::new(), seed));
         scope.known.iter().for_each(|known| submit(known.aim.clone(), &known.trial.faults, known.trial.seed));
         let (mut planned, mut ranks) = (Vec::new(), BTreeMap::new());
-        for (group, plan) in plans.into_iter().enumerate() {
+        for group in 0..groups.len() {
+            let plan = plans.pop_front().unwrap_or_else(|| plan(group));
+            if group >= at_once {
+                submit((Spot::Nothing, group), &Vec::new(), seed);
+            }
             let Outcome::Planned(schedules) = plan.await else { continue };
             for (spot, faults) in schedules
                 .into_iter()
                 .filter(|(spot, _)| scope.spots.as_ref().is_none_or(|spots| spots.contains(spot)))
             {
-                let rank = ranks.entry((spot.clone(), group)).and_modify(|rank| *rank += 1).or_insert(0);
-                planned.push((*rank, (spot, group), faults));
+                let rank = *ranks.entry((spot.clone(), group)).and_modify(|rank| *rank += 1).or_insert(0);
+                match scope.is_table && group == 0 && rank == 0 && ranks.len() == 1 {
+                    true => submit((spot, group), &faults, seed),
+                    false => planned.push((rank, (spot, group), faults)),
+                }
             }
         }
         // Each part gets its first run before any gets its second.

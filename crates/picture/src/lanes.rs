@@ -65,7 +65,12 @@ fn without_lanes(cluster: &ClusterLayout, (width, height): Pair) -> Cards {
         let tiers = groups.chunk_by(|one, other| one.tier == other.tier).count();
         let columns = sideways.iter().flat_map(|picture| &picture.cards).filter_map(|card| card.column).max();
         let is_tangled = columns.unwrap_or(0) + 2 < tiers;
-        is_tangled.then(|| rows::place(cluster, &groups, (width, height))).flatten().or(sideways)
+        // Rows justify a slightly taller picture, if this much would be shown anyway.
+        let heights = [height].into_iter().chain(sideways.as_ref().map(|_| height + GROWTH));
+        heights
+            .filter(|_| is_tangled)
+            .find_map(|height| rows::place(cluster, &groups, (width, height)))
+            .or(sideways)
     });
     fitting.unwrap_or_else(|| grid::stack(&folding::fold(cluster, Fold::Parts, &[]), (width, height)))
 }
