@@ -123,7 +123,7 @@ pub(crate) fn first_line(stack: &str) -> Option<u32> {
 pub(crate) fn prepare_stack<'js>(host: &RefCell<Host>, error: Value<'js>, sites: Value<'js>) -> String {
     let limit = match property::<String>(&error, "message").as_deref() {
         Some("Maximum call stack size exceeded" | "stack overflow") => Some(Limit::Stack),
-        Some("out of memory") => Some(Limit::Memory),
+        Some("out of memory" | "string too long") => Some(Limit::Memory),
         _ => None,
     };
     let mut host = host.borrow_mut();

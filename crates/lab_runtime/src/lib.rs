@@ -166,7 +166,15 @@ impl Interpreter {
             errors::outcome(&ctx, &self.host, entered)
         });
         effects.append(&mut self.host.borrow_mut().effects);
-        result
+        // Without room even for an error, QuickJS throws `null`.
+        let is_full =
+            || self.context.runtime().memory_usage().malloc_size as u64 > Limit::Memory.most() / 100 * 99;
+        match result {
+            Err(ProgramError::Exception { .. }) if is_full() => {
+                Err(ProgramError::Limit { limit: Limit::Memory, line: None })
+            }
+            result => result,
+        }
     }
 
     fn enter(&self, ctx: &Ctx, input: Input) -> rquickjs::Result<()> {
