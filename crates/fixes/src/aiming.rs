@@ -6,7 +6,8 @@ use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::names::{NodeSlot, node_names, seats};
 
 /// Returns the scenario with `changed` in place of one of its designs. A fault on a node that is gone strikes the first
-/// node of that node's part, and a fault on a role of a replaced part strikes the whole new part.
+/// node of that node's part, and a fault on a role of a replaced part strikes the whole new part. A fault that stopped a
+/// part of one node still stops one node.
 pub fn with_design(scenario: &Scenario, place: usize, changed: &Design) -> Scenario {
     let before = Design::of(&scenario.clusters[place]);
     let (old, new) = (seats(&before, &scenario.workload), seats(changed, &scenario.workload));
@@ -31,6 +32,8 @@ pub fn with_design(scenario: &Scenario, place: usize, changed: &Design) -> Scena
     let mut result = scenario.clone();
     result.clusters[place] = crate::cluster(changed.drawn().clone());
     for fault in result.faults.iter_mut().map(|scheduled| &mut scheduled.fault) {
+        let stops_nodes =
+            matches!(fault, FaultSpec::Crash { .. } | FaultSpec::Kill { .. } | FaultSpec::Pause { .. });
         for selector in fault.selectors_mut() {
             for name in std::mem::take(&mut selector.nodes) {
                 let new = renamed(&name);
@@ -41,6 +44,15 @@ pub fn with_design(scenario: &Scenario, place: usize, changed: &Design) -> Scena
                 let kind = |design: &Design| design.drawn().parts.get(key(seat)).map(|part| part.kind());
                 if kind(changed).is_some_and(|new| Some(new) != kind(&before)) {
                     add(&mut selector.parts, key(seat).clone());
+                }
+            }
+            for seat in old.iter().filter(|_| stops_nodes && scenario.clusters.len() == 1) {
+                let was_alone = old.iter().all(|other| other == seat || other.part != seat.part);
+                let is_named = selector.parts.contains(key(seat));
+                if was_alone && is_named && successors(seat).len() > 1 {
+                    let name = before.node_name(*seat);
+                    selector.parts.retain(|part| part != key(seat));
+                    add(&mut selector.nodes, renamed(&name).unwrap_or(name));
                 }
             }
         }

@@ -288,9 +288,22 @@ fn against_wrong_data(kind: WrongData) -> List {
         WrongData::Anomalies => &[(Own, &[Serializable, TwoPhase, PrimaryReads])],
         WrongData::TotalChanged => &[(Own, &[TwoPhase, Serializable]), (Way, &[NoWriteRetries])],
         WrongData::RepeatedRequests => &[(Way, &[NoWriteRetries])],
-        WrongData::CopyLacks | WrongData::CopyDiffers => {
-            &[(Way, &[AtLeastOnce, NeverGiveUp, SyncDisk, KeepOrder, AcksAll, Outbox, CaptureChanges])]
-        }
+        WrongData::CopyLacks | WrongData::CopyDiffers => &[
+            (
+                Way,
+                &[
+                    AtLeastOnce,
+                    NeverGiveUp,
+                    SyncDisk,
+                    Persistence,
+                    KeepOrder,
+                    AcksAll,
+                    Outbox,
+                    CaptureChanges,
+                ],
+            ),
+            (Own, &[SyncReplica, DatabaseInstead]),
+        ],
         WrongData::CopyRepeats => &[(Own, &[IdempotencyKeys]), (Way, &[LongerVisibility, NoWriteRetries])],
         WrongData::CopyOrphans => &[(Way, &[SyncReplica])],
         WrongData::ViewsLost => {

@@ -231,8 +231,11 @@ fn capture(edit: &mut Edit) -> Option<()> {
     };
     for place in edit.wires_in(is_second_write)?.into_iter().rev() {
         let wire = &design.wires[place];
-        let mut stores =
-            design.called_by(wire.from).filter(|other| design.is_route(other) && other.applies_to(true));
+        let has_its_data =
+            |store: &Wire| wire.data().is_empty() || store.data().is_empty() || store.data() == wire.data();
+        let mut stores = design
+            .called_by(wire.from)
+            .filter(|other| design.is_route(other) && other.applies_to(true) && has_its_data(other));
         let database = stores
             .next()
             .filter(|store| design.kind_of(store.to) == Kind::Database && stores.next().is_none())?;

@@ -14,7 +14,7 @@ use faultline_scenario::schema::ChecksSection;
 
 use faultline_search::setup::SearchSetup;
 use faultline_search::{Pass, Search, SearchError, SearchRequest, likely_promise};
-use faultline_texts::{separator, text};
+use faultline_texts::text;
 
 /// The number of schedules that the confirming search tries after all single faults, by default.
 const GUESSES: u32 = 100;
@@ -71,7 +71,7 @@ impl Request {
             .filter_map(|group| SearchSetup::new(&self.search(&self.scenario, group[0])).ok());
         let mut lengths = Vec::from_iter(setups.map(|setup| Unit::Ms.written(setup.scenario.duration_ms)));
         lengths.dedup();
-        text!("harden.lengths", count = lengths.len(), lengths = lengths.join(separator()))
+        text!("harden.lengths", count = lengths.len(), lengths = lengths.join(text!("harden.or")))
     }
 
     /// Divides the promises into groups for which a search tries the same faults, in runs of the same length.
@@ -101,6 +101,21 @@ impl Request {
         changes
             .iter()
             .fold(self.design(), |design, change| change.applied_to(&design, timeout_ms).unwrap_or(design))
+    }
+
+    /// Returns a repair's changes without those that are not wanted, and without those that are meant for a part which one of
+    /// these adds or replaces.
+    pub fn selected(&self, changes: &[Change], is_wanted: impl Fn(&Change) -> bool) -> Vec<Change> {
+        let kind = |before: &[Change], part: &str| {
+            self.design_with(before).drawn().parts.get(part).map(|part| part.kind())
+        };
+        let mut kept = Vec::new();
+        for (place, change) in changes.iter().enumerate().filter(|(_, change)| is_wanted(change)) {
+            if kept.len() == place || kind(&kept, &change.part) == kind(&changes[..place], &change.part) {
+                kept.push(change.clone());
+            }
+        }
+        kept
     }
 
     /// Returns the scenario in which the design has some changes.

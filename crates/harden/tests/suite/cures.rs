@@ -140,7 +140,7 @@ fn the_scenarios_own_faults_follow_a_part_that_is_replaced() {
     file["faults"] = json!([
         crash(json!({"nodes": ["queue-queue", "app-service-1"]})),
         crash(json!({"roles": ["queue"]})),
-        crash(json!({"roles": ["mysql"]}))
+        crash(json!({"roles": ["mysql"], "parts": ["queue"]}))
     ]);
     let fixed =
         request(&file, &[ANSWERED], "one-crash").scenario_with(&[Change::new(Fix::ReplicatedLog, "queue")]);
@@ -149,8 +149,8 @@ fn the_scenarios_own_faults_follow_a_part_that_is_replaced() {
         aims,
         [
             json!({"nodes": ["queue-broker-1", "app-service-1"]}),
-            json!({"roles": ["queue"], "parts": ["queue"]}),
-            json!({"roles": ["mysql"]})
+            json!({"nodes": ["queue-broker-1"], "roles": ["queue"]}),
+            json!({"nodes": ["queue-broker-1"], "roles": ["mysql"]})
         ]
     );
 }
@@ -180,4 +180,39 @@ fn an_abandoned_attempt_of_a_repeated_write_does_not_overwrite_a_newer_write() {
     assert_eq!(losses(&file), 0);
     file["clusters"][0]["design"]["parts"]["app2"]["service"]["pool_timeout_ms"] = 30_000.into();
     assert_ne!(losses(&file), 0);
+}
+
+#[test]
+fn a_fix_for_a_part_goes_with_the_fix_that_makes_that_part() {
+    let asked = request(&design("people>app app>cache"), &[NO_LOSS], "one-crash");
+    let all = [
+        (Fix::DatabaseInstead, "cache"),
+        (Fix::Balance, "app"),
+        (Fix::Failover, "cache"),
+        (Fix::SecondAddress, "app-balancer"),
+    ]
+    .map(|(fix, part)| Change::new(fix, part));
+    let without =
+        |fix: Fix| Vec::from_iter(asked.selected(&all, |one| one.fix != fix).iter().map(|one| one.fix));
+    assert_eq!(without(Fix::DatabaseInstead), [Fix::Balance, Fix::SecondAddress]);
+    assert_eq!(without(Fix::Balance), [Fix::DatabaseInstead, Fix::Failover]);
+    assert_eq!(without(Fix::Failover).len(), 3);
+}
+
+#[test]
+fn a_dual_write_of_one_kind_of_data_gets_an_outbox_and_the_copy_a_disk() {
+    let mut file = design("people>app");
+    file["workload"] = json!({"rate_per_s": 40, "keys": 200, "data": {"posts": {}, "feeds": {}},
+        "requests": {"post": {"share": 1, "steps": ["write posts"]}, "scroll": {"share": 1, "steps": ["read feeds"]}}});
+    file["clusters"][0]["design"] = json!({
+        "parts": {"people": {"users": {}}, "app": {"service": {}}, "db": {"database": {}}, "queue": {"queue": {}},
+            "workers": {"workers": {}}, "feeds": {"cache": {}}},
+        "wires": [["people", "app"], {"from": "app", "to": "db", "data": ["posts"]},
+            {"from": "app", "to": "feeds", "data": ["feeds"]}, {"from": "app", "to": "queue", "data": ["posts"]},
+            ["queue", "workers"], {"from": "workers", "to": "feeds", "fan_out": 3, "into": "feeds"}]
+    });
+    let hardening = hardened(request(&file, &["stores-agree"], "one-crash"), 2);
+    let made = fixes(&hardening, 0);
+    assert_eq!(hardening.progress().repairs[0].verdict, Some(Verdict::Kept), "{made:?}");
+    assert!(made.contains(&(Fix::Outbox, "queue".to_string())), "{made:?}");
 }

@@ -115,15 +115,18 @@ impl Inquiry {
 
     /// Returns the ticked changes of a repair.
     pub fn chosen(&self, repair: usize) -> Vec<Change> {
-        let mut changes = self
+        let changes = self
             .hardener
             .hardening
             .progress()
             .repairs
             .get(repair)
             .map_or(Vec::new(), |repair| repair.changes());
-        changes.retain(|change| !self.unticked.contains(&(repair, change.clone())));
-        changes
+        self.request().selected(&changes, |change| !self.is_unticked(repair, change))
+    }
+
+    pub fn is_unticked(&self, repair: usize, change: &Change) -> bool {
+        self.unticked.contains(&(repair, change.clone()))
     }
 
     fn search(&mut self, promise: Promise, pass: Pass) {
