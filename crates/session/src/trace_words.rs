@@ -88,13 +88,14 @@ impl Traced<'_> {
         times
     }
 
-    /// Says where the request's time went, in whole percent. Empty if it took no time.
+    /// Says where the request's time went, in whole percent. Empty if it took no time, or if it was turned away: its time
+    /// then says nothing about the cause.
     pub fn shares(&self) -> String {
         let percent =
             |time: SimDuration| (time.0 as f64 * 100.0 / self.trace.request.latency().0 as f64).round();
         let times = self.times().into_iter().filter(|(_, time)| percent(*time) > 0.0);
         let shares = Vec::from_iter(times.map(|((_, words), time)| format!("{words} {} %", percent(time))));
-        if shares.is_empty() {
+        if shares.is_empty() || self.trace.request.outcome == Outcome::Failed(Error::Overloaded) {
             String::new()
         } else {
             text!("trace.shares", shares = shares.join(faultline_texts::separator()))
@@ -144,7 +145,12 @@ impl Traced<'_> {
         };
         let row = || self.run.blueprint().traffic.keys.name(request.key);
         let harm = match (self.example, request.outcome) {
-            (_, Outcome::Failed(Error::Overloaded)) => text!("trace.turned-away").to_string(),
+            (_, Outcome::Failed(Error::Overloaded)) => {
+                let deepest = self.trace.spans.iter().max_by_key(|span| self.trace.visits[span.visit].depth);
+                deepest
+                    .map(|span| text!("trace.turned-away", node = self.title(span.node)))
+                    .unwrap_or_default()
+            }
             (Some(Example::OldRead), _) if request.kind.is_of_rows() => text!("trace.replaced", row = row()),
             (Some(Example::LostWrite), _) if request.kind.is_of_rows() => {
                 text!("trace.lost-later", row = row())

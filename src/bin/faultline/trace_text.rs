@@ -43,7 +43,9 @@ pub fn as_text(traced: &Traced) -> String {
     if spans.is_empty() {
         return out;
     }
-    let _ = writeln!(out, "  {}\n\n{:>14}{:>14}", traced.shares(), "from", "for");
+    let shares =
+        Some(traced.shares()).filter(|shares| !shares.is_empty()).map(|shares| format!("  {shares}\n"));
+    let _ = writeln!(out, "{}\n{:>14}{:>14}", shares.unwrap_or_default(), "from", "for");
     let line = |span: &Span, bar: String, depth: usize| {
         let (from, time, words) =
             (ms(span.begin.since(request.invoked)), ms(span.duration()), traced.activity(span).1);

@@ -78,6 +78,7 @@ impl Blame {
 
     pub(super) fn add(&mut self, view: ClusterView, Traced { effect, finding, sample, count, peak }: Traced) {
         let at = sample.map_or(view.now(), |sample| sample.at);
+        let refused_by = finding.refused_by;
         let new = finding.into_cause(effect, at);
         // One fault that reaches several parts in the same way is one cause. Each overloaded part is its own.
         let part = |cause: &Cause| {
@@ -107,6 +108,9 @@ impl Blame {
             cause.mechanism == Mechanism::SlowDetection && view.part_of(peer) == view.part_of(new.root.node)
         }) {
             cause.peer = new.peer;
+        }
+        if let Some(service) = refused_by {
+            cause.refusals.get_or_insert((service, 0)).1 += count;
         }
         (cause.count, cause.peak) = (cause.count + count, cause.peak.max(peak));
         (cause.first, cause.last) = (cause.first.min(at), cause.last.max(at));

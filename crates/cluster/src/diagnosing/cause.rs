@@ -137,6 +137,8 @@ pub struct Cause {
     /// When the last request that suffered was sent.
     pub last_sent: SimTime,
     pub example: Option<Example>,
+    /// A service that was full of requests that waited for the cause, and how many of `count` it refused for that.
+    pub refusals: Option<(NodeId, u64)>,
 }
 
 /// The cause of one request's harm, before it is counted.
@@ -148,12 +150,14 @@ pub(super) struct Finding {
     pub peer: Option<NodeId>,
     /// Further nodes in the same trouble.
     pub others: Vec<NodeId>,
+    /// The service that refused the request, because it was full of others that waited for the cause.
+    pub refused_by: Option<NodeId>,
 }
 
 impl Finding {
     pub fn new(mechanism: Mechanism, node: NodeId, trouble: crate::measuring::trouble::Trouble) -> Finding {
         let root = RootCause { node, trouble, through: Vec::new(), overloads: None };
-        Finding { mechanism, fault: None, root, peer: None, others: Vec::new() }
+        Finding { mechanism, fault: None, root, peer: None, others: Vec::new(), refused_by: None }
     }
 
     pub fn by(self, fault: Option<usize>) -> Finding {
@@ -172,7 +176,7 @@ impl Finding {
 
     /// Returns a cause with nothing counted yet.
     pub fn into_cause(self, effect: Effect, at: SimTime) -> Cause {
-        let Finding { mechanism, fault, root, peer, others } = self;
+        let Finding { mechanism, fault, root, peer, others, .. } = self;
         let nodes =
             [root.node].into_iter().chain(others.into_iter().filter(|other| *other != root.node)).collect();
         let (first, last, last_sent) = (at, at, SimTime::ZERO);
@@ -190,6 +194,7 @@ impl Finding {
             last,
             last_sent,
             example: None,
+            refusals: None,
         }
     }
 }

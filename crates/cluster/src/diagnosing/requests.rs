@@ -27,8 +27,11 @@ impl Diagnosis<'_> {
     /// Explains a failed request for a row. `path` is its critical path.
     pub(super) fn failure(&self, path: &[Visit], key: KeyId) -> Finding {
         let end = path[path.len() - 1];
-        let finding =
+        let mut finding =
             self.delay(path, key).unwrap_or_else(|| self.by_aftermath(end, key).through(&between(path)));
+        let is_refused = end.error == Some(Error::Overloaded) && self.kind_of(end.node) == Kind::Service;
+        let is_elsewhere = self.view.part_of(finding.root.node) != self.view.part_of(end.node);
+        finding.refused_by = (is_refused && is_elsewhere).then_some(end.node);
         // After a fault, failures that were there before it have their old cause again.
         let Some(fault) = finding.fault.map(|fault| &self.faults[fault]) else { return finding };
         let is_over = fault.is_operation() || fault.ended.is_some_and(|ended| ended < end.window.from);

@@ -3,7 +3,7 @@
 use super::names::Names;
 use super::{MINOR, faults, seconds};
 use faultline_cluster::causes::{Cause, Effect, End, InjectedFault, Mechanism, Reaction, Recovery};
-use faultline_engine::{SimDuration, SimTime};
+use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_scenario::fault::FaultSpec;
 use faultline_texts::text;
 use std::rc::Rc;
@@ -78,8 +78,21 @@ pub(super) fn describe(names: &Names, causes: &[&Cause], is_over: bool) -> Strin
             }
             (_, End::FaultEnded { at: ended, futile }) => {
                 let is_instant = blamed.iter().all(|fault| fault.ended == Some(fault.began));
+                let restart = |node: &NodeId| {
+                    let started = names.run.world().body(*node).restarted_at()?;
+                    let is_end = started > ended + WITH_THE_FAULT
+                        && last.max(started).since(last.min(started)) < WITH_THE_FAULT;
+                    is_end.then_some((*node, started))
+                };
+                let restarted = own.iter().flat_map(|cause| &cause.nodes).find_map(restart);
                 let mut said = match last.since(ended) {
                     _ if is_instant => text!("explanation.end.settled", at),
+                    lag if lag >= WITH_THE_FAULT
+                        && let Some((node, started)) = restarted =>
+                    {
+                        let (node, ended) = (names.widest(&[node]), seconds(ended));
+                        text!("explanation.end.restart", harm, ended, node, at = seconds(started))
+                    }
                     lag if lag < WITH_THE_FAULT => {
                         text!("explanation.end.fault", harm, is_operation, ended = seconds(ended))
                     }

@@ -196,6 +196,15 @@ pub(super) fn describe(names: &Names, cause: &Cause) -> (&'static str, String) {
     (name, sentence)
 }
 
+/// Says why requests failed that never went to a cause's node, if most did. While a fault lasts, only the numbers of its
+/// explanation may change, so this waits for the end of the fault or of the run.
+pub(super) fn cascade(names: &Names, cause: &Cause, is_over: bool) -> Option<String> {
+    let has_ended = cause.fault.is_some_and(|fault| names.run.injected_faults()[fault].ended.is_some());
+    let (service, _) =
+        cause.refusals.filter(|(_, refused)| (has_ended || is_over) && 2 * refused > cause.count)?;
+    Some(text!("explanation.why.cascade", part = bold(names.part(names.run.part_of(service)))))
+}
+
 fn of_loss(names: &Names, cause: &Cause, loss: LossCause) -> (&'static str, String) {
     let (root, who) = (cause.root.node, names.widest(&cause.nodes));
     let (group, part) = (bold(names.group(root)), bold(names.part(names.run.part_of(root))));

@@ -170,7 +170,12 @@ pub(crate) fn with_figures(session: &Session, cluster: usize, figures: &Figures)
                 },
                 effects,
                 effect,
-                causes: reasons(names, &own, faults.is_some_and(|faults| faults.len() > 1)),
+                causes: reasons(
+                    names,
+                    &own,
+                    faults.is_some_and(|faults| faults.len() > 1),
+                    session.is_over(),
+                ),
                 end: ends::describe(names, &own, session.is_over()),
             },
         )
@@ -237,7 +242,7 @@ fn overlapping(faults: &[Rc<InjectedFault>]) -> Vec<Range<usize>> {
 
 /// Describes the causes of one explanation. Among several faults, a cause names its own, unless the one
 /// before it has.
-fn reasons(names: &Names, causes: &[&Cause], has_several_faults: bool) -> Vec<Reason> {
+fn reasons(names: &Names, causes: &[&Cause], has_several_faults: bool, is_over: bool) -> Vec<Reason> {
     let mut told: Vec<(Option<usize>, String)> = Vec::new();
     let mut reasons = Vec::new();
     for of_effect in causes.chunk_by(|one, other| one.effect == other.effect) {
@@ -267,6 +272,7 @@ fn reasons(names: &Names, causes: &[&Cause], has_several_faults: bool) -> Vec<Re
             let names_fault = is_same_fault || cause.mechanism == Mechanism::Loss(LossCause::DiskLost);
             let mut sentence =
                 if has_several_faults && !names_fault { sentence(names, cause) } else { alone };
+            sentence.extend(mechanisms::cascade(names, cause, is_over));
             let share = cause.count as f64 / total;
             let percent = (rounded(sum + share) - rounded(sum)).clamp(5.0, 95.0);
             sum += share;

@@ -317,7 +317,7 @@ fn the_end_is_the_failover_or_the_fault_or_nothing() {
         (
             shop(json!({}), crash(3_000.into())),
             "single_point_of_failure",
-            "The failures outlasted the fault, which ended at 5.0 s. Recovery took until",
+            "The failures outlasted the fault, which ended at 5.0 s, because",
         ),
         (shop(json!({"replicas": 1}), crash(Value::Null)), "no_failover", "Nothing ended it."),
     ] {
@@ -590,4 +590,16 @@ fn repeated_calls_are_blamed_on_a_fault_on_their_own_way() {
         blamed.iter().all(|(provider, fault)| (provider == "mail2") == (*fault == Some(0))),
         "{blamed:?}"
     );
+}
+
+#[test]
+fn a_service_that_is_full_of_waiting_writes_is_told_as_a_cascade() {
+    let mut file = drawn("people>app app>db app>queue queue>workers workers>db2");
+    file["faults"] = json!([fault(2_000, Some(3_000), "crash", "queue-queue", json!({}))]);
+    let cascade = |threads: u32| {
+        let mut file = file.clone();
+        file["clusters"][0]["design"]["parts"]["app"]["service"]["in_flight_max"] = threads.into();
+        told(&run(scenario(&file))).contains("a cascading failure")
+    };
+    assert_eq!([cascade(10), cascade(1_000)], [true, false]);
 }
