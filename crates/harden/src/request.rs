@@ -71,7 +71,8 @@ impl Request {
             .filter_map(|group| SearchSetup::new(&self.search(&self.scenario, group[0])).ok());
         let mut lengths = Vec::from_iter(setups.map(|setup| Unit::Ms.written(setup.scenario.duration_ms)));
         lengths.dedup();
-        text!("harden.lengths", count = lengths.len(), lengths = lengths.join(text!("harden.or")))
+        let or = text!("harden.or");
+        text!("harden.lengths", count = lengths.len(), lengths = lengths.join(or))
     }
 
     /// Divides the promises into groups for which a search tries the same faults, in runs of the same length.

@@ -28,7 +28,7 @@ pub struct CheckOptions {
     /// The workload: what clients ask, and what they are promised.
     #[arg(value_name = "NAME", value_parser = named(&Workload::ALL, Workload::name))]
     workload: Workload,
-    /// The program, one JavaScript file. docs/labs.md describes what it can use.
+    /// The program, one JavaScript file. The manual's page "Labs" describes what it can use.
     #[arg(value_name = "PROGRAM.js")]
     program: PathBuf,
     /// The number of nodes: 5 for broadcast and otherwise 3, if not given.
