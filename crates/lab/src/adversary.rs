@@ -41,6 +41,8 @@ pub(crate) struct Adversary<'l> {
     /// The chances that a request goes to the node that was last taken out, and that a reply is followed by a read elsewhere.
     to_victim: f64,
     follow_up: f64,
+    /// The chance that a request has another just behind it.
+    rival: f64,
     requests: Vec<Request>,
     /// The crashes so far, each with its node and its end.
     crashes: Vec<(u16, u64)>,
@@ -71,7 +73,7 @@ impl<'l> Adversary<'l> {
                     Some(place),
                     from_ns + pick(&mut dice, &[Span::INSTANT, Span(1.0, 1_000.0)]).draw(&mut dice),
                 ),
-                Tactic::Blind { every, .. } => {
+                Tactic::Blind { every, .. } | Tactic::SameReading { every, .. } => {
                     turns.insert(Some(place), from_ns + scale * every.draw(&mut dice))
                 }
                 _ => None,
@@ -99,6 +101,7 @@ impl<'l> Adversary<'l> {
             keys: 1 + dice.below(KEYS_MAX),
             to_victim: if is_hunt { pick(&mut dice, &[0.0, 0.5, 1.0, 1.0]) } else { 0.0 },
             follow_up: pick(&mut dice, &[0.0, 0.0, 0.5]),
+            rival: pick(&mut dice, &[0.0, 0.0, 0.0, 0.5]),
             requests: before.requests(),
             crashes: Vec::new(),
             victim: None,
@@ -134,6 +137,12 @@ impl<'l> Adversary<'l> {
                 };
                 let request = self.lab.workload.draw(&mut self.dice, self.keys, &self.requests);
                 node.into_iter().for_each(|node| self.request(at_ns, node, request, agenda));
+                if let Some(node) = node.filter(|_| self.dice.chance(self.rival)) {
+                    let node = if self.dice.chance(0.6) { node } else { self.any_node() };
+                    let request = self.lab.workload.draw(&mut self.dice, self.keys, &self.requests);
+                    let at_ns = at_ns + Span(0.01, 3.0).draw(&mut self.dice);
+                    self.request(at_ns, node, request, agenda);
+                }
                 again = Some(self.gap);
             }
             Some(Tactic::Divide { sides: [from, to] }) => {
@@ -155,12 +164,42 @@ impl<'l> Adversary<'l> {
                 again = Some(every);
             }
             Some(Tactic::Swap { strike, .. }) => self.replace_victim(strike, node, (at_ns, 0), agenda),
+            Some(Tactic::SameReading { every, crashes }) => {
+                self.repeat_reading(node, at_ns, crashes, agenda);
+                again = Some(every);
+            }
             Some(_) => {}
         }
         if let Some(again) = again {
             let next_ns = now_ns + self.draw(again);
             self.turns.insert(turn, next_ns);
         }
+    }
+
+    /// Sends a node a request, after setting its clock back to what it read at an earlier request, or at its first start.
+    fn repeat_reading(&mut self, node: u16, at_ns: u64, crashes: bool, agenda: &mut Agenda) {
+        let moves = &agenda.schedule.moves;
+        let is_earlier = |one: &&Move| {
+            one.at_ns < at_ns && matches!(one.action, Action::Request { node: to, .. } if to == node)
+        };
+        let request_ns = moves.iter().rfind(is_earlier).map(|one| one.at_ns);
+        let Some(then_ns) = (if crashes && self.dice.chance(0.5) { Some(0) } else { request_ns }) else {
+            return;
+        };
+        let jumps =
+            moves.iter().filter(|one| (then_ns..=at_ns).contains(&one.at_ns)).map(|one| match one.action {
+                Action::Clock { node: own, by_ms } if own == node => by_ms,
+                _ => 0,
+            });
+        // Clocks jump by whole ms, so the two moments have to be whole ms apart.
+        let since_ms = (at_ns - then_ns) / MS + 2;
+        let (again_ns, by_ms) = (then_ns + since_ms * MS, -(since_ms as i32) - jumps.sum::<i32>());
+        if crashes {
+            self.strike(Strike::Crash, node, (at_ns, again_ns - at_ns), agenda);
+        }
+        agenda.add(Move::new(at_ns, 0, Action::Clock { node, by_ms }));
+        let request = self.lab.workload.draw(&mut self.dice, self.keys, &self.requests);
+        self.request(again_ns, node, request, agenda);
     }
 
     /// Ends its work. A run that is not whole gets reads at all nodes, once they have had time to recover.

@@ -97,6 +97,11 @@ pub(crate) enum Tactic {
     Divide {
         sides: [Vec<u16>; 2],
     },
+    /// Sets a node's clock back, so that a request or a start gets the very reading that an earlier one had.
+    SameReading {
+        every: Span,
+        crashes: bool,
+    },
     /// Strikes a random node now and then. Without a strike, it moves a clock.
     Blind {
         every: Span,
@@ -195,7 +200,7 @@ impl Draw<'_> {
 
     fn tactic(&mut self) -> Option<Tactic> {
         let down = self.pick(&[Span(1.0, 20.0), Span(1.0, 20.0), Span(5.0, 1_500.0)]);
-        Some(match self.dice.below(24) {
+        Some(match self.dice.below(25) {
             0..=3 | 20 | 21 => {
                 self.allowed(FaultKind::Crash)?;
                 let if_unsynced = self.dice.chance(0.4);
@@ -249,6 +254,11 @@ impl Draw<'_> {
                 Tactic::Strand { aim, strike: self.strike().filter(|strike| *strike != Strike::Mute)? }
             }
             16 => self.divide()?,
+            24 => {
+                self.allowed(FaultKind::Clock)?;
+                let crashes = self.dice.chance(0.6) && self.allowed(FaultKind::Crash).is_some();
+                Tactic::SameReading { every: Span(200.0, 1_500.0), crashes }
+            }
             17 => {
                 self.allowed(FaultKind::Clock)?;
                 Tactic::Blind { every: Span(50.0, 1_500.0), lasts: Span::INSTANT, strike: None }

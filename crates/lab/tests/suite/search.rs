@@ -56,3 +56,19 @@ fn the_number_of_threads_changes_nothing_and_the_seed_does() {
     assert_eq!(result(1, 1), result(5, 1));
     assert_ne!(result(2, 1).2, result(2, 2).2);
 }
+
+#[test]
+fn ids_from_the_wall_clock_are_repeated() {
+    for id in [
+        "Date.now()",
+        "[boot, ++count]",
+        "(count = Date.now() === last ? count + 1 : 0, [last = Date.now(), count])",
+        "last = Math.max(last + 1, Date.now())",
+    ] {
+        let source = format!(
+            "const boot = Date.now(); let last = 0, count = 0; node.on('generate', () => ({{ id: [node.id, {id}] }}));"
+        );
+        let report = threads::check(&Lab::new(&source, Workload::UniqueIds, 3).unwrap(), 2, |_| {});
+        assert_eq!(report.finding.unwrap().kind, Some("same_id"), "{id}");
+    }
+}
