@@ -151,7 +151,7 @@ test("edits and faults have one history, which survives a reload", async () => {
   await press(page, "Crash its machine");
   await partIn(page, "Service").click();
   await addParts(page, "Cache");
-  await page.waitForFunction(() => localStorage["faultline-board"].includes('"cache"'));
+  await page.waitForFunction(() => Object.keys(JSON.parse(localStorage["faultline-board"]).clusters[0].design.parts).length === 4);
   await page.reload();
   await comesTo(state, [1, 4]);
   for (const [key, expected] of [["Control+z", [1, 3]], ["Control+z", [0, 3]], ["Control+z", [0, 2]], ["Control+y", [0, 3]], ["Control+y", [1, 3]]]) {
