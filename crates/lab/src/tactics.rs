@@ -126,6 +126,15 @@ struct Draw<'a> {
 pub(crate) fn draw(lab: &Lab, kinds: &Kinds, dice: &mut Stream) -> Vec<Tactic> {
     let (focus, count) = (dice.below(lab.nodes.into()) as u16, pick(dice, &[1, 1, 1, 1, 2, 2, 2, 3]));
     let mut draw = Draw { lab, kinds, dice, focus };
+    // Other tactics would disturb these pairs, so some runs have nothing else.
+    let pair = match draw.dice.below(100) {
+        0..8 => draw.stale_message(),
+        8..14 => draw.forgetful_bridge(),
+        _ => None,
+    };
+    if let Some(pair) = pair {
+        return pair;
+    }
     let mut tactics = Vec::from_iter((0..ATTEMPTS).filter_map(|_| draw.tactic()).take(count));
     let crashes = tactics.iter().any(|tactic| matches!(tactic, Tactic::CrashAfterSend { .. }));
     let delays = tactics
@@ -196,6 +205,26 @@ impl Draw<'_> {
         others.rotate_left(turn);
         let half = others.split_off(others.len() / 2);
         (!others.is_empty()).then_some(Tactic::Divide { sides: [others, half] })
+    }
+
+    /// One node is all that connects two groups, and it crashes after what it tells them.
+    fn forgetful_bridge(&mut self) -> Option<Vec<Tactic>> {
+        self.allowed(FaultKind::Crash)?;
+        let aim = Aim { kind: None, from: Some(self.focus), to: None, chance: self.pick(&[1.0, 0.5]) };
+        let crash =
+            Tactic::CrashAfterSend { aim, down: Span(1.0, 20.0), with_all: false, if_unsynced: false };
+        Some(vec![crash, self.divide()?])
+    }
+
+    /// An old message arrives, and its sender is taken out at once.
+    fn stale_message(&mut self) -> Option<Vec<Tactic>> {
+        let (fate, fault) =
+            self.pick(&[(Fate::Held, FaultKind::Reorder), (Fate::Duplicated, FaultKind::Duplicate)]);
+        self.allowed(fault)?;
+        let kind = if self.dice.chance(0.6) { self.busiest_kind() } else { self.any_kind() };
+        let aim = Aim { kind, from: None, to: None, chance: self.pick(&[0.15, 0.4]) };
+        let swap = Tactic::Swap { wait: Span(0.1, 5.0), strike: self.strike()? };
+        Some(vec![Tactic::Meddle { aim, fate, delay: Span(150.0, 800.0) }, swap])
     }
 
     fn tactic(&mut self) -> Option<Tactic> {
