@@ -174,7 +174,10 @@ impl<'a> CallTree<'a> {
             });
             let to =
                 answer.map_or(next, |answer| if error.is_some() { answer.at.max(next) } else { answer.at });
-            let window = Window { from: hop.at, to };
+            // What follows a call to a cache may be a wait without a message of this request, as for a log's batch.
+            let patience = self.diagnosis.patience(hop.from, hop.to).filter(|_| answer.is_none());
+            let window =
+                Window { from: hop.at, to: patience.map_or(to, |patience| to.min(hop.at + patience)) };
             Some(Visit { caller: hop.from, node: hop.to, window, error, is_answered: answer.is_some() })
         };
         self.hops.iter().enumerate().filter_map(call).collect()

@@ -11,7 +11,8 @@ use super::status::trouble_of;
 use super::suspects::{AFTERMATH, Hit, LONG_AFTERMATH};
 use crate::measuring::trouble::Trouble;
 use faultline_describe::status::{Belief, Obstacle};
-use faultline_engine::NodeId;
+use faultline_engine::{NodeId, SimDuration};
+use faultline_scenario::design::Content;
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
@@ -97,14 +98,28 @@ impl Diagnosis<'_> {
         let now = Window { from: self.view.now(), to: self.view.now() };
         let root = self.by_awaited(node, now, &mut vec![node])?.root;
         // Without a cache, requests wait for it briefly, and then for the store that is overloaded in its place.
-        let is_bypassed = self
-            .view
-            .blueprint
-            .design
-            .wires_to(self.view.part_of(root.node))
-            .any(|wire| wire.meaning == Meaning::Caches);
+        let is_bypassed = self.is_optional(root.node);
         let mut behind = self.nodes_behind(node, None, now).into_iter().filter(|_| is_bypassed);
         Some(behind.find(|other| self.history.saturated_since(*other, now).is_some()).unwrap_or(root.node))
+    }
+
+    /// Whether a node belongs to a cache that its callers can do without.
+    fn is_optional(&self, node: NodeId) -> bool {
+        self.view
+            .blueprint
+            .design
+            .wires_to(self.view.part_of(node))
+            .any(|wire| wire.meaning == Meaning::Caches)
+    }
+
+    /// Returns how long a service waits for a node, if that is a cache that it can do without.
+    pub(super) fn patience(&self, caller: NodeId, node: NodeId) -> Option<SimDuration> {
+        match &self.view.blueprint.design.parts[self.view.part_of(caller)].content {
+            Content::Service(service) if self.is_optional(node) => {
+                Some(SimDuration::from_ms_f64(service.cache_timeout_ms))
+            }
+            _ => None,
+        }
     }
 
     /// Explains an error that a node has raised. `None` if the error only says that a wait was too long.

@@ -603,3 +603,16 @@ fn a_service_that_is_full_of_waiting_writes_is_told_as_a_cascade() {
     };
     assert_eq!([cascade(10), cascade(1_000)], [true, false]);
 }
+
+#[test]
+fn a_cache_that_is_away_is_not_blamed_for_requests_that_wait_for_a_log() {
+    let preset = faultline_content::presets::PRESETS.iter().find(|preset| preset.name == "short-links");
+    let mut file = json!(preset.unwrap().scenario().unwrap());
+    let crash = json!({"at_ms": 6_300, "for_ms": 2_000, "do": {"crash": {"nodes": {"parts": ["cache"]}}}});
+    file["faults"].as_array_mut().unwrap().insert(0, crash);
+    let session = run(scenario(&file));
+    let causes = explanations(&session, 0).into_iter().flat_map(|explanation| explanation.causes);
+    let of_failures = Vec::from_iter(causes.filter(|cause| cause.effect == "failures"));
+    assert!(!of_failures.is_empty());
+    assert!(of_failures.iter().all(|cause| !cause.sentence.contains("Link cache")), "{}", told(&session));
+}
