@@ -175,7 +175,7 @@ impl<'a> CallTree<'a> {
             let to =
                 answer.map_or(next, |answer| if error.is_some() { answer.at.max(next) } else { answer.at });
             // What follows a call to a cache may be a wait without a message of this request, as for a log's batch.
-            let patience = self.diagnosis.patience(hop.from, hop.to).filter(|_| answer.is_none());
+            let patience = self.diagnosis.patience(hop.from, hop.to);
             let window =
                 Window { from: hop.at, to: patience.map_or(to, |patience| to.min(hop.at + patience)) };
             Some(Visit { caller: hop.from, node: hop.to, window, error, is_answered: answer.is_some() })
@@ -192,7 +192,8 @@ impl<'a> CallTree<'a> {
             return None;
         }
         let calls = self.calls(visit);
-        let last_failed = || calls.iter().rfind(|call| call.has_failed()).copied();
+        let is_needed = |call: &&Visit| self.diagnosis.patience(call.caller, call.node).is_none();
+        let last_failed = || calls.iter().filter(is_needed).rfind(|call| call.has_failed()).copied();
         match visit.error {
             None | Some(TimedOut | DeadlinePassed) => {}
             Some(error) if let Some(same) = calls.iter().rfind(|call| call.error == Some(error)) => {

@@ -104,7 +104,7 @@ impl Diagnosis<'_> {
     }
 
     /// Whether a node belongs to a cache that its callers can do without.
-    fn is_optional(&self, node: NodeId) -> bool {
+    pub(super) fn is_optional(&self, node: NodeId) -> bool {
         self.view
             .blueprint
             .design
@@ -291,7 +291,10 @@ impl Diagnosis<'_> {
         if let Some(since) = self.history.saturated_since(node, window) {
             return Some(self.overload(node, Trouble::Full, since, window));
         }
-        let behind = self.by_awaited(node, window, visited).or_else(|| self.by_replicas(node, window));
+        let behind = match self.by_awaited(node, window, visited) {
+            Some(awaited) if !self.is_optional(awaited.root.node) => Some(awaited),
+            awaited => self.by_replicas(node, window).or(awaited),
+        };
         behind.or_else(|| self.by_locks(node, window)).or_else(|| {
             let (obstacle, since) = self.history.obstacle(node, window)?;
             if obstacle == Obstacle::TableLock {
@@ -312,12 +315,12 @@ impl Diagnosis<'_> {
         })
     }
 
-    /// Follows a node's open calls, beginning with the callee that has most of them.
+    /// Follows a node's open calls, beginning with the callee that has most of them. Caches come last.
     fn by_awaited(&self, node: NodeId, window: Window, visited: &mut Vec<NodeId>) -> Option<Finding> {
         let mut awaited = self.view.node(node).awaited(node);
         awaited.sort_unstable();
         let mut callees = Vec::from_iter(awaited.chunk_by(|one, other| one == other));
-        callees.sort_by_key(|calls| Reverse(calls.len()));
+        callees.sort_by_key(|calls| (self.is_optional(calls[0]), Reverse(calls.len())));
         callees.into_iter().map(|calls| calls[0]).find_map(|callee| {
             if let Some(hit) = self.hit_on_call(node, callee, window) {
                 return Some(self.unmasked(hit, node, window));

@@ -258,11 +258,14 @@ impl<'a> Diagnosis<'a> {
         parts.split_off(1)
     }
 
-    /// Returns the nodes behind a node that its calls can wait for.
+    /// Returns the nodes behind a node that its calls can wait for. Caches that it can do without come last.
     pub(super) fn nodes_behind(&self, node: NodeId, key: Option<KeyId>, window: Window) -> Vec<NodeId> {
         let parts = self.parts_behind(self.view.part_of(node)).into_iter();
         let is_asked = |node: &NodeId| self.view.node(*node).profile().need != Need::Never;
-        parts.flat_map(|part| self.needed_in(part, key, window)).filter(is_asked).collect()
+        let mut nodes =
+            Vec::from_iter(parts.flat_map(|part| self.needed_in(part, key, window)).filter(is_asked));
+        nodes.sort_by_cached_key(|node| self.is_optional(*node));
+        nodes
     }
 }
 

@@ -605,14 +605,27 @@ fn a_service_that_is_full_of_waiting_writes_is_told_as_a_cascade() {
 }
 
 #[test]
-fn a_cache_that_is_away_is_no_main_cause_of_failures_that_wait_for_a_log() {
+fn more_copies_are_not_advised_against_a_fault_that_strikes_the_whole_part() {
+    let preset = faultline_content::presets::PRESETS.iter().find(|preset| preset.name == "short-links");
+    let session = run(preset.unwrap().scenario().unwrap());
+    let run = &session.clusters()[0];
+    let cause =
+        run.causes().iter().find(|cause| cause.mechanism == faultline_cluster::causes::Mechanism::NoNodeLeft);
+    let fixes =
+        Vec::from_iter(faultline_fixes::against(run, cause.unwrap()).into_iter().map(|change| change.fix));
+    use faultline_fixes::Fix::{FastFailover, MoreCopies, MoreNodes};
+    assert!(![MoreCopies, MoreNodes, FastFailover].iter().any(|fix| fixes.contains(fix)), "{fixes:?}");
+}
+
+#[test]
+fn a_cache_that_is_away_is_no_cause_of_failures_that_wait_for_a_log() {
     let preset = faultline_content::presets::PRESETS.iter().find(|preset| preset.name == "short-links");
     let mut file = json!(preset.unwrap().scenario().unwrap());
     let crash = json!({"at_ms": 6_300, "for_ms": 2_000, "do": {"crash": {"nodes": {"parts": ["cache"]}}}});
     file["faults"].as_array_mut().unwrap().insert(0, crash);
     let session = run(scenario(&file));
     let causes = explanations(&session, 0).into_iter().flat_map(|explanation| explanation.causes);
-    let of_failures = Vec::from_iter(causes.filter(|cause| cause.is_main && cause.effect == "failures"));
+    let of_failures = Vec::from_iter(causes.filter(|cause| cause.effect == "failures"));
     assert!(!of_failures.is_empty());
     assert!(of_failures.iter().all(|cause| !cause.sentence.contains("Link cache")), "{}", told(&session));
 }
