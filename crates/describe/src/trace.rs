@@ -20,6 +20,8 @@ pub enum Waiting {
     Backoff,
     /// A new primary, or the cut-over of a range move.
     Failover,
+    /// Its event's turn to be sent to the log that has this broker.
+    Log(NodeId),
 }
 
 /// Maps messages to operations. It remembers earlier messages, because responses and commits do not repeat

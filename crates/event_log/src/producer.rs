@@ -29,9 +29,10 @@ use super::message::{LogEvent, LogHost, LogMessage, LogRefusal, LogTimer, Produc
 use super::replicas_of;
 use super::settings::{Acks, Log, Producing};
 use crate::holding::visit_batch;
+use faultline_describe::trace;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
-use faultline_workload::operation::{Cause, Request};
+use faultline_workload::operation::{Cause, OperationId, Request};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -182,6 +183,17 @@ impl Producer {
             lane.waiting.len() + lane.in_flight.iter().map(|sent| sent.callers.len()).sum::<usize>()
         };
         self.lanes.iter().flat_map(move |lane| std::iter::repeat_n(lane.leader, held(lane)))
+    }
+
+    /// Reports the events that wait for their batch to fill, for earlier batches, or for a retry.
+    pub fn visit_waiting(&self, visit: &mut dyn FnMut(OperationId, trace::Waiting)) {
+        for lane in &self.lanes {
+            let unsent = lane.in_flight.iter().filter(|sent| sent.ticket.is_none());
+            let events = unsent.flat_map(|sent| sent.batch.events.iter());
+            for event in events.chain(lane.waiting.iter().map(|waiting| waiting.event)) {
+                visit(event.id, trace::Waiting::Log(self.log.brokers[0]));
+            }
+        }
     }
 
     pub fn partitions(&self) -> u16 {

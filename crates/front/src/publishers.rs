@@ -2,6 +2,7 @@
 
 use crate::message::FrontHost;
 use crate::settings::Publishing;
+use faultline_describe::trace::Waiting;
 use faultline_engine::{Context, NodeId, Ticket};
 use faultline_event_log::message::{LogRefusal, LogTimer};
 use faultline_event_log::producer::{DeliveryOutcome, OnDelivery, Producer};
@@ -28,6 +29,10 @@ impl Publishers {
     /// Returns the broker that each unacknowledged event waits for.
     pub fn awaited(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.0.iter().flat_map(Producer::awaited)
+    }
+
+    pub fn visit_waiting(&self, visit: &mut dyn FnMut(OperationId, Waiting)) {
+        self.0.iter().for_each(|producer| producer.visit_waiting(visit));
     }
 
     pub fn pending(&self, visit: Visit) {

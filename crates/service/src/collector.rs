@@ -47,6 +47,10 @@ impl Collector {
         self.producer.awaited()
     }
 
+    pub(crate) fn producer(&self) -> &Producer {
+        &self.producer
+    }
+
     pub fn on_start<P: ServiceHost>(&mut self, ctx: &mut Context<P>) {
         self.producer.on_start(ctx);
     }

@@ -10,8 +10,9 @@ use faultline_describe::activity::Activity;
 use faultline_describe::fact::{Count, Fact, hit_share};
 use faultline_describe::faults::Faults;
 use faultline_describe::status::{Gauges, Need, Profile, Time, Usage, ViewArchive, Work, WorkKind};
+use faultline_describe::trace::Waiting;
 use faultline_engine::{NodeId, SimTime};
-use faultline_workload::operation::KeyId;
+use faultline_workload::operation::{KeyId, OperationId};
 
 impl Describe for Collector {
     fn activity(&self, _time: Time) -> Option<Activity> {
@@ -25,6 +26,10 @@ impl Describe for Collector {
 
     fn awaited(&self, _own: NodeId) -> Vec<NodeId> {
         self.awaited().collect()
+    }
+
+    fn visit_waiting(&self, visit: &mut dyn FnMut(OperationId, Waiting)) {
+        self.producer().visit_waiting(visit);
     }
 }
 

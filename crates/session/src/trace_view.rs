@@ -8,17 +8,14 @@ use super::layout::layout;
 use super::protocol::ToWorker;
 use super::run::Session;
 use super::trace_words::Traced;
-use super::tracing::{self, Example};
-
-use faultline_engine::{SimDuration, SimTime};
+use super::tracing::{self, Example, WINDOWS};
+use faultline_engine::SimTime;
 use faultline_trace::{Request, Span};
 use faultline_workload::operation::OperationId;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 const TAG: u8 = 0x7f;
-/// The times before a moment among whose requests an example is chosen. The longer one serves a light load.
-const WINDOWS: [SimDuration; 2] = [SimDuration::from_ms(1_000), SimDuration::from_ms(20_000)];
 /// Maximum number of rows for the messages that the answer did not wait for.
 const OTHERS_MAX: usize = 24;
 
@@ -36,7 +33,7 @@ pub struct TraceQuestion {
 #[non_exhaustive]
 pub struct TraceAnswer {
     pub question: TraceQuestion,
-    /// The example, and a healthy request if a fault came before it. Empty if the run has no such example.
+    /// The example, the write before an old read, and a healthy request if a fault came first. Empty if the run has no such example.
     pub waterfalls: Vec<Waterfall>,
 }
 
@@ -118,14 +115,19 @@ impl TraceQuestion {
             TraceQuestion { example: Example::Healthy, is_write: request.is_write, ..self }
                 .choose(session, cluster, fault)
         });
-        let waterfall = |(example, request): (Example, Option<Request>)| {
-            let trace = tracing::trace(session, cluster, &request?)?;
-            let (run, layout) = (&session.clusters()[cluster], &layout.clusters[cluster]);
-            Some(Waterfall::of(&Traced { run, layout, example: Some(example), trace }))
+        let Some(trace) = request.and_then(|request| tracing::trace(session, cluster, &request)) else {
+            return TraceAnswer { question: self, waterfalls: Vec::new() };
         };
-        let waterfalls =
-            [(self.example, request), (Example::Healthy, healthy)].into_iter().map_while(waterfall);
-        TraceAnswer { question: self, waterfalls: waterfalls.collect() }
+        let read = (self.example == Example::OldRead).then(|| trace.clone());
+        let write = read.as_ref().and_then(|read| tracing::earlier_write(session, cluster, &read.request));
+        let (run, layout) = (&session.clusters()[cluster], &layout.clusters[cluster]);
+        let traced = |example, trace, read| Traced { run, layout, example: Some(example), trace, read };
+        let further = [(Example::EarlierWrite, write, read), (Example::Healthy, healthy, None)];
+        let further = further.into_iter().filter_map(|(example, request, read)| {
+            Some(traced(example, tracing::trace(session, cluster, &request?)?, read))
+        });
+        let all = std::iter::once(traced(self.example, trace, None)).chain(further);
+        TraceAnswer { question: self, waterfalls: all.map(|traced| Waterfall::of(&traced)).collect() }
     }
 
     /// Returns the time just before which the run has the wanted example.

@@ -1,10 +1,11 @@
 //! Puts a request's trace into words, for the page and the command line.
 
 use super::answers::milliseconds;
+use super::explanation::part_title;
 use super::frame::ClusterLayout;
 use super::tracing::Example;
 use faultline_cluster::run::ClusterRun;
-use faultline_engine::{NodeId, SimDuration};
+use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::cause;
 use faultline_measure::written::decimals;
 use faultline_scenario::kind::Kind;
@@ -19,6 +20,8 @@ pub struct Traced<'s> {
     pub layout: &'s ClusterLayout,
     pub example: Option<Example>,
     pub trace: Trace,
+    /// For [`Example::EarlierWrite`], the trace of the old read.
+    pub read: Option<Trace>,
 }
 
 /// The identifier of an activity, and its words.
@@ -42,6 +45,10 @@ impl Traced<'_> {
 
     /// Returns where a span's time is spent: at a node, or between two.
     pub fn place(&self, span: &Span) -> String {
+        if let Activity::Waiting(Waiting::Log(broker)) = span.activity {
+            let log = part_title(&self.run.blueprint().design, self.run.part_of(broker));
+            return format!("{} → {log}", self.title(span.node));
+        }
         match span.to.filter(|to| *to != span.node) {
             Some(to) => format!("{} → {}", self.title(span.node), self.title(to)),
             None => self.title(span.node).to_string(),
@@ -61,6 +68,7 @@ impl Traced<'_> {
             Activity::Waiting(Waiting::Thread) => ("thread", text!("trace.thread")),
             Activity::Waiting(Waiting::Backoff) => ("backoff", text!("trace.backoff")),
             Activity::Waiting(Waiting::Failover) => ("failover", text!("trace.failover")),
+            Activity::Waiting(Waiting::Log(_)) => ("batch", text!("trace.batch")),
             Activity::Timer if matches!(kind, Kind::ObjectStore | Kind::ThirdParty) => {
                 ("remote", text!("trace.remote"))
             }
@@ -127,6 +135,7 @@ impl Traced<'_> {
             Some(Example::Failed) => text!("trace.failed", is_write),
             Some(Example::Delayed) => text!("trace.delayed", is_write),
             Some(Example::OldRead) => text!("trace.old-read").to_string(),
+            Some(Example::EarlierWrite) => text!("trace.earlier-write").to_string(),
             Some(Example::LostWrite) => text!("trace.lost-write").to_string(),
             Some(Example::Healthy) => text!("trace.healthy", is_write),
             None => text!("paths.title", is_write),
@@ -155,8 +164,28 @@ impl Traced<'_> {
             (Some(Example::LostWrite), _) if request.kind.is_of_rows() => {
                 text!("trace.lost-later", row = row())
             }
-            _ => String::new(),
+            _ => self.read.as_ref().map(|read| self.relative_to(read)).unwrap_or_default(),
         };
         ended + &harm
+    }
+
+    /// Says how long before a read the write was confirmed, and whether it came too late to a node that the read asked.
+    fn relative_to(&self, read: &Trace) -> String {
+        let time = |from: SimTime, to: SimTime| milliseconds(to.since(from).as_ms_f64());
+        let messages = || self.trace.spans.iter().chain(&self.trace.others);
+        let late = read.visits.iter().skip(1).rev().find_map(|visit| {
+            let sent = Vec::from_iter(messages().filter(|span| span.to == Some(visit.node)));
+            let arrivals = sent.iter().filter(|span| span.begin < span.end).map(|span| span.end);
+            let node = self.title(visit.node);
+            match arrivals.min() {
+                Some(at) if at > visit.end => {
+                    Some(text!("trace.came-late", node, time = time(visit.end, at)))
+                }
+                None if !sent.is_empty() => Some(text!("trace.never-came", node)),
+                _ => None,
+            }
+        });
+        let before = time(self.trace.request.completed, read.request.invoked);
+        text!("trace.before-read", time = before) + &late.unwrap_or_default()
     }
 }

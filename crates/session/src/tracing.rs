@@ -13,6 +13,9 @@ use std::ops::RangeInclusive;
 /// How long a trace goes on after the answer, for replication, workers and answers that come too late.
 const AFTERMATH: SimDuration = SimDuration::from_ms(2_000);
 
+/// The times before a moment among whose requests an example is chosen. The longer one serves a light load.
+pub(crate) const WINDOWS: [SimDuration; 2] = [SimDuration::from_ms(1_000), SimDuration::from_ms(20_000)];
+
 /// How many violations are looked up, each by a replay. One of a worker or a probe belongs to no user's request.
 const WITNESSES_TRIED: usize = 4;
 
@@ -32,6 +35,8 @@ pub enum Example {
     Healthy,
     /// A request that a fault has delayed.
     Delayed,
+    /// The last write to the row of an old read that was confirmed before that read.
+    EarlierWrite,
 }
 
 /// Returns a copy of the run just before `time`.
@@ -116,13 +121,28 @@ pub fn with_wrong_data(
     own.find_map(|witness| find(session, cluster, witness.operation, witness.completed))
 }
 
+/// Finds the [`Example::EarlierWrite`] of a read.
+pub fn earlier_write(session: &Session, cluster: usize, read: &Request) -> Option<Request> {
+    WINDOWS.into_iter().filter(|_| read.kind.is_of_rows()).find_map(|window| {
+        let from = SimTime(read.invoked.0.saturating_sub(window.0));
+        let (requests, _) = requests(session, cluster, from, read.invoked);
+        let is_of_row = |other: &Request| other.kind.is_of_rows() && other.key == read.key;
+        requests.into_iter().rfind(|other| other.is_write && other.outcome.is_ok() && is_of_row(other))
+    })
+}
+
 /// Chooses the examples among a cluster's requests. The session must have run up to the last of them.
 pub fn examples(session: &Session, cluster: usize, requests: &[Request]) -> Vec<(Example, Request)> {
     let during = requests.first().zip(requests.last()).map(|(first, last)| first.completed..=last.completed);
     let wrong = [(Example::LostWrite, false), (Example::OldRead, true)].into_iter().filter_map(
         |(example, is_read)| Some((example, with_wrong_data(session, cluster, is_read, during.clone()?)?)),
     );
-    wrong.chain(by_outcome(session, requests)).collect()
+    let mut examples = Vec::from_iter(wrong);
+    let read = examples.last().filter(|(example, _)| *example == Example::OldRead);
+    let write = read.and_then(|(_, read)| earlier_write(session, cluster, read));
+    examples.extend(write.map(|write| (Example::EarlierWrite, write)));
+    examples.extend(by_outcome(session, requests));
+    examples
 }
 
 /// Chooses a failed request, and the slow, typical and healthy reads and writes.

@@ -51,6 +51,8 @@ enum Wanted {
     Failed,
     /// A read that missed an acknowledged write.
     OldRead,
+    /// The last write to that row before the old read.
+    EarlierWrite,
     /// An acknowledged write that was lost.
     LostWrite,
     /// The typical read and write before the first fault.
@@ -63,6 +65,7 @@ impl Wanted {
             Example::Slow => Wanted::P99,
             Example::Failed => Wanted::Failed,
             Example::OldRead => Wanted::OldRead,
+            Example::EarlierWrite => Wanted::EarlierWrite,
             Example::LostWrite => Wanted::LostWrite,
             Example::Healthy => Wanted::BeforeFault,
             _ => Wanted::Typical,
@@ -93,8 +96,12 @@ pub fn trace(options: &TraceOptions) -> Result<ExitCode, CommandError> {
     for cluster in (0..session.clusters().len()).filter(|cluster| only.is_none_or(|only| only == *cluster)) {
         for (example, request) in chosen(options, &session, cluster, (from, to)) {
             let (run, layout) = (&session.clusters()[cluster], &layout.clusters[cluster]);
+            let is_read = |last: &&Traced| {
+                (last.example, example) == (Some(Example::OldRead), Some(Example::EarlierWrite))
+            };
+            let read = traces.last().filter(is_read).map(|last| last.trace.clone());
             match tracing::trace(&session, cluster, &request) {
-                Some(trace) => traces.push(Traced { run, layout, example, trace }),
+                Some(trace) => traces.push(Traced { run, layout, example, trace, read }),
                 None => eprintln!(
                     "warning: too much happens during the request {} to trace it",
                     request_name(&request)

@@ -270,6 +270,10 @@ impl Application {
         calls.chain(self.publishers.awaited())
     }
 
+    pub(crate) fn publishers(&self) -> &Publishers {
+        &self.publishers
+    }
+
     /// Returns the fraction of the service's request slots in use.
     pub fn pool_share(&self) -> f32 {
         self.in_flight() as f32 / self.settings.in_flight_max as f32

@@ -69,6 +69,7 @@ impl Describe for Application {
         self.without_thread().for_each(|id| visit(id, Waiting::Thread));
         self.without_connection().for_each(|id| visit(id, Waiting::Connection));
         self.backing_off().for_each(|id| visit(id, Waiting::Backoff));
+        self.publishers().visit_waiting(visit);
     }
 
     fn lease(&self, now: SimTime) -> Option<Lease> {

@@ -4,6 +4,7 @@ use crate::stores::drawn;
 use faultline_content::presets::PRESETS;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_session::Session;
+use faultline_session::trace_view::TraceQuestion;
 use faultline_session::tracing::{Example, examples, requests, trace};
 use faultline_test_runs as runs;
 use faultline_trace::{Activity, Span, Trace, Waiting};
@@ -128,6 +129,36 @@ fn the_path_of_a_request_that_timed_out_ends_at_the_fault() {
         let session = run(json!({"pool_size": 100}), json!({"database": {}}), workload, &[fault]);
         assert_mostly(&session, &example(&session, Example::Failed), node, activity);
     }
+}
+
+#[test]
+fn a_request_whose_event_cannot_be_sent_waits_for_the_log_at_its_own_node() {
+    let parts = json!({
+        "people": {"users": {}}, "app": {"service": {}}, "log": {"event_log": {}}, "workers": {"workers": {}}, "db": {"database": {}},
+    });
+    let wires = json!([["people", "app"], ["app", "log"], ["log", "workers"], ["workers", "db"]]);
+    let faults = json!([{"at_ms": 1000, "do": {"crash": {"nodes": {"parts": ["log"]}}}}]);
+    let more = json!({"duration_ms": 5000, "workload": {"reads": 0, "rate_per_s": 20}, "faults": faults});
+    let session = runs::run(runs::scenario(&drawn(parts, wires, more)));
+    let trace = example(&session, Example::Failed);
+    let at_log = trace.time_in(|span| match span.activity {
+        Activity::Waiting(Waiting::Log(_)) => name(&session, span) == "app-service-1",
+        _ => name(&session, span).starts_with("log-"),
+    });
+    assert!(at_log.0 * 10 >= trace.request.latency().0 * 9, "{trace:#?}");
+}
+
+#[test]
+fn an_old_read_comes_with_the_write_that_reached_its_replica_too_late() {
+    let delay = json!({"delay": {"from": at(PRIMARY), "to": at(REPLICA), "extra": {"constant_ms": 300}}});
+    let store = json!({"database": {"replicas": 1, "replication": "asynchronous", "reads": "replica"}});
+    let session = run(json!({}), store, json!({"reads": 0.5, "keys": 20, "rate_per_s": 50}), &[delay]);
+    let question = TraceQuestion { cluster: 0, example: Example::OldRead, is_write: false, request: None };
+    let (read, write) = (example(&session, Example::OldRead), example(&session, Example::EarlierWrite));
+    assert_eq!(read.request.key, write.request.key);
+    assert!(write.request.completed <= read.request.invoked);
+    let summary = &question.answer(&session).waterfalls[1].summary;
+    assert!(summary.contains("It reached Database, copy 2 only"), "{summary}");
 }
 
 #[test]
