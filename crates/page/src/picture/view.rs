@@ -384,7 +384,7 @@ fn weak_spots(picture: &Cards, nodes: &[u16]) -> Html {
     html! { { for nodes.iter().filter_map(tag) } }
 }
 
-/// Renders the numbers of narration lines at the top left of the boxes that the lines are about. A component
+/// Renders the numbers of narration lines at the top of the boxes that the lines are about. A component
 /// shows all its numbers in a row, and a single node only the last.
 fn numbers(picture: &Cards, numbers: &[(u16, u16)]) -> Html {
     const RADIUS: f32 = 9.0;
@@ -400,7 +400,10 @@ fn numbers(picture: &Cards, numbers: &[(u16, u16)]) -> Html {
             |numbers: &[(u16, u16)]| numbers.iter().filter(|(other, _)| card_of(*other) == Some(own)).count();
         let Card { rect, form, .. } = picture.cards[own];
         let (x, y) = match form {
-            Form::Part => (rect.x + (2.0 * RADIUS + 1.0) * others(&numbers[..place]) as f32, rect.y - 2.0),
+            // The labels of the wires that lead to a part stand at its left.
+            Form::Part => {
+                (rect.x + rect.width - (2.0 * RADIUS + 1.0) * others(&numbers[place..]) as f32, rect.y - 3.0)
+            }
             _ if others(&numbers[..place]) == 0 => (rect.x - 1.0, rect.y + 3.0),
             // Further numbers stand on the upper edge, as far as it has room.
             _ => {

@@ -87,8 +87,8 @@ impl EndingPanel {
                     <thead><tr><td></td>{ for head }</tr></thead>
                     <tbody>{ for designs.iter().map(row) }</tbody>
                 </table>
-                                <p><b>{ text!("ending.next") }</b>{ " " }{ marked(&next) }</p>
                 <ul>{ for designs.iter().zip(self.hues.iter()).map(came) }</ul>
+                <p><b>{ text!("ending.next") }</b>{ " " }{ marked(&next) }</p>
             </>
         }
     }
