@@ -93,7 +93,7 @@ for (const [name, options] of Object.entries({ laptop: { screen: LAPTOP }, phone
     assert.deepEqual(await opened.accessibilityViolations(), []);
     assert.ok(await page.locator(".breaking-body").evaluate((body) => body.scrollWidth <= body.clientWidth));
     await button(page, "Compare side by side").click();
-    await page.getByText("Carts, fixed").first().waitFor({ state: "attached" });
+    await page.getByText("Carts, with fixes").first().waitFor({ state: "attached" });
     await page.locator(".explanation.effect").nth(1).waitFor(SLOW);
         await opened.takeScreenshot(`harden-compare-${name}`);
     assert.doesNotMatch(await page.locator(".explanations").innerText(), /does not have/);

@@ -131,6 +131,7 @@ fn lists(run: &ClusterRun, cause: &Cause) -> Vec<List> {
     use Mechanism as M;
     let away = || while_away(run, cause.root.node);
     let list: List = match cause.mechanism {
+        M::NoNodeLeft if strikes_whole_part(run, cause) => WITHOUT_PART,
         M::NoNodeLeft => return vec![&[(Own, &[ThreeCopies, MoreCopies])], away()],
         M::SinglePointOfFailure | M::SlowDetection | M::NoHealthCheck | M::Failover | M::NoFailover => away(),
         M::WorkersAway | M::WorkersBlocked => return vec![away(), &[(Peer, &[LargerQueue])], OVERLOAD],
@@ -190,6 +191,22 @@ fn lists(run: &ClusterRun, cause: &Cause) -> Vec<List> {
 }
 
 const OVERLOAD: List = &[(Own, &[ScaleOutSooner, MoreNodes, LargerMachine, ReadReplicas])];
+
+/// The fixes by which a design gets by without all of a part.
+const WITHOUT_PART: List = &[
+    (Own, &[CacheAside, Outbox, CaptureChanges, CallLater, SecondAddress, SecondIndex]),
+    (Waiters, &[RegionFailover, ServeStale]),
+    (Callers, &[ShortTimeout, CircuitBreaker]),
+];
+
+/// Whether a cause's fault is aimed at a part, and so would strike any further nodes of it too.
+fn strikes_whole_part(run: &ClusterRun, cause: &Cause) -> bool {
+    let key = &run.blueprint().design.parts[run.part_of(cause.root.node)].key;
+    let fault = cause.fault.and_then(|fault| run.injected_faults().get(fault));
+    fault.is_some_and(|fault| {
+        fault.spec.selectors().into_iter().any(|side| side.all || side.parts.contains(key))
+    })
+}
 
 /// Returns the fixes by which a design gets by without a node.
 fn while_away(run: &ClusterRun, node: NodeId) -> List {

@@ -141,6 +141,7 @@ impl Request {
         let alone = |design| Scenario {
             clusters: vec![design],
             faults: Vec::new(),
+            question: text!("harden.compare.question").to_string(),
             things_to_try: Vec::new(),
             ..self.scenario.without_draft()
         };
