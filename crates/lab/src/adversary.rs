@@ -3,7 +3,7 @@
 use crate::node::Happening;
 use crate::schedule::{Action, Fate, Move, Schedule};
 use crate::simulation::Agenda;
-use crate::tactics::{self, Kinds, Span, Strike, Tactic, pick};
+use crate::tactics::{self, Kinds, NodeFault, Span, Tactic, pick};
 use crate::workload::{KEYS_MAX, Request};
 use crate::{Lab, MS};
 use faultline_engine::{Purpose, Stream};
@@ -69,19 +69,21 @@ impl<'l> Adversary<'l> {
         let mut turns = BTreeMap::from([(None, begin_ns)]);
         for (place, tactic) in tactics.iter().enumerate() {
             match tactic {
-                Tactic::Divide { .. } | Tactic::Swap { .. } => turns.insert(
+                Tactic::Partition { .. } | Tactic::BareMajority { .. } => turns.insert(
                     Some(place),
                     from_ns + pick(&mut dice, &[Span::INSTANT, Span(1.0, 1_000.0)]).draw(&mut dice),
                 ),
-                Tactic::Blind { every, .. } | Tactic::SameReading { every, .. } => {
+                Tactic::Random { every, .. } | Tactic::SameReading { every, .. } => {
                     turns.insert(Some(place), from_ns + scale * every.draw(&mut dice))
                 }
                 _ => None,
             };
         }
-        let is_hunt = tactics.iter().any(|tactic| matches!(tactic, Tactic::Hunt { .. }));
-        let is_long = is_hunt
-            || tactics.iter().any(|tactic| matches!(tactic, Tactic::Swap { .. } | Tactic::Strand { .. }));
+        let isolates_senders = tactics.iter().any(|tactic| matches!(tactic, Tactic::IsolateSender { .. }));
+        let is_long = isolates_senders
+            || tactics
+                .iter()
+                .any(|tactic| matches!(tactic, Tactic::BareMajority { .. } | Tactic::DelayAndIsolate { .. }));
         let is_busy = dice.chance(BUSY);
         Adversary {
             lab,
@@ -99,7 +101,7 @@ impl<'l> Adversary<'l> {
             },
             requests_left: if is_busy { BUSY_REQUESTS_MAX } else { REQUESTS_MAX },
             keys: 1 + dice.below(KEYS_MAX),
-            to_victim: if is_hunt { pick(&mut dice, &[0.0, 0.5, 1.0, 1.0]) } else { 0.0 },
+            to_victim: if isolates_senders { pick(&mut dice, &[0.0, 0.5, 1.0, 1.0]) } else { 0.0 },
             follow_up: pick(&mut dice, &[0.0, 0.0, 0.5]),
             rival: pick(&mut dice, &[0.0, 0.0, 0.0, 0.5]),
             requests: before.requests(),
@@ -145,10 +147,10 @@ impl<'l> Adversary<'l> {
                 }
                 again = Some(self.gap);
             }
-            Some(Tactic::Divide { sides: [from, to] }) => {
+            Some(Tactic::Partition { sides: [from, to] }) => {
                 _ = agenda.add(self.lasting(at_ns, u64::MAX, Action::Cut { from, to, both_ways: true }))
             }
-            Some(Tactic::Blind { every, lasts, strike }) => {
+            Some(Tactic::Random { every, lasts, strike }) => {
                 let (lasts_ns, by_ms) =
                     (self.draw(lasts), (Span(5.0, 20_000.0).draw(&mut self.dice) / MS) as i32);
                 match strike {
@@ -163,7 +165,9 @@ impl<'l> Adversary<'l> {
                 }
                 again = Some(every);
             }
-            Some(Tactic::Swap { strike, .. }) => self.replace_victim(strike, node, (at_ns, 0), agenda),
+            Some(Tactic::BareMajority { strike, .. }) => {
+                self.replace_victim(strike, node, (at_ns, 0), agenda)
+            }
             Some(Tactic::SameReading { every, crashes }) => {
                 self.repeat_reading(node, at_ns, crashes, agenda);
                 again = Some(every);
@@ -195,7 +199,7 @@ impl<'l> Adversary<'l> {
         let since_ms = (at_ns - then_ns) / MS + 2;
         let (again_ns, by_ms) = (then_ns + since_ms * MS, -(since_ms as i32) - jumps.sum::<i32>());
         if crashes {
-            self.strike(Strike::Crash, node, (at_ns, again_ns - at_ns), agenda);
+            self.strike(NodeFault::Crash, node, (at_ns, again_ns - at_ns), agenda);
         }
         agenda.add(Move::new(at_ns, 0, Action::Clock { node, by_ms }));
         let request = self.lab.workload.draw(&mut self.dice, self.keys, &self.requests);
@@ -250,7 +254,7 @@ impl<'l> Adversary<'l> {
                 {
                     for victim in (0..clients).filter(|other| with_all || *other == node) {
                         let down_ns = self.draw(down);
-                        if self.strike(Strike::Crash, victim, (at_ns, down_ns), agenda).is_some()
+                        if self.strike(NodeFault::Crash, victim, (at_ns, down_ns), agenda).is_some()
                             && victim == node
                         {
                             self.swap(now_ns, (node, to), at_ns, agenda);
@@ -261,9 +265,9 @@ impl<'l> Adversary<'l> {
                     if own.is_none_or(|own| own == node) && self.dice.chance(chance) =>
                 {
                     let down_ns = self.draw(down);
-                    self.strike(Strike::Crash, node, (at_ns, down_ns), agenda);
+                    self.strike(NodeFault::Crash, node, (at_ns, down_ns), agenda);
                 }
-                (&Tactic::Hunt { ref aim, wait, rest, strike }, Some((to, kind)))
+                (&Tactic::IsolateSender { ref aim, wait, rest, strike }, Some((to, kind)))
                     if to != clients
                         && now_ns >= self.rests_until_ns
                         && self.victim.is_none_or(|(victim, _)| victim != node)
@@ -289,7 +293,7 @@ impl<'l> Adversary<'l> {
             return None;
         }
         let stranding = self.tactics.iter().find_map(|tactic| match tactic {
-            Tactic::Strand { aim, strike }
+            Tactic::DelayAndIsolate { aim, strike }
                 if at_ns >= self.rests_until_ns && aim.hits(link, kind, &mut self.dice) =>
             {
                 Some(*strike)
@@ -303,7 +307,7 @@ impl<'l> Adversary<'l> {
             return Some((Fate::Held, for_ns + self.draw(Span(0.01, 20.0))));
         }
         let (fate, delay) = self.tactics.iter().find_map(|tactic| match tactic {
-            Tactic::Meddle { aim, fate, delay } if aim.hits(link, kind, &mut self.dice) => {
+            Tactic::MessageFault { aim, fate, delay } if aim.hits(link, kind, &mut self.dice) => {
                 Some((*fate, *delay))
             }
             _ => None,
@@ -317,8 +321,8 @@ impl<'l> Adversary<'l> {
 
     /// Follows up on the damage that a node takes at `at_ns`, by taking its peer out in place of the absent node.
     fn swap(&mut self, now_ns: u64, (damaged, peer): (u16, u16), at_ns: u64, agenda: &mut Agenda) {
-        let Some(&Tactic::Swap { wait, strike }) =
-            self.tactics.iter().find(|tactic| matches!(tactic, Tactic::Swap { .. }))
+        let Some(&Tactic::BareMajority { wait, strike }) =
+            self.tactics.iter().find(|tactic| matches!(tactic, Tactic::BareMajority { .. }))
         else {
             return;
         };
@@ -337,7 +341,7 @@ impl<'l> Adversary<'l> {
     /// Takes a node out at a time, lets the one before come back then, and chooses no other for `rest_ns`.
     fn replace_victim(
         &mut self,
-        strike: Strike,
+        strike: NodeFault,
         node: u16,
         (at_ns, rest_ns): (u64, u64),
         agenda: &mut Agenda,
@@ -380,7 +384,7 @@ impl<'l> Adversary<'l> {
     /// Takes a node out, and returns the move's place. `None` if that is too late, or one crash too many.
     fn strike(
         &mut self,
-        strike: Strike,
+        strike: NodeFault,
         node: u16,
         (at_ns, for_ns): (u64, u64),
         agenda: &mut Agenda,
@@ -397,18 +401,18 @@ impl<'l> Adversary<'l> {
             .any(|(down, until_ns)| *down == node && at_ns <= *until_ns && for_ns < u64::MAX);
         let action = match strike {
             _ if at_ns >= self.until_ns => return None,
-            Strike::Crash if is_down || self.crashes.len() == CRASHES_MAX => return None,
-            Strike::Crash => {
+            NodeFault::Crash if is_down || self.crashes.len() == CRASHES_MAX => return None,
+            NodeFault::Crash => {
                 self.crashes.push((node, at_ns.checked_add(for_ns).unwrap_or(0)));
                 let some = self.dice.below(101) as u8;
                 Action::Crash { node, keeps_percent: pick(&mut self.dice, &[0, 0, 0, 100, some]) }
             }
-            Strike::Pause => Action::Pause { node },
+            NodeFault::Pause => Action::Pause { node },
             _ if others.is_empty() => return None,
-            Strike::Isolate | Strike::Mute => {
-                Action::Cut { from: own, to: others, both_ways: strike == Strike::Isolate }
+            NodeFault::Isolate | NodeFault::Mute => {
+                Action::Cut { from: own, to: others, both_ways: strike == NodeFault::Isolate }
             }
-            Strike::Deafen => Action::Cut { from: others, to: own, both_ways: false },
+            NodeFault::Deafen => Action::Cut { from: others, to: own, both_ways: false },
         };
         Some(agenda.add(self.lasting(at_ns, for_ns, action)))
     }

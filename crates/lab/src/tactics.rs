@@ -44,7 +44,7 @@ impl Aim {
 
 /// How a node is taken out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Strike {
+pub(crate) enum NodeFault {
     Isolate,
     /// It still hears the others.
     Mute,
@@ -70,31 +70,31 @@ pub(crate) enum Tactic {
         down: Span,
     },
     /// Takes out one sender after another, and lets the one before come back. It is blind for `rest` after each.
-    Hunt {
+    IsolateSender {
         aim: Aim,
         wait: Span,
         rest: Span,
-        strike: Strike,
+        strike: NodeFault,
     },
     /// Loses, holds or duplicates messages.
-    Meddle {
+    MessageFault {
         aim: Aim,
         fate: Fate,
         delay: Span,
     },
     /// Keeps one node out, so that the rest may be a bare majority. When a node has crashed after a message, or has got a late
     /// one, the node at that message's other end takes the absent one's place. It then cannot repair the damage.
-    Swap {
+    BareMajority {
         wait: Span,
-        strike: Strike,
+        strike: NodeFault,
     },
     /// Holds a message, and keeps its receiver out until it arrives. The others have moved on by then.
-    Strand {
+    DelayAndIsolate {
         aim: Aim,
-        strike: Strike,
+        strike: NodeFault,
     },
     /// Cuts two groups of nodes apart, for most of the run. A node in neither reaches both.
-    Divide {
+    Partition {
         sides: [Vec<u16>; 2],
     },
     /// Sets a node's clock back, so that a request or a start gets the very reading that an earlier one had.
@@ -103,10 +103,10 @@ pub(crate) enum Tactic {
         crashes: bool,
     },
     /// Strikes a random node now and then. Without a strike, it moves a clock.
-    Blind {
+    Random {
         every: Span,
         lasts: Span,
-        strike: Option<Strike>,
+        strike: Option<NodeFault>,
     },
 }
 
@@ -139,15 +139,18 @@ pub(crate) fn draw(lab: &Lab, kinds: &Kinds, dice: &mut Stream) -> Vec<Tactic> {
     let crashes = tactics.iter().any(|tactic| matches!(tactic, Tactic::CrashAfterSend { .. }));
     let delays = tactics
         .iter()
-        .any(|tactic| matches!(tactic, Tactic::Meddle { fate: Fate::Held | Fate::Duplicated, .. }));
-    let cuts = tactics
-        .iter()
-        .any(|tactic| matches!(tactic, Tactic::Hunt { .. } | Tactic::Strand { .. } | Tactic::Divide { .. }));
+        .any(|tactic| matches!(tactic, Tactic::MessageFault { fate: Fate::Held | Fate::Duplicated, .. }));
+    let cuts = tactics.iter().any(|tactic| {
+        matches!(
+            tactic,
+            Tactic::IsolateSender { .. } | Tactic::DelayAndIsolate { .. } | Tactic::Partition { .. }
+        )
+    });
     // Where a node is all that connects the others, whatever it forgets matters.
     if crashes && draw.dice.chance(0.3) {
         tactics.extend(draw.divide());
     } else if (crashes || delays) && !cuts && draw.dice.chance(0.6) {
-        tactics.extend(draw.strike().map(|strike| Tactic::Swap { wait: Span(0.5, 30.0), strike }));
+        tactics.extend(draw.strike().map(|strike| Tactic::BareMajority { wait: Span(0.5, 30.0), strike }));
     }
     tactics
 }
@@ -186,8 +189,8 @@ impl Draw<'_> {
         Aim { kind, from: None, to: None, chance: self.pick(chances) }
     }
 
-    fn strike(&mut self) -> Option<Strike> {
-        use Strike::*;
+    fn strike(&mut self) -> Option<NodeFault> {
+        use NodeFault::*;
         let strike =
             self.pick(&[Isolate, Isolate, Isolate, Isolate, Isolate, Mute, Deafen, Crash, Crash, Pause]);
         let kind = match strike {
@@ -204,7 +207,7 @@ impl Draw<'_> {
         let turn = self.dice.below(others.len().max(1) as u32) as usize;
         others.rotate_left(turn);
         let half = others.split_off(others.len() / 2);
-        (!others.is_empty()).then_some(Tactic::Divide { sides: [others, half] })
+        (!others.is_empty()).then_some(Tactic::Partition { sides: [others, half] })
     }
 
     /// One node is all that connects two groups, and it crashes after what it tells them.
@@ -223,8 +226,8 @@ impl Draw<'_> {
         self.allowed(fault)?;
         let kind = if self.dice.chance(0.6) { self.busiest_kind() } else { self.any_kind() };
         let aim = Aim { kind, from: None, to: None, chance: self.pick(&[0.15, 0.4]) };
-        let swap = Tactic::Swap { wait: Span(0.1, 5.0), strike: self.strike()? };
-        Some(vec![Tactic::Meddle { aim, fate, delay: Span(150.0, 800.0) }, swap])
+        let swap = Tactic::BareMajority { wait: Span(0.1, 5.0), strike: self.strike()? };
+        Some(vec![Tactic::MessageFault { aim, fate, delay: Span(150.0, 800.0) }, swap])
     }
 
     fn tactic(&mut self) -> Option<Tactic> {
@@ -243,7 +246,7 @@ impl Draw<'_> {
             }
             5..=10 => {
                 let kind = if self.dice.chance(0.8) { self.busiest_kind() } else { self.any_kind() };
-                Tactic::Hunt {
+                Tactic::IsolateSender {
                     aim: Aim { kind, from: None, to: None, chance: self.pick(&[1.0, 1.0, 1.0, 0.2]) },
                     wait: self.pick(&[
                         Span(0.5, 40.0),
@@ -270,7 +273,7 @@ impl Draw<'_> {
                     (None, Some(self.focus)),
                     (Some(self.focus), None),
                 ]);
-                Tactic::Meddle {
+                Tactic::MessageFault {
                     aim,
                     fate,
                     delay: self.pick(&[Span(2.0, 60.0), Span(20.0, 400.0), Span(100.0, 2_000.0)]),
@@ -280,7 +283,10 @@ impl Draw<'_> {
                 self.allowed(FaultKind::Reorder)?;
                 let aim =
                     Aim { kind: self.any_kind(), from: None, to: None, chance: self.pick(&[1.0, 1.0, 0.3]) };
-                Tactic::Strand { aim, strike: self.strike().filter(|strike| *strike != Strike::Mute)? }
+                Tactic::DelayAndIsolate {
+                    aim,
+                    strike: self.strike().filter(|strike| *strike != NodeFault::Mute)?,
+                }
             }
             16 => self.divide()?,
             24 => {
@@ -290,9 +296,9 @@ impl Draw<'_> {
             }
             17 => {
                 self.allowed(FaultKind::Clock)?;
-                Tactic::Blind { every: Span(50.0, 1_500.0), lasts: Span::INSTANT, strike: None }
+                Tactic::Random { every: Span(50.0, 1_500.0), lasts: Span::INSTANT, strike: None }
             }
-            _ => Tactic::Blind {
+            _ => Tactic::Random {
                 every: Span(50.0, 1_500.0),
                 lasts: Span(20.0, 2_500.0),
                 strike: Some(self.strike()?),
