@@ -7,10 +7,11 @@ use std::{env, fs};
 use serde_json::Value;
 
 /// Each content folder in `static/`, with the extension of its files.
-const FOLDERS: [(&str, &str); 7] = [
+const FOLDERS: [(&str, &str); 8] = [
     ("scenarios", "json"),
     ("lessons", "md"),
     ("walkthroughs", "md"),
+    ("labs", "md"),
     ("plans", "json"),
     ("challenges", "json"),
     ("incidents", "json"),

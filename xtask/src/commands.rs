@@ -9,7 +9,10 @@ use crate::arguments::{Command, help};
 use crate::compile::{PageCompiler, Purpose};
 use crate::process::native_cargo as cargo;
 use crate::steps::Steps;
-use crate::{browser_tests, checkout, library, long_tests, package, plain_pages, process, quick_tests, site};
+use crate::{
+    browser_tests, checkout, interpreter, library, long_tests, package, plain_pages, process, quick_tests,
+    site,
+};
 
 /// Executes a parsed command.
 pub fn run(command: Command) -> Result<()> {
@@ -45,9 +48,18 @@ fn play(open: bool, port: u16) -> Result<()> {
     // Bind the port first, so that a port in use is reported before minutes of building.
     let server = Server::listen(Box::new(|name| fs::read(checkout::dist().join(name)).ok()), port)?;
     say_how_long();
-    site::build(&PageCompiler::set_up(Purpose::ThisMachine)?)?;
-    // The page needs no plain pages, so it is served while the program that writes them compiles.
-    std::thread::spawn(|| plain_pages::write(&checkout::dist()).inspect_err(|error| eprintln!("{error:#}")));
+    let compiler = PageCompiler::set_up(Purpose::ThisMachine)?;
+    // This may ask a question, so it comes before the wait.
+    let c_compiler = interpreter::set_up();
+    site::build_with(&compiler, false)?;
+    // Most of the page needs neither the interpreter nor plain pages, so it is served while they are made.
+    std::thread::spawn(move || {
+        match c_compiler.and_then(|()| site::add_interpreter(&compiler)) {
+            Ok(()) => println!("Labs can run programs now."),
+            Err(error) => interpreter::report(&error),
+        }
+        plain_pages::write(&checkout::dist()).inspect_err(|error| eprintln!("{error:#}"))
+    });
     println!("{}", server.greeting());
     server.serve(open)
 }

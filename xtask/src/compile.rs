@@ -66,6 +66,11 @@ impl PageCompiler {
 
     /// Compiles the page, and returns the path of its WebAssembly module.
     pub fn run(&self) -> Result<PathBuf> {
+        self.compile(&["--package", "faultline", "--bin", PROGRAM, "--features", "split"], PROGRAM)
+    }
+
+    /// Compiles what cargo's `arguments` select, and returns the path of the module with this name.
+    pub fn compile(&self, arguments: &[&str], name: &str) -> Result<PathBuf> {
         let mut cargo = Command::new(self.rust.cargo());
         self.rust.configure(&mut cargo);
         cargo.env("PATH", process::path_with_first(self.rust.programs().as_slice())?);
@@ -73,10 +78,10 @@ impl PageCompiler {
         if self.purpose == Purpose::Installing {
             cargo.envs(INSTALLED);
         }
-        cargo.current_dir(checkout::root()).args(["build", "--package", "faultline", "--bin", PROGRAM]);
-        cargo.args(["--features", "split", "--target", TARGET, "--profile", self.purpose.profile()]);
+        cargo.current_dir(checkout::root()).arg("build").args(arguments);
+        cargo.args(["--target", TARGET, "--profile", self.purpose.profile()]);
         process::run(&mut cargo).context("the site could not be built")?;
-        Ok(self.purpose.module())
+        Ok(self.purpose.module().with_file_name(format!("{name}.wasm")))
     }
 }
 

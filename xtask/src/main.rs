@@ -46,6 +46,7 @@ mod content_version;
 mod debian;
 mod fingerprint;
 mod installing;
+mod interpreter;
 mod library;
 mod long_tests;
 mod model_cards;

@@ -9,7 +9,7 @@ use crate::background::BackgroundStep;
 use crate::compile::{self, PageCompiler, Purpose};
 use crate::process::native_cargo as cargo;
 use crate::steps::Steps;
-use crate::{browser_tests, browsers, checkout, node, plain_pages, process, site};
+use crate::{browser_tests, browsers, checkout, interpreter, node, plain_pages, process, site};
 
 /// The profile in `Cargo.toml` that all tests run with.
 pub const CHECKED: &str = "checked";
@@ -23,6 +23,7 @@ pub fn run(browser: bool, steps: &mut Steps) -> Result<()> {
     run_component(steps, "format", "fmt", &["fmt", "--all", "--check"])?;
     let compiler =
         steps.run("set up", || node::set_up().and_then(|()| PageCompiler::set_up(Purpose::ThisMachine)))?;
+    steps.run("set up clang", interpreter::set_up)?;
     let site = BackgroundStep::start("build site", Command::new(env::current_exe()?).arg("build-for-tests"))?;
     steps.run("lint of JavaScript", || {
         process::run(node::npm().current_dir(checkout::browser_tests()).args(["run", "--silent", "lint"]))
@@ -34,6 +35,8 @@ pub fn run(browser: bool, steps: &mut Steps) -> Result<()> {
         let page = ["--package", "faultline", "--bin", compile::PROGRAM, "--features", "split"];
         let page = [&page[..], &["--target", compile::TARGET, "--profile", CHECKED]].concat();
         run_component(steps, "lint of the page", "clippy", &lint(&page))?;
+        let worker = ["--package", interpreter::PACKAGE, "--target", compile::TARGET, "--profile", CHECKED];
+        run_component(steps, "lint of the interpreter", "clippy", &lint(&worker))?;
     } else {
         steps.skip("lint of the page", "the Rust that compiles for the browser has no linter");
     }

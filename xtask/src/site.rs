@@ -13,12 +13,26 @@ use anyhow::{Context, Result};
 use crate::compile::{PROGRAM, PageCompiler, Purpose};
 use crate::compress::Compression;
 use crate::{
-    assets, bundle, checkout, compress, content_version, model_cards, node, offline, pages, parts,
-    plain_pages, scheduler, wasm_opt,
+    assets, bundle, checkout, compress, content_version, interpreter, model_cards, node, offline, pages,
+    parts, plain_pages, scheduler, wasm_opt,
 };
 
-/// Builds the site.
+/// Builds the site, with the interpreter of labs. A site for hosts must have that; others do without if they have to.
 pub fn build(compiler: &PageCompiler) -> Result<()> {
+    let has_interpreter = match compiler.purpose {
+        Purpose::Hosts => interpreter::set_up().map(|()| true)?,
+        Purpose::ThisMachine => interpreter::set_up().inspect_err(interpreter::report).is_ok(),
+        Purpose::Installing => false,
+    };
+    build_with(compiler, has_interpreter)
+}
+
+/// Adds the interpreter of labs to a finished site, which then has no copy of it for offline use.
+pub fn add_interpreter(compiler: &PageCompiler) -> Result<()> {
+    compress::run(&[interpreter::build(compiler, &checkout::dist())?], Compression::FastestXz)
+}
+
+pub fn build_with(compiler: &PageCompiler, has_interpreter: bool) -> Result<()> {
     let compression = match compiler.purpose {
         Purpose::Hosts => Compression::SmallestXz,
         Purpose::ThisMachine => Compression::FastestXz,
@@ -36,6 +50,9 @@ pub fn build(compiler: &PageCompiler) -> Result<()> {
         wasm_opt::run(&files_of(&site, &["wasm"])?)?;
     }
     parts::pack(&small, &site)?;
+    if has_interpreter {
+        interpreter::build(compiler, &site)?;
+    }
     let version = finish(&site, compression)?;
     println!("The site is in {} (version {version}).", site.display());
     Ok(())

@@ -1,12 +1,12 @@
 //! Makes up a run's requests and faults while it watches the run, by that run's [tactics](crate::tactics).
 
 use crate::node::Happening;
-use crate::schedule::{Action, Fate, Move, Schedule};
 use crate::simulation::Agenda;
-use crate::tactics::{self, Kinds, NodeFault, Span, Tactic, pick};
-use crate::workload::{KEYS_MAX, Request};
-use crate::{Lab, MS};
+use crate::tactics::{self, NodeFault, Span, Tactic, pick};
+use crate::{Job, Lab, MS};
 use faultline_engine::{Purpose, Stream};
+use faultline_lab_model::{Action, Fate, Move};
+use faultline_lab_model::{KEYS_MAX, Request};
 use faultline_lab_runtime::Role;
 use std::collections::BTreeMap;
 
@@ -17,6 +17,8 @@ const LENGTH: Span = Span(900.0, 4_000.0);
 const SLOWER: u64 = 3;
 /// A run that is not whole is read this long after its faults.
 const RECOVERY_NS: u64 = 700 * MS;
+/// An outage comes this long after all other faults, so that the cluster has recovered from those.
+const BEFORE_OUTAGE_NS: u64 = 4_000 * MS;
 /// The limits on a run's requests and crashes. Each restart compiles the program again.
 const REQUESTS_MAX: usize = 40;
 const CRASHES_MAX: usize = 7;
@@ -50,17 +52,13 @@ pub(crate) struct Adversary<'l> {
     victim: Option<(u16, usize)>,
     former_victim: Option<u16>,
     rests_until_ns: u64,
+    outage: Option<u16>,
 }
 
 impl<'l> Adversary<'l> {
     /// Returns an adversary that continues a schedule from a time on.
-    pub fn new(
-        lab: &'l Lab,
-        kinds: &Kinds,
-        seed: u64,
-        (before, from_ns): (&Schedule, u64),
-        has_faults: bool,
-    ) -> Adversary<'l> {
+    pub fn new(lab: &'l Lab, job: &Job, seed: u64) -> Adversary<'l> {
+        let Job { ref before, from_ns, has_faults, outage, ref kinds, .. } = *job;
         let mut dice = Stream::new(seed, Purpose::Search, 0);
         let tactics = if has_faults { tactics::draw(lab, kinds, &mut dice) } else { Vec::new() };
         let scale = if dice.chance(0.0625) { SLOWER } else { 1 };
@@ -109,6 +107,7 @@ impl<'l> Adversary<'l> {
             victim: None,
             former_victim: None,
             rests_until_ns: 0,
+            outage,
             dice,
         }
     }
@@ -209,6 +208,10 @@ impl<'l> Adversary<'l> {
     /// Ends its work. A run that is not whole gets reads at all nodes, once they have had time to recover.
     fn finish(&mut self, agenda: &mut Agenda) {
         self.is_over = true;
+        if let Some(node) = self.outage {
+            let at_ns = agenda.schedule.calm_ns().max(self.until_ns) + BEFORE_OUTAGE_NS;
+            agenda.add(Move::new(at_ns, 0, Action::Outage { node }));
+        }
         let at_ns = self.until_ns + self.scale * RECOVERY_NS;
         for node in (0..self.lab.nodes).filter(|_| !agenda.schedule.is_whole).collect::<Vec<_>>() {
             for body in self.lab.workload.reads(&self.requests) {
@@ -389,12 +392,17 @@ impl<'l> Adversary<'l> {
         (at_ns, for_ns): (u64, u64),
         agenda: &mut Agenda,
     ) -> Option<usize> {
+        if Some(node) == self.lab.store() {
+            return None;
+        }
         // In a larger cluster, a minority of the others may be cut off with it.
         let mut own = vec![node];
         for _ in 0..self.dice.below(u32::from(self.lab.nodes.saturating_sub(1) / 2).max(1)) {
             own.push(self.any_node());
         }
-        let (own, others): (Vec<u16>, Vec<u16>) = (0..self.lab.nodes).partition(|other| own.contains(other));
+        let (own, mut others): (Vec<u16>, Vec<u16>) =
+            (0..self.lab.nodes).partition(|other| own.contains(other));
+        others.extend(self.lab.store().filter(|_| self.dice.chance(0.6)));
         let is_down = self
             .crashes
             .iter()

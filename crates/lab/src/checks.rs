@@ -1,10 +1,10 @@
 //! Whether a history keeps its workload's promise.
 
 use crate::history::{Call, NO_SUCH_KEY, Outcome};
-use crate::workload::{Request, Workload};
 use faultline_check::calls::{self, Function};
 use faultline_check::linearizability::search::Limits;
 use faultline_check::linearizability::{self, HistoryVerdict, Object};
+use faultline_lab_model::{Lab, Request, Workload};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,6 +15,8 @@ const LIMITS: Limits = Limits { steps: 2_000_000, bytes: 128 << 20 };
 pub(crate) enum Violation {
     /// One of the last requests got no answer.
     NoProgress(usize),
+    /// A request of a load without faults got no answer.
+    NotServed(usize),
     /// A reply lacks a field, or has it with the wrong type.
     Malformed(usize, &'static str),
     SameId([usize; 2]),
@@ -33,6 +35,12 @@ pub(crate) enum Violation {
         read: usize,
     },
     Disagree([usize; 2]),
+    /// Two replies name different leaders of one term.
+    TwoLeaders([usize; 2]),
+    /// Two of the last replies name different leaders.
+    Unsettled([usize; 2]),
+    /// One of the last replies names the node that is gone.
+    AbsentLeader(usize),
     WrongTotal {
         read: usize,
         acknowledged: i64,
@@ -49,9 +57,10 @@ pub(crate) enum Violation {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Undecided;
 
-/// Returns the first violation of a history, which need not be complete.
-pub(crate) fn check(workload: Workload, calls: &[Call]) -> Result<Option<Violation>, Undecided> {
-    let unsafe_reply = match workload {
+/// Returns the first violation of a history, which need not be complete. The `absent` node is gone at its end.
+pub(crate) fn check(lab: &Lab, absent: Option<u16>, calls: &[Call]) -> Result<Option<Violation>, Undecided> {
+    let unsafe_reply = match lab.workload {
+        Workload::Election => Ok(election(lab, absent, calls)),
         Workload::UniqueIds => Ok(unique_ids(calls)),
         Workload::Broadcast => Ok(broadcast(calls)),
         Workload::PnCounter => Ok(counter(calls)),
@@ -79,6 +88,23 @@ fn unique_ids(calls: &[Call]) -> Option<Violation> {
         match id {
             Value::Null => Some(Violation::Malformed(place, "id")),
             id => Some(Violation::SameId([owners.insert(id.to_string(), place)?, place])),
+        }
+    })
+}
+
+fn election(lab: &Lab, absent: Option<u16>, calls: &[Call]) -> Option<Violation> {
+    let (mut of_term, mut at_end) = (BTreeMap::new(), None);
+    done(calls).find_map(|(place, call)| {
+        let leader = (0..lab.nodes).find(|node| *call.field("leader") == lab.name(*node));
+        let Some((term, leader)) = call.field("term").as_i64().zip(leader) else {
+            return Some(Violation::Malformed(place, "leader"));
+        };
+        let (first, other) = *of_term.entry(term).or_insert((place, leader));
+        match call.is_last.then(|| *at_end.get_or_insert((place, leader))) {
+            _ if other != leader => Some(Violation::TwoLeaders([first, place])),
+            Some(_) if Some(leader) == absent => Some(Violation::AbsentLeader(place)),
+            Some((first, other)) if other != leader => Some(Violation::Unsettled([first, place])),
+            _ => None,
         }
     })
 }
@@ -219,9 +245,15 @@ impl Violation {
     /// Returns the calls whose replies show the violation, in the order in which they were sent.
     pub fn witnesses(&self, calls: &[Call]) -> Vec<usize> {
         match *self {
-            Violation::NoProgress(call) | Violation::Malformed(call, _) => vec![call],
+            Violation::NoProgress(call)
+            | Violation::NotServed(call)
+            | Violation::AbsentLeader(call)
+            | Violation::Malformed(call, _) => vec![call],
             Violation::Invented { read, .. } | Violation::WrongTotal { read, .. } => vec![read],
-            Violation::SameId(both) | Violation::Disagree(both) => both.to_vec(),
+            Violation::SameId(both)
+            | Violation::Disagree(both)
+            | Violation::TwoLeaders(both)
+            | Violation::Unsettled(both) => both.to_vec(),
             Violation::Lost { broadcast, read } | Violation::NotRefused { broadcast, read } => {
                 vec![broadcast, read]
             }

@@ -1,140 +1,180 @@
-//! The account of one run: what went wrong, the moves and messages that led to it, and the nodes' states at its end.
+//! Replays a schedule, and gives an account of it.
 
 use crate::history::as_jepsen;
-use crate::journal::Journal;
-use crate::schedule::{Action, Schedule};
+use crate::journal::{Journal, Sent};
 use crate::simulation::{Problem, Simulation};
-use crate::{Lab, node_name, words};
+use crate::{Action, Finding, Lab, Line, Message, NodeState, Operation, Schedule, Subject, words};
 use faultline_engine::{DiskImage, NodeId};
 use faultline_lab_runtime::Role;
-use serde::Serialize;
-use std::collections::{BTreeMap, BTreeSet};
+use faultline_texts::text;
+use std::collections::BTreeSet;
 
-/// The limits on the messages that are listed for one reply, and on the notes. The latest are kept.
-const MESSAGES_MAX: usize = 24;
+/// The limits on the relevant messages of one reply, and on the relevant notes. The latest are kept.
+const RELEVANT_MAX: usize = 24;
 const NOTES_MAX: usize = 40;
+/// The limit on other messages, and on other notes. The earliest are kept.
+const OTHERS_MAX: usize = 4_000;
+/// The number of characters of a message's body that are kept.
+const BODY_CHARS_MAX: usize = 2_000;
 
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Finding {
-    pub schedule: Schedule,
-    /// What is wrong, in a sentence. `None` if the run has kept the promise.
-    pub problem: Option<String>,
-    /// The problem's kind, for programs.
-    pub kind: Option<&'static str>,
-    /// The program's line, for an exception or a limit.
-    pub line: Option<u32>,
-    /// Whether only a failed compare-and-set shows the violation. `faultline check` ignores those by default.
-    pub needs_refusals: bool,
-    pub lines: Vec<Line>,
-    pub nodes: Vec<NodeState>,
-    /// The clients' calls, in Jepsen's format.
-    pub history: String,
-    pub trace_hash: u64,
-}
-
-/// A request, a reply, a fault, a message or a note.
-#[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
-pub struct Line {
-    pub at_ns: u64,
-    pub text: String,
-    /// Whether it belongs to one of the calls that the problem names.
-    pub is_at_fault: bool,
-}
-
-#[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
-pub struct NodeState {
-    pub name: String,
-    pub is_running: bool,
-    /// The values of `node.show`, as JSON.
-    pub shown: Option<String>,
-    /// Each key's value as JSON, with the unsynced writes.
-    pub disk: BTreeMap<String, String>,
-    pub unsynced_writes: usize,
-}
-
-/// Runs a schedule, and gives an account of it.
 pub fn replay(lab: &Lab, schedule: &Schedule) -> Finding {
     let mut run = Simulation::run(lab, schedule, None, true);
-    let (journal, now) = (run.journal.take().unwrap_or_default(), run.world.now());
+    let journal = run.journal.take().unwrap_or_default();
     let witnesses = match &run.problem {
         Some(Problem::Promise(violation)) => violation.witnesses(&run.calls),
         _ => Vec::new(),
     };
+    let (mut lines, mut messages, relevant) =
+        (faults(&run), Vec::new(), relevant(&run, &journal, &witnesses));
+    for (place, sent) in journal.messages.iter().enumerate() {
+        let call = call_of(&run, sent);
+        let is_at_fault = call.is_some_and(|call| witnesses.contains(&call));
+        let is_relevant = match call {
+            Some(call) => is_at_fault || !(run.calls[call].is_last || schedule.has_load),
+            None => relevant.contains(&place),
+        };
+        if is_relevant || place < OTHERS_MAX {
+            let line = |(at_ns, subject, text)| Line { at_ns, subject, text, is_at_fault, is_relevant };
+            lines.extend(events(&run, sent, messages.len()).into_iter().map(line));
+            messages.push(message(sent, call));
+        }
+    }
+    for (place, (at_ns, node, text)) in journal.notes.iter().enumerate() {
+        let is_relevant = place + NOTES_MAX >= journal.notes.len();
+        if is_relevant || place < OTHERS_MAX {
+            let (subject, text) = (Subject::Note(*node), words::note(lab, *node, text));
+            lines.push(Line { at_ns: *at_ns, subject, text, is_at_fault: false, is_relevant });
+        }
+    }
+    lines.sort_by_key(|line| (line.at_ns, line.subject));
+    let operations = run.calls.iter().enumerate().map(|(place, call)| Operation {
+        text: words::operation(call),
+        sent_ns: call.sent.ns,
+        replied_ns: call.reply.as_ref().map(|reply| reply.at.ns),
+        is_answered: call.is_answered(),
+        is_at_fault: witnesses.contains(&place),
+    });
+    Finding {
+        schedule: schedule.clone(),
+        problem: run.problem.as_ref().map(|problem| words::problem(problem, &run, &witnesses)),
+        kind: run.problem.as_ref().map(|problem| words::kind(problem).to_string()),
+        line: run.problem.as_ref().and_then(words::line),
+        needs_refusals: run.problem.as_ref().is_some_and(Problem::is_weak),
+        is_undecided: run.is_undecided,
+        left_out: journal.messages.len() - messages.len(),
+        lines,
+        messages,
+        operations: operations.collect(),
+        history: as_jepsen(&run.calls, run.world.now().0),
+        trace_hash: run.world.trace_hash(),
+        nodes: states(&run),
+    }
+}
+
+/// Returns the nodes' states after all events up to a time. It runs the schedule anew, because `node.show` may change a node.
+pub fn inspect(lab: &Lab, schedule: &Schedule, at_ns: u64) -> Vec<NodeState> {
+    let mut run = Simulation::new(lab, schedule, false);
+    run.stop_ns = at_ns;
+    run.finish();
+    states(&run)
+}
+
+fn states(run: &Simulation) -> Vec<NodeState> {
+    let now = run.world.now();
     let state = |node: u16| {
-        let body = run.world.body(NodeId(node));
+        let (body, process) = (run.world.body(NodeId(node)), run.world.process(NodeId(node)));
         let mut disk = body.disk().image().clone();
         body.disk().records().for_each(|record| disk.apply(record.clone()));
+        let disk = disk.0.iter().map(|(key, value)| (key.to_string(), value.to_string()));
         NodeState {
-            name: node_name(node),
+            name: run.lab.name(node),
             is_running: body.is_running(),
-            shown: run.world.process(NodeId(node)).shown(now, body.wall_clock_error_ns(now)),
-            disk: disk.0.iter().map(|(key, value)| (key.to_string(), value.to_string())).collect(),
+            is_paused: body.is_paused(),
+            shown: process.shown(now, body.wall_clock_error_ns(now)),
+            disk: disk.chain(process.store().entries()).collect(),
             unsynced_writes: body.disk().backlog(),
         }
     };
-    Finding {
-        schedule: schedule.clone(),
-        problem: run.problem.as_ref().map(|problem| words::problem(problem, &run, &witnesses, lab.nodes)),
-        kind: run.problem.as_ref().map(words::kind),
-        line: run.problem.as_ref().and_then(words::line),
-        needs_refusals: run.problem.as_ref().is_some_and(Problem::is_weak),
-        lines: lines(&run, &journal, &witnesses, lab.nodes),
-        history: as_jepsen(&run.calls, now.0),
-        trace_hash: run.world.trace_hash(),
-        nodes: (0..lab.nodes).map(state).collect(),
-    }
+    (0..run.lab.nodes).chain(run.lab.store()).map(state).collect()
 }
 
 /// Returns the messages that led to the replies at fault, or else to the last event.
-fn relevant(run: &Simulation, journal: &Journal, witnesses: &[usize], clients: u16) -> BTreeSet<usize> {
-    let mut all = BTreeSet::new();
+fn relevant(run: &Simulation, journal: &Journal, witnesses: &[usize]) -> BTreeSet<usize> {
+    let (mut all, clients) = (BTreeSet::new(), run.lab.clients());
     for (number, call) in witnesses.iter().map(|call| (*call as u64 + 1, &run.calls[*call])) {
-        let reply = journal
-            .messages
-            .iter()
-            .position(|sent| sent.to == Ok(clients) && sent.packet.envelope.role == Role::Reply(number));
+        let is_reply =
+            |sent: &Sent| sent.to == Ok(clients) && sent.packet.envelope.role == Role::Reply(number);
         let until_ns = call.reply.as_ref().map_or(u64::MAX, |reply| reply.at.ns);
-        all.extend(journal.descendants((clients, 0, number), until_ns).into_iter().take(MESSAGES_MAX / 2));
-        all.extend(journal.ancestors(reply).take(MESSAGES_MAX / 2));
+        all.extend(journal.descendants((clients, 0, number), until_ns).into_iter().take(RELEVANT_MAX));
+        all.extend(journal.ancestors(journal.messages.iter().position(is_reply)).take(RELEVANT_MAX / 2));
     }
-    all.extend(journal.ancestors(journal.current.filter(|_| witnesses.is_empty())).take(MESSAGES_MAX));
+    let last =
+        journal.current.filter(|_| matches!(run.problem, Some(Problem::Program { .. } | Problem::Limit(_))));
+    all.extend(journal.ancestors(last).take(RELEVANT_MAX));
+    // A message that a fault acts on is part of the smallest run.
+    for one in &run.agenda.schedule.moves {
+        if let Action::Message { from, to, nth, .. } = one.action {
+            let is_it = |sent: &Sent| {
+                (sent.packet.id.0, sent.due) == (from, Some((one.at_ns, nth))) && sent.to == Ok(to)
+            };
+            all.extend(journal.messages.iter().position(is_it));
+        }
+    }
     all
 }
 
-fn lines(run: &Simulation, journal: &Journal, witnesses: &[usize], clients: u16) -> Vec<Line> {
-    let (end_ns, mut lines) = (run.world.now().0, Vec::new());
-    let mut add = |at_ns: u64, text: String, is_at_fault: bool| {
-        lines.extend((at_ns <= end_ns).then_some(Line { at_ns, text, is_at_fault }))
-    };
-    for (place, one) in run
-        .agenda
-        .schedule
-        .moves
-        .iter()
-        .enumerate()
-        .filter(|(_, one)| !matches!(one.action, Action::Request { .. }))
-    {
-        add(one.at_ns, words::fault(one, run.crashes.get(&place).copied().unwrap_or_default()), false);
-        words::end_of(&one.action).into_iter().for_each(|text| add(one.at_ns + one.for_ns, text, false));
+/// Returns the place of the call whose request or reply a message is.
+fn call_of(run: &Simulation, sent: &Sent) -> Option<usize> {
+    let is_of_client = sent.packet.id.0 == run.lab.clients() || sent.to == Ok(run.lab.clients());
+    let (Role::Call(number) | Role::Reply(number)) = sent.packet.envelope.role else { return None };
+    (number as usize).checked_sub(1).filter(|call| is_of_client && *call < run.calls.len())
+}
+
+fn message(sent: &Sent, operation: Option<usize>) -> Message {
+    let envelope = &sent.packet.envelope;
+    let cut = envelope.body.chars().nth(BODY_CHARS_MAX).map(|_| '…');
+    Message {
+        from: sent.packet.id.0,
+        to: sent.to.as_ref().ok().copied(),
+        operation,
+        kind: envelope.kind.to_string(),
+        body: envelope.body.chars().take(BODY_CHARS_MAX).chain(cut).collect(),
+        is_reply: matches!(envelope.role, Role::Reply(_)),
+        line: sent.line,
+        sent_ns: sent.at_ns,
+        due: sent.due,
+        handled_ns: sent.handled_ns.clone(),
     }
-    for (place, call) in
-        run.calls.iter().enumerate().filter(|(place, call)| !call.is_last || witnesses.contains(place))
-    {
-        let is_at_fault = witnesses.contains(&place);
-        add(call.sent.ns, words::request(place, call), is_at_fault);
-        call.reply.iter().for_each(|reply| add(reply.at.ns, words::reply(place, call, reply), is_at_fault));
-    }
-    for sent in relevant(run, journal, witnesses, clients).into_iter().map(|place| &journal.messages[place]) {
-        if sent.packet.id.0 != clients && sent.to != Ok(clients) {
-            add(sent.at_ns, words::message(sent), false);
-        }
-    }
-    for (at_ns, node, text) in &journal.notes[journal.notes.len().saturating_sub(NOTES_MAX)..] {
-        add(*at_ns, words::note(*node, text), false);
-    }
-    lines.sort_by_key(|line| line.at_ns);
-    lines
+}
+
+/// Returns the sending and the arrivals of a message that has this place in the finding.
+fn events(run: &Simulation, sent: &Sent, place: usize) -> Vec<(u64, Subject, String)> {
+    let (lab, from, kind) = (run.lab, sent.packet.id.0, words::quoted(&sent.packet.envelope.kind));
+    let node = sent.to.as_ref().map(|to| lab.name(*to)).unwrap_or_default();
+    let (sending, arrival) =
+        match call_of(run, sent).map(|call| (call, &run.calls[call], format!("c{}", call + 1))) {
+            Some((number, call, client)) if from == lab.clients() => {
+                (words::request(lab, number, call), text!("lab.handles", node, kind, from = client))
+            }
+            Some((number, call, client)) => {
+                (text!("lab.replies", node = lab.name(from), client, kind), words::reply(lab, number, call))
+            }
+            None => (words::message(lab, sent), text!("lab.handles", node, kind, from = lab.name(from))),
+        };
+    let arrivals = sent.handled_ns.iter().filter(|_| sent.to != Ok(from));
+    let arrivals = arrivals.map(|at_ns| (*at_ns, Subject::Arrived(place), arrival.clone()));
+    arrivals.chain([(sent.at_ns, Subject::Sent(place), sending)]).collect()
+}
+
+fn faults(run: &Simulation) -> Vec<Line> {
+    let moves = run.agenda.schedule.moves.iter().enumerate();
+    let events =
+        moves.filter(|(_, one)| !matches!(one.action, Action::Request { .. })).flat_map(|(place, one)| {
+            let begin = words::fault(run.lab, one, run.crashes.get(&place).copied().unwrap_or_default());
+            let end = words::end_of(run.lab, &one.action)
+                .map(|end| (one.at_ns + one.for_ns, Subject::FaultEnd(place), end));
+            [(one.at_ns, Subject::Fault(place), begin)].into_iter().chain(end)
+        });
+    let line = |(at_ns, subject, text)| Line { at_ns, subject, text, is_at_fault: false, is_relevant: true };
+    events.filter(|(at_ns, ..)| *at_ns <= run.world.now().0).map(line).collect()
 }

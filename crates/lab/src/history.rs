@@ -1,7 +1,7 @@
 //! The clients' calls and their outcomes. Each call has a client of its own.
 
 use crate::MS;
-use crate::workload::Request;
+use faultline_lab_model::Request;
 use serde_json::Value;
 use std::fmt::Write;
 use std::rc::Rc;
@@ -82,6 +82,7 @@ impl Call {
                 format!(":f :read, :key {key}, :value nil")
             }
             Request::Generate => format!(":f :generate, :value {}", result("id")),
+            Request::Leader => format!(":f :leader, :value [{} {}]", result("term"), result("leader")),
             Request::Broadcast { message } => format!(":f :broadcast, :value {message}"),
             Request::Add { delta } => format!(":f :add, :value {delta}"),
             Request::Read { key: None } if self.field("messages").is_array() => {

@@ -22,6 +22,8 @@ pub(crate) struct Sent {
     pub line: Option<u32>,
     /// The times at which the receiver handled it.
     pub handled_ns: Vec<u64>,
+    /// When it would arrive without a fault, and how many of its link's messages come before it then.
+    pub due: Option<(u64, u32)>,
     cause: Option<usize>,
 }
 
@@ -44,11 +46,18 @@ impl Journal {
                     packet: packet.clone(),
                     line: *line,
                     handled_ns: Vec::new(),
+                    due: None,
                     cause,
                 });
             }
             Happening::Logged(text) => self.notes.push((now_ns, node, text.clone())),
             Happening::Wrote { .. } | Happening::Worked(_) | Happening::Failed(_) => {}
+        }
+    }
+
+    pub fn note_due(&mut self, id: PacketId, at_ns: u64, nth: u32) {
+        if let Some(place) = self.places.get(&id) {
+            self.messages[*place].due = Some((at_ns, nth));
         }
     }
 

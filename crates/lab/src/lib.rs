@@ -1,87 +1,60 @@
-//! Runs a student's program on every node of a cluster, and searches for a schedule of requests and faults that breaks it.
+//! Runs a student's program on every node of a cluster, under the requests and faults of a schedule.
 //!
 //! | module | job |
 //! |---|---|
-//! | `workload`, `schedule` | what clients ask, and the list of requests and faults that determines a run |
-//! | `node`, `simulation`, `journal` | a program as a process of the engine, one run, and what happened in it |
+//! | `node`, `store` | a program, and the linearizable store, as processes of the engine |
+//! | `simulation`, `load`, `journal` | one run, the steady load that measures it, and what happened in it |
 //! | `history`, `checks` | the clients' calls, and whether they keep the workload's promise |
-//! | `adversary`, `tactics` | makes up a schedule while it watches the run |
-//! | `novelty`, `search`, `shrink` | many runs, and the smallest schedule that still breaks the program |
+//! | `adversary`, `tactics`, `novelty` | makes up a schedule while it watches the run, and notes what is new in it |
+//! | `shrink` | the smallest schedule that still breaks the program |
 //! | `finding`, `words` | the explanation of that run |
 //!
-//! Nothing here knows a protocol. A search depends only on its [`Lab`], and not on the number of threads.
+//! Nothing here knows a protocol. [`work`] does one task of a [`Check`], and `threads` does all of them.
+//!
+//! **To add a workload.** Add it to `crates/lab_model/src/workload.rs`; the compiler then asks for its checker and its words. Test
+//! it in `crates/lab/tests/suite/promises.rs`.
 
 mod adversary;
 mod checks;
 mod finding;
 mod history;
 mod journal;
+mod load;
 mod node;
 mod novelty;
-mod schedule;
-mod search;
 mod shrink;
 mod simulation;
+mod store;
 mod tactics;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod threads;
 mod words;
-mod workload;
 
-pub use finding::{Finding, Line, NodeState, replay};
-pub use schedule::{Action, Fate, FaultKind, Move, Schedule};
-pub use search::{Report, Verdict};
+pub use faultline_lab_model::*;
+pub use finding::{inspect, replay};
 pub use words::quoted;
-pub use workload::{Request, Workload};
 
-use faultline_texts::text;
+use adversary::Adversary;
+use simulation::Simulation;
 
-/// The limits on a cluster's nodes, and on a program's size in bytes.
-pub const NODES_MAX: u16 = 25;
-pub const SOURCE_BYTES_MAX: usize = 256 << 10;
-
-/// A program, and how it is to be checked.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Lab {
-    source: String,
-    workload: Workload,
-    nodes: u16,
-    pub faults: Vec<FaultKind>,
-    pub seed: u64,
-    /// The number of schedules that a search tries.
-    pub schedules: u32,
-}
-
-impl Lab {
-    /// Returns a check with all kinds of faults and the workload's default budget, or says why there can be none.
-    pub fn new(source: &str, workload: Workload, nodes: u16) -> Result<Lab, String> {
-        if !(1..=NODES_MAX).contains(&nodes) {
-            return Err(text!("lab.refusal.nodes", nodes, most = NODES_MAX));
-        }
-        if source.len() > SOURCE_BYTES_MAX {
-            return Err(text!(
-                "lab.refusal.size",
-                size = source.len().div_ceil(1024),
-                most = SOURCE_BYTES_MAX >> 10
-            ));
-        }
-        let (source, faults) = (source.to_string(), FaultKind::ALL.to_vec());
-        Ok(Lab { source, workload, nodes, faults, seed: 1, schedules: workload.schedules() })
-    }
-
-    pub fn workload(&self) -> Workload {
-        self.workload
-    }
-
-    pub fn nodes(&self) -> u16 {
-        self.nodes
+pub fn work(lab: &Lab, task: Task) -> Outcome {
+    match task {
+        Task::Try(job) => Outcome::Tried(attempt(lab, &job)),
+        Task::Shrink(schedule) => Outcome::Shrunk(shrink::shrink(lab, schedule)),
+        Task::Replay(schedule) => Outcome::Replayed(Box::new(replay(lab, &schedule))),
+        Task::Inspect(schedule, at_ns) => Outcome::Inspected(inspect(lab, &schedule, at_ns)),
     }
 }
 
-/// One millisecond, in the nanoseconds of schedules.
-const MS: u64 = 1_000_000;
-
-fn node_name(node: u16) -> String {
-    format!("n{node}")
+fn attempt(lab: &Lab, job: &Job) -> Done {
+    let run = Simulation::run(lab, &job.before, job.seed.map(|seed| Adversary::new(lab, job, seed)), false);
+    Done {
+        is_broken: run.problem.is_some(),
+        is_weak: run.problem.as_ref().is_some_and(|problem| problem.is_weak()),
+        is_undecided: run.is_undecided,
+        kinds: run.kinds.iter().take(KINDS_MAX).map(|(kind, count)| (kind.to_string(), *count)).collect(),
+        fingerprints: run.novelty.fingerprints,
+        figures: run.figures,
+        schedule: run.agenda.schedule,
+    }
 }

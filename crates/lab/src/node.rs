@@ -1,6 +1,7 @@
 //! A node's program, and the clients, as processes of the engine.
 
-use crate::{Lab, MS, node_name};
+use crate::store::Store;
+use crate::{Lab, MS, STORE};
 use faultline_engine::process::LOCAL_EPOCH_NS;
 use faultline_engine::random::{mix, name_hash};
 use faultline_engine::{
@@ -97,28 +98,35 @@ impl DiskImage for Image {
 struct Cluster {
     source: String,
     names: Vec<String>,
+    store: Option<u16>,
     seed: u64,
     has_lines: bool,
 }
 
-/// A node, or the one process that stands for all clients. The engine clones it only before it has started.
+/// A node, the store, or the one process that stands for all clients. The engine clones it only before it has started.
 #[derive(Clone)]
 pub(crate) struct Node {
     cluster: Rc<Cluster>,
     interpreter: Option<Rc<Interpreter>>,
     started: SimTime,
     sent: u64,
+    store: Store,
 }
 
-/// Returns a cluster whose last process is the clients.
+/// Returns a cluster whose nodes are followed by the clients and the store.
 pub(crate) fn world(lab: &Lab, seed: u64, has_lines: bool) -> World<Node> {
-    let (count, mut dice) = (usize::from(lab.nodes) + 1, Stream::new(seed, Purpose::Delay, 0));
+    let (count, mut dice) =
+        (usize::from(lab.store().unwrap_or(lab.clients())) + 1, Stream::new(seed, Purpose::Delay, 0));
     let mut constant =
         |(least, most): (f64, f64)| Distribution::constant_ms(least + (most - least) * dice.unit());
+    let mut delay = |link: usize| match lab.link_ms.map(f64::from) {
+        Some(ms) if (link / count).max(link % count) < lab.nodes.into() => constant((ms, ms)),
+        _ => constant(LINK_MS),
+    };
     let network = NetworkSpec {
         zones: count,
         regions: vec![0; count],
-        delays: (0..count * count).map(|_| constant(LINK_MS)).collect(),
+        delays: (0..count * count).map(&mut delay).collect(),
         local_delay: Distribution::constant_ms(0.0),
         class_delays: vec![None],
         class_zone_extras: vec![None],
@@ -126,11 +134,11 @@ pub(crate) fn world(lab: &Lab, seed: u64, has_lines: bool) -> World<Node> {
         bandwidth: None,
         stream_timeout: SimDuration::ZERO,
     };
-    let names = (0..lab.nodes).map(node_name).collect();
-    let cluster = Rc::new(Cluster { source: lab.source.clone(), names, seed, has_lines });
+    let names = (0..lab.nodes).map(|node| lab.name(node)).collect();
+    let cluster = Rc::new(Cluster { source: lab.source.clone(), names, store: lab.store(), seed, has_lines });
     let process = |node: u16| {
         let spec = NodeSpec {
-            name: node_name(node),
+            name: lab.name(node),
             zone: node as u8,
             cores: 1,
             queue_limit: u32::MAX,
@@ -138,14 +146,27 @@ pub(crate) fn world(lab: &Lab, seed: u64, has_lines: bool) -> World<Node> {
             clock_offset_ns: 0,
             start_time: SimDuration::ZERO,
         };
-        (spec, Node { cluster: cluster.clone(), interpreter: None, started: SimTime::ZERO, sent: 0 })
+        (
+            spec,
+            Node {
+                cluster: cluster.clone(),
+                interpreter: None,
+                started: SimTime::ZERO,
+                sent: 0,
+                store: Store::default(),
+            },
+        )
     };
-    World::new(seed, network, (0..=lab.nodes).map(process).collect())
+    World::new(seed, network, (0..count as u16).map(process).collect())
 }
 
 impl Node {
     fn clients(&self) -> u16 {
         self.cluster.names.len() as u16
+    }
+
+    pub fn store(&self) -> &Store {
+        &self.store
     }
 
     fn clocks(&self, now: SimTime, wall_error_ns: i64) -> Clocks {
@@ -176,6 +197,7 @@ impl Node {
         match effect {
             Effect::Send { dest, envelope, line } => {
                 let node = self.cluster.names.iter().position(|name| *name == dest).map(|node| node as u16);
+                let node = node.or(self.cluster.store.filter(|_| dest == STORE));
                 // Only a reply can go to a client.
                 let to =
                     node.or(matches!(envelope.role, Role::Reply(_)).then_some(self.clients())).ok_or(dest);
@@ -250,6 +272,12 @@ impl Process for Node {
 
     fn on_message(&mut self, from: NodeId, packet: Packet, ctx: &mut Context<Node>) {
         ctx.output(Happening::Received(packet.clone()));
+        if Some(ctx.id().0) == self.cluster.store
+            && let Some(envelope) = self.store.serve(&packet.envelope)
+        {
+            let dest = self.cluster.names[from.index()].clone();
+            return self.carry_out(Effect::Send { dest, envelope, line: None }, ctx);
+        }
         let src =
             self.cluster.names.get(from.index()).cloned().unwrap_or_else(|| format!("c{}", packet.id.2));
         self.run(Input::Message { src: &src, envelope: &packet.envelope }, ctx);

@@ -1,8 +1,8 @@
 //! Makes a schedule that breaks a program smaller: fewer requests and faults, and shorter ones.
 
-use crate::schedule::{Action, Schedule};
 use crate::simulation::{Problem, Simulation};
 use crate::{Lab, MS};
+use faultline_lab_model::{Action, Schedule};
 
 /// The [cost](Simulation::cost) of all runs that shrinking may use. Each start of the nodes counts too.
 const BUDGET: u64 = 600_000;
@@ -19,6 +19,9 @@ struct Shrinker<'l> {
 pub(crate) fn shrink(lab: &Lab, schedule: Schedule) -> Schedule {
     let run = Simulation::run(lab, &schedule, None, false);
     let (Some(problem), ended_ns) = (run.problem.clone(), run.world.now().0) else { return schedule };
+    if schedule.has_load {
+        return schedule;
+    }
     let mut shrinker = Shrinker { lab, best: schedule, problem, spent: run.cost() };
     shrinker.attempt(|schedule| schedule.moves.retain(|one| one.at_ns <= ended_ns));
     shrinker.attempt(|schedule| schedule.is_whole = false);

@@ -8,12 +8,12 @@ use crate::history::{Call, Moment, PATIENCE_NS, Reply};
 use crate::journal::Journal;
 use crate::node::{self, Happening, Node, Packet};
 use crate::novelty::Novelty;
-use crate::schedule::{Action, Fate, Move, Schedule};
-use crate::workload::Request;
-use crate::{Lab, MS};
+use crate::{Figure, Lab, MS};
 use faultline_engine::fault::GROUP_NONE;
 use faultline_engine::world::InFlight;
 use faultline_engine::{FaultId, FaultKind, NodeId, NodeSet, SimTime, World};
+use faultline_lab_model::Request;
+use faultline_lab_model::{Action, Fate, Move, Schedule};
 use faultline_lab_runtime::{Envelope, ProgramError, Role};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -57,6 +57,12 @@ pub(crate) enum Problem {
     },
     Limit(RunLimit),
     Promise(Violation),
+    /// A figure is not below its goal. `is_complete` says whether every broadcast reached all nodes while that was measured.
+    Goal {
+        figure: Figure,
+        most: f64,
+        is_complete: bool,
+    },
 }
 
 impl Problem {
@@ -67,7 +73,7 @@ impl Problem {
             (Problem::Program { error, .. }, Problem::Program { error: other, .. }) => {
                 discriminant(error) == discriminant(other)
             }
-            (Problem::Limit(_), Problem::Limit(_)) => true,
+            (Problem::Limit(_), Problem::Limit(_)) | (Problem::Goal { .. }, Problem::Goal { .. }) => true,
             (Problem::Promise(one), Problem::Promise(two)) => {
                 discriminant(one) == discriminant(two) && (self.is_weak() || !other.is_weak())
             }
@@ -98,7 +104,9 @@ impl Agenda {
             Action::Message { from, to, nth, .. } => {
                 self.on_messages.extend([((one.at_ns, from, to, nth), place)]);
             }
-            Action::Request { .. } | Action::Clock { .. } => self.due.extend([(one.at_ns, true, place)]),
+            Action::Request { .. } | Action::Clock { .. } | Action::Outage { .. } => {
+                self.due.extend([(one.at_ns, true, place)])
+            }
             _ => self.due.extend([(one.at_ns, true, place), (one.at_ns + one.for_ns.max(1), false, place)]),
         }
         self.schedule.moves.push(one);
@@ -117,7 +125,9 @@ impl Agenda {
 }
 
 pub(crate) struct Simulation<'l> {
-    lab: &'l Lab,
+    pub lab: &'l Lab,
+    /// The run stops after the events of this instant, and is then not judged.
+    pub stop_ns: u64,
     pub world: World<Node>,
     pub agenda: Agenda,
     adversary: Option<Adversary<'l>>,
@@ -128,6 +138,9 @@ pub(crate) struct Simulation<'l> {
     moments: u64,
     /// How many messages of each type went between nodes, and whether they were replies.
     pub kinds: BTreeMap<Rc<str>, (u64, bool)>,
+    /// How many messages went from one node to another, and to the store.
+    pub sent: (u64, u64),
+    pub figures: Vec<(Figure, f64)>,
     pub novelty: Novelty,
     pub journal: Option<Journal>,
     /// For each crash, the number of unsynced writes that were lost, and of those that were kept.
@@ -149,24 +162,33 @@ impl<'l> Simulation<'l> {
         adversary: Option<Adversary<'l>>,
         has_journal: bool,
     ) -> Simulation<'l> {
+        let mut run = Simulation { adversary, ..Simulation::new(lab, schedule, has_journal) };
+        run.finish();
+        run
+    }
+
+    pub fn new(lab: &'l Lab, schedule: &Schedule, has_journal: bool) -> Simulation<'l> {
         let mut agenda = Agenda {
-            schedule: Schedule::new(schedule.seed, Vec::new(), schedule.is_whole),
+            schedule: Schedule { moves: Vec::new(), ..*schedule },
             due: BTreeSet::new(),
             on_messages: BTreeMap::new(),
         };
         for one in &schedule.moves {
             agenda.add(one.clone());
         }
-        let mut run = Simulation {
+        Simulation {
             lab,
+            stop_ns: u64::MAX,
             world: node::world(lab, schedule.seed, has_journal),
             agenda,
-            adversary,
+            adversary: None,
             faults: BTreeMap::new(),
             arrivals: BTreeMap::new(),
             calls: Vec::new(),
             moments: 0,
             kinds: BTreeMap::new(),
+            sent: (0, 0),
+            figures: Vec::new(),
             novelty: Novelty::default(),
             journal: has_journal.then(Journal::default),
             crashes: BTreeMap::new(),
@@ -177,9 +199,7 @@ impl<'l> Simulation<'l> {
             is_starting: false,
             problem: None,
             is_undecided: false,
-        };
-        run.finish();
-        run
+        }
     }
 
     /// Returns a measure of the processor time that the run took, in events.
@@ -187,7 +207,8 @@ impl<'l> Simulation<'l> {
         self.world.events() + self.steps / 100 + self.bytes / 1_000
     }
 
-    fn finish(&mut self) {
+    pub fn finish(&mut self) {
+        let load = self.agenda.schedule.has_load.then(|| self.run_load());
         while let Some(turn_ns) =
             self.adversary.as_ref().and_then(Adversary::next_turn_ns).filter(|_| self.problem.is_none())
         {
@@ -197,24 +218,28 @@ impl<'l> Simulation<'l> {
             }
         }
         self.adversary = None;
-        let calm_ns = self.agenda.schedule.calm_ns();
-        if self.agenda.schedule.is_whole {
+        let calm_ns = self.agenda.schedule.calm_ns().max(load.as_ref().map_or(0, |_| self.world.now().0));
+        if self.agenda.schedule.is_whole || load.is_some() {
             self.run_until(calm_ns + QUIET_NS, |_| false);
             self.ask_each_node();
         } else {
             self.run_until(calm_ns + TAIL_NS, |_| false);
         }
-        if self.problem.is_none() {
-            match checks::check(self.lab.workload, &self.calls) {
+        if self.problem.is_none() && self.stop_ns == u64::MAX {
+            match checks::check(self.lab, self.agenda.schedule.absent(), &self.calls) {
                 Ok(violation) => self.problem = violation.map(Problem::Promise),
                 Err(Undecided) => self.is_undecided = true,
+            }
+            if let Some(load) = load.filter(|_| self.problem.is_none()) {
+                self.judge_load(&load);
             }
         }
     }
 
     /// Sends the last requests one at a time, until one gets no answer.
     fn ask_each_node(&mut self) {
-        let (workload, nodes) = (self.lab.workload, 0..self.lab.nodes);
+        let (workload, absent) = (self.lab.workload, self.agenda.schedule.absent());
+        let nodes = (0..self.lab.nodes).filter(move |node| Some(*node) != absent);
         let reads = workload.reads(&self.agenda.schedule.requests());
         let reads = nodes.clone().flat_map(|node| reads.iter().map(move |read| (node, *read)));
         let changes =
@@ -232,8 +257,8 @@ impl<'l> Simulation<'l> {
         }
     }
 
-    fn run_until(&mut self, until_ns: u64, is_over: fn(&Simulation) -> bool) {
-        let mut happenings = Vec::new();
+    pub fn run_until(&mut self, until_ns: u64, is_over: fn(&Simulation) -> bool) {
+        let (until_ns, mut happenings) = (until_ns.min(self.stop_ns).max(self.world.now().0), Vec::new());
         while self.problem.is_none() && !is_over(self) {
             let due = self.agenda.due.first().copied().filter(|(at_ns, ..)| *at_ns <= until_ns);
             let stop = SimTime(due.map_or(until_ns, |(at_ns, ..)| at_ns));
@@ -253,12 +278,13 @@ impl<'l> Simulation<'l> {
     fn stops_next_message(&mut self) -> bool {
         let Some((way, packet)) = self.world.next_arrival() else { return false };
         let (from, to, at_ns) = (way.from.0, way.to.0, way.arrives.0);
-        if packet.is_late || from == to || from.max(to) == self.lab.nodes {
+        if packet.is_late || from == to || [from, to].contains(&self.lab.clients()) {
             return false;
         }
         let latest = self.arrivals.entry((from, to)).or_insert((u64::MAX, 0));
         *latest = (at_ns, if latest.0 == at_ns { latest.1 + 1 } else { 0 });
         let (nth, kind) = (latest.1, &*packet.envelope.kind);
+        self.journal.iter_mut().for_each(|journal| journal.note_due(packet.id, at_ns, nth));
         let place = self.agenda.on_messages.get(&(at_ns, from, to, nth)).copied().or_else(|| {
             let (fate, for_ns) = self.adversary.as_mut()?.fate(at_ns, (from, to), kind, &mut self.agenda)?;
             Some(self.agenda.add(Move::new(
@@ -301,6 +327,7 @@ impl<'l> Simulation<'l> {
                 self.crashes.insert(place, (unsynced - kept, kept));
                 FaultKind::Crash { nodes: set(&[node]), disk_lost: false }
             }
+            Action::Outage { node } => FaultKind::Crash { nodes: set(&[node]), disk_lost: false },
             Action::Pause { node } => FaultKind::Pause { nodes: set(&[node]) },
             Action::Clock { node, by_ms } => {
                 FaultKind::ClockSkew { nodes: set(&[node]), offset_ns: i64::from(by_ms) * MS as i64 }
@@ -337,7 +364,7 @@ impl<'l> Simulation<'l> {
         Moment { order: self.moments, ns: self.world.now().0 }
     }
 
-    fn request(&mut self, node: u16, request: Request, is_last: bool) {
+    pub fn request(&mut self, node: u16, request: Request, is_last: bool) {
         let (sent, clients, mut happenings) = (self.moment(), self.lab.nodes, Vec::new());
         self.calls.push(Call { node, request, sent, has_arrived: false, reply: None, is_last });
         let number = self.calls.len() as u64;
@@ -378,6 +405,11 @@ impl<'l> Simulation<'l> {
             }
             Happening::Sent { to, packet: Packet { envelope, .. }, .. } => {
                 self.count(envelope.body.len());
+                match to {
+                    Ok(to) if Some(to) == self.lab.store() => self.sent.1 += 1,
+                    Ok(to) if to != node && to.max(node) < clients => self.sent.0 += 1,
+                    _ => {}
+                }
                 if to.is_ok_and(|to| to != clients) && node != clients {
                     self.kinds
                         .entry(envelope.kind)

@@ -1,15 +1,12 @@
 //! The tactics of one run, drawn at random. Each run has only a few, so that each of them gets far (swarm testing).
+//! Like probabilistic concurrency testing (Burckhardt et al., ASPLOS 2010), this counts on most bugs needing few well-placed events.
 //!
 //! Tactics aim at the types of message that earlier runs have sent. Half of the aims give a rare type, such as a vote, the
 //! same chance as a heartbeat.
 
-use crate::schedule::{Fate, FaultKind};
-use crate::{Lab, MS};
+use crate::{Kinds, Lab, MS};
 use faultline_engine::Stream;
-use std::collections::BTreeMap;
-
-/// The types of message between nodes, each with its count and whether it is a reply.
-pub(crate) type Kinds = BTreeMap<String, (u64, bool)>;
+use faultline_lab_model::{Fate, FaultKind};
 
 /// A range of durations in ms. Each order of magnitude in it is equally likely.
 #[derive(Clone, Copy, Debug)]

@@ -3,10 +3,10 @@
 use crate::checks::Violation;
 use crate::history::{Call, Outcome, Reply};
 use crate::journal::Sent;
-use crate::schedule::{Action, Fate, Move};
 use crate::simulation::{Problem, RunLimit, Simulation};
-use crate::workload::Request;
-use crate::{MS, node_name};
+use crate::{Figure, Lab, MS};
+use faultline_lab_model::Request;
+use faultline_lab_model::{Action, Fate, Move};
 use faultline_lab_runtime::{Limit, ProgramError};
 use faultline_quantity::Unit;
 use faultline_texts::{separator, text};
@@ -34,8 +34,8 @@ fn megabytes(bytes: u64) -> u64 {
     bytes >> 20
 }
 
-fn nodes(nodes: &[u16]) -> String {
-    Vec::from_iter(nodes.iter().copied().map(node_name)).join(separator())
+fn nodes(lab: &Lab, nodes: &[u16]) -> String {
+    Vec::from_iter(nodes.iter().map(|node| lab.name(*node))).join(separator())
 }
 
 pub(crate) fn kind(problem: &Problem) -> &'static str {
@@ -44,7 +44,10 @@ pub(crate) fn kind(problem: &Problem) -> &'static str {
         Problem::Program { error: ProgramError::NoHandler(_), .. } => "no_handler",
         Problem::Limit(RunLimit::Effects | RunLimit::InFlight) => "storm",
         Problem::Program { .. } | Problem::Limit(_) => "limit",
-        Problem::Promise(Violation::NoProgress(_)) => "no_progress",
+        Problem::Goal { .. } => "goal",
+        Problem::Promise(Violation::NoProgress(_) | Violation::NotServed(_)) => "no_progress",
+        Problem::Promise(Violation::TwoLeaders(_)) => "two_leaders",
+        Problem::Promise(Violation::Unsettled(_) | Violation::AbsentLeader(_)) => "no_leader",
         Problem::Promise(Violation::Malformed(..)) => "malformed_reply",
         Problem::Promise(Violation::SameId(_)) => "same_id",
         Problem::Promise(Violation::Lost { .. }) => "lost_message",
@@ -66,10 +69,11 @@ pub(crate) fn line(problem: &Problem) -> Option<u32> {
     }
 }
 
-pub(crate) fn problem(problem: &Problem, run: &Simulation, witnesses: &[usize], nodes: u16) -> String {
+pub(crate) fn problem(problem: &Problem, run: &Simulation, witnesses: &[usize]) -> String {
+    let lab = run.lab;
     match problem {
         Problem::Program { node, error, handling, is_starting } => {
-            let (node, at) = (node_name(*node), time(run.world.now().0));
+            let (node, at) = (lab.name(*node), time(run.world.now().0));
             let when = match handling {
                 Some(kind) => text!("lab.when.message", node, at, kind = quoted(kind)),
                 None if *is_starting => text!("lab.when.start", node, at),
@@ -91,7 +95,7 @@ pub(crate) fn problem(problem: &Problem, run: &Simulation, witnesses: &[usize], 
             }
         }
         Problem::Limit(limit) => {
-            let (most, at) = (limit.most(nodes), time(run.world.now().0));
+            let (most, at) = (limit.most(lab.nodes), time(run.world.now().0));
             let busiest = run.kinds.iter().max_by_key(|(_, (count, _))| *count);
             let share = busiest
                 .map(|(kind, (count, _))| text!("lab.storm.kind", kind = quoted(kind), count))
@@ -104,8 +108,14 @@ pub(crate) fn problem(problem: &Problem, run: &Simulation, witnesses: &[usize], 
             }
         }
         Problem::Promise(violation) => {
-            let replies = Vec::from_iter(witnesses.iter().map(|call| outcome(&run.calls[*call]))).join(" ");
-            format!("{} {replies}", promise(violation))
+            let replies =
+                Vec::from_iter(witnesses.iter().map(|call| outcome(lab, &run.calls[*call]))).join(" ");
+            let absent = run.agenda.schedule.absent().map(|node| text!("lab.absent", node = lab.name(node)));
+            format!("{} {replies}{}", promise(violation), absent.unwrap_or_default())
+        }
+        Problem::Goal { figure, most, is_complete } => {
+            let cut_short = if *is_complete { "" } else { text!("lab.goal.incomplete") };
+            text!("lab.goal", goal = figure.written(*most)) + &Figure::all_written(&run.figures) + cut_short
         }
     }
 }
@@ -126,6 +136,11 @@ fn of_one_event(limit: Limit) -> String {
 fn promise(violation: &Violation) -> String {
     match violation {
         Violation::NoProgress(_) => text!("lab.no-progress").to_string(),
+        Violation::NotServed(_) => text!("lab.not-served").to_string(),
+        Violation::TwoLeaders(_) => text!("lab.two-leaders").to_string(),
+        Violation::Unsettled(_) => text!("lab.unsettled").to_string(),
+        Violation::AbsentLeader(_) => text!("lab.absent-leader").to_string(),
+        Violation::Malformed(_, "leader") => text!("lab.malformed.leader").to_string(),
         Violation::Malformed(_, "id") => text!("lab.malformed.id").to_string(),
         Violation::Malformed(_, "messages") => text!("lab.malformed.messages").to_string(),
         Violation::Malformed(..) => text!("lab.malformed.value").to_string(),
@@ -148,25 +163,15 @@ fn promise(violation: &Violation) -> String {
     }
 }
 
-/// Writes a request as a call of a function.
-fn written(request: Request) -> String {
-    match request {
-        Request::Generate | Request::Read { key: None } => format!("{}()", request.kind()),
-        Request::Broadcast { message: number } | Request::Add { delta: number } => {
-            format!("{}({number})", request.kind())
-        }
-        Request::Read { key: Some(key) } => format!("read(key {key})"),
-        Request::Write { key, value } => format!("write(key {key}, {value})"),
-        Request::Cas { key, from, to } => format!("cas(key {key}, {from} → {to})"),
-    }
-}
-
 /// Returns what a reply says: its one value, its error, or else its whole body.
 fn result(call: &Call, reply: &Reply) -> String {
     let field =
         ["id", "messages", "value"].into_iter().map(|name| call.field(name)).find(|value| !value.is_null());
     let wants_value = matches!(call.request, Request::Generate | Request::Read { .. });
     match (call.outcome(), field) {
+        (Outcome::Done, _) if call.request == Request::Leader => quoted(
+            &serde_json::json!({ "term": call.field("term"), "leader": call.field("leader") }).to_string(),
+        ),
         (Outcome::Done, _) if !wants_value => "ok".to_string(),
         (Outcome::Done, Some(value)) => quoted(&value.to_string()),
         (Outcome::Done, None) => quoted(&reply.json),
@@ -174,8 +179,8 @@ fn result(call: &Call, reply: &Reply) -> String {
     }
 }
 
-fn outcome(call: &Call) -> String {
-    let (node, request, from) = (node_name(call.node), written(call.request), time(call.sent.ns));
+fn outcome(lab: &Lab, call: &Call) -> String {
+    let (node, request, from) = (lab.name(call.node), call.request.written(), time(call.sent.ns));
     match &call.reply {
         Some(reply) => {
             text!("lab.answered", node, request, from, to = time(reply.at.ns), result = result(call, reply))
@@ -184,54 +189,63 @@ fn outcome(call: &Call) -> String {
     }
 }
 
-pub(crate) fn request(place: usize, call: &Call) -> String {
-    format!("c{} → {}  {}", place + 1, node_name(call.node), written(call.request))
+pub(crate) fn request(lab: &Lab, place: usize, call: &Call) -> String {
+    format!("c{} → {}  {}", place + 1, lab.name(call.node), call.request.written())
 }
 
-pub(crate) fn reply(place: usize, call: &Call, reply: &Reply) -> String {
-    format!("{} → c{}  {}: {}", node_name(call.node), place + 1, written(call.request), result(call, reply))
+/// Writes a call, with its result if it has one.
+pub(crate) fn operation(call: &Call) -> String {
+    call.request.written()
+        + &call.reply.as_ref().map(|reply| format!(": {}", result(call, reply))).unwrap_or_default()
 }
 
-pub(crate) fn message(sent: &Sent) -> String {
-    let to = sent.to.as_ref().map_or_else(|name| quoted(name), |to| node_name(*to));
+pub(crate) fn reply(lab: &Lab, place: usize, call: &Call) -> String {
+    format!("{} → c{}  {}", lab.name(call.node), place + 1, operation(call))
+}
+
+pub(crate) fn message(lab: &Lab, sent: &Sent) -> String {
+    let to = sent.to.as_ref().map_or_else(|name| quoted(name), |to| lab.name(*to));
     let line = sent.line.map(|line| text!("lab.line", line)).unwrap_or_default();
     let fate = match (&sent.to, &sent.handled_ns[..]) {
         (Err(_), _) => text!("lab.message.nobody").to_string(),
         (_, []) => text!("lab.message.never").to_string(),
-        (_, [once]) if once - sent.at_ns <= 5 * MS => String::new(),
+        (_, [once]) if once - sent.at_ns <= u64::from(lab.link_ms.unwrap_or(0).max(5)) * MS => String::new(),
         (_, times) => text!(
             "lab.message.late",
             times = Vec::from_iter(times.iter().copied().map(time)).join(separator())
         ),
     };
-    format!("  {} → {to}  {}{line}{fate}", node_name(sent.packet.id.0), quoted(&sent.packet.envelope.body))
+    format!("  {} → {to}  {}{line}{fate}", lab.name(sent.packet.id.0), quoted(&sent.packet.envelope.body))
 }
 
-pub(crate) fn note(node: u16, text: &str) -> String {
-    text!("lab.note", node = node_name(node), text = quoted(text))
+pub(crate) fn note(lab: &Lab, node: u16, text: &str) -> String {
+    text!("lab.note", node = lab.name(node), text = quoted(text))
 }
 
 /// Says how a fault begins. A crash has `lost` and `kept` unsynced writes.
-pub(crate) fn fault(one: &Move, (lost, kept): (usize, usize)) -> String {
+pub(crate) fn fault(lab: &Lab, one: &Move, (lost, kept): (usize, usize)) -> String {
     match &one.action {
         Action::Request { .. } => String::new(),
-        Action::Crash { node, .. } if lost + kept == 0 => text!("lab.fault.crash", node = node_name(*node)),
+        Action::Crash { node, .. } if lost + kept == 0 => text!("lab.fault.crash", node = lab.name(*node)),
         Action::Crash { node, .. } => {
-            text!("lab.fault.crash-with-writes", node = node_name(*node), lost, all = lost + kept)
+            text!("lab.fault.crash-with-writes", node = lab.name(*node), lost, all = lost + kept)
         }
-        Action::Pause { node } => text!("lab.fault.pause", node = node_name(*node)),
+        Action::Outage { node } => text!("lab.fault.outage", node = lab.name(*node)),
+        Action::Pause { node } => text!("lab.fault.pause", node = lab.name(*node)),
         Action::Cut { from, to, both_ways: true } => {
-            text!("lab.fault.cut", from = nodes(from), to = nodes(to))
+            text!("lab.fault.cut", from = nodes(lab, from), to = nodes(lab, to))
         }
-        Action::Cut { from, to, .. } => text!("lab.fault.one-way", from = nodes(from), to = nodes(to)),
+        Action::Cut { from, to, .. } => {
+            text!("lab.fault.one-way", from = nodes(lab, from), to = nodes(lab, to))
+        }
         Action::Clock { node, by_ms } => text!(
             "lab.fault.clock",
-            node = node_name(*node),
+            node = lab.name(*node),
             is_back = *by_ms < 0,
             by = duration(u64::from(by_ms.unsigned_abs()) * MS)
         ),
         Action::Message { from, to, kind, fate, .. } => {
-            let (from, to, kind, by) = (node_name(*from), node_name(*to), quoted(kind), duration(one.for_ns));
+            let (from, to, kind, by) = (lab.name(*from), lab.name(*to), quoted(kind), duration(one.for_ns));
             match fate {
                 Fate::Lost => text!("lab.fault.lost", kind, from, to),
                 Fate::Held => text!("lab.fault.held", kind, from, to, by),
@@ -241,11 +255,13 @@ pub(crate) fn fault(one: &Move, (lost, kept): (usize, usize)) -> String {
     }
 }
 
-pub(crate) fn end_of(action: &Action) -> Option<String> {
+pub(crate) fn end_of(lab: &Lab, action: &Action) -> Option<String> {
     match action {
-        Action::Crash { node, .. } => Some(text!("lab.end.crash", node = node_name(*node))),
-        Action::Pause { node } => Some(text!("lab.end.pause", node = node_name(*node))),
-        Action::Cut { from, to, .. } => Some(text!("lab.end.cut", from = nodes(from), to = nodes(to))),
+        Action::Crash { node, .. } => Some(text!("lab.end.crash", node = lab.name(*node))),
+        Action::Pause { node } => Some(text!("lab.end.pause", node = lab.name(*node))),
+        Action::Cut { from, to, .. } => {
+            Some(text!("lab.end.cut", from = nodes(lab, from), to = nodes(lab, to)))
+        }
         _ => None,
     }
 }

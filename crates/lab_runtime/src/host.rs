@@ -120,25 +120,23 @@ pub(crate) fn functions<'js>(ctx: &Ctx<'js>, host: &Rc<RefCell<Host>>) -> Result
     object.set("ids", ids)?;
     object.set("neighbours", neighbours)?;
     object.set("restarts", restarts)?;
-    let has_lines = *has_lines;
+    object.set("hasLines", has_lines)?;
+    let line = |ctx: Ctx| errors::first_line(&Exception::from_message(ctx, "").ok()?.stack()?);
+    object.set("line", Function::new(ctx.clone(), line)?)?;
     offer!(object, host, "send", move |ctx: Ctx,
                                        dest: String,
                                        kind: String,
                                        body: String,
                                        call: f64,
-                                       reply: f64| {
+                                       reply: f64,
+                                       line: u32| {
         let role = match (call as u64, reply as u64) {
             (0, 0) => Role::OneWay,
             (call, 0) => Role::Call(call),
             (_, call) => Role::Reply(call),
         };
-        let stack = has_lines.then(|| Exception::from_message(ctx.clone(), "").ok()?.stack()).flatten();
         let envelope = Envelope { kind: kind.into(), body: body.into(), role };
-        record(
-            &ctx,
-            &host,
-            Effect::Send { dest, envelope, line: stack.as_deref().and_then(errors::first_line) },
-        )
+        record(&ctx, &host, Effect::Send { dest, envelope, line: (line > 0).then_some(line) })
     });
     offer!(object, host, "timer", move |ctx: Ctx, id: i32, ms: f64| record(
         &ctx,

@@ -7,7 +7,9 @@
  * @property {string[]} ids
  * @property {string[]} neighbours
  * @property {number} restarts
- * @property {(dest: string, type: string, json: string, call: number, reply: number) => void} send
+ * @property {(dest: string, type: string, json: string, call: number, reply: number, line: number) => void} send
+ * @property {boolean} hasLines
+ * @property {() => number | undefined} line The program's line that is running.
  * @property {(id: number, ms: number) => void} timer
  * @property {(id: number) => void} sync
  * @property {(text: string) => void} log
@@ -23,7 +25,7 @@
 /** @param {Host} host */
 (host) => {
   const { parse, stringify } = JSON;
-  /** @type {Map<string, Function>} */
+  /** @type {Map<string, [Function, number]>} Each handler, with the line that set it. */
   const handlers = new Map();
   /** @type {Map<number, () => void>} The program's timers have positive ids, and all other waits negative ones. */
   const waits = new Map();
@@ -51,15 +53,17 @@
   /** @type {(thrown: unknown) => void} */
   const escaped = (thrown) => (thrown instanceof RpcError ? undefined : host.fail(thrown));
 
+  const here = () => (host.hasLines && host.line()) || 0;
+
   /** @param {unknown} value @param {string} where */
   function needFunction(value, where) {
     if (typeof value !== "function") throw new TypeError(`${where} needs a function`);
   }
 
   /** @param {unknown} dest @param {Body} body @param {number} call @param {number} reply */
-  function send(dest, body, call, reply) {
+  function send(dest, body, call, reply, line = here()) {
     if (typeof body?.type !== "string") throw new TypeError("a message needs a type, as in { type: \"ping\" }");
-    host.send(asText(dest), asText(body.type), stringify(body), call, reply);
+    host.send(asText(dest), asText(body.type), stringify(body), call, reply, line);
   }
 
   /** @param {Function} action @param {unknown} ms @param {unknown[]} values @param {boolean} repeats */
@@ -109,14 +113,14 @@
   /** @param {string} src @param {Body} body @param {number} call */
   async function serve(src, body, call) {
     const { type } = body;
-    const handler = handlers.get(type);
+    const [handler, line] = handlers.get(type) ?? [];
     if (!handler) return host.lacksHandler(asText(type));
     try {
       const result = await handler(body, src);
-      if (call) send(src, { ...result, type: `${type}_ok` }, 0, call);
+      if (call) send(src, { ...result, type: `${type}_ok` }, 0, call, line);
     } catch (thrown) {
       if (!(thrown instanceof RpcError)) host.fail(thrown);
-      else if (call) send(src, { type: "error", code: thrown.code, text: String(thrown.text) }, 0, call);
+      else if (call) send(src, { type: "error", code: thrown.code, text: String(thrown.text) }, 0, call, line);
     }
   }
 
@@ -142,7 +146,7 @@
       send: (/** @type {unknown} */ dest, /** @type {Body} */ body) => send(dest, body, 0, 0),
       on(/** @type {string} */ type, /** @type {Function} */ handler) {
         needFunction(handler, "node.on");
-        handlers.set(type, handler);
+        handlers.set(type, [handler, here()]);
       },
       show(/** @type {() => unknown} */ values) {
         needFunction(values, "node.show");

@@ -4,7 +4,7 @@
 //! and [`task`]s. A statement about a run is a [`claim`], and an error in a lesson's file is a [`mistake`].
 //! The [`glossary`] explains terms. A student submits answers and runs as a [`hand_in`]. A [`walkthrough`] is
 //! a lesson that answers an interview question step by step. A `plan` is an ordered list of things to study,
-//! and `practice` tracks results in generated exercises.
+//! and `practice` tracks results in generated exercises. A `lab` asks for a node's program.
 //!
 //! A [`trial`] runs a figure without a page. [`verification`] uses trials to check a lesson's claims, and
 //! [`grading`] uses them to replay submissions. [`grades`] builds the grade tables of a whole course.
@@ -23,6 +23,8 @@ mod graded_hash;
 pub mod grades;
 pub mod grading;
 pub mod hand_in;
+#[doc(hidden)]
+pub mod lab;
 pub mod lesson;
 pub mod lessons;
 mod markdown;

@@ -1,5 +1,5 @@
-//! Study plans: ordered lists of lessons, exercises, walkthroughs, challenges and interviews, grouped into
-//! sections.
+//! Study plans: ordered lists of lessons, exercises, walkthroughs, challenges, interviews and labs, grouped
+//! into sections.
 //!
 //! A plan is a JSON file, or the same text packed into a link. It refers to its items by name, so it stays
 //! small and picks up corrections to them. `docs/authoring/plans.md` has the format. A student's work on a whole plan
@@ -105,6 +105,11 @@ pub enum PlanError {
     Link(#[from] LinkError),
 }
 
+/// Returns what grades call a lab. No lesson has such a name.
+pub(crate) fn lab_id(name: &str) -> String {
+    format!("lab:{name}")
+}
+
 impl Plan {
     /// Creates a plan with one empty section.
     pub fn new(name: &str, title: &str) -> Plan {
@@ -189,6 +194,12 @@ impl Plan {
         names
     }
 
+    /// Returns the names of the plan's labs, without duplicates.
+    pub fn labs(&self) -> Vec<&str> {
+        let mut seen = BTreeSet::new();
+        self.items().filter_map(|item| item.work.as_lab()).filter(|name| seen.insert(*name)).collect()
+    }
+
     /// Returns the plan's graded exercises for the student with this seed.
     pub fn exercises(&self, seed: u64) -> Vec<Assigned> {
         let mut all: Vec<Assigned> = Vec::new();
@@ -229,10 +240,15 @@ impl Plan {
         (1..=count).zip(kinds.into_iter().cycle()).map(draw).collect()
     }
 
-    /// Returns the plan's lesson names and exercise IDs.
+    /// Returns the plan's lesson names, exercise IDs and [`lab_id`]s.
     pub(crate) fn graded_names(&self) -> BTreeSet<String> {
         let exercises = self.exercises(0).into_iter().map(|assigned| assigned.id);
-        self.lessons().into_iter().map(str::to_string).chain(exercises).collect()
+        self.lessons()
+            .into_iter()
+            .map(str::to_string)
+            .chain(exercises)
+            .chain(self.labs().into_iter().map(lab_id))
+            .collect()
     }
 
     /// Returns a hash of the plan's graded content. Titles, headings, item order and ungraded items do not

@@ -14,7 +14,7 @@ const VERSION: u64 = 1;
 const LESSON: &str = "faultline-lesson-";
 const PLAN: &str = "faultline-plan-";
 /// The prefixes of the storage keys that count as progress. No other entry is exported or imported.
-const KEYS: [&str; 11] = [
+const KEYS: [&str; 12] = [
     LESSON,
     PLAN,
     "faultline-following",
@@ -22,6 +22,7 @@ const KEYS: [&str; 11] = [
     "faultline-draft-plan",
     "faultline-exercises",
     "faultline-walkthrough-",
+    "faultline-lab-",
     "faultline-student",
     "faultline-challenge-",
     "faultline-interview-",

@@ -30,8 +30,17 @@ pub const PACKAGE_BYTES_MAX: usize = 100 << 20;
 const TITLE_CHARS_MAX: usize = 200;
 const FIRST_PAGE: &str = "lesson.html";
 /// The folders whose content is listed in an `index.json`. Teachers add and remove files there.
-const LISTING: [&str; 8] =
-    ["lessons", "walkthroughs", "plans", "scenarios", "interviews", "challenges", "incidents", "texts"];
+const LISTING: [&str; 9] = [
+    "lessons",
+    "walkthroughs",
+    "labs",
+    "plans",
+    "scenarios",
+    "interviews",
+    "challenges",
+    "incidents",
+    "texts",
+];
 
 /// An error while building a SCORM package.
 #[derive(Debug, thiserror::Error)]
@@ -133,7 +142,7 @@ pub fn pack_plan(plan: &Plan, site: Files, pass_mark: Option<u8>) -> Result<Vec<
 /// Returns the name and site path of each plan item that is stored as a file.
 pub fn item_files(plan: &Plan) -> impl Iterator<Item = (&str, String)> {
     plan.items().filter_map(|item| item.work.file()).map(|(folder, name)| {
-        let ending = if ["lessons", "walkthroughs"].contains(&folder) { "md" } else { "json" };
+        let ending = if ["lessons", "walkthroughs", "labs"].contains(&folder) { "md" } else { "json" };
         (name, format!("static/{folder}/{name}.{ending}"))
     })
 }

@@ -1,6 +1,7 @@
 //! Finds a site's translatable texts, and applies translations to its data files. `docs/authoring/translating.md` has
 //! the format.
 
+use crate::lab;
 use crate::lesson::Lesson;
 use crate::notation::Notation;
 use faultline_scenario::document::parse_tree;
@@ -28,12 +29,13 @@ const OF_FIRST_MINUTE: &str = "static/scenarios/first-minute.json";
 /// For each translatable data file: its path prefix, its translation area, and its human-readable fields.
 /// Names of designs and parts are excluded, because expressions and submissions refer to them. They are translated
 /// where they are shown.
-const FILES: [(&str, &str, &[&str]); 8] = [
+const FILES: [(&str, &str, &[&str]); 9] = [
     (OF_SETTINGS, SETTINGS, &["label", "help", "part"]),
     (OF_GLOSSARY, GLOSSARY, &["term", "means"]),
     ("static/first-minute.json", FIRST_MINUTE, &["say", "ask", "press", "meanwhile", "note", "design"]),
     ("static/scenarios/", SCENARIOS, &["title", "question", "try", "group", "level"]),
     ("static/lessons/index.json", "lessons", &["title", "about", "topic", "chapter"]),
+    ("static/labs/index.json", lab::AREA, &["title", "about"]),
     ("static/plans/", "plans", &["title", "about", "heading"]),
     (OF_TOPICS, TOPICS, &["title", "about"]),
     ("static/anomalies.json", "anomalies", &["title", "about"]),
@@ -227,6 +229,9 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
             }
         }
     }
+    let labs = listed("labs").into_iter().filter_map(|file| read(&format!("{}/{file}", lab::FOLDER)));
+    let texts = labs.flat_map(|file| lab::texts_of(&file)).chain(read(lab::REFERENCE));
+    all.extend(texts.map(|text| Source::new(lab::AREA, lab::AREA, text.trim())));
     let mut seen = BTreeSet::new();
     all.retain(|source| seen.insert(source.key.clone()));
     all

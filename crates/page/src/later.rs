@@ -88,6 +88,7 @@ const STYLED: &[&str] = &[
     "finder",
     "guided",
     "interview",
+    "lab",
     "learn",
     "on_call",
     "print",

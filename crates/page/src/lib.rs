@@ -16,7 +16,7 @@
 //! 4. [`board`] edits a design, [`design`] edits its settings, and [`by_hand`] sends single requests.
 //! 5. [`figure`] embeds a run in a text or in `embed.html`, and [`first`] is the introduction for newcomers.
 //! 6. [`learn`] has the lessons, with [`exercise`] and [`plan`]. [`interview`] has the interview questions,
-//!    and [`walkthrough`] their worked answers.
+//!    and [`walkthrough`] their worked answers. In a [`lab`], students write a node's program.
 //!
 //! **To use a new browser feature.** If the oldest supported browsers lack it, update their versions in
 //! `index.html` (`#browsers`) and `docs/hosting.md`, and add a check to `static/boot.js`. Test:
@@ -47,6 +47,7 @@ mod icon;
 mod instance;
 mod interview;
 mod keys;
+mod lab;
 mod language;
 mod later;
 mod learn;

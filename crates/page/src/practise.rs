@@ -1,4 +1,4 @@
-//! The ways to practise: exercises, challenges, on call, walkthroughs and the interview.
+//! The ways to practise: exercises, challenges, labs, on call, walkthroughs and the interview.
 
 use crate::icon::icon;
 use crate::view::View;
@@ -29,6 +29,7 @@ pub fn cards() -> Html {
         <ul class="cards ways-to-practise">
             { card("dice", "#/exercise", text!("exercises.title"), text!("practise.exercises")) }
             { card("task", "#/challenges", text!("gallery.challenges"), text!("practise.challenges")) }
+            { card("keyboard", "#/lab", text!("labs.title"), text!("labs.practise")) }
             { card("on_call", "#/on-call", text!("on_call.title"), text!("practise.on-call")) }
             { card("predict", "#/walkthrough", text!("walk.title"), text!("practise.walkthroughs")) }
             { card("interview", "#/interview", text!("header.interview"), text!("practise.interview")) }

@@ -8,6 +8,7 @@ const INTERVIEW: &str = "/interview";
 const LEARN: &str = "/learn";
 const PLAN: &str = "/plan";
 const EXERCISE: &str = "/exercise";
+const LAB: &str = "/lab";
 const WALKTHROUGH: &str = "/walkthrough";
 const ON_CALL: &str = "/on-call";
 pub const BUILD: &str = "/build";
@@ -45,7 +46,7 @@ pub enum Route {
     Interview(String),
     /// `#/learn` or `#/learn/<lesson>`. Holds the path after `learn/`.
     Learn(String),
-    /// `#/plan/…` or `#/exercise/…`. Holds the path after `#/`.
+    /// `#/plan/…`, `#/exercise/…` or `#/lab/…`. Holds the path after `#/`.
     Study(String),
     /// `#/walkthrough` or `#/walkthrough/<question>/<step>`. Holds the path after `walkthrough/`.
     Walkthrough(String),
@@ -85,7 +86,10 @@ impl Route {
             .or_else(|| below(LEARN).map(Route::Learn))
             .or_else(|| below(WALKTHROUGH).map(Route::Walkthrough))
             .or_else(|| {
-                below(PLAN).or(below(EXERCISE)).map(|_| Route::Study(hash.trim_matches('/').to_string()))
+                below(PLAN)
+                    .or(below(EXERCISE))
+                    .or(below(LAB))
+                    .map(|_| Route::Study(hash.trim_matches('/').to_string()))
             })
             .or_else(|| below(ON_CALL).map(Route::OnCall));
         if let Some(route) = with_path {

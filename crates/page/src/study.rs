@@ -1,4 +1,4 @@
-//! Turns the addresses of exercises and plans into their pages.
+//! Turns the addresses of exercises, plans and labs into their pages.
 //!
 //! | address | page |
 //! |---|---|
@@ -9,8 +9,10 @@
 //! | `#/plan` | the site's plans |
 //! | `#/plan/new` | the editor |
 //! | `#/plan/ID/…` | one plan, by its name or its link: see [`PlanPage`] |
+//! | `#/lab/…` | see [`Labs`] |
 
 use crate::exercise::{KindPage, KindsPage, RepeatPage};
+use crate::lab::Labs;
 use crate::later::later;
 use crate::plan::{Editor, PlanPage, PlansPage};
 use crate::playground::marked;
@@ -34,6 +36,9 @@ struct WithLessonStyles {
 
 impl View for WithLessonStyles {
     fn view(&self) -> Html {
+        if self.path.starts_with("lab") {
+            return later!(lab, Labs { path: self.path.clone(), visit: self.visit });
+        }
         later!(study, StudyPage { path: self.path.clone(), visit: self.visit })
     }
 }

@@ -97,8 +97,8 @@ pub fn glossary(site: &Site, page: &Page, all: &[Page]) -> Result<Content, Strin
 pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Content, String> {
     let plan =
         Plan::parse(&site.text(&format!("static/plans/{name}.json"))?).map_err(|error| error.to_string())?;
-    let listed =
-        ["lessons", "walkthroughs", "challenges", "interviews"].map(|folder| (folder, site.index(folder)));
+    let listed = ["lessons", "walkthroughs", "challenges", "interviews", "labs"]
+        .map(|folder| (folder, site.index(folder)));
     let entry = |work: &Work| {
         let (folder, name) = work.file()?;
         listed.iter().find(|(own, _)| *own == folder)?.1.iter().find(|entry| entry.name == name)
@@ -108,6 +108,7 @@ pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Conten
         let href = match &item.work {
             Work::Lesson(name) => page.link(all, Subject::Lesson(name.clone())),
             Work::Walkthrough(name) => page.link(all, Subject::Walkthrough(name.clone())),
+            Work::Lab(name) => page.live(&format!("#/lab/{name}")),
             Work::Challenge(name) => page.live(&format!("#/challenge/{name}")),
             Work::Interview(name) => page.live(&format!("#/interview/{name}")),
             Work::Exercises { kind, .. } => page.live(&format!("#/exercise/{kind}")),

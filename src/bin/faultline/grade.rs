@@ -14,6 +14,7 @@ use faultline::learn::grades::tables::{self, or_unknown};
 use faultline::learn::grades::{FILES_MAX, FOLDER_DEPTH_MAX, is_hand_in, is_hidden};
 use faultline::learn::grading::{Given, Part, PartKind};
 use faultline::learn::hand_in::{HAND_IN_BYTES_MAX, printable};
+use faultline::learn::lab::is_lab;
 use faultline::learn::lesson::LESSON_BYTES_MAX;
 use faultline::learn::plan::submission::is_submission;
 use faultline::report::csv::Style;
@@ -40,7 +41,7 @@ pub struct GradeOptions {
     /// Submissions, or folders that are searched for them; `-` is standard input.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// A lesson of your own, or a folder of them; once for each lesson and version. The program's own lessons
+    /// A lesson or lab of your own, or a folder of them; once for each lesson and version. The program's own
     /// need not be named.
     #[arg(long, value_name = "FILE.md")]
     lesson: Vec<PathBuf>,
@@ -103,6 +104,11 @@ pub fn grade(options: &GradeOptions) -> Result<ExitCode, CommandError> {
             true
         },
     );
+    for sheet in &mut sheets {
+        while let Some(check) = sheet.next_lab_check() {
+            sheet.enter_lab_result(&super::lab::search(check, options.jobs));
+        }
+    }
     let book = Book::new(sheets);
     if options.json {
         output::print_json(&as_json(&book, &left_out))?;
@@ -141,8 +147,11 @@ fn lessons(named: &[PathBuf]) -> Result<Vec<Source>, CommandError> {
 /// Reads a lesson with its scenarios, which are beside it or in `../scenarios`, as on a site.
 fn source(path: &Path) -> Result<Source, CommandError> {
     let text = input::text_up_to(path, LESSON_BYTES_MAX)?;
-    let lesson = super::pack::parsed(path, &text)?;
-    let scenarios = lesson.figures().filter_map(|live| {
+    let lesson = match is_lab(&text) {
+        true => super::lab::read(path, &[]).map(|_| None)?,
+        false => Some(super::pack::parsed(path, &text)?),
+    };
+    let scenarios = lesson.iter().flat_map(|lesson| lesson.figures()).filter_map(|live| {
         let name = &live.figure.scenario;
         let places = ["", "../scenarios/"].map(|folder| path.with_file_name(format!("{folder}{name}.json")));
         let place = places.iter().find(|place| place.exists())?;

@@ -1,4 +1,4 @@
-//! `faultline plan`: ordered lists of lessons, exercises, walkthroughs, challenges and interviews.
+//! `faultline plan`: ordered lists of lessons, exercises, walkthroughs, challenges, interviews and labs.
 
 use super::error::CommandError;
 use super::listing::ListOptions;
@@ -9,6 +9,7 @@ use super::{input, pack, site};
 use clap::Subcommand;
 use faultline::challenge::bundled::CHALLENGES;
 use faultline::learn::hand_in::printable;
+use faultline::learn::lab;
 use faultline::learn::lesson::{LESSON_BYTES_MAX, Lesson};
 use faultline::learn::lessons::LESSONS;
 use faultline::learn::plan::{Item, PLAN_BYTES_MAX, PLANS, Plan, Work};
@@ -88,12 +89,15 @@ pub fn read(path: &Path) -> Result<Plan, CommandError> {
     }
 }
 
-/// Looks for a teacher's own lesson beside the plan's file, or in `../lessons`, as on a site.
+/// Looks for a teacher's own lesson or lab beside the plan's file, or in a neighbouring folder, as on a site.
+fn near(plan: &Path, folder: &str, name: &str) -> Option<PathBuf> {
+    let places =
+        [format!("{name}.md"), format!("../{folder}/{name}.md")].map(|file| plan.with_file_name(file));
+    places.into_iter().find(|place| plan.is_file() && place.is_file())
+}
+
 fn lesson_near(plan: &Path, name: &str) -> Result<Option<(PathBuf, String, Lesson)>, CommandError> {
-    let places = ["", "../lessons/"].map(|folder| plan.with_file_name(format!("{folder}{name}.md")));
-    let Some(path) = places.into_iter().find(|place| plan.is_file() && place.is_file()) else {
-        return Ok(None);
-    };
+    let Some(path) = near(plan, "lessons", name) else { return Ok(None) };
     let text = input::text_up_to(&path, LESSON_BYTES_MAX)?;
     let lesson = pack::parsed(&path, &text)?;
     Ok(Some((path, text, lesson)))
@@ -141,6 +145,10 @@ fn describe(item: &Item, plan: &Path) -> Result<(String, u32), CommandError> {
             ));
         }
         Work::MockExam(count) => return Ok((format!("mock exam: {count} exercises"), item.minutes(None))),
+        Work::Lab(name) => {
+            let (_, lab) = super::lab::read(&near(plan, "labs", name).unwrap_or(name.into()), &[])?;
+            return Ok((format!("lab: {}", printable(&lab.title)), item.minutes(Some(lab.minutes))));
+        }
         Work::Challenge(name) => {
             return listed("challenge", name, CHALLENGES.iter().map(|one| one.name).collect());
         }
@@ -162,6 +170,11 @@ fn pack(path: &Path, options: &PackageOptions) -> Result<(), CommandError> {
         if let Some((path, text, lesson)) = lesson_near(path, name)? {
             site.append(&mut pack::files_near(&path, &lesson)?);
             site.insert(scorm::lesson_path(name), text.into_bytes());
+        }
+    }
+    for name in plan.labs() {
+        if let Some(path) = near(path, "labs", name) {
+            site.insert(format!("{}/{name}.md", lab::FOLDER), super::lab::read(&path, &[])?.0.into_bytes());
         }
     }
     let zip = scorm::pack_plan(&plan, site, options.pass_mark)

@@ -100,14 +100,14 @@ fn an_exception_names_its_line_wherever_it_is_thrown() {
     ] {
         let finding = run(source, vec![ask(100, 0, Request::Generate)]);
         assert_eq!(
-            (finding.kind, finding.line),
+            (finding.kind.as_deref(), finding.line),
             (Some("exception"), Some(2)),
             "{source}: {:?}",
             finding.problem
         );
     }
-    assert_eq!(run("node.send('n1', { type: 'hello' });", Vec::new()).kind, Some("no_handler"));
-    assert_eq!(run("\0", Vec::new()).kind, Some("exception"));
+    assert_eq!(run("node.send('n1', { type: 'hello' });", Vec::new()).kind.as_deref(), Some("no_handler"));
+    assert_eq!(run("\0", Vec::new()).kind.as_deref(), Some("exception"));
     assert_eq!(
         notes("await (async () => null.x)().catch(() => console.log('caught'));", Vec::new()),
         ["caught"]

@@ -23,7 +23,7 @@ fn each_limit_on_one_event_is_named_with_its_line() {
                 "{source}: {:?}",
                 finding.problem
             );
-            assert_eq!((finding.kind, finding.line), (Some("limit"), Some(2)), "{source}");
+            assert_eq!((finding.kind.as_deref(), finding.line), (Some("limit"), Some(2)), "{source}");
         }
     }
 }
@@ -38,7 +38,7 @@ fn loops_through_promises_timers_and_messages_end_too() {
             "storm",
         ),
     ] {
-        assert_eq!(run(source, Vec::new()).kind, Some(kind), "{source}");
+        assert_eq!(run(source, Vec::new()).kind.as_deref(), Some(kind), "{source}");
     }
 }
 

@@ -29,5 +29,5 @@ fn run(source: &str, moves: Vec<Move>) -> Finding {
 fn notes(source: &str, moves: Vec<Move>) -> Vec<String> {
     let finding = run(source, moves);
     assert_eq!(finding.problem, None);
-    finding.lines.iter().filter_map(|line| line.text.strip_prefix("n0 logs: ")).map(String::from).collect()
+    finding.summary().filter_map(|line| line.text.strip_prefix("n0 logs: ")).map(String::from).collect()
 }

@@ -15,7 +15,9 @@ fn judged(workload: Workload, requests: &[Request], replies: &str, is_whole: boo
          }});"
     );
     let moves = (1..).zip(requests).map(|(place, request)| ask(100 * place, 0, *request)).collect();
-    replay(&Lab::new(&source, workload, 1).unwrap(), &Schedule::new(1, moves, is_whole)).kind
+    replay(&Lab::new(&source, workload, 1).unwrap(), &Schedule::new(1, moves, is_whole))
+        .kind
+        .map(|kind| &*kind.leak())
 }
 
 #[test]
@@ -77,5 +79,5 @@ fn a_request_that_reached_no_running_node_had_no_effect() {
         Lab::new("node.on('add', () => {}); node.on('read', () => ({ value: 5 }));", Workload::PnCounter, 1)
             .unwrap();
     let moves = vec![at(50, 100, Action::Crash { node: 0, keeps_percent: 0 }), ask(100, 0, Add { delta: 5 })];
-    assert_eq!(replay(&lab, &Schedule::new(1, moves, true)).kind, Some("wrong_total"));
+    assert_eq!(replay(&lab, &Schedule::new(1, moves, true)).kind.as_deref(), Some("wrong_total"));
 }

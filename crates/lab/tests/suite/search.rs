@@ -21,7 +21,7 @@ fn lab(wait: &str) -> Lab {
 fn a_reply_before_its_sync_is_found_and_every_move_that_stays_is_needed() {
     let (lab, report) = (lab(""), threads::check(&lab(""), 2, |_| {}));
     let finding = report.finding.unwrap();
-    assert_eq!((report.verdict, finding.kind), (Verdict::Broken, Some("same_id")));
+    assert_eq!((report.verdict, finding.kind.as_deref()), (Verdict::Broken, Some("same_id")));
     let Schedule { seed, moves, is_whole, .. } = &finding.schedule;
     assert_eq!(
         moves.iter().filter(|one| !matches!(one.action, Action::Request { .. })).count(),
@@ -32,7 +32,7 @@ fn a_reply_before_its_sync_is_found_and_every_move_that_stays_is_needed() {
         let fewer = Schedule::new(*seed, [&moves[..place], &moves[place + 1..]].concat(), *is_whole);
         assert_eq!(replay(&lab, &fewer).problem, None);
     }
-    assert_eq!(finding.lines.iter().filter(|line| line.is_at_fault).count(), 4);
+    assert_eq!(finding.summary().filter(|line| line.is_at_fault).count(), 4);
 }
 
 #[test]
@@ -69,6 +69,6 @@ fn ids_from_the_wall_clock_are_repeated() {
             "const boot = Date.now(); let last = 0, count = 0; node.on('generate', () => ({{ id: [node.id, {id}] }}));"
         );
         let report = threads::check(&Lab::new(&source, Workload::UniqueIds, 3).unwrap(), 2, |_| {});
-        assert_eq!(report.finding.unwrap().kind, Some("same_id"), "{id}");
+        assert_eq!(report.finding.unwrap().kind.as_deref(), Some("same_id"), "{id}");
     }
 }

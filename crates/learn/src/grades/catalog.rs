@@ -6,8 +6,10 @@
 
 use crate::grading::{Grade, Refusal, grade};
 use crate::hand_in::HandIn;
+use crate::lab::{LABS, LabFile, is_lab};
 use crate::lesson::Lesson;
 use crate::lessons::LESSONS;
+use crate::mistake::Mistake;
 use crate::plan::Plan;
 use faultline_content::presets::{self, PRESETS};
 use faultline_report::run_report::hash_digits;
@@ -52,6 +54,8 @@ pub struct Catalog {
     versions: Vec<(Source, Lesson)>,
     /// The plans that the teacher supplied, each with its file path.
     plans: Vec<(String, Plan)>,
+    /// The teacher's labs, and then the site's.
+    labs: Vec<Source>,
 }
 
 /// A grade, with the lesson file that produced it.
@@ -68,6 +72,9 @@ impl Catalog {
     pub fn new(sources: Vec<Source>) -> Catalog {
         let plan = |source: &Source| Some((source.file.clone(), Plan::parse(&source.text).ok()?));
         let plans = sources.iter().filter_map(plan).collect();
+        let (mut labs, sources): (Vec<Source>, Vec<Source>) =
+            sources.into_iter().partition(|source| is_lab(&source.text));
+        labs.sort_by_key(|source| !source.is_given);
         let read = |source: Source| Lesson::parse(&source.text).ok().map(|lesson| (source, lesson));
         let mut versions: Vec<(Source, Lesson)> = sources.into_iter().filter_map(read).collect();
         for bundled in LESSONS {
@@ -78,7 +85,12 @@ impl Catalog {
                 versions.push((source.clone(), lesson));
             }
         }
-        Catalog { versions, plans }
+        Catalog { versions, plans, labs }
+    }
+
+    pub(super) fn lab(&self, name: &str) -> Option<Result<LabFile, Mistake>> {
+        let own = self.labs.iter().find(|source| source.name == name).map(|source| source.text.as_str());
+        own.or_else(|| Some(LABS.iter().find(|bundled| bundled.name == name)?.text)).map(LabFile::parse)
     }
 
     /// Returns the teacher's version of a student's plan, with its file path: the version with the same

@@ -16,6 +16,7 @@ pub mod book;
 pub mod catalog;
 mod folding;
 pub mod job;
+mod labs;
 pub mod notes;
 mod plan_sheet;
 pub mod sheet;

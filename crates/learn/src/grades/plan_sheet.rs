@@ -1,12 +1,13 @@
-//! Grades the submission of a whole plan. Its lessons and exercises become the parts of one sheet.
+//! Grades the submission of a whole plan. Its lessons, labs and exercises become the parts of one sheet.
 
 use super::catalog::Catalog;
 use super::folding::{Outline, in_plan};
+use super::labs;
 use super::sheet::{Fingerprints, Sheet};
 use crate::grading::{Given, Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, printable, seed_of};
 use crate::plan::submission::Submission;
-use crate::plan::{Assigned, Plan, Work};
+use crate::plan::{Assigned, Plan, Work, lab_id};
 use faultline_exercise::{Answers, Field};
 
 /// Maximum number of characters of an exercise answer that a grade sheet quotes.
@@ -45,6 +46,11 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
             add_lesson(&mut sheet, &mut traits, name, lesson_sheet(name, submission, shelf));
         }
     }
+    for name in plan.labs() {
+        if sheet.is_graded() {
+            labs::add(&mut sheet, &mut traits, name, submission.labs.get(name), shelf);
+        }
+    }
     if sheet.is_graded() {
         let assigned = plan.exercises(submission.seed);
         sheet.parts.extend(assigned.iter().map(|one| exercise_part(one, submission.exercises.get(&one.id))));
@@ -52,8 +58,9 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
         sheet.notes.extend(notes(submission, plan));
     } else {
         sheet.parts.clear();
+        traits.lab_checks.clear();
     }
-    Sheet { traits: Some(Box::new(traits)), ..sheet }
+    Sheet { traits: Some(Box::new(traits)), ..sheet }.waiting_for_labs()
 }
 
 /// Returns notes for the teacher: a differing plan version, and other names that the student used.
@@ -88,6 +95,8 @@ fn outline(plan: &Plan, assigned: &[Assigned]) -> Outline {
         let exercises = assigned.iter().filter(|one| items.contains(&one.item));
         let mut names: Vec<String> = exercises.map(|one| one.id.clone()).collect();
         for item in &section.items {
+            let is_new = |id: &String| outline.sections.iter().all(|(_, names)| !names.contains(id));
+            names.extend(item.work.as_lab().map(lab_id).filter(is_new));
             if let Work::Lesson(name) = &item.work
                 && !outline.lessons.contains(name)
             {

@@ -9,6 +9,7 @@ use crate::plan::submission::{Submission, is_submission};
 use crate::score::Score;
 use faultline_engine::SimTime;
 use faultline_engine::random::bytes_hash;
+use faultline_lab_model::Lab;
 use faultline_scenario::document::parse_tree;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -62,6 +63,8 @@ pub(super) struct Fingerprints {
     pub lesson_names: Vec<String>,
     /// The notes that folding has added, each with its index in [`Sheet::notes`].
     pub fold_notes: Vec<(usize, FoldNote)>,
+    /// The checks of labs' programs that are still to run, each with the ID of its part.
+    pub lab_checks: Vec<(String, Lab)>,
 }
 
 impl Sheet {

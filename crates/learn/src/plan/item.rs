@@ -34,6 +34,7 @@ pub enum Work {
     Walkthrough(String),
     Challenge(String),
     Interview(String),
+    Lab(String),
 }
 
 impl Item {
@@ -45,7 +46,7 @@ impl Item {
             Work::MockExam(count) => 4 * count,
             Work::Lesson(_) => 10,
             Work::Walkthrough(_) | Work::Challenge(_) => 15,
-            Work::Interview(_) => 45,
+            Work::Interview(_) | Work::Lab(_) => 45,
         })
     }
 }
@@ -57,6 +58,10 @@ impl From<Work> for Item {
 }
 
 impl Work {
+    pub(crate) fn as_lab(&self) -> Option<&str> {
+        if let Work::Lab(name) = self { Some(name) } else { None }
+    }
+
     /// Returns a short label for the type of work, such as "Lesson".
     pub fn label(&self) -> String {
         match self {
@@ -64,6 +69,7 @@ impl Work {
             Work::Exercises { count, .. } | Work::MockExam(count) => text!("plan.exercises", count),
             Work::Walkthrough(_) => text!("plan.walkthrough").to_string(),
             Work::Challenge(_) => text!("plan.challenge").to_string(),
+            Work::Lab(_) => text!("plan.lab").to_string(),
             Work::Interview(_) => text!("plan.interview").to_string(),
         }
     }
@@ -74,6 +80,7 @@ impl Work {
             Work::Lesson(name) => Some(("lessons", name)),
             Work::Walkthrough(name) => Some(("walkthroughs", name)),
             Work::Challenge(name) => Some(("challenges", name)),
+            Work::Lab(name) => Some(("labs", name)),
             Work::Interview(name) => Some(("interviews", name)),
             Work::Exercises { .. } | Work::MockExam(_) => None,
         }
@@ -100,6 +107,8 @@ struct Fields {
     #[serde(skip_serializing_if = "Option::is_none")]
     interview: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    lab: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     minutes: Option<u32>,
 }
 
@@ -107,8 +116,18 @@ impl TryFrom<Fields> for Item {
     type Error = String;
 
     fn try_from(fields: Fields) -> Result<Item, String> {
-        let Fields { lesson, exercise, level, count, mock_exam, walkthrough, challenge, interview, minutes } =
-            fields;
+        let Fields {
+            lesson,
+            exercise,
+            level,
+            count,
+            mock_exam,
+            walkthrough,
+            challenge,
+            interview,
+            lab,
+            minutes,
+        } = fields;
         if exercise.is_none() && (level.is_some() || count.is_some()) {
             return Err("only an `exercise` has a `level` and a `count`".to_string());
         }
@@ -133,10 +152,11 @@ impl TryFrom<Fields> for Item {
             walkthrough.map(Work::Walkthrough),
             challenge.map(Work::Challenge),
             interview.map(Work::Interview),
+            lab.map(Work::Lab),
         ];
         let mut named = named.into_iter().flatten();
         let (Some(work), None) = (named.next(), named.next()) else {
-            return Err("an item has exactly one of `lesson`, `exercise`, `mock_exam`, `walkthrough`, `challenge` and `interview`".to_string());
+            return Err("an item has exactly one of `lesson`, `exercise`, `mock_exam`, `walkthrough`, `challenge`, `interview` and `lab`".to_string());
         };
         match work.file() {
             Some((_, name)) if !is_name(name) => Err(format!(
@@ -158,6 +178,7 @@ impl From<Item> for Fields {
             Work::MockExam(count) => fields.mock_exam = Some(count),
             Work::Walkthrough(name) => fields.walkthrough = Some(name),
             Work::Challenge(name) => fields.challenge = Some(name),
+            Work::Lab(name) => fields.lab = Some(name),
             Work::Interview(name) => fields.interview = Some(name),
         }
         fields

@@ -1,11 +1,12 @@
 //! A student's submission for a whole study plan: one file with a submission for each lesson, and the answers
 //! to the exercises.
 //!
-//! The file contains no grades. Grading replays the lessons' runs, and regenerates the exercises from the
-//! student's seed.
+//! The file contains no grades. Grading replays the lessons' runs, regenerates the exercises from the
+//! student's seed, and checks the programs of labs.
 
 use super::Plan;
 use crate::hand_in::{HAND_IN_BYTES_MAX, HandIn, HandInError, STUDENT_CHARS_MAX, file_name};
+use crate::lab::Programs;
 use faultline_engine::random::bytes_hash;
 use faultline_exercise::Answers;
 use faultline_report::run_report::hash_digits;
@@ -40,6 +41,9 @@ pub struct Submission {
     pub exercises: BTreeMap<String, Answers>,
     /// Each lesson's submission file as JSON, including its checksum, keyed by lesson name.
     lessons: BTreeMap<String, Value>,
+    /// The student's programs, keyed by lab name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub labs: BTreeMap<String, Programs>,
 }
 
 /// Returns whether a text looks like a plan submission, even a damaged one.
@@ -59,6 +63,7 @@ impl Submission {
             plan: plan.clone(),
             exercises: BTreeMap::new(),
             lessons: BTreeMap::new(),
+            labs: BTreeMap::new(),
         }
     }
 

@@ -138,6 +138,7 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
         page(text!("header.learn"), "/learn"),
         page(text!("plan.title"), "/plan"),
         page(text!("exercises.title"), "/exercise"),
+        page(text!("labs.title"), "/lab"),
         page(text!("anomalies.title"), "/isolation"),
         page(text!("teach.link"), "/learn/for-teachers"),
         page(text!("on_call.title"), "/on-call"),
@@ -179,6 +180,7 @@ pub async fn read() -> Vec<Entry> {
     for (folder, kind, section) in [
         ("lessons", text!("finder.lesson"), "learn"),
         ("walkthroughs", text!("finder.walkthrough"), "walkthrough"),
+        ("labs", text!("plan.lab"), "lab"),
         ("plans", text!("finder.plan"), "plan"),
         ("challenges", text!("finder.challenge"), "challenge"),
     ] {

@@ -22,7 +22,8 @@ impl Learn {
             html! {
                 <section class="chapter">
                     <h2><span>{ index + 1 }</span>{ title.to_string() }</h2>
-                    <ol class="stops">{ for lessons.into_iter().map(|entry| stop(entry, self.plan.is_none() && next == Some(entry))) }</ol>
+                    <ol class="stops">{ for lessons.iter().map(|entry| stop(entry, self.plan.is_none() && next == Some(entry))) }</ol>
+                    { crate::lab::links(self.labs.iter().filter(|lab| lessons.iter().any(|entry| entry.name() == lab.after))) }
                 </section>
             }
         };

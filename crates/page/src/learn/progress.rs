@@ -208,7 +208,15 @@ pub fn forget(lesson: &str) {
 
 /// Deletes the progress in all lessons, plans and exercises, and the student's name.
 pub fn forget_all() {
-    storage::remove_all(&[LESSON, LAST_LESSON, STUDENT, exercise::LOG, plan::PROGRESS, plan::FOLLOWING]);
+    storage::remove_all(&[
+        LESSON,
+        LAST_LESSON,
+        STUDENT,
+        exercise::LOG,
+        plan::PROGRESS,
+        plan::FOLLOWING,
+        crate::lab::WORK,
+    ]);
 }
 
 pub fn last_lesson() -> Option<String> {

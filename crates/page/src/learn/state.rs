@@ -13,6 +13,7 @@ use crate::site;
 use faultline_learn::claim::Claim;
 use faultline_learn::glossary::Glossary;
 use faultline_learn::hand_in::seed_of;
+use faultline_learn::lab;
 use faultline_learn::lesson::Lesson;
 use faultline_learn::mistake::Mistake;
 use faultline_learn::prediction::Predicted;
@@ -35,6 +36,7 @@ pub const GLOSSARY: &str = "static/glossary.json";
 pub enum Message {
     /// The index of lessons has loaded.
     Listed(Result<Vec<Entry>, String>),
+    LabsListed(Vec<Entry>),
     GlossaryRead(Result<Glossary, String>),
     /// The reader's current study plan has loaded.
     PlanRead(Option<Rc<OpenPlan>>),
@@ -109,6 +111,9 @@ pub struct Entry {
     pub topic: String,
     #[serde(default)]
     pub chapter: String,
+    /// The lesson that a lab follows in the chapters.
+    #[serde(default)]
+    pub after: String,
 }
 
 impl Entry {
@@ -181,6 +186,7 @@ struct OnceDrawn {
 pub struct Learn {
     pub send: Callback<Message>,
     pub entries: Option<Result<Vec<Entry>, String>>,
+    pub labs: Vec<Entry>,
     pub glossary: Option<Result<Glossary, String>>,
     pub plan: Option<Rc<OpenPlan>>,
     pub place: LearnRoute,
@@ -205,9 +211,13 @@ impl Component for Learn {
         let sender = send.clone();
         yew::platform::spawn_local(async move { sender.emit(Message::Listed(read_entries().await)) });
         context.link().send_future(async { Message::PlanRead(plan::followed().await) });
+        context
+            .link()
+            .send_future(async { Message::LabsListed(read_index(lab::FOLDER).await.unwrap_or_default()) });
         let mut page = Learn {
             send,
             entries: None,
+            labs: Vec::new(),
             glossary: None,
             plan: None,
             place: LearnRoute::FrontPage,
@@ -249,6 +259,7 @@ impl Component for Learn {
     fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
         match message {
             Message::Listed(entries) => self.entries = Some(entries),
+            Message::LabsListed(labs) => self.labs = labs,
             Message::PlanRead(plan) => self.plan = plan,
             Message::GlossaryRead(glossary) => self.glossary = Some(glossary),
             Message::LessonRead { name, text } => self.lesson_read(&name, text),

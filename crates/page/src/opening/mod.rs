@@ -6,7 +6,7 @@
 //! plan ────────────────▶ a URL that encodes it
 //! scenario, saved run ─▶ a URL that encodes it (session::link)
 //! URL ─────────────────▶ that URL
-//! lesson, interview ───▶ stored for this tab (site::override_file), then its page
+//! lesson, lab, interview ▶ stored for this tab (site::override_file), then its page
 //! history, submission ─▶ a dialog above the current page
 //! Compose file ────────▶ a dialog that summarises the import and links to the scenario
 //! folder, submissions ─▶ the teacher's page, as does every file opened there
@@ -36,6 +36,7 @@ use faultline_file_kind::{Kind, Opened, Other, recognise};
 use faultline_guided as guided;
 use faultline_interview::question::{Question, is_guided};
 use faultline_learn::files::name_of;
+use faultline_learn::lab;
 use faultline_learn::lesson::Lesson;
 use faultline_learn::plan::Plan;
 use faultline_learn::plan::submission::is_submission;
@@ -170,6 +171,13 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
                 Some(_) => text!("open.an-address"),
             };
             Message::GoTo { hash, said: text!("open.opened", file, kind) }
+        }
+        Kind::Lesson if lab::is_lab(&text) => {
+            let kind = text!("open.a-lab");
+            lab::LabFile::parse(&text).map_err(|mistake| broken(kind, &mistake))?;
+            let name = free_name(lab::FOLDER, &name_of(file)).await;
+            keep(&format!("{}/{name}.md", lab::FOLDER), file, &text)?;
+            Message::GoTo { hash: format!("/lab/{name}"), said: text!("open.kept", file, kind) }
         }
         Kind::Lesson => {
             let kind = text!("open.a-lesson");

@@ -11,6 +11,7 @@ pub struct Catalogue {
     pub walkthroughs: Vec<Entry>,
     pub challenges: Vec<Entry>,
     pub interviews: Vec<Entry>,
+    pub labs: Vec<Entry>,
 }
 
 impl Catalogue {
@@ -22,6 +23,7 @@ impl Catalogue {
             walkthroughs: list("walkthroughs").await,
             challenges: list("challenges").await,
             interviews: list("interviews").await,
+            labs: list("labs").await,
         }
     }
 
@@ -30,6 +32,7 @@ impl Catalogue {
             Work::Lesson(name) => (&self.lessons, name),
             Work::Walkthrough(name) => (&self.walkthroughs, name),
             Work::Challenge(name) => (&self.challenges, name),
+            Work::Lab(name) => (&self.labs, name),
             Work::Interview(name) => (&self.interviews, name),
             Work::Exercises { .. } | Work::MockExam(_) => return None,
         };

@@ -97,7 +97,7 @@ pub fn Overview(Props { open }: &Props) -> Html {
                 </aside>
                 <div class="plan-sections">
                     { for plan.sections.iter().filter(|section| !section.items.is_empty()).map(section) }
-                    if has_exercises || !plan.lessons().is_empty() { <Submit open={open.clone()} /> }
+                    if has_exercises || !plan.lessons().is_empty() || !plan.labs().is_empty() { <Submit open={open.clone()} /> }
                 </div>
             </div>
         </main>

@@ -1,6 +1,7 @@
-//! A student's stored progress in a study plan. Lessons, challenges and interviews store their own progress.
+//! A student's stored progress in a study plan. Lessons, labs, challenges and interviews store their own progress.
 
 use super::{FOLLOWING, OpenPlan};
+use crate::lab::LabWork;
 use crate::learn::framed;
 use crate::learn::progress::{Achieved, Progress};
 use crate::study::random_seed;
@@ -109,6 +110,7 @@ impl PlanProgress {
                 Work::MockExam(_) => self.has_finished_exam,
                 Work::Walkthrough(name) => walkthrough::is_read(name),
                 Work::Challenge(name) => challenge::won::is_won(name),
+                Work::Lab(name) => LabWork::of(name).is_done,
                 Work::Interview(name) => storage::read::<Value>(&format!("faultline-interview-{name}"))
                     .is_some_and(|kept| kept["phase"] == "verdict"),
             };

@@ -3,6 +3,7 @@
 use super::OpenPlan;
 use super::progress::PlanProgress;
 use crate::download::download;
+use crate::lab::LabWork;
 use crate::learn::progress::{self, Progress};
 use crate::learn::replay::{Replayed, hand_in_of};
 use faultline_learn::hand_in::STUDENT_CHARS_MAX;
@@ -96,6 +97,9 @@ async fn save(open: &OpenPlan, student: &str, id: &str) -> Result<Vec<(String, S
             .exercises
             .extend(own.responses.remove(&assigned.draw.path()).map(|given| (assigned.id, given.answers)));
     }
+    submission
+        .labs
+        .extend(plan.labs().into_iter().map(|name| (name.to_string(), LabWork::of(name).programs)));
     let mut with_misses = Vec::new();
     for (name, lesson) in open.lessons().await? {
         let mut progress = Progress::in_lesson(&name, &lesson);

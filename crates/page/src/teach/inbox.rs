@@ -8,6 +8,7 @@ use faultline_learn::files::IMAGE_ENDINGS;
 use faultline_learn::grades::sheet::Sheet;
 use faultline_learn::grades::{FILES_MAX, is_hand_in};
 use faultline_learn::hand_in::HAND_IN_BYTES_MAX;
+use faultline_learn::lab::{LabFile, is_lab};
 use faultline_learn::plan::Plan;
 use faultline_learn::review::Review;
 use faultline_texts::text;
@@ -44,6 +45,7 @@ pub(super) struct Inbox {
 pub(super) enum InboxFile {
     HandIn(String),
     Lesson(String),
+    Lab(String),
     Plan(String),
     Scenario(String),
     Image(Vec<u8>),
@@ -87,6 +89,13 @@ async fn read(path: &str, file: Option<File>) -> InboxFile {
         return InboxFile::Other(text!("open.not-read", file = path));
     };
     match opened.kind {
+        Kind::Lesson if is_lab(&opened.text) => match LabFile::parse(&opened.text) {
+            Ok(_) => InboxFile::Lab(opened.text),
+            Err(why) => {
+                let kind = text!("open.a-lab");
+                InboxFile::Other(text!("open.broken", file = path, kind, why))
+            }
+        },
         Kind::Lesson => InboxFile::Lesson(opened.text),
         _ if is_hand_in(&opened.text) => InboxFile::HandIn(opened.text),
         Kind::Plan => match Plan::parse(&opened.text) {
@@ -111,6 +120,7 @@ impl InboxFile {
         match self {
             InboxFile::HandIn(text)
             | InboxFile::Lesson(text)
+            | InboxFile::Lab(text)
             | InboxFile::Plan(text)
             | InboxFile::Scenario(text)
             | InboxFile::Other(text) => text.len(),
@@ -166,12 +176,20 @@ impl Inbox {
     /// Discards the results that may depend on a file.
     fn forget_results_of(&mut self, given: &InboxFile) {
         self.round += 1;
-        if matches!(given, InboxFile::Lesson(_) | InboxFile::Plan(_) | InboxFile::Scenario(_)) {
+        if matches!(
+            given,
+            InboxFile::Lesson(_) | InboxFile::Lab(_) | InboxFile::Plan(_) | InboxFile::Scenario(_)
+        ) {
             self.sheets.clear();
         }
         if !matches!(given, InboxFile::HandIn(_)) {
             self.reviews.clear();
         }
+    }
+
+    /// Returns the number of submissions whose grading has ended.
+    pub fn graded(&self) -> usize {
+        self.sheets.values().filter(|sheet| sheet.next_lab_check().is_none()).count()
     }
 
     /// Returns the path and text of each submission.

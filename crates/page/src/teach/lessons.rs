@@ -67,6 +67,12 @@ impl Teach {
                         <ul class="reviews">{ for self.materials.plans.iter().map(|plan| self.given_plan(plan, inbox)) }</ul>
                     </section>
                 }
+                if self.materials.labs.iter().any(|lab| lab.is_given) {
+                    <section>
+                        <h2>{ text!("teach.own-labs") }</h2>
+                        <ul class="reviews">{ for self.materials.labs.iter().filter(|lab| lab.is_given).map(|lab| self.given_lab(lab)) }</ul>
+                    </section>
+                }
                 if !given.is_empty() {
                     <section>
                         <h2>{ text!("teach.own-lessons") }</h2>
@@ -115,6 +121,16 @@ impl Teach {
                     <button onclick={remove}>{ icon("close") }{ text!("teach.remove") }</button>
                 </div>
                 <p class="hint">{ text!("teach.grades-files", files) }</p>
+            </li>
+        }
+    }
+
+    fn given_lab(&self, lab: &Source) -> Html {
+        let path = lab.file.clone();
+        let remove = self.send.reform(move |_| Message::Remove(path.clone()));
+        html! {
+            <li key={lab.file.clone()} class="in-a-row">
+                <h3>{ lab.file.clone() }</h3><button onclick={remove}>{ icon("close") }{ text!("teach.remove") }</button>
             </li>
         }
     }

@@ -10,6 +10,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use faultline_learn::files::name_of;
 use faultline_learn::grades::catalog::Source;
 use faultline_learn::hand_in::field_in;
+use faultline_learn::lab;
 use faultline_learn::lesson::Lesson;
 use faultline_learn::plan::Plan;
 use faultline_learn::plan::submission::{Submission, is_submission};
@@ -21,6 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Materials {
     pub lessons: Vec<Source>,
     pub plans: Vec<Source>,
+    pub labs: Vec<Source>,
     /// The title of each plan among the files or inside a submission, by name.
     plan_titles: BTreeMap<String, String>,
     /// The name under which this tab shows each of the teacher's valid lessons, by file path.
@@ -37,12 +39,16 @@ pub struct Materials {
 impl Materials {
     pub async fn of_inbox() -> Materials {
         let (mut given, mut plans, mut named) = (Vec::new(), Vec::new(), BTreeSet::new());
-        let (mut submitted, mut own) = (Vec::new(), Vec::new());
+        let (mut submitted, mut own, mut labs) = (Vec::new(), Vec::new(), Vec::new());
         INBOX.with_borrow_mut(|inbox| {
             inbox.remove_overrides();
             for (path, file) in &inbox.files {
                 match file {
                     InboxFile::Lesson(text) => given.push((path.clone(), text.clone())),
+                    InboxFile::Lab(text) => {
+                        let (file, name, text) = (path.clone(), name_of(split(path).1), text.clone());
+                        labs.push(Source { file, name, text, is_given: true, ..Source::default() });
+                    }
                     InboxFile::Plan(text) => {
                         own.extend(Plan::parse(text));
                         plans.push(Source { file: path.clone(), text: text.clone(), ..Source::default() });
@@ -56,10 +62,16 @@ impl Materials {
             }
         });
         named.extend(submitted.iter().chain(&own).flat_map(Plan::lessons).map(String::from));
+        for name in BTreeSet::from_iter(submitted.iter().chain(&own).flat_map(Plan::labs)) {
+            let file = format!("{}/{name}.md", lab::FOLDER);
+            let text = site::read(&file).await;
+            labs.extend(text.map(|text| Source { file, name: name.to_string(), text, ..Source::default() }));
+        }
         // The teacher's own title comes last, and so replaces that of a submission.
         let plan_titles = submitted.into_iter().chain(own).map(|plan| (plan.name, plan.title)).collect();
         let mut materials = Materials {
             plans,
+            labs,
             plan_titles,
             listed: read_entries().await.unwrap_or_default(),
             ..Materials::default()

@@ -3,6 +3,7 @@
 use super::inbox::{self, INBOX, InboxFile};
 use super::materials::{Materials, split};
 use crate::download::download;
+use crate::lab::runner::{Heard, News, Runner};
 use crate::worker_pool::{WorkerEvent, WorkerPool, cores};
 use crate::{gallery, language};
 use faultline_learn::grades::book::Book;
@@ -26,6 +27,7 @@ pub enum Message {
     /// teacher's files that they belong to.
     Gathered(u32, Box<Materials>),
     WorkerEvent(WorkerEvent),
+    Lab(Heard),
     Remove(String),
     Clear,
     /// Retries the jobs on which a worker failed.
@@ -77,6 +79,9 @@ pub struct Teach {
     waiting: Vec<String>,
     /// The grading workers, each with the path of its file. A worker with no next file is stopped.
     workers: WorkerPool<String>,
+    /// Checks the programs of labs, one at a time, and the path of the submission that has its turn.
+    runner: Runner,
+    running: Option<String>,
 }
 
 impl Component for Teach {
@@ -99,6 +104,8 @@ impl Component for Teach {
             round: 0,
             waiting: Vec::new(),
             workers: WorkerPool::new(),
+            runner: Runner::new(context.link().callback(Message::Lab)),
+            running: None,
         };
         page.change(|_| {});
         page
@@ -118,6 +125,7 @@ impl Component for Teach {
             Message::Gathered(round, materials) if round == self.round => self.begin(*materials),
             Message::Gathered(..) => return false,
             Message::WorkerEvent(heard) => self.receive(heard),
+            Message::Lab(heard) => return self.hear_of_lab(heard),
             Message::Remove(path) => self.change(|inbox| inbox.remove(&path)),
             Message::Clear => self.change(inbox::Inbox::clear),
             Message::Retry => self.change(|inbox| {
@@ -186,6 +194,8 @@ impl Teach {
         (self.looked_at, self.refusal) = (None, None);
         self.packing.take_if(|packing| packing.outcome.is_some());
         self.workers.stop_all();
+        self.runner.stop();
+        self.running = None;
         self.close_book();
         let (send, round) = (self.send.clone(), self.round);
         yew::platform::spawn_local(async move {
@@ -216,9 +226,32 @@ impl Teach {
                 Err(why) => keep(path, Err(why)),
             }
         }
+        if self.running.is_none() {
+            self.running = INBOX.with_borrow(|inbox| {
+                let mut sheets = inbox.sheets.iter();
+                let (path, check) = sheets.find_map(|(path, sheet)| Some((path, sheet.next_lab_check()?)))?;
+                self.runner.check(check.clone(), Vec::new());
+                Some(path.clone())
+            });
+        }
         if self.book.is_none() {
             self.close_book();
         }
+    }
+
+    fn hear_of_lab(&mut self, heard: Heard) -> bool {
+        match (self.runner.hear(heard), self.running.clone()) {
+            (Some(News::Report(report)), Some(path)) => {
+                INBOX.with_borrow_mut(|inbox| {
+                    inbox.sheets.get_mut(&path).map(|sheet| sheet.enter_lab_result(&report))
+                });
+            }
+            (Some(News::Failed(why)), Some(path)) => keep(path, Err(why)),
+            _ => return false,
+        }
+        self.running = None;
+        self.start_workers();
+        true
     }
 
     fn give(&mut self, path: String) {
@@ -228,7 +261,7 @@ impl Teach {
             (Some(InboxFile::HandIn(text)), _) => Job::Grade {
                 file: path.clone(),
                 text,
-                lessons: [&lessons[..], &self.materials.plans].concat(),
+                lessons: [&lessons[..], &self.materials.plans, &self.materials.labs].concat(),
             },
             (_, Some(lesson)) => Job::Check {
                 lesson: lesson.clone(),
@@ -266,7 +299,7 @@ impl Teach {
     /// Builds the grade book, if there are submissions and all have been graded.
     fn close_book(&mut self) {
         self.book = INBOX.with_borrow(|inbox| {
-            let is_whole = !inbox.sheets.is_empty() && inbox.sheets.len() == inbox.hand_ins().count();
+            let is_whole = !inbox.sheets.is_empty() && inbox.graded() == inbox.hand_ins().count();
             is_whole.then(|| Book::new(inbox.sheets.values().cloned().collect()))
         });
         self.wrong_mark = None;

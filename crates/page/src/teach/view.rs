@@ -57,7 +57,7 @@ impl Teach {
     }
 
     fn status(&self, inbox: &Inbox) -> Html {
-        let (done, files) = (inbox.sheets.len(), inbox.hand_ins().count());
+        let (done, files) = (inbox.graded(), inbox.hand_ins().count());
         let said = match &self.book {
             Some(book) => {
                 let graded = book.sheets.iter().filter(|sheet| sheet.is_graded()).count();

@@ -73,6 +73,13 @@ impl Axis {
         Axis { stretches, per_ns }
     }
 
+    /// Lays out ascending `moments` at equal distances, whatever time lies between them.
+    pub(super) fn even(moments: &[u64], x: f64, distance: f64) -> Axis {
+        let stretch =
+            |(rank, at): (usize, &u64)| Stretch { from: *at, to: *at, x: x + distance * rank as f64 };
+        Axis { stretches: moments.iter().enumerate().map(stretch).collect(), per_ns: 0.0 }
+    }
+
     /// Returns the x coordinate of a time. A time inside a collapsed gap maps to the middle of the gap's
     /// marker.
     pub fn x(&self, at: u64) -> f64 {

@@ -17,6 +17,8 @@
 //! for files.
 
 pub mod axis;
+#[doc(hidden)]
+pub mod by_events;
 pub mod of_history;
 pub mod of_run;
 pub mod of_turn;

@@ -34,13 +34,16 @@ svg { --bg: #fff; --ink: #1b1f27; --ink2: #454e5e; --ink3: #5a6373; --line: #ddd
 const CLASSES: &str = include_str!("../../../../static/space-time.css");
 
 /// The computed coordinates of a diagram's axis and lanes.
-struct Layout<'a> {
+pub(super) struct Layout<'a> {
     diagram: &'a Diagram,
-    axis: Axis,
+    pub axis: Axis,
+    /// The x coordinates at which the lanes begin and end.
+    left: f64,
+    right: f64,
     /// The y coordinate of the middle of each lane.
-    lanes: Vec<f64>,
-    top: f64,
-    bottom: f64,
+    pub lanes: Vec<f64>,
+    pub top: f64,
+    pub bottom: f64,
 }
 
 /// Renders a diagram as SVG for embedding in the page, without styles.
@@ -65,9 +68,12 @@ fn drawing(diagram: &Diagram, title: &str, style: &str) -> String {
     );
     diagram.bands.iter().enumerate().for_each(|(row, band)| layout.band(&mut out, row, band));
     layout.ticks(&mut out);
-    diagram.lanes.iter().enumerate().for_each(|(at, lane)| layout.lane(&mut out, at, lane));
+    for (at, lane) in diagram.lanes.iter().enumerate() {
+        layout.lane(&mut out, at, lane);
+        layout.name(&mut out, at, lane);
+    }
     diagram.arrows.iter().for_each(|arrow| layout.arrow(&mut out, arrow));
-    layout.labels(&mut out);
+    layout.labels(&mut out, diagram.arrows.iter().map(|arrow| arrow.label), SAID_MAX);
     diagram.bars.iter().for_each(|bar| layout.bar(&mut out, bar));
     diagram.flags.iter().for_each(|flag| layout.flag(&mut out, flag));
     out.push_str("</svg>");
@@ -78,6 +84,10 @@ impl<'a> Layout<'a> {
     fn of(diagram: &'a Diagram) -> Layout<'a> {
         let times = (diagram.from_ns, diagram.to_ns);
         let axis = Axis::new(times, diagram.moments(), NAMES, WIDTH - NAMES - MARGIN);
+        Layout::along(diagram, axis, (NAMES, WIDTH - MARGIN))
+    }
+
+    pub fn along(diagram: &'a Diagram, axis: Axis, (left, right): (f64, f64)) -> Layout<'a> {
         let top = AXIS_HEIGHT + BAND_HEIGHT * diagram.bands.len() as f64;
         let mut bottom = top;
         let middle = |lane: &Lane| {
@@ -86,7 +96,7 @@ impl<'a> Layout<'a> {
             bottom - height / 2.0
         };
         let lanes = diagram.lanes.iter().map(middle).collect();
-        Layout { diagram, axis, lanes, top, bottom }
+        Layout { diagram, axis, left, right, lanes, top, bottom }
     }
 
     fn ticks(&self, out: &mut String) {
@@ -118,7 +128,7 @@ impl<'a> Layout<'a> {
         }
     }
 
-    fn band(&self, out: &mut String, row: usize, band: &Band) {
+    pub fn band(&self, out: &mut String, row: usize, band: &Band) {
         let (from, to) = (self.axis.x(band.from_ns), self.axis.x(band.to_ns));
         let y = AXIS_HEIGHT + BAND_HEIGHT * row as f64;
         let _ = write!(
@@ -133,14 +143,21 @@ impl<'a> Layout<'a> {
         );
     }
 
-    fn lane(&self, out: &mut String, at: usize, lane: &Lane) {
+    pub fn lane(&self, out: &mut String, at: usize, lane: &Lane) {
         let y = self.lanes[at];
         let class = if lane.is_node { "st-node" } else { "st-operation" };
         let _ = write!(
             out,
-            "<line class=\"{class}\" x1=\"{NAMES}\" x2=\"{:.1}\" y1=\"{y}\" y2=\"{y}\"/>\
-             <text class=\"st-name\" x=\"8\" y=\"{:.1}\">{}</text>",
-            WIDTH - MARGIN,
+            "<line class=\"{class}\" x1=\"{}\" x2=\"{:.1}\" y1=\"{y}\" y2=\"{y}\"/>",
+            self.left, self.right
+        );
+    }
+
+    pub fn name(&self, out: &mut String, at: usize, lane: &Lane) {
+        let y = self.lanes[at];
+        let _ = write!(
+            out,
+            "<text class=\"st-name\" x=\"8\" y=\"{:.1}\">{}</text>",
             if lane.note.is_empty() { y + 4.0 } else { y - 2.0 },
             escape(&lane.name)
         );
@@ -154,7 +171,7 @@ impl<'a> Layout<'a> {
         }
     }
 
-    fn bar(&self, out: &mut String, bar: &Bar) {
+    pub fn bar(&self, out: &mut String, bar: &Bar) {
         let (y, from) = (self.lanes[bar.lane], self.axis.x(bar.from_ns));
         let to = self.axis.x(bar.to_ns.unwrap_or(self.diagram.to_ns));
         let tone = match bar.tone {
@@ -174,7 +191,7 @@ impl<'a> Layout<'a> {
         );
     }
 
-    fn arrow(&self, out: &mut String, arrow: &Arrow) {
+    pub fn arrow(&self, out: &mut String, arrow: &Arrow) {
         let (x1, y1) = (self.axis.x(arrow.sent_ns), self.lanes[arrow.from_lane]);
         let (mut x2, mut y2) = (self.axis.x(arrow.ended_ns), self.lanes[arrow.to_lane]);
         if arrow.is_stopped {
@@ -216,22 +233,27 @@ impl<'a> Layout<'a> {
         };
     }
 
-    /// Draws message labels beside the arrows that have room for one.
-    fn labels(&self, out: &mut String) {
+    /// Draws message labels beside the arrows that have room for one, each at most `times_max` times.
+    pub fn labels<'l>(
+        &self,
+        out: &mut String,
+        labels: impl Iterator<Item = Option<&'l str>>,
+        times_max: usize,
+    ) {
         let (mut taken, mut said) = (Vec::<[f64; 4]>::new(), Vec::new());
-        for arrow in &self.diagram.arrows {
-            let Some(label) = arrow.label else { continue };
+        for (arrow, label) in self.diagram.arrows.iter().zip(labels) {
+            let Some(label) = label else { continue };
             let middle = (self.axis.x(arrow.sent_ns) + self.axis.x(arrow.ended_ns)) / 2.0;
             let y = (self.lanes[arrow.from_lane] + self.lanes[arrow.to_lane]) / 2.0 + 4.0;
             let width = label.chars().count() as f64 * LETTER;
-            let is_right = middle + 9.0 + width < WIDTH - MARGIN;
+            let is_right = middle + 9.0 + width < self.right;
             let left = if is_right { middle + 9.0 } else { middle - 9.0 - width };
             let place = [left, left + width, y - LINE, y];
             let meets = |other: &[f64; 4]| {
                 place[0] < other[1] && other[0] < place[1] && place[2] < other[3] && other[2] < place[3]
             };
             let times = said.iter().filter(|other| **other == label).count();
-            if times == SAID_MAX || left < NAMES || taken.iter().any(meets) {
+            if times == times_max || left < self.left || taken.iter().any(meets) {
                 continue;
             }
             taken.push(place);
@@ -241,9 +263,9 @@ impl<'a> Layout<'a> {
         }
     }
 
-    fn flag(&self, out: &mut String, flag: &Flag) {
+    pub fn flag(&self, out: &mut String, flag: &Flag) {
         let (x, y) = (self.axis.x(flag.at_ns), self.lanes[flag.lane]);
-        let is_right = x > WIDTH * 0.8;
+        let is_right = x > self.right - (WIDTH * 0.2 - MARGIN);
         let _ = write!(
             out,
             "<path class=\"st-flag\" d=\"M{x:.1} {:.1}v-14l9 4l-9 4\"/>\

@@ -1,16 +1,15 @@
 //! The search for a schedule that breaks a program.
 //!
 //! It hands out batches of jobs. A batch depends only on the results of the batches before it, and the first job that breaks
-//! the program counts. Some jobs continue an earlier run from the moment at which it did something [new](crate::novelty).
+//! the program counts. Some jobs continue an earlier run from the moment at which it reached a new
+//! sequence of message types. That is the feedback of Mallory ("Greybox Fuzzing of Distributed Systems"), without its learned
+//! choice of faults.
 
-use crate::adversary::Adversary;
-use crate::finding::Finding;
 use crate::schedule::Schedule;
-use crate::simulation::Simulation;
-use crate::tactics::Kinds;
-use crate::{Lab, MS};
+use crate::{Figure, Lab, MS};
 use faultline_engine::random::mix;
 use faultline_engine::{Purpose, Stream};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -22,65 +21,41 @@ const CONTINUED_NS_MAX: u64 = 4_000 * MS;
 const STARTS_MAX: usize = 200;
 /// Where a violation shows at once, only one in this many runs goes on to the quiet period.
 const WHOLE_EVERY: u32 = 16;
+/// Where every run does, one in this many has an outage, if the lab asks for those. Otherwise every whole run has one.
+const OUTAGE_EVERY: u32 = 4;
 /// After a break that other checkers would not see, the search tries this many more schedules for a clearer one.
 const AFTER_WEAK: u32 = 300;
 /// The limit on the types of message that tactics aim at.
-const KINDS_MAX: usize = 64;
+pub const KINDS_MAX: usize = 64;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Verdict {
-    Held,
-    Broken,
-    /// Some run could not be judged, and none broke the program.
-    Undecided,
-}
+/// The types of message between nodes, each with its count and whether it is a reply.
+pub type Kinds = BTreeMap<String, (u64, bool)>;
 
-/// The result of a search.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Report {
-    pub verdict: Verdict,
-    /// The number of schedules that were tried, up to the one that broke the program.
-    pub schedules: u32,
-    pub sentence: String,
-    /// The smallest run that breaks the program, or else the last one. `None` if a run did not end.
-    pub finding: Option<Finding>,
-}
-
-#[derive(Clone)]
-pub(crate) struct Job {
+/// One run of a search.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Job {
     /// The moves before the adversary begins, and the time at which it does.
-    before: Schedule,
-    from_ns: u64,
-    seed: u64,
-    has_faults: bool,
-    kinds: Arc<Kinds>,
+    pub before: Schedule,
+    pub from_ns: u64,
+    /// The adversary's seed. With `None`, the run has only the moves `before`.
+    pub seed: Option<u64>,
+    pub has_faults: bool,
+    /// The node that is to be gone at the end.
+    pub outage: Option<u16>,
+    pub kinds: Arc<Kinds>,
 }
 
-pub(crate) struct Done {
-    schedule: Schedule,
-    is_broken: bool,
-    is_weak: bool,
-    is_undecided: bool,
-    kinds: Kinds,
-    fingerprints: BTreeMap<u64, u64>,
-}
-
-impl Job {
-    pub fn work(&self, lab: &Lab) -> Done {
-        let adversary =
-            Adversary::new(lab, &self.kinds, self.seed, (&self.before, self.from_ns), self.has_faults);
-        let run = Simulation::run(lab, &self.before, Some(adversary), false);
-        Done {
-            is_broken: run.problem.is_some(),
-            is_weak: run.problem.as_ref().is_some_and(|problem| problem.is_weak()),
-            is_undecided: run.is_undecided,
-            kinds: run.kinds.iter().take(KINDS_MAX).map(|(kind, count)| (kind.to_string(), *count)).collect(),
-            fingerprints: run.novelty.fingerprints,
-            schedule: run.agenda.schedule,
-        }
-    }
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Done {
+    pub schedule: Schedule,
+    pub is_broken: bool,
+    /// Whether other checkers would not see the break.
+    pub is_weak: bool,
+    pub is_undecided: bool,
+    pub kinds: Kinds,
+    /// The fingerprint of each sequence of message types, with the time at which it first appeared.
+    pub fingerprints: BTreeMap<u64, u64>,
+    pub figures: Vec<(Figure, f64)>,
 }
 
 impl Done {
@@ -97,6 +72,7 @@ pub(crate) struct Search {
     /// The schedule that broke the program, its number, and whether the search looks for no clearer one.
     pub found: Option<(Schedule, u32, bool)>,
     pub last: Schedule,
+    pub figures: Vec<(Figure, f64)>,
     kinds: Kinds,
     fingerprints: BTreeSet<u64>,
     /// Runs that did something new, each with the time of that.
@@ -104,7 +80,8 @@ pub(crate) struct Search {
 }
 
 impl Search {
-    /// Returns the next jobs, which is none once the search is over. The first run has no faults.
+    /// Returns the next jobs, which is none once the search is over. The first run has no faults, and the second one
+    /// measures the lab's goals, if it has any.
     pub fn next_batch(&self, lab: &Lab) -> Vec<Job> {
         let end = match self.found {
             Some((_, _, true)) => 0,
@@ -114,6 +91,10 @@ impl Search {
         let kinds = Arc::new(self.kinds.clone());
         let job = |number: u32| {
             let seed = mix(mix(lab.seed) ^ u64::from(number));
+            if number == lab.schedules.min(2) - 1 && !lab.goals.is_empty() {
+                let before = Schedule { has_load: true, ..Schedule::new(seed >> 32, Vec::new(), true) };
+                return Job { before, ..Job::default() };
+            }
             let mut dice = Stream::new(seed, Purpose::Swarm, 0);
             let is_whole = lab.workload.converges() || number.is_multiple_of(WHOLE_EVERY);
             let start = self.starts.get(dice.below(self.starts.len().max(1) as u32) as usize);
@@ -124,7 +105,10 @@ impl Search {
                 }
                 None => (Schedule::new(seed >> 32, Vec::new(), is_whole), 0),
             };
-            Job { before, from_ns, seed, has_faults: number > 0, kinds: kinds.clone() }
+            let every = if lab.workload.converges() { OUTAGE_EVERY } else { WHOLE_EVERY };
+            let has_outage = lab.has_outage && number > 0 && number.is_multiple_of(every);
+            let outage = has_outage.then(|| (number / every % u32::from(lab.nodes)) as u16);
+            Job { before, from_ns, seed: Some(seed), has_faults: number > 0, outage, kinds: kinds.clone() }
         };
         (self.tried..end.min(self.tried.saturating_add((4 * self.tried).clamp(1, BATCH_MAX))))
             .map(job)
@@ -143,9 +127,11 @@ impl Search {
                 self.kinds.entry(kind).or_insert((0, is_reply)).0 += count;
             }
         }
+        self.figures.extend(done.figures);
         let new =
             done.fingerprints.into_iter().filter(|(fingerprint, _)| self.fingerprints.insert(*fingerprint));
-        if let Some(from_ns) = new.map(|(_, at_ns)| at_ns).filter(|at_ns| *at_ns <= CONTINUED_NS_MAX).max() {
+        let from_ns = new.map(|(_, at_ns)| at_ns).filter(|at_ns| *at_ns <= CONTINUED_NS_MAX).max();
+        if let Some(from_ns) = from_ns.filter(|_| !done.schedule.has_load) {
             self.starts.drain(..(self.starts.len() + 1).saturating_sub(STARTS_MAX));
             self.starts.push((done.schedule.clone(), from_ns));
         }

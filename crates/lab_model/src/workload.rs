@@ -4,26 +4,26 @@ use faultline_engine::Stream;
 use serde::{Deserialize, Serialize};
 
 /// The number of keys that a run may use.
-pub(crate) const KEYS_MAX: u32 = 3;
+pub const KEYS_MAX: u32 = 3;
 /// The values of the last requests begin here, above all others.
 const LAST_VALUES: i64 = 1_000_000;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Workload {
     UniqueIds,
     Broadcast,
     PnCounter,
     Register,
     LinKv,
+    Election,
 }
 
 /// A client's request. Its JSON is the message's body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Request {
     Generate,
+    Leader,
     Broadcast {
         message: i64,
     },
@@ -46,9 +46,10 @@ pub enum Request {
 }
 
 impl Request {
-    pub(crate) fn kind(self) -> &'static str {
+    pub fn kind(self) -> &'static str {
         match self {
             Request::Generate => "generate",
+            Request::Leader => "leader",
             Request::Broadcast { .. } => "broadcast",
             Request::Add { .. } => "add",
             Request::Read { .. } => "read",
@@ -57,7 +58,7 @@ impl Request {
         }
     }
 
-    pub(crate) fn key(self) -> Option<u32> {
+    pub fn key(self) -> Option<u32> {
         match self {
             Request::Read { key } => key,
             Request::Write { key, .. } | Request::Cas { key, .. } => Some(key),
@@ -75,14 +76,33 @@ impl Request {
         }
     }
 
-    pub(crate) fn json(self) -> String {
+    /// Writes the request as a call of a function.
+    pub fn written(self) -> String {
+        match self {
+            Request::Generate | Request::Leader | Request::Read { key: None } => format!("{}()", self.kind()),
+            Request::Broadcast { message: number } | Request::Add { delta: number } => {
+                format!("{}({number})", self.kind())
+            }
+            Request::Read { key: Some(key) } => format!("read(key {key})"),
+            Request::Write { key, value } => format!("write(key {key}, {value})"),
+            Request::Cas { key, from, to } => format!("cas(key {key}, {from} → {to})"),
+        }
+    }
+
+    pub fn json(self) -> String {
         serde_json::to_string(&self).expect("a request is JSON")
     }
 }
 
 impl Workload {
-    pub const ALL: [Workload; 5] =
-        [Workload::UniqueIds, Workload::Broadcast, Workload::PnCounter, Workload::Register, Workload::LinKv];
+    pub const ALL: [Workload; 6] = [
+        Workload::UniqueIds,
+        Workload::Broadcast,
+        Workload::PnCounter,
+        Workload::Register,
+        Workload::LinKv,
+        Workload::Election,
+    ];
 
     pub fn name(self) -> &'static str {
         match self {
@@ -91,6 +111,7 @@ impl Workload {
             Workload::PnCounter => "pn-counter",
             Workload::Register => "register",
             Workload::LinKv => "lin-kv",
+            Workload::Election => "election",
         }
     }
 
@@ -99,25 +120,26 @@ impl Workload {
         if self == Workload::Broadcast { 5 } else { 3 }
     }
 
-    pub(crate) fn schedules(self) -> u32 {
+    pub fn schedules(self) -> u32 {
         match self {
-            Workload::UniqueIds | Workload::Broadcast | Workload::PnCounter => 1_000,
+            Workload::UniqueIds | Workload::Broadcast | Workload::PnCounter | Workload::Election => 1_000,
             Workload::Register => 2_000,
             Workload::LinKv => 3_000,
         }
     }
 
     /// Whether the promise is about what all nodes have at the end, so that a shorter run says little.
-    pub(crate) fn converges(self) -> bool {
+    pub fn converges(self) -> bool {
         matches!(self, Workload::Broadcast | Workload::PnCounter)
     }
 
     /// Returns a random request for one of the first `keys` keys. No value is used twice.
-    pub(crate) fn draw(self, dice: &mut Stream, keys: u32, earlier: &[Request]) -> Request {
+    pub fn draw(self, dice: &mut Stream, keys: u32, earlier: &[Request]) -> Request {
         let value = earlier.iter().rev().find_map(|request| request.value()).unwrap_or(0) + 1;
         let key = dice.below(keys);
         match (self, dice.below(10)) {
             (Workload::UniqueIds, _) => Request::Generate,
+            (Workload::Election, _) => Request::Leader,
             (Workload::Broadcast | Workload::PnCounter, 0..=1) => Request::Read { key: None },
             (Workload::Broadcast, _) => Request::Broadcast { message: value },
             (Workload::PnCounter, _) => {
@@ -133,10 +155,23 @@ impl Workload {
         }
     }
 
+    /// Returns a request for key 0 that changes something, if the workload has one, and one that only looks.
+    pub fn examples(self, earlier: &[Request]) -> (Option<Request>, Request) {
+        let value = earlier.iter().filter_map(|request| request.value()).max().unwrap_or(0) + 1;
+        let change = match self {
+            Workload::UniqueIds | Workload::Election => None,
+            Workload::Broadcast => Some(Request::Broadcast { message: value }),
+            Workload::PnCounter => Some(Request::Add { delta: 1 + earlier.len() as i64 }),
+            Workload::Register | Workload::LinKv => Some(Request::Write { key: 0, value }),
+        };
+        (change, self.reads(&[])[0])
+    }
+
     /// Returns the requests that only look at a node's state, for the keys that were used.
-    pub(crate) fn reads(self, earlier: &[Request]) -> Vec<Request> {
+    pub fn reads(self, earlier: &[Request]) -> Vec<Request> {
         match self {
             Workload::UniqueIds => vec![Request::Generate],
+            Workload::Election => vec![Request::Leader],
             Workload::Broadcast | Workload::PnCounter => vec![Request::Read { key: None }],
             Workload::Register | Workload::LinKv => {
                 let used = (0..KEYS_MAX)
@@ -147,11 +182,11 @@ impl Workload {
     }
 
     /// Returns the requests by which a node shows, at the end, that it still takes changes.
-    pub(crate) fn last_changes(self, node: u16) -> Vec<Request> {
+    pub fn last_changes(self, node: u16) -> Vec<Request> {
         let value = LAST_VALUES + 2 * i64::from(node);
         let write = Request::Write { key: 0, value };
         match self {
-            Workload::UniqueIds => Vec::new(),
+            Workload::UniqueIds | Workload::Election => Vec::new(),
             Workload::Broadcast => vec![Request::Broadcast { message: value }],
             Workload::PnCounter => vec![Request::Add { delta: 1 }],
             Workload::Register => vec![write],

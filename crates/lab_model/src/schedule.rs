@@ -1,21 +1,22 @@
 //! A schedule: the requests and faults of one run. With the program, it determines the run.
 
 use crate::workload::Request;
-use serde::Serialize;
+use crate::{Lab, MS};
+use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
-#[non_exhaustive]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Schedule {
     /// The seed of the links' delays, of the disks' speeds, and of `Math.random`.
     pub seed: u64,
     pub moves: Vec<Move>,
     /// Whether the run goes on to the quiet period and the last requests. Otherwise it ends soon after its last move.
     pub is_whole: bool,
+    /// Whether the run begins with a steady load, by which the lab's goals are measured.
+    pub has_load: bool,
 }
 
 /// A request or a fault. It takes place after all events of its instant.
-#[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Move {
     pub at_ns: u64,
     /// How long a fault lasts, or by how much a message is late.
@@ -24,9 +25,8 @@ pub struct Move {
     pub action: Action,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "do", rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Action {
     Request {
         node: u16,
@@ -36,6 +36,10 @@ pub enum Action {
     Crash {
         node: u16,
         keeps_percent: u8,
+    },
+    /// The node crashes, and never starts again.
+    Outage {
+        node: u16,
     },
     Pause {
         node: u16,
@@ -60,9 +64,8 @@ pub enum Action {
     },
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Fate {
     Lost,
     Held,
@@ -71,8 +74,7 @@ pub enum Fate {
 }
 
 /// The kinds of fault that a search may use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FaultKind {
     Crash,
     Partition,
@@ -109,15 +111,34 @@ impl FaultKind {
 
 impl Schedule {
     pub fn new(seed: u64, moves: Vec<Move>, is_whole: bool) -> Schedule {
-        Schedule { seed, moves, is_whole }
+        Schedule { seed, moves, is_whole, has_load: false }
+    }
+
+    /// Returns a few requests at different nodes, without any fault.
+    pub fn sample(lab: &Lab) -> Schedule {
+        let mut schedule = Schedule::new(lab.seed, Vec::new(), true);
+        for number in 0..4 {
+            let (change, read) = lab.workload.examples(&schedule.requests());
+            let body = change.filter(|_| number % 2 == 0).unwrap_or(read);
+            let at_ns = (1_000 + 300 * u64::from(number)) * MS;
+            schedule.moves.push(Move::new(at_ns, 0, Action::Request { node: number % lab.nodes, body }));
+        }
+        schedule
+    }
+
+    /// Returns the node that is gone at the end of the run.
+    pub fn absent(&self) -> Option<u16> {
+        self.moves
+            .iter()
+            .find_map(|one| if let Action::Outage { node } = one.action { Some(node) } else { None })
     }
 
     /// Returns the time at which the last request is sent, or the last fault ends.
-    pub(crate) fn calm_ns(&self) -> u64 {
+    pub fn calm_ns(&self) -> u64 {
         self.moves.iter().map(|one| one.at_ns + one.for_ns).max().unwrap_or(0)
     }
 
-    pub(crate) fn requests(&self) -> Vec<Request> {
+    pub fn requests(&self) -> Vec<Request> {
         let request =
             |one: &Move| if let Action::Request { body, .. } = one.action { Some(body) } else { None };
         self.moves.iter().filter_map(request).collect()

@@ -1,0 +1,107 @@
+//! A steady load without faults, by which a lab's goals are measured.
+//!
+//! Half of the operations are reads, as in Maelstrom's workloads. To see when a broadcast message has reached all nodes, further
+//! clients read every node at short intervals. Those probes are not operations.
+
+use crate::checks::Violation;
+use crate::history::Call;
+use crate::simulation::{Problem, Simulation};
+use crate::{Figure, MS, Request};
+use faultline_engine::{Purpose, Stream};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+/// The nodes have this long to start.
+const BEGIN_NS: u64 = 2_000 * MS;
+const OPERATIONS: u64 = 1_000;
+const GAP_NS: u64 = 10 * MS;
+/// The probes come with every tenth operation, and go on for this long after the longest time that a goal allows.
+const PROBE_EVERY: u64 = 10;
+const MARGIN_MS: f64 = 500.0;
+
+/// The calls of a load, by their places in the history.
+#[derive(Default)]
+pub(crate) struct Load {
+    operations: Vec<usize>,
+    rounds: Vec<Range<usize>>,
+    /// The messages between nodes, and those to the store, by the end of the load.
+    sent: (u64, u64),
+}
+
+impl Simulation<'_> {
+    pub(crate) fn run_load(&mut self) -> Load {
+        let (lab, mut load, mut last_change) = (self.lab, Load::default(), None);
+        let mut dice = Stream::new(self.agenda.schedule.seed, Purpose::Search, 1);
+        let times = lab.goals.iter().filter(|(figure, _)| matches!(figure, Figure::MedianMs | Figure::MaxMs));
+        let longest_ms = times.map(|(_, ms)| *ms).reduce(f64::max);
+        let after = longest_ms.map_or(0, |ms| (ms + MARGIN_MS) as u64 * MS / GAP_NS);
+        for tick in 0..OPERATIONS + after {
+            self.run_until(BEGIN_NS + tick * GAP_NS, |_| false);
+            if self.problem.is_some() {
+                break;
+            }
+            let (change, read) = lab.workload.examples(last_change.as_slice());
+            if tick < OPERATIONS {
+                let change = change.filter(|_| tick % 2 == 0);
+                last_change = change.or(last_change);
+                load.operations.push(self.calls.len());
+                self.request(dice.below(lab.nodes.into()) as u16, change.unwrap_or(read), false);
+            }
+            if longest_ms.is_some() && tick % PROBE_EVERY == 0 {
+                load.rounds.push(self.calls.len()..self.calls.len() + usize::from(lab.nodes));
+                (0..lab.nodes).for_each(|node| self.request(node, read, false));
+            }
+        }
+        Load { sent: self.sent, ..load }
+    }
+
+    /// Measures the figures of the lab's goals, once every call of the load has had time for its reply.
+    pub(crate) fn judge_load(&mut self, load: &Load) {
+        if let Some(call) = load.operations.iter().find(|call| !self.calls[**call].is_answered()) {
+            self.problem = Some(Problem::Promise(Violation::NotServed(*call)));
+            return;
+        }
+        let (times, is_complete) = spreading_times(&self.calls, load);
+        let value = |figure: Figure| match figure {
+            Figure::MessagesPerOperation => load.sent.0 as f64 / OPERATIONS as f64,
+            Figure::StoreCallsPerOperation => load.sent.1 as f64 / OPERATIONS as f64,
+            Figure::MedianMs => times.get(times.len() / 2).map_or(0.0, |ns| *ns as f64 / MS as f64),
+            Figure::MaxMs => times.last().map_or(0.0, |ns| *ns as f64 / MS as f64),
+        };
+        self.figures = self.lab.goals.iter().map(|(figure, _)| (*figure, value(*figure))).collect();
+        let missed = self.lab.goals.iter().find(|(figure, most)| value(*figure) >= *most);
+        self.problem = missed.map(|&(figure, most)| Problem::Goal { figure, most, is_complete });
+    }
+}
+
+/// Returns how long each message took until every node had it for good, in ascending order, and whether all got that far. One
+/// that did not counts until the last probe.
+fn spreading_times(calls: &[Call], load: &Load) -> (Vec<u64>, bool) {
+    let broadcasts = load.operations.iter().filter_map(|call| match calls[*call].request {
+        Request::Broadcast { message } => Some((message, calls[*call].sent.ns)),
+        _ => None,
+    });
+    let Some(last) = load.rounds.last() else { return (Vec::new(), true) };
+    // For each message, when it was sent, and the end of the first round since which no node has lacked it.
+    let mut times = BTreeMap::from_iter(broadcasts.map(|(message, sent_ns)| (message, (sent_ns, None))));
+    for round in load.rounds.iter().map(|round| &calls[round.clone()]) {
+        let mut holders = BTreeMap::<i64, usize>::new();
+        for call in round {
+            let messages = call.field("messages").as_array().into_iter().flatten().filter_map(Value::as_i64);
+            BTreeSet::from_iter(messages)
+                .into_iter()
+                .for_each(|message| *holders.entry(message).or_default() += 1);
+        }
+        let ended_ns = round.iter().filter_map(|call| Some(call.reply.as_ref()?.at.ns)).max();
+        for (message, (_, since)) in &mut times {
+            *since = since.or(ended_ns).filter(|_| holders.get(message) == Some(&round.len()));
+        }
+    }
+    let time = |(sent_ns, since): &(u64, Option<u64>)| {
+        since.unwrap_or(calls[last.start].sent.ns).saturating_sub(*sent_ns)
+    };
+    let mut all = Vec::from_iter(times.values().map(time));
+    all.sort_unstable();
+    (all, times.values().all(|(_, since)| since.is_some()))
+}

@@ -1,0 +1,75 @@
+//! Changes to a run that a user makes at one of its steps. Each gives a schedule, which is then replayed.
+
+use crate::MS;
+use crate::finding::{Finding, Message};
+use crate::schedule::{Action, Fate, Move, Schedule};
+use crate::workload::Request;
+
+/// A change comes this long after the step at which it is made.
+const JUST_AFTER_NS: u64 = 1_000;
+/// How long a message is held unless it is delivered sooner, and how long a crashed node is down.
+const HELD_NS: u64 = 3_000 * MS;
+const DOWN_NS: u64 = 500 * MS;
+
+/// Messages are given by their places in [`Finding::messages`].
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Intervention {
+    Deliver(usize),
+    Hold(usize),
+    Drop(usize),
+    Crash(u16),
+    Ask(u16, Request),
+}
+
+impl Finding {
+    /// Returns the place of the move that acts on a message.
+    fn move_on(&self, message: &Message) -> Option<usize> {
+        self.schedule.moves.iter().position(|one| {
+            matches!(one.action, Action::Message { from, to, nth, .. }
+                if (from, Some(to), Some((one.at_ns, nth))) == (message.from, message.to, message.due))
+        })
+    }
+
+    /// Returns the messages between nodes that have been sent and have not arrived, each with what a fault does to it.
+    pub fn under_way(&self, now_ns: u64) -> impl Iterator<Item = (usize, Option<Fate>)> {
+        let sent = self.messages.iter().enumerate().filter(move |(_, message)| message.sent_ns <= now_ns);
+        sent.filter_map(move |(place, message)| {
+            let (due_ns, _) = message.due?;
+            let (fate, late_ns) = match self.move_on(message).map(|place| &self.schedule.moves[place]) {
+                Some(Move { action: Action::Message { fate, .. }, for_ns, .. }) => {
+                    (Some(*fate), if *fate == Fate::Held { *for_ns } else { 0 })
+                }
+                _ => (None, 0),
+            };
+            (due_ns + late_ns > now_ns).then_some((place, fate))
+        })
+    }
+
+    /// Returns the schedule with a change at a time, and the time at which its effect shows. Nothing before `now_ns` changes.
+    pub fn with(&self, now_ns: u64, intervention: Intervention) -> (Schedule, u64) {
+        let (mut schedule, next_ns) = (self.schedule.clone(), now_ns + JUST_AFTER_NS);
+        let place = match intervention {
+            Intervention::Crash(node) => {
+                schedule.moves.push(Move::new(next_ns, DOWN_NS, Action::Crash { node, keeps_percent: 0 }));
+                return (schedule, next_ns);
+            }
+            Intervention::Ask(node, body) => {
+                schedule.moves.push(Move::new(next_ns, 0, Action::Request { node, body }));
+                return (schedule, next_ns);
+            }
+            Intervention::Deliver(place) | Intervention::Hold(place) | Intervention::Drop(place) => place,
+        };
+        let message = &self.messages[place];
+        let (Some(to), Some((due_ns, nth))) = (message.to, message.due) else { return (schedule, now_ns) };
+        self.move_on(message).into_iter().for_each(|former| drop(schedule.moves.remove(former)));
+        let (fate, for_ns, shown_ns) = match intervention {
+            Intervention::Deliver(_) if due_ns > now_ns => return (schedule, due_ns),
+            Intervention::Deliver(_) => (Fate::Held, next_ns - due_ns, next_ns),
+            Intervention::Hold(_) => (Fate::Held, now_ns.saturating_sub(due_ns) + HELD_NS, now_ns),
+            _ => (Fate::Lost, 0, now_ns),
+        };
+        let action = Action::Message { from: message.from, to, kind: message.kind.clone(), nth, fate };
+        schedule.moves.push(Move::new(due_ns, for_ns, action));
+        (schedule, shown_ns)
+    }
+}

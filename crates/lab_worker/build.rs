@@ -1,0 +1,8 @@
+//! Gives the module a stack that is well above the interpreter's limit.
+
+fn main() {
+    println!("cargo::rerun-if-changed=build.rs");
+    if std::env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|arch| arch == "wasm32") {
+        println!("cargo::rustc-link-arg-cdylib=-zstack-size={}", 4 << 20);
+    }
+}

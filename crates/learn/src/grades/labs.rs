@@ -1,0 +1,94 @@
+//! Grades the labs of a plan's submission. Each step is a task, which is solved if the student's program holds.
+//!
+//! This crate has no interpreter. So a sheet lists the checks that are still to run, and counts as not graded until its owner
+//! has entered all their results.
+
+use super::catalog::Catalog;
+use super::sheet::{Fingerprints, Sheet};
+use crate::grading::{Given, Part, PartKind};
+use crate::hand_in::{printable, seed_of};
+use crate::lab::{Programs, link_to};
+use crate::plan::lab_id;
+use faultline_lab_model::{Lab, Report, Verdict};
+
+const NOT_RUN: &str = "the programs of its labs have not been run";
+/// A program that has grown by fewer bytes may equal another student's by chance.
+const OWN_BYTES_MIN: usize = 400;
+
+pub(super) fn add(
+    sheet: &mut Sheet,
+    traits: &mut Fingerprints,
+    name: &str,
+    programs: Option<&Programs>,
+    shelf: &Catalog,
+) {
+    let lab = match shelf.lab(name) {
+        Some(Ok(lab)) => lab,
+        Some(Err(mistake)) => return sheet.problem = Some(printable(&format!("lab {name}: {mistake}"))),
+        None => {
+            sheet.lacks_lesson = true;
+            return sheet.problem = Some(format!("its lab `{name}` is not known"));
+        }
+    };
+    for step in &lab.steps {
+        let id = format!("{}/{}", lab_id(name), step.id);
+        let source = programs
+            .and_then(|programs| programs.get(&step.program))
+            .filter(|own| **own != step.check.source);
+        let mut answer = None;
+        match source.map(|source| step.check.with_source(source)) {
+            Some(Ok(check)) => traits.lab_checks.push((id.clone(), check)),
+            Some(Err(why)) => answer = Some(Given::Text(why)),
+            None => {}
+        }
+        let own = source.filter(|source| source.len() >= step.check.source.len() + OWN_BYTES_MIN);
+        traits.written.extend(own.map(|source| seed_of(source)));
+        sheet.parts.push(Part {
+            id,
+            kind: PartKind::Task,
+            asked: format!("{}: {}", lab.title, step.title),
+            weight: step.weight,
+            is_right: Some(false),
+            answer,
+            expected: None,
+            unit: String::new(),
+            link: source.and_then(|source| link_to(name, &step.id, source).ok()),
+        });
+    }
+}
+
+impl Sheet {
+    pub(super) fn waiting_for_labs(self) -> Sheet {
+        let problem = self.next_lab_check().map(|_| NOT_RUN.to_string());
+        Sheet { problem: self.problem.clone().or(problem), ..self }
+    }
+
+    /// Returns a check that has to be run before the sheet is graded.
+    #[doc(hidden)]
+    pub fn next_lab_check(&self) -> Option<&Lab> {
+        self.traits.as_ref()?.lab_checks.first().map(|(_, check)| check)
+    }
+
+    /// Enters the result of [`Sheet::next_lab_check`].
+    #[doc(hidden)]
+    pub fn enter_lab_result(&mut self, report: &Report) {
+        let Some(traits) = self.traits.as_mut().filter(|traits| !traits.lab_checks.is_empty()) else {
+            return;
+        };
+        let (id, _) = traits.lab_checks.remove(0);
+        if let Some(part) = self.parts.iter_mut().find(|part| part.id == id) {
+            part.is_right = Some(report.verdict == Verdict::Held);
+            part.answer = Some(Given::Text(printable(&report.sentence)));
+        }
+        if report.verdict == Verdict::Undecided {
+            self.is_proven = false;
+            self.notes
+                .push(format!("{id} is undecided, and has earned nothing; look at the program yourself"));
+        }
+        if traits.lab_checks.is_empty() {
+            self.problem = None;
+            self.sections =
+                traits.outline.as_ref().map(|outline| outline.scores(&self.parts)).unwrap_or_default();
+        }
+    }
+}

@@ -1,0 +1,147 @@
+//! The space-time diagram of a run: a lane for each node, and the clients' calls above them.
+
+use super::replay::shortened;
+use super::view::element;
+use faultline_lab_model::{Action, Finding, Lab, Line, Subject};
+use faultline_report::space_time::{Arrow, Band, Bar, Diagram, Flag, Lane, Tone, Use, by_events};
+use faultline_texts::text;
+use std::collections::BTreeMap;
+
+/// A long run is drawn in pieces of this many steps.
+const STEPS_MAX: usize = 120;
+const BANDS_MAX: usize = 5;
+/// The width of a letter of a call's label, in pixels.
+const LETTER: f64 = 6.2;
+
+/// Returns the SVG of the piece of the run that has the time `now_ns`.
+pub fn draw(lab: &Lab, finding: &Finding, steps: &[Vec<&Line>], now_ns: u64) -> String {
+    let piece = steps.chunks(STEPS_MAX).rfind(|piece| piece[0][0].at_ns <= now_ns);
+    let Some(piece) = piece.or(steps.chunks(STEPS_MAX).next()) else { return String::new() };
+    let moments = Vec::from_iter(piece.iter().map(|step| step[0].at_ns));
+    let mut diagram =
+        Diagram { from_ns: moments[0], to_ns: moments[moments.len() - 1], ..Diagram::default() };
+    let places = piece.iter().flatten().filter_map(|line| match line.subject {
+        Subject::Sent(place) | Subject::Arrived(place) => Some((place, &finding.messages[place])),
+        _ => None,
+    });
+    let messages = BTreeMap::from_iter(places);
+    let callers =
+        add_calls(&mut diagram, finding, messages.values().filter_map(|message| message.operation), &moments);
+    let first = diagram.lanes.len();
+    let processes = (0..lab.nodes).chain(lab.store());
+    diagram.lanes.extend(processes.map(|process| Lane {
+        name: lab.name(process),
+        note: String::new(),
+        is_node: true,
+    }));
+    let lane = |process: u16| first + usize::from(process.min(lab.nodes));
+    let mut labels = Vec::new();
+    for (place, message) in messages.iter().filter(|(_, message)| message.to != Some(message.from)) {
+        let caller = message.operation.and_then(|operation| callers.get(&operation).copied());
+        let lane = |process: u16| caller.filter(|_| process == lab.clients()).unwrap_or(lane(process));
+        let Some(to_lane) = message.to.map(lane) else { continue };
+        let lost =
+            message.handled_ns.is_empty().then(|| message.due.map_or(message.sent_ns, |(due_ns, _)| due_ns));
+        for ended_ns in message.handled_ns.iter().copied().chain(lost) {
+            labels.push((Some(message.kind.as_str()).filter(|_| caller.is_none()), *place));
+            diagram.arrows.push(Arrow {
+                from_lane: lane(message.from),
+                to_lane,
+                sent_ns: message.sent_ns,
+                ended_ns,
+                is_for: match (caller, message.is_reply) {
+                    (Some(_), _) => Use::Other,
+                    (None, true) => Use::Answer,
+                    (None, false) => Use::Request,
+                },
+                is_stopped: lost.is_some(),
+                words: shortened(&message.body, 200),
+                label: None,
+            });
+        }
+    }
+    for line in steps.iter().flatten().take_while(|line| line.at_ns <= moments[moments.len() - 1]) {
+        add_mark(&mut diagram, finding, line, &lane);
+    }
+    by_events::inline(&diagram, text!("labs.diagram"), &moments, now_ns, &labels)
+}
+
+/// Adds a bar for each call, in the first lane that has room for it and its label. Returns each call's lane.
+fn add_calls(
+    diagram: &mut Diagram,
+    finding: &Finding,
+    calls: impl Iterator<Item = usize>,
+    moments: &[u64],
+) -> BTreeMap<usize, usize> {
+    let x = |at_ns: u64| {
+        moments.partition_point(|other| *other < at_ns) as f64 * by_events::distance(moments.len())
+    };
+    let (mut lanes, mut ends) = (BTreeMap::from_iter(calls.map(|call| (call, 0))), Vec::new());
+    for (number, lane) in &mut lanes {
+        let call = &finding.operations[*number];
+        let words = format!("c{} {}", number + 1, shortened(&call.text, 26));
+        let end = x(call.replied_ns.unwrap_or(u64::MAX))
+            .max(x(call.sent_ns) + LETTER * words.chars().count() as f64);
+        *lane = ends.iter().position(|other| *other < x(call.sent_ns)).unwrap_or(ends.len());
+        ends.resize(ends.len().max(*lane + 1), 0.0);
+        ends[*lane] = end;
+        let tone = match (call.is_at_fault, call.is_answered) {
+            (true, _) => Tone::Culprit,
+            (_, true) => Tone::Plain,
+            _ => Tone::Failed,
+        };
+        diagram.bars.push(Bar { lane: *lane, from_ns: call.sent_ns, to_ns: call.replied_ns, tone, words });
+    }
+    let name = |lane: usize| if lane == 0 { text!("labs.clients").to_string() } else { String::new() };
+    diagram.lanes.extend((0..ends.len()).map(|lane| Lane {
+        name: name(lane),
+        note: String::new(),
+        is_node: false,
+    }));
+    lanes
+}
+
+/// Adds a fault or a note, if it reaches into the diagram.
+fn add_mark(diagram: &mut Diagram, finding: &Finding, line: &Line, lane: &dyn Fn(u16) -> usize) {
+    let from_ns = line.at_ns;
+    let flag =
+        |node: u16, words: &str| Flag { lane: lane(node), at_ns: from_ns, words: shortened(words, 24) };
+    let one = match line.subject {
+        Subject::Note(node) if from_ns >= diagram.from_ns => {
+            return diagram.flags.push(flag(node, &line.text));
+        }
+        Subject::Fault(place) => &finding.schedule.moves[place],
+        _ => return,
+    };
+    let to_ns = from_ns + one.for_ns;
+    let bar = |node: u16, to_ns, words: &str| Bar {
+        lane: lane(node),
+        from_ns,
+        to_ns,
+        tone: Tone::Failed,
+        words: words.to_string(),
+    };
+    match one.action {
+        Action::Outage { node } => diagram.bars.push(bar(node, None, text!("labs.is-down"))),
+        _ if to_ns < diagram.from_ns => {}
+        Action::Crash { node, .. } => diagram.bars.push(bar(node, Some(to_ns), text!("labs.is-down"))),
+        Action::Pause { node } => diagram.bars.push(bar(node, Some(to_ns), text!("labs.is-paused"))),
+        Action::Clock { node, .. } => diagram.flags.push(flag(node, text!("labs.clock-jumps"))),
+        Action::Cut { .. } if diagram.bands.len() < BANDS_MAX => {
+            diagram.bands.push(Band { from_ns, to_ns, words: line.text.clone() })
+        }
+        Action::Cut { .. } | Action::Message { .. } | Action::Request { .. } => {}
+    }
+}
+
+/// Scrolls the diagram sideways, if the time that is shown is out of sight.
+pub fn scroll_to_now() -> Option<()> {
+    let frame = element(".lab-diagram")?;
+    let (window, now) =
+        (frame.get_bounding_client_rect(), element(".lab-diagram .st-now")?.get_bounding_client_rect());
+    let share = (now.left() - window.left()) / window.width();
+    if !(0.2..0.9).contains(&share) {
+        frame.scroll_by_with_x_and_y((share - 0.75) * window.width(), 0.0);
+    }
+    Some(())
+}
