@@ -106,7 +106,7 @@ class LabEditor extends HTMLElement {
     const tell = (/** @type {string} */ type) => this.dispatchEvent(new Event(type, { bubbles: true }));
     const keys = [{ key: "Mod-Enter", run: () => tell("submit") }, ...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap, indentWithTab];
     const extensions = [
-      [lineNumbers(), lintGutter(), highlightActiveLine(), highlightSpecialChars(), EditorView.lineWrapping, LOOK],
+      [lineNumbers(), lintGutter(), highlightActiveLine(), highlightSpecialChars(), LOOK],
       [history(), indentOnInput(), bracketMatching(), closeBrackets(), autocompletion({ icons: false }), keymap.of(keys)],
       [javascript(), javascriptLanguage.data.of({ autocomplete: ifNotIn(["String", "LineComment", "BlockComment"], complete) })],
       EditorView.contentAttributes.of({ "aria-label": this.getAttribute("label") ?? "", tabindex: "0" }),

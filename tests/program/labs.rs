@@ -1,7 +1,8 @@
 //! `faultline lab check` agrees with the verdicts of the programs in `../shared/labs`, and `faultline check` with its histories.
+//! Labs tell their solutions from the usual mistakes, and are graded.
 
-use crate::checkout::shared;
-use crate::command_line::{Scratch, faultline, out};
+use crate::checkout::{root, shared};
+use crate::command_line::{Scratch, faultline, json_of, out, refused};
 use serde_json::Value;
 use std::fs;
 
@@ -65,4 +66,52 @@ fn a_history_is_not_written_over_the_program() {
         Some(2)
     );
     assert_eq!(fs::read_to_string(&program).unwrap(), "// mine");
+}
+
+fn in_checkout(path: &str) -> String {
+    root().join(path).to_str().unwrap().to_string()
+}
+
+#[test]
+fn a_lab_is_verified_and_a_step_that_lets_a_mistake_pass_is_reported() {
+    let (lab, solutions) =
+        (in_checkout("tests/released/5/tickets.md"), in_checkout("tests/released/5/tickets.toml"));
+    assert_eq!(json_of(&["lab", "verify", &lab, &solutions, "--json"]).as_array().unwrap().len(), 5);
+    let scratch = Scratch::new("labs-verify");
+    let lenient = scratch.file("lenient.md", fs::read_to_string(&lab).unwrap().replace("[\"crash\"]", "[]"));
+    let output = faultline(&["lab", "verify", &lenient, &solutions]);
+    assert_eq!((output.status.code(), out(&output).matches("NOT AS EXPECTED").count()), (Some(1), 1));
+}
+
+#[test]
+fn steps_are_checked_until_one_breaks() {
+    let scratch = Scratch::new("labs-steps");
+    let start = out(&faultline(&["lab", "show", "ids", "--start"]));
+    let program = scratch.file("ids.js", start.replace("next++", "[node.id, next++]"));
+    let output = faultline(&["lab", "check", "ids", &program, "--json"]);
+    let steps = serde_json::from_str::<Value>(&out(&output)).unwrap()["steps"].to_string();
+    assert_eq!(steps, r#"[{"id":"no-faults","verdict":"held"},{"id":"crashes","verdict":"broken"}]"#);
+    assert_eq!(output.status.code(), Some(1));
+    refused(&["lab", "check", "find-the-bug", &program], &["--step", "blocks"]);
+    refused(&["lab", "check", "rafts", &program], &["`raft`"]);
+}
+
+#[test]
+fn grading_runs_the_program_of_a_released_submission() {
+    let [submission, lab] = ["submission-with-lab.json", "tickets.md"]
+        .map(|file| in_checkout(&format!("tests/released/5/{file}")));
+    let graded = json_of(&["grade", &submission, "--lesson", &lab, "--json"]);
+    let parts = graded["files"][0]["parts"].as_array().unwrap().iter();
+    let parts = Vec::from_iter(parts.map(|part| (part["id"].as_str().unwrap(), part["is_right"] == true)));
+    assert_eq!(parts, [("lab:tickets/calm", true), ("lab:tickets/crashes", false)]);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long content"]
+fn all_content_every_lab_tells_its_solutions_from_the_usual_mistakes() {
+    for lab in json_of(&["lab", "list", "--json"]).as_array().unwrap() {
+        let name = lab["name"].as_str().unwrap();
+        let output = faultline(&["lab", "verify", name, &in_checkout(&format!("tests/labs/{name}.toml"))]);
+        assert!(output.status.success(), "{name}: {}", out(&output));
+    }
 }

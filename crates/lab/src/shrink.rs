@@ -2,7 +2,8 @@
 
 use crate::simulation::{Problem, Simulation};
 use crate::{Lab, MS};
-use faultline_lab_model::{Action, Schedule};
+use faultline_lab_model::{Action, Move, Schedule};
+use std::ops::Range;
 
 /// The [cost](Simulation::cost) of all runs that shrinking may use. Each start of the nodes counts too.
 const BUDGET: u64 = 600_000;
@@ -59,7 +60,12 @@ impl Shrinker<'_> {
             let mut end = self.best.moves.len();
             while end > 0 {
                 let begin = end.saturating_sub(length);
-                self.attempt(|schedule| drop(schedule.moves.drain(begin..end)));
+                let is_in_burst = |one: &Move| matches!(one.action, Action::Message { nth: 1.., .. });
+                if !self.attempt(|schedule| drop(schedule.moves.drain(begin..end)))
+                    && self.best.moves.iter().any(is_in_burst)
+                {
+                    self.attempt(|schedule| remove_from_burst(schedule, begin..end));
+                }
                 end = begin;
             }
             length = if length == 1 { 0 } else { length.div_ceil(2) };
@@ -71,6 +77,17 @@ impl Shrinker<'_> {
             while self.best.moves[place].for_ns > 2 * MS
                 && self.attempt(|schedule| schedule.moves[place].for_ns /= 2)
             {}
+        }
+    }
+}
+
+/// Removes moves on the assumption that each had sent one message ahead of those that faults act on, at the same instant. That
+/// is so when a node resumes after a pause.
+fn remove_from_burst(schedule: &mut Schedule, places: Range<usize>) {
+    let count = schedule.moves.drain(places).count() as u32;
+    for one in &mut schedule.moves {
+        if let Action::Message { nth, .. } = &mut one.action {
+            *nth = nth.saturating_sub(count);
         }
     }
 }

@@ -4,6 +4,7 @@ mod interface;
 mod limits;
 mod promises;
 mod search;
+mod steps;
 
 use faultline_lab::{Action, Finding, Lab, Move, Request, Schedule, Workload, replay};
 

@@ -7,6 +7,7 @@ mod first_minute;
 mod folded_lessons;
 mod grades;
 mod hand_ins;
+mod labs;
 mod lesson_format;
 mod lesson_review;
 mod lessons;

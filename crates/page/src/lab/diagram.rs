@@ -10,8 +10,10 @@ use std::collections::BTreeMap;
 /// A long run is drawn in pieces of this many steps.
 const STEPS_MAX: usize = 120;
 const BANDS_MAX: usize = 5;
+/// Calls that find no room in this many lanes are only in the list of events. Those at fault come first.
+const CALL_LANES_MAX: usize = 4;
 /// The width of a letter of a call's label, in pixels.
-const LETTER: f64 = 6.2;
+const LETTER: f64 = 7.0;
 
 /// Returns the SVG of the piece of the run that has the time `now_ns`.
 pub fn draw(lab: &Lab, finding: &Finding, steps: &[Vec<&Line>], now_ns: u64) -> String {
@@ -38,12 +40,15 @@ pub fn draw(lab: &Lab, finding: &Finding, steps: &[Vec<&Line>], now_ns: u64) -> 
     let mut labels = Vec::new();
     for (place, message) in messages.iter().filter(|(_, message)| message.to != Some(message.from)) {
         let caller = message.operation.and_then(|operation| callers.get(&operation).copied());
+        if caller.is_none() && message.operation.is_some() {
+            continue;
+        }
         let lane = |process: u16| caller.filter(|_| process == lab.clients()).unwrap_or(lane(process));
         let Some(to_lane) = message.to.map(lane) else { continue };
         let lost =
             message.handled_ns.is_empty().then(|| message.due.map_or(message.sent_ns, |(due_ns, _)| due_ns));
         for ended_ns in message.handled_ns.iter().copied().chain(lost) {
-            labels.push((Some(message.kind.as_str()).filter(|_| caller.is_none()), *place));
+            labels.push((caller.is_none().then(|| shortened(&message.kind, 20)), *place));
             diagram.arrows.push(Arrow {
                 from_lane: lane(message.from),
                 to_lane,
@@ -76,24 +81,31 @@ fn add_calls(
     let x = |at_ns: u64| {
         moments.partition_point(|other| *other < at_ns) as f64 * by_events::distance(moments.len())
     };
-    let (mut lanes, mut ends) = (BTreeMap::from_iter(calls.map(|call| (call, 0))), Vec::new());
-    for (number, lane) in &mut lanes {
-        let call = &finding.operations[*number];
-        let words = format!("c{} {}", number + 1, shortened(&call.text, 26));
-        let end = x(call.replied_ns.unwrap_or(u64::MAX))
-            .max(x(call.sent_ns) + LETTER * words.chars().count() as f64);
-        *lane = ends.iter().position(|other| *other < x(call.sent_ns)).unwrap_or(ends.len());
-        ends.resize(ends.len().max(*lane + 1), 0.0);
-        ends[*lane] = end;
+    let (mut lanes, mut taken) = (BTreeMap::new(), Vec::<Vec<(f64, f64)>>::new());
+    let mut calls = Vec::from_iter(calls.map(|number| (!finding.operations[number].is_at_fault, number)));
+    calls.sort_unstable();
+    calls.dedup();
+    for (_, number) in calls {
+        let call = &finding.operations[number];
+        let (words, begin) = (format!("c{} {}", number + 1, shortened(&call.text, 26)), x(call.sent_ns));
+        let end = x(call.replied_ns.unwrap_or(u64::MAX)).max(begin + LETTER * words.chars().count() as f64);
+        let is_free = |spans: &Vec<(f64, f64)>| spans.iter().all(|(from, to)| *to < begin || end < *from);
+        let lane = taken.iter().position(is_free).unwrap_or(taken.len());
+        if lane == CALL_LANES_MAX {
+            continue;
+        }
+        taken.resize(taken.len().max(lane + 1), Vec::new());
+        taken[lane].push((begin, end));
+        lanes.insert(number, lane);
         let tone = match (call.is_at_fault, call.is_answered) {
             (true, _) => Tone::Culprit,
             (_, true) => Tone::Plain,
             _ => Tone::Failed,
         };
-        diagram.bars.push(Bar { lane: *lane, from_ns: call.sent_ns, to_ns: call.replied_ns, tone, words });
+        diagram.bars.push(Bar { lane, from_ns: call.sent_ns, to_ns: call.replied_ns, tone, words });
     }
     let name = |lane: usize| if lane == 0 { text!("labs.clients").to_string() } else { String::new() };
-    diagram.lanes.extend((0..ends.len()).map(|lane| Lane {
+    diagram.lanes.extend((0..taken.len()).map(|lane| Lane {
         name: name(lane),
         note: String::new(),
         is_node: false,

@@ -32,7 +32,11 @@ pub struct Replay {
 
 impl Replay {
     pub fn new(finding: Finding, is_by_hand: bool) -> Replay {
-        let now_ns = finding.lines.iter().rfind(|line| line.is_relevant).map_or(0, |line| line.at_ns);
+        let last = finding
+            .lines
+            .iter()
+            .rfind(|line| line.is_at_fault && matches!(line.subject, Subject::Arrived(_)));
+        let now_ns = last.or(finding.lines.last()).map_or(0, |line| line.at_ns);
         Replay {
             nodes: finding.nodes.clone(),
             finding,

@@ -268,6 +268,9 @@ impl StepPage {
         (self.awaited_ns, self.tab, self.has_moved) = (None, Tab::Result, true);
         self.note_failure();
         self.show_verdict();
+        if let Some(replay) = self.replay.as_ref().filter(|replay| replay.now_ns < replay.end_ns()) {
+            self.steer(Message::GoTo(replay.now_ns));
+        }
     }
 
     fn take_answer(&mut self, outcome: Outcome) {

@@ -93,7 +93,7 @@ impl StepPage {
             <div class="lab-tools">
                 <button class="plain" onclick={undo}>{ icon("undo") }{ text!("board.undo") }</button>
                 <button class="plain" disabled={self.source() == start} onclick={self.send.reform(move |_| Message::Replace(start.clone()))}>{ icon("restart") }{ text!("labs.reset") }</button>
-                <button class="plain" onclick={choose}>{ icon("open") }{ text!("labs.open") }</button>
+                <button class="plain" onclick={choose}>{ icon("file") }{ text!("labs.open") }</button>
                 <input type="file" hidden=true onchange={chosen} />
                 <button class="plain" onclick={self.send.reform(|_| Message::Save)}>{ icon("save") }{ text!("labs.save") }</button>
                 <button class="plain" onclick={self.send.reform(|_| Message::Share)}>{ icon("share") }{ text!("labs.share") }</button>

@@ -26,7 +26,7 @@ pub fn inline(
     title: &str,
     moments: &[u64],
     now_ns: u64,
-    labels: &[(Option<&str>, usize)],
+    labels: &[(Option<String>, usize)],
 ) -> String {
     let distance = distance(moments.len());
     let width = (MARGINS.0 + distance * moments.len() as f64 + MARGINS.1).round();
@@ -61,7 +61,9 @@ pub fn inline(
         layout.arrow(&mut out, arrow);
         out.push_str("</g>");
     }
-    layout.labels(&mut out, labels.iter().map(|(label, _)| *label), usize::MAX);
+    // The spaces keep neighbouring labels apart.
+    let padded = Vec::from_iter(labels.iter().map(|(label, _)| Some(format!("{}  ", label.as_ref()?))));
+    layout.labels(&mut out, padded.iter().map(Option::as_deref), usize::MAX);
     for bar in &diagram.bars {
         layout.bar(&mut out, bar);
         let (x, y) = (layout.axis.x(bar.from_ns), layout.lanes[bar.lane] - 10.0);
