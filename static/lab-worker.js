@@ -17,7 +17,8 @@ async function load(texts) {
 /** @type {Promise<Interpreter | undefined> | undefined} */
 let loading;
 
-self.addEventListener("message", async ({ data }) => {
+self.addEventListener("message", async (event) => {
+  const { data } = /** @type {MessageEvent<string>} */ (event);
   if (!loading) {
     loading = load(data).catch(() => undefined);
     return;

@@ -53,7 +53,7 @@ impl Limit {
             Limit::Steps => 5_000_000,
             Limit::Memory => 64 << 20,
             // A call takes less of it there, and the browser's own stack must not run out first.
-            Limit::Stack if cfg!(target_arch = "wasm32") => 256 << 10,
+            Limit::Stack if cfg!(target_arch = "wasm32") => 96 << 10,
             Limit::Stack | Limit::Message => 1 << 20,
             Limit::Disk | Limit::Output => 16 << 20,
             Limit::Effects => 50_000,
