@@ -48,11 +48,14 @@ pub(crate) struct Adversary<'l> {
     requests: Vec<Request>,
     /// The crashes so far, each with its node and its end.
     crashes: Vec<(u16, u64)>,
-    /// The node that a hunt or a swap has last chosen, the move that takes it out, and the one before it.
+    /// The node that a tactic has last taken out, the move that takes it out, and the one before it.
     victim: Option<(u16, usize)>,
     former_victim: Option<u16>,
     rests_until_ns: u64,
     outage: Option<u16>,
+    /// When each request was sent, by its number, and how long one takes to each node.
+    asked_ns: BTreeMap<u64, u64>,
+    delays_ns: BTreeMap<u16, u64>,
 }
 
 impl<'l> Adversary<'l> {
@@ -108,6 +111,8 @@ impl<'l> Adversary<'l> {
             former_victim: None,
             rests_until_ns: 0,
             outage,
+            asked_ns: BTreeMap::new(),
+            delays_ns: BTreeMap::new(),
             dice,
         }
     }
@@ -233,6 +238,7 @@ impl<'l> Adversary<'l> {
         if now_ns < self.from_ns || at_ns >= self.until_ns {
             return;
         }
+        self.race_timer(now_ns, node, happening, agenda);
         let sent = match happening {
             Happening::Received(packet)
                 if node == clients && matches!(packet.envelope.role, Role::Reply(_)) =>
@@ -281,6 +287,34 @@ impl<'l> Adversary<'l> {
                 }
                 _ => {}
             }
+        }
+    }
+
+    /// Times requests to arrive just before a node's timer ends, so that periodic gossip leaves while their writes are not
+    /// durable. Other protocols send because of a request, and need no such help.
+    fn race_timer(&mut self, now_ns: u64, node: u16, happening: &Happening, agenda: &mut Agenda) {
+        let waits_for_that =
+            |tactic: &Tactic| matches!(tactic, Tactic::CrashAfterSend { if_unsynced: true, .. });
+        match happening {
+            _ if !self.lab.workload.converges() || !self.tactics.iter().any(waits_for_that) => {}
+            Happening::Sent { packet, .. } if node == self.lab.clients() => {
+                _ = self.asked_ns.insert(packet.id.2, now_ns)
+            }
+            Happening::Received(packet) if packet.id.0 == self.lab.clients() => {
+                self.delays_ns
+                    .extend(self.asked_ns.get(&packet.id.2).map(|asked_ns| (node, now_ns - asked_ns)));
+            }
+            Happening::Waits { for_ns, .. } => {
+                let wait_ns =
+                    self.delays_ns.get(&node).and_then(|delay_ns| for_ns.checked_sub(delay_ns + MS / 2));
+                if let Some(wait_ns) =
+                    wait_ns.filter(|wait_ns| now_ns + wait_ns < self.until_ns && self.dice.chance(0.5))
+                {
+                    let request = self.lab.workload.draw(&mut self.dice, self.keys, &self.requests);
+                    self.request(now_ns + wait_ns + JUST_AFTER_NS, node, request, agenda);
+                }
+            }
+            _ => {}
         }
     }
 

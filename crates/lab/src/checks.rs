@@ -4,7 +4,7 @@ use crate::history::{Call, NO_SUCH_KEY, Outcome};
 use faultline_check::calls::{self, Function};
 use faultline_check::linearizability::search::Limits;
 use faultline_check::linearizability::{self, HistoryVerdict, Object};
-use faultline_lab_model::{Lab, Request, Workload};
+use faultline_lab_model::{FaultKind, Lab, Request, Workload};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,6 +37,8 @@ pub(crate) enum Violation {
     Disagree([usize; 2]),
     /// Two replies name different leaders of one term.
     TwoLeaders([usize; 2]),
+    /// A node that never crashed gives a lower term than before.
+    TermFell([usize; 2]),
     /// Two of the last replies name different leaders.
     Unsettled([usize; 2]),
     /// One of the last replies names the node that is gone.
@@ -94,11 +96,19 @@ fn unique_ids(calls: &[Call]) -> Option<Violation> {
 
 fn election(lab: &Lab, absent: Option<u16>, calls: &[Call]) -> Option<Violation> {
     let (mut of_term, mut at_end) = (BTreeMap::new(), None);
+    let may_forget = lab.faults.contains(&FaultKind::Crash);
     done(calls).find_map(|(place, call)| {
         let leader = (0..lab.nodes).find(|node| *call.field("leader") == lab.name(*node));
         let Some((term, leader)) = call.field("term").as_i64().zip(leader) else {
             return Some(Violation::Malformed(place, "leader"));
         };
+        let is_higher = |(_, before): &(usize, &Call)| {
+            let has_ended = before.reply.as_ref().is_some_and(|reply| reply.at < call.sent);
+            !may_forget && has_ended && before.node == call.node && before.field("term").as_i64() > Some(term)
+        };
+        if let Some((before, _)) = done(&calls[..place]).find(is_higher) {
+            return Some(Violation::TermFell([before, place]));
+        }
         let (first, other) = *of_term.entry(term).or_insert((place, leader));
         match call.is_last.then(|| *at_end.get_or_insert((place, leader))) {
             _ if other != leader => Some(Violation::TwoLeaders([first, place])),
@@ -253,6 +263,7 @@ impl Violation {
             Violation::SameId(both)
             | Violation::Disagree(both)
             | Violation::TwoLeaders(both)
+            | Violation::TermFell(both)
             | Violation::Unsettled(both) => both.to_vec(),
             Violation::Lost { broadcast, read } | Violation::NotRefused { broadcast, read } => {
                 vec![broadcast, read]

@@ -1,9 +1,9 @@
 //! Replays a schedule, and gives an account of it.
 
-use crate::history::as_jepsen;
+use crate::history::{Call, as_jepsen};
 use crate::journal::{Journal, Sent};
 use crate::simulation::{Problem, Simulation};
-use crate::{Action, Finding, Lab, Line, Message, NodeState, Operation, Schedule, Subject, words};
+use crate::{Action, Finding, Lab, Line, Message, NodeState, Operation, Request, Schedule, Subject, words};
 use faultline_engine::{DiskImage, NodeId};
 use faultline_lab_runtime::Role;
 use faultline_texts::text;
@@ -21,7 +21,7 @@ pub fn replay(lab: &Lab, schedule: &Schedule) -> Finding {
     let mut run = Simulation::run(lab, schedule, None, true);
     let journal = run.journal.take().unwrap_or_default();
     let witnesses = match &run.problem {
-        Some(Problem::Promise(violation)) => violation.witnesses(&run.calls),
+        Some(Problem::Promise(violation)) => with_writers(&run.calls, violation.witnesses(&run.calls)),
         _ => Vec::new(),
     };
     let (mut lines, mut messages, relevant) =
@@ -30,7 +30,7 @@ pub fn replay(lab: &Lab, schedule: &Schedule) -> Finding {
         let call = call_of(&run, sent);
         let is_at_fault = call.is_some_and(|call| witnesses.contains(&call));
         let is_relevant = match call {
-            Some(call) => is_at_fault || !(run.calls[call].is_last || schedule.has_load),
+            Some(call) => is_at_fault || !(run.calls[call].is_last || schedule.load.is_some()),
             None => relevant.contains(&place),
         };
         if is_relevant || place < OTHERS_MAX {
@@ -54,6 +54,9 @@ pub fn replay(lab: &Lab, schedule: &Schedule) -> Finding {
         is_answered: call.is_answered(),
         is_at_fault: witnesses.contains(&place),
     });
+    // The last requests may change the nodes after the replies at fault.
+    let replies = witnesses.iter().map(|call| run.calls[*call].reply.as_ref().map(|reply| reply.at.ns));
+    let replied_ns = replies.collect::<Option<Vec<u64>>>().map(|all| all.into_iter().max());
     Finding {
         schedule: schedule.clone(),
         problem: run.problem.as_ref().map(|problem| words::problem(problem, &run, &witnesses)),
@@ -67,7 +70,7 @@ pub fn replay(lab: &Lab, schedule: &Schedule) -> Finding {
         operations: operations.collect(),
         history: as_jepsen(&run.calls, run.world.now().0),
         trace_hash: run.world.trace_hash(),
-        nodes: states(&run),
+        nodes: replied_ns.flatten().map_or_else(|| states(&run), |at_ns| inspect(lab, schedule, at_ns)),
     }
 }
 
@@ -98,6 +101,25 @@ fn states(run: &Simulation) -> Vec<NodeState> {
     (0..run.lab.nodes).chain(run.lab.store()).map(state).collect()
 }
 
+/// Adds the writes whose values the reads among some calls have returned. No value is written twice.
+fn with_writers(calls: &[Call], mut places: Vec<usize>) -> Vec<usize> {
+    let is_read = |place: &&usize| matches!(calls[**place].request, Request::Read { key: Some(_) });
+    let values = Vec::from_iter(
+        places.iter().filter(is_read).filter_map(|place| calls[*place].field("value").as_i64()),
+    );
+    let has_written = |place: &usize| match calls[*place].request {
+        Request::Write { value, .. } | Request::Cas { to: value, .. } => values.contains(&value),
+        _ => false,
+    };
+    let writers =
+        Vec::from_iter((0..calls.len()).filter(has_written).filter(|place| !places.contains(place)));
+    if !writers.is_empty() {
+        places.extend(writers);
+        places.sort_unstable();
+    }
+    places
+}
+
 /// Returns the messages that led to the replies at fault, or else to the last event.
 fn relevant(run: &Simulation, journal: &Journal, witnesses: &[usize]) -> BTreeSet<usize> {
     let (mut all, clients) = (BTreeSet::new(), run.lab.clients());
@@ -107,6 +129,19 @@ fn relevant(run: &Simulation, journal: &Journal, witnesses: &[usize]) -> BTreeSe
         let until_ns = call.reply.as_ref().map_or(u64::MAX, |reply| reply.at.ns);
         all.extend(journal.descendants((clients, 0, number), until_ns).into_iter().take(RELEVANT_MAX));
         all.extend(journal.ancestors(journal.messages.iter().position(is_reply)).take(RELEVANT_MAX / 2));
+    }
+    // Gossip is sent by timers, so no request leads to it. What matters is each link's first delivery of new content.
+    if let Some(until_ns) =
+        witnesses.iter().map(|call| run.calls[*call].sent.ns).max().filter(|_| run.lab.workload.converges())
+    {
+        let mut seen = BTreeSet::new();
+        let news = journal.messages.iter().enumerate().filter(|(_, sent)| {
+            let is_delivered =
+                sent.due.is_some() && sent.handled_ns.first().is_some_and(|at_ns| *at_ns <= until_ns);
+            is_delivered
+                && seen.insert((sent.packet.id.0, sent.to.clone(), sent.packet.envelope.body.clone()))
+        });
+        all.extend(Vec::from_iter(news.map(|(place, _)| place)).into_iter().rev().take(RELEVANT_MAX));
     }
     let last =
         journal.current.filter(|_| matches!(run.problem, Some(Problem::Program { .. } | Problem::Limit(_))));

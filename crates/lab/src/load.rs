@@ -6,7 +6,7 @@
 use crate::checks::Violation;
 use crate::history::Call;
 use crate::simulation::{Problem, Simulation};
-use crate::{Figure, MS, Request};
+use crate::{Figure, Load, MS, Request};
 use faultline_engine::{Purpose, Stream};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,19 +21,20 @@ const PROBE_EVERY: u64 = 10;
 const MARGIN_MS: f64 = 500.0;
 
 /// The calls of a load, by their places in the history.
-#[derive(Default)]
-pub(crate) struct Load {
+pub(crate) struct Measured {
+    kind: Load,
     operations: Vec<usize>,
     rounds: Vec<Range<usize>>,
-    /// The messages between nodes, and those to the store, by the end of the load.
-    sent: (u64, u64),
+    /// The messages between nodes by the end of the quiet period after the load.
+    pub sent: u64,
 }
 
 impl Simulation<'_> {
-    pub(crate) fn run_load(&mut self) -> Load {
-        let (lab, mut load, mut last_change) = (self.lab, Load::default(), None);
+    pub(crate) fn run_load(&mut self, kind: Load) -> Measured {
+        let (lab, mut last_change) = (self.lab, None);
+        let mut load = Measured { kind, operations: Vec::new(), rounds: Vec::new(), sent: 0 };
         let mut dice = Stream::new(self.agenda.schedule.seed, Purpose::Search, 1);
-        let times = lab.goals.iter().filter(|(figure, _)| matches!(figure, Figure::MedianMs | Figure::MaxMs));
+        let times = lab.goals.iter().filter(|(figure, _)| [figure.load(), kind] == [Load::Probed; 2]);
         let longest_ms = times.map(|(_, ms)| *ms).reduce(f64::max);
         let after = longest_ms.map_or(0, |ms| (ms + MARGIN_MS) as u64 * MS / GAP_NS);
         for tick in 0..OPERATIONS + after {
@@ -53,31 +54,35 @@ impl Simulation<'_> {
                 (0..lab.nodes).for_each(|node| self.request(node, read, false));
             }
         }
-        Load { sent: self.sent, ..load }
+        load
     }
 
     /// Measures the figures of the lab's goals, once every call of the load has had time for its reply.
-    pub(crate) fn judge_load(&mut self, load: &Load) {
+    pub(crate) fn judge_load(&mut self, load: &Measured) {
         if let Some(call) = load.operations.iter().find(|call| !self.calls[**call].is_answered()) {
             self.problem = Some(Problem::Promise(Violation::NotServed(*call)));
             return;
         }
         let (times, is_complete) = spreading_times(&self.calls, load);
+        let wait = |call: &Call| Some(call.reply.as_ref()?.at.ns - call.sent.ns);
+        let mut waits = Vec::from_iter(load.operations.iter().filter_map(|call| wait(&self.calls[*call])));
+        waits.sort_unstable();
+        let mut goals = self.lab.goals.iter().filter(|(figure, _)| figure.load() == load.kind);
         let value = |figure: Figure| match figure {
-            Figure::MessagesPerOperation => load.sent.0 as f64 / OPERATIONS as f64,
-            Figure::StoreCallsPerOperation => load.sent.1 as f64 / OPERATIONS as f64,
+            Figure::MessagesPerOperation => load.sent as f64 / OPERATIONS as f64,
+            Figure::P90ReplyMs => waits[waits.len() * 9 / 10] as f64 / MS as f64,
             Figure::MedianMs => times.get(times.len() / 2).map_or(0.0, |ns| *ns as f64 / MS as f64),
             Figure::MaxMs => times.last().map_or(0.0, |ns| *ns as f64 / MS as f64),
         };
-        self.figures = self.lab.goals.iter().map(|(figure, _)| (*figure, value(*figure))).collect();
-        let missed = self.lab.goals.iter().find(|(figure, most)| value(*figure) >= *most);
+        self.figures = goals.clone().map(|(figure, _)| (*figure, value(*figure))).collect();
+        let missed = goals.find(|(figure, most)| value(*figure) >= *most);
         self.problem = missed.map(|&(figure, most)| Problem::Goal { figure, most, is_complete });
     }
 }
 
 /// Returns how long each message took until every node had it for good, in ascending order, and whether all got that far. One
 /// that did not counts until the last probe.
-fn spreading_times(calls: &[Call], load: &Load) -> (Vec<u64>, bool) {
+fn spreading_times(calls: &[Call], load: &Measured) -> (Vec<u64>, bool) {
     let broadcasts = load.operations.iter().filter_map(|call| match calls[*call].request {
         Request::Broadcast { message } => Some((message, calls[*call].sent.ns)),
         _ => None,

@@ -61,6 +61,8 @@ pub(crate) enum Happening {
     Waits {
         id: i32,
         is_sync: bool,
+        /// The length of a timer.
+        for_ns: u64,
     },
     Wrote {
         bytes: usize,
@@ -119,9 +121,9 @@ pub(crate) fn world(lab: &Lab, seed: u64, has_lines: bool) -> World<Node> {
         (usize::from(lab.store().unwrap_or(lab.clients())) + 1, Stream::new(seed, Purpose::Delay, 0));
     let mut constant =
         |(least, most): (f64, f64)| Distribution::constant_ms(least + (most - least) * dice.unit());
-    let mut delay = |link: usize| match lab.link_ms.map(f64::from) {
-        Some(ms) if (link / count).max(link % count) < lab.nodes.into() => constant((ms, ms)),
-        _ => constant(LINK_MS),
+    let mut delay = |link: usize| {
+        let fixed = lab.delay_ms((link / count) as u16, (link % count) as u16).map(f64::from);
+        constant(fixed.map_or(LINK_MS, |ms| (ms, ms)))
     };
     let network = NetworkSpec {
         zones: count,
@@ -210,11 +212,9 @@ impl Node {
                 );
             }
             Effect::Timer { id, ms } => {
-                ctx.set_timer(
-                    SimDuration::from_ms_f64(if ms > 0.0 { ms.min(TIMER_MS_MAX) } else { 0.0 }),
-                    id,
-                );
-                ctx.output(Happening::Waits { id, is_sync: false });
+                let length = SimDuration::from_ms_f64(if ms > 0.0 { ms.min(TIMER_MS_MAX) } else { 0.0 });
+                ctx.set_timer(length, id);
+                ctx.output(Happening::Waits { id, is_sync: false, for_ns: length.0 });
             }
             Effect::Write { key, value } => {
                 ctx.output(Happening::Wrote {
@@ -224,7 +224,7 @@ impl Node {
             }
             Effect::Sync { id } => {
                 ctx.disk_sync(id);
-                ctx.output(Happening::Waits { id, is_sync: true });
+                ctx.output(Happening::Waits { id, is_sync: true, for_ns: 0 });
             }
             Effect::Log(text) => ctx.output(Happening::Logged(text)),
         }

@@ -20,7 +20,7 @@ struct Shrinker<'l> {
 pub(crate) fn shrink(lab: &Lab, schedule: Schedule) -> Schedule {
     let run = Simulation::run(lab, &schedule, None, false);
     let (Some(problem), ended_ns) = (run.problem.clone(), run.world.now().0) else { return schedule };
-    if schedule.has_load {
+    if schedule.load.is_some() {
         return schedule;
     }
     let mut shrinker = Shrinker { lab, best: schedule, problem, spent: run.cost() };

@@ -138,8 +138,8 @@ pub(crate) struct Simulation<'l> {
     moments: u64,
     /// How many messages of each type went between nodes, and whether they were replies.
     pub kinds: BTreeMap<Rc<str>, (u64, bool)>,
-    /// How many messages went from one node to another, and to the store.
-    pub sent: (u64, u64),
+    /// How many messages went from one node to another.
+    pub sent: u64,
     pub figures: Vec<(Figure, f64)>,
     pub novelty: Novelty,
     pub journal: Option<Journal>,
@@ -187,7 +187,7 @@ impl<'l> Simulation<'l> {
             calls: Vec::new(),
             moments: 0,
             kinds: BTreeMap::new(),
-            sent: (0, 0),
+            sent: 0,
             figures: Vec::new(),
             novelty: Novelty::default(),
             journal: has_journal.then(Journal::default),
@@ -208,7 +208,7 @@ impl<'l> Simulation<'l> {
     }
 
     pub fn finish(&mut self) {
-        let load = self.agenda.schedule.has_load.then(|| self.run_load());
+        let mut load = self.agenda.schedule.load.map(|kind| self.run_load(kind));
         while let Some(turn_ns) =
             self.adversary.as_ref().and_then(Adversary::next_turn_ns).filter(|_| self.problem.is_none())
         {
@@ -221,6 +221,7 @@ impl<'l> Simulation<'l> {
         let calm_ns = self.agenda.schedule.calm_ns().max(load.as_ref().map_or(0, |_| self.world.now().0));
         if self.agenda.schedule.is_whole || load.is_some() {
             self.run_until(calm_ns + QUIET_NS, |_| false);
+            load.iter_mut().for_each(|load| load.sent = self.sent);
             self.ask_each_node();
         } else {
             self.run_until(calm_ns + TAIL_NS, |_| false);
@@ -405,11 +406,7 @@ impl<'l> Simulation<'l> {
             }
             Happening::Sent { to, packet: Packet { envelope, .. }, .. } => {
                 self.count(envelope.body.len());
-                match to {
-                    Ok(to) if Some(to) == self.lab.store() => self.sent.1 += 1,
-                    Ok(to) if to != node && to.max(node) < clients => self.sent.0 += 1,
-                    _ => {}
-                }
+                self.sent += u64::from(to.as_ref().is_ok_and(|to| *to != node && node.max(*to) < clients));
                 if to.is_ok_and(|to| to != clients) && node != clients {
                     self.kinds
                         .entry(envelope.kind)

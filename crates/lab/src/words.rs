@@ -46,6 +46,7 @@ pub(crate) fn kind(problem: &Problem) -> &'static str {
         Problem::Program { .. } | Problem::Limit(_) => "limit",
         Problem::Goal { .. } => "goal",
         Problem::Promise(Violation::NoProgress(_) | Violation::NotServed(_)) => "no_progress",
+        Problem::Promise(Violation::TermFell(_)) => "term_fell",
         Problem::Promise(Violation::TwoLeaders(_)) => "two_leaders",
         Problem::Promise(Violation::Unsettled(_) | Violation::AbsentLeader(_)) => "no_leader",
         Problem::Promise(Violation::Malformed(..)) => "malformed_reply",
@@ -137,6 +138,7 @@ fn promise(violation: &Violation) -> String {
     match violation {
         Violation::NoProgress(_) => text!("lab.no-progress").to_string(),
         Violation::NotServed(_) => text!("lab.not-served").to_string(),
+        Violation::TermFell(_) => text!("lab.term-fell").to_string(),
         Violation::TwoLeaders(_) => text!("lab.two-leaders").to_string(),
         Violation::Unsettled(_) => text!("lab.unsettled").to_string(),
         Violation::AbsentLeader(_) => text!("lab.absent-leader").to_string(),
@@ -209,7 +211,11 @@ pub(crate) fn message(lab: &Lab, sent: &Sent) -> String {
     let fate = match (&sent.to, &sent.handled_ns[..]) {
         (Err(_), _) => text!("lab.message.nobody").to_string(),
         (_, []) => text!("lab.message.never").to_string(),
-        (_, [once]) if once - sent.at_ns <= u64::from(lab.link_ms.unwrap_or(0).max(5)) * MS => String::new(),
+        (Ok(to), [once])
+            if once - sent.at_ns <= u64::from(lab.delay_ms(sent.packet.id.0, *to).unwrap_or(5)) * MS =>
+        {
+            String::new()
+        }
         (_, times) => text!(
             "lab.message.late",
             times = Vec::from_iter(times.iter().copied().map(time)).join(separator())

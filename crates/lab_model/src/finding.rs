@@ -23,6 +23,7 @@ pub struct Finding {
     /// The number of further messages, which are late in a long run and did not lead to the problem.
     pub left_out: usize,
     pub operations: Vec<Operation>,
+    /// The nodes after the last reply at fault, or else at the end.
     pub nodes: Vec<NodeState>,
     /// The clients' calls, in Jepsen's format.
     pub history: String,

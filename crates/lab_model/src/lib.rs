@@ -14,7 +14,7 @@ mod workload;
 pub use by_hand::Intervention;
 pub use check::{Check, Outcome, Report, TASK_SECONDS_MAX, Task, Verdict};
 pub use finding::{Finding, Line, Message, NodeState, Operation, Subject};
-pub use schedule::{Action, Fate, FaultKind, Move, Schedule};
+pub use schedule::{Action, Fate, FaultKind, Load, Move, Schedule};
 pub use search::{Done, Job, KINDS_MAX, Kinds};
 pub use workload::{KEYS_MAX, Request, Workload};
 
@@ -28,6 +28,8 @@ pub const SOURCE_BYTES_MAX: usize = 256 << 10;
 pub const MS: u64 = 1_000_000;
 /// The name under which programs call the linearizable store, as in Maelstrom.
 pub const STORE: &str = "lin-kv";
+/// The delay of the links to the store, in ms. It is far away, so that a goal for the time of replies keeps it off their path.
+pub const STORE_MS: u32 = 50;
 
 /// A program, and how it is to be checked.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -53,7 +55,8 @@ pub struct Lab {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Figure {
     MessagesPerOperation,
-    StoreCallsPerOperation,
+    /// The time within which nine of ten operations are answered, in ms.
+    P90ReplyMs,
     /// The median and the longest time until all nodes have a broadcast message, in ms.
     MedianMs,
     MaxMs,
@@ -61,12 +64,17 @@ pub enum Figure {
 
 impl Figure {
     pub const ALL: [Figure; 4] =
-        [Figure::MessagesPerOperation, Figure::StoreCallsPerOperation, Figure::MedianMs, Figure::MaxMs];
+        [Figure::MessagesPerOperation, Figure::P90ReplyMs, Figure::MedianMs, Figure::MaxMs];
+
+    /// Returns the load that measures the figure.
+    pub fn load(self) -> Load {
+        if matches!(self, Figure::MedianMs | Figure::MaxMs) { Load::Probed } else { Load::Plain }
+    }
 
     pub fn name(self) -> &'static str {
         match self {
             Figure::MessagesPerOperation => "messages_per_operation",
-            Figure::StoreCallsPerOperation => "store_calls_per_operation",
+            Figure::P90ReplyMs => "p90_reply_ms",
             Figure::MedianMs => "median_ms",
             Figure::MaxMs => "max_ms",
         }
@@ -83,7 +91,7 @@ impl Figure {
         let (count, ms) = ((value * 100.0).round() / 100.0, value.round());
         match self {
             Figure::MessagesPerOperation => text!("lab.figure.messages", count),
-            Figure::StoreCallsPerOperation => text!("lab.figure.store", count),
+            Figure::P90ReplyMs => text!("lab.figure.reply", ms),
             Figure::MedianMs => text!("lab.figure.median", ms),
             Figure::MaxMs => text!("lab.figure.max", ms),
         }
@@ -119,6 +127,14 @@ impl Lab {
             return Err(text!("lab.refusal.size", size, most = SOURCE_BYTES_MAX >> 10));
         }
         Ok(Lab { source: source.to_string(), ..self.clone() })
+    }
+
+    /// Returns the delay of the link between two processes, unless it is drawn from 1 to 5 ms.
+    pub fn delay_ms(&self, one: u16, other: u16) -> Option<u32> {
+        match one.max(other) {
+            node if node < self.nodes => self.link_ms,
+            last => (Some(last) == self.store()).then_some(STORE_MS),
+        }
     }
 
     /// Returns the number of the process that stands for all clients. It follows the nodes.

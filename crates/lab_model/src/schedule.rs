@@ -11,8 +11,17 @@ pub struct Schedule {
     pub moves: Vec<Move>,
     /// Whether the run goes on to the quiet period and the last requests. Otherwise it ends soon after its last move.
     pub is_whole: bool,
-    /// Whether the run begins with a steady load, by which the lab's goals are measured.
-    pub has_load: bool,
+    /// The steady load that the run begins with, by which goals are measured.
+    pub load: Option<Load>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Load {
+    Plain,
+    /// With further reads of all nodes, which show when a broadcast has reached them. They may cause messages, so such a run
+    /// counts none.
+    Probed,
 }
 
 /// A request or a fault. It takes place after all events of its instant.
@@ -111,7 +120,7 @@ impl FaultKind {
 
 impl Schedule {
     pub fn new(seed: u64, moves: Vec<Move>, is_whole: bool) -> Schedule {
-        Schedule { seed, moves, is_whole, has_load: false }
+        Schedule { seed, moves, is_whole, load: None }
     }
 
     /// Returns a few requests at different nodes, without any fault.

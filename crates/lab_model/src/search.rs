@@ -5,7 +5,7 @@
 //! sequence of message types. That is the feedback of Mallory ("Greybox Fuzzing of Distributed Systems"), without its learned
 //! choice of faults.
 
-use crate::schedule::Schedule;
+use crate::schedule::{Load, Schedule};
 use crate::{Figure, Lab, MS};
 use faultline_engine::random::mix;
 use faultline_engine::{Purpose, Stream};
@@ -21,8 +21,6 @@ const CONTINUED_NS_MAX: u64 = 4_000 * MS;
 const STARTS_MAX: usize = 200;
 /// Where a violation shows at once, only one in this many runs goes on to the quiet period.
 const WHOLE_EVERY: u32 = 16;
-/// Where every run does, one in this many has an outage, if the lab asks for those. Otherwise every whole run has one.
-const OUTAGE_EVERY: u32 = 4;
 /// After a break that other checkers would not see, the search tries this many more schedules for a clearer one.
 const AFTER_WEAK: u32 = 300;
 /// The limit on the types of message that tactics aim at.
@@ -80,23 +78,28 @@ pub(crate) struct Search {
 }
 
 impl Search {
-    /// Returns the next jobs, which is none once the search is over. The first run has no faults, and the second one
-    /// measures the lab's goals, if it has any.
+    /// Returns the next jobs, which is none once the search is over. The first run has no faults, and the next ones
+    /// measure the lab's goals, if it has any.
     pub fn next_batch(&self, lab: &Lab) -> Vec<Job> {
+        let is_needed = |load: &Load| lab.goals.iter().any(|(figure, _)| figure.load() == *load);
+        let loads = Vec::from_iter([Load::Plain, Load::Probed].into_iter().filter(is_needed));
         let end = match self.found {
             Some((_, _, true)) => 0,
             Some((_, number, false)) => lab.schedules.min(number.saturating_add(AFTER_WEAK)),
-            None => lab.schedules,
+            None => lab.schedules.max(1 + loads.len() as u32),
         };
         let kinds = Arc::new(self.kinds.clone());
         let job = |number: u32| {
             let seed = mix(mix(lab.seed) ^ u64::from(number));
-            if number == lab.schedules.min(2) - 1 && !lab.goals.is_empty() {
-                let before = Schedule { has_load: true, ..Schedule::new(seed >> 32, Vec::new(), true) };
+            if let Some(load) = (number as usize).checked_sub(1).and_then(|place| loads.get(place)) {
+                let before = Schedule { load: Some(*load), ..Schedule::new(seed >> 32, Vec::new(), true) };
                 return Job { before, ..Job::default() };
             }
             let mut dice = Stream::new(seed, Purpose::Swarm, 0);
-            let is_whole = lab.workload.converges() || number.is_multiple_of(WHOLE_EVERY);
+            let every = lab.outage_every();
+            let has_outage = lab.has_outage && number % every == every - 1;
+            let outage = has_outage.then(|| (number / every % u32::from(lab.nodes)) as u16);
+            let is_whole = lab.workload.converges() || has_outage || number.is_multiple_of(WHOLE_EVERY);
             let start = self.starts.get(dice.below(self.starts.len().max(1) as u32) as usize);
             let (before, from_ns) = match start.filter(|_| dice.chance(CONTINUED)) {
                 Some((earlier, from_ns)) => {
@@ -105,9 +108,6 @@ impl Search {
                 }
                 None => (Schedule::new(seed >> 32, Vec::new(), is_whole), 0),
             };
-            let every = if lab.workload.converges() { OUTAGE_EVERY } else { WHOLE_EVERY };
-            let has_outage = lab.has_outage && number > 0 && number.is_multiple_of(every);
-            let outage = has_outage.then(|| (number / every % u32::from(lab.nodes)) as u16);
             Job { before, from_ns, seed: Some(seed), has_faults: number > 0, outage, kinds: kinds.clone() }
         };
         (self.tried..end.min(self.tried.saturating_add((4 * self.tried).clamp(1, BATCH_MAX))))
@@ -131,10 +131,18 @@ impl Search {
         let new =
             done.fingerprints.into_iter().filter(|(fingerprint, _)| self.fingerprints.insert(*fingerprint));
         let from_ns = new.map(|(_, at_ns)| at_ns).filter(|at_ns| *at_ns <= CONTINUED_NS_MAX).max();
-        if let Some(from_ns) = from_ns.filter(|_| !done.schedule.has_load) {
+        if let Some(from_ns) = from_ns.filter(|_| done.schedule.load.is_none()) {
             self.starts.drain(..(self.starts.len() + 1).saturating_sub(STARTS_MAX));
             self.starts.push((done.schedule.clone(), from_ns));
         }
         self.last = done.schedule;
+    }
+}
+
+impl Lab {
+    /// Returns the number of schedules from one outage to the next. They strike each node in turn, and come on top of the runs
+    /// that end with all nodes up.
+    pub fn outage_every(&self) -> u32 {
+        if self.workload.converges() { 4 } else { WHOLE_EVERY }
     }
 }

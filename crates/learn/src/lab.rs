@@ -61,6 +61,13 @@ pub struct Step {
     pub weight: f64,
 }
 
+impl LabFile {
+    /// Returns the names of those of a student's programs that no step uses.
+    pub(crate) fn unknown<'a>(&self, programs: &'a Programs) -> impl Iterator<Item = &'a String> {
+        programs.keys().filter(|name| self.steps.iter().all(|step| step.program != **name))
+    }
+}
+
 /// The content of a link to a program.
 #[derive(Serialize, Deserialize)]
 struct Shared {

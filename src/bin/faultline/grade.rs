@@ -31,6 +31,7 @@ Prints a row per file, then a row per student over all lessons.
 A submission fits every version of its lesson that grades the same: prose and weights may be corrected at any time.
 If you changed a prediction, a task or its figure, give several versions, under any file names:
   faultline grade hand-ins --lesson slow-disk.md --lesson old/slow-disk.md
+A lab is found by its file's name, so its versions stand in different folders.
 
 A submission is marked as forged if its runs give other results than it claims, and as changed if it was edited.
 The others are still graded. Submissions of two students that have the same runs are marked. A submission from

@@ -72,3 +72,28 @@ fn ids_from_the_wall_clock_are_repeated() {
         assert_eq!(report.finding.unwrap().kind.as_deref(), Some("same_id"), "{id}");
     }
 }
+
+#[test]
+fn gossip_ahead_of_the_disk_is_found_and_shown() {
+    let source = "const sums = { [node.id]: disk.get('own') ?? [0, 0] };
+        node.on('add', async ({ delta }) => {
+          disk.set('own', (sums[node.id] = [sums[node.id][0] + 1, sums[node.id][1] + delta]));
+          await disk.sync();
+        });
+        node.on('gossip', ({ own }, src) => void (own[0] > (sums[src]?.[0] ?? 0) && (sums[src] = own)));
+        node.on('read', () => ({ value: Object.values(sums).reduce((total, [, sum]) => total + sum, 0) }));
+        setInterval(() => node.neighbours.forEach((id) => node.send(id, { type: 'gossip', own: sums[node.id] })), 500);";
+    let lab = Lab { schedules: 200, ..Lab::new(source, Workload::PnCounter, 3).unwrap() };
+    let report = threads::check(&lab, 2, |_| {});
+    assert_eq!(report.verdict, Verdict::Broken);
+    assert!(report.finding.unwrap().summary().any(|line| line.text.contains(r#""own":[1,"#)));
+}
+
+#[test]
+fn a_verdict_names_the_refused_write_that_a_read_has_seen() {
+    let source = "let last;
+        node.on('write', ({ value }) => { last = value; throw new RpcError(11); });
+        node.on('read', () => { if (last) return { value: last }; throw new RpcError(20); });";
+    let sentence = threads::check(&Lab::new(source, Workload::Register, 1).unwrap(), 2, |_| {}).sentence;
+    assert!(sentence.contains("with error 11") && sentence.contains("answered read("), "{sentence}");
+}

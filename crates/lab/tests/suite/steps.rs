@@ -2,8 +2,8 @@
 
 use crate::ask;
 use faultline_lab::{
-    Check, Figure, Intervention, Lab, Report, Request, Schedule, Verdict, Workload, inspect, replay, threads,
-    work,
+    Check, FaultKind, Figure, Intervention, Lab, Report, Request, Schedule, Verdict, Workload, inspect,
+    replay, threads, work,
 };
 
 fn checked(source: &str, workload: Workload, schedules: u32, change: impl FnOnce(&mut Lab)) -> Report {
@@ -30,13 +30,14 @@ fn a_term_has_one_leader_and_a_fixed_one_fails_only_by_an_outage() {
     for (reply, has_outage, wanted) in [
         ("term: 1, leader: node.id", false, Some("two_leaders")),
         ("term: +node.id[1], leader: node.id", false, Some("no_leader")),
+        ("term: -Date.now(), leader: 'n1'", false, Some("term_fell")),
         ("term: 1, leader: 0", false, Some("malformed_reply")),
         ("term: 1, leader: 'n1'", false, None),
         ("term: 1, leader: 'n1'", true, Some("no_leader")),
     ] {
         let source = format!("node.on('leader', () => ({{ {reply} }}));");
         assert_eq!(
-            kind(&checked(&source, Workload::Election, 20, |lab| lab.has_outage = has_outage)),
+            kind(&checked(&source, Workload::Election, 32, |lab| lab.has_outage = has_outage)),
             wanted,
             "{reply}"
         );
@@ -94,4 +95,37 @@ fn a_run_that_does_not_end_leaves_the_check_undecided() {
     let (ticket, _) = check.take().unwrap();
     check.give_up(ticket, "stuck");
     assert_eq!(check.take_report().unwrap().verdict, Verdict::Undecided);
+}
+
+#[test]
+fn messages_count_however_late_they_are_and_whatever_else_is_measured() {
+    let late = FLOOD.replace(
+        "node.send(id, { type: 'copy', message })",
+        "setTimeout(node.send, 3000, id, { type: 'copy', message })",
+    );
+    let pulling = FLOOD
+        .replace("() => ({ messages", "() => (node.send(node.neighbours[0], { type: 'ping' }), { messages")
+        + "node.on('ping', () => {});";
+    for (source, count) in [(late, "1 message"), (pulling, "1.5 messages")] {
+        let goals = vec![(Figure::MessagesPerOperation, 9.0), (Figure::MaxMs, 4_000.0)];
+        let report = checked(&source, Workload::Broadcast, 1, |lab| lab.goals = goals);
+        assert!(report.sentence.contains(&format!(": {count} per operation;")), "{}", report.sentence);
+    }
+}
+
+#[test]
+fn with_outages_some_runs_still_end_with_all_nodes_up() {
+    let source =
+        "const starts = (disk.get('starts') ?? 0) + 1; disk.set('starts', starts); await disk.sync();
+        let count = 0;
+        node.on('ping', () => {});
+        node.on('generate', async () => {
+          const all = Promise.all(node.ids.map((id) => node.rpc(id, { type: 'ping' })));
+          if (starts > 1 && (await all.then(() => true, () => false))) throw new RpcError(11, 'no');
+          return { id: [node.id, starts, count++] };
+        });";
+    let report = checked(source, Workload::UniqueIds, 400, |lab| {
+        (lab.faults, lab.has_outage) = (vec![FaultKind::Crash], true)
+    });
+    assert_eq!(kind(&report), Some("no_progress"));
 }

@@ -6,7 +6,7 @@
 
 use crate::grading::{Grade, Refusal, grade};
 use crate::hand_in::HandIn;
-use crate::lab::{LABS, LabFile, is_lab};
+use crate::lab::{LABS, LabFile, Programs, is_lab};
 use crate::lesson::Lesson;
 use crate::lessons::LESSONS;
 use crate::mistake::Mistake;
@@ -54,7 +54,7 @@ pub struct Catalog {
     versions: Vec<(Source, Lesson)>,
     /// The plans that the teacher supplied, each with its file path.
     plans: Vec<(String, Plan)>,
-    /// The teacher's labs, and then the site's.
+    /// The teacher's labs, and the site's.
     labs: Vec<Source>,
 }
 
@@ -72,9 +72,8 @@ impl Catalog {
     pub fn new(sources: Vec<Source>) -> Catalog {
         let plan = |source: &Source| Some((source.file.clone(), Plan::parse(&source.text).ok()?));
         let plans = sources.iter().filter_map(plan).collect();
-        let (mut labs, sources): (Vec<Source>, Vec<Source>) =
+        let (labs, sources): (Vec<Source>, Vec<Source>) =
             sources.into_iter().partition(|source| is_lab(&source.text));
-        labs.sort_by_key(|source| !source.is_given);
         let read = |source: Source| Lesson::parse(&source.text).ok().map(|lesson| (source, lesson));
         let mut versions: Vec<(Source, Lesson)> = sources.into_iter().filter_map(read).collect();
         for bundled in LESSONS {
@@ -88,9 +87,15 @@ impl Catalog {
         Catalog { versions, plans, labs }
     }
 
-    pub(super) fn lab(&self, name: &str) -> Option<Result<LabFile, Mistake>> {
-        let own = self.labs.iter().find(|source| source.name == name).map(|source| source.text.as_str());
-        own.or_else(|| Some(LABS.iter().find(|bundled| bundled.name == name)?.text)).map(LabFile::parse)
+    /// Returns a lab. Of the teacher's versions, it is the first that has steps for the most of a student's programs.
+    pub(super) fn lab(&self, name: &str, programs: &Programs) -> Option<Result<LabFile, Mistake>> {
+        let named = || self.labs.iter().filter(|source| source.name == name);
+        let versions = named().filter(|source| source.is_given || named().all(|other| !other.is_given));
+        let lacking = |lab: &Result<LabFile, Mistake>| {
+            lab.as_ref().map_or(usize::MAX, |lab| lab.unknown(programs).count())
+        };
+        let best = versions.map(|source| LabFile::parse(&source.text)).min_by_key(lacking);
+        best.or_else(|| Some(LabFile::parse(LABS.iter().find(|bundled| bundled.name == name)?.text)))
     }
 
     /// Returns the teacher's version of a student's plan, with its file path: the version with the same

@@ -19,10 +19,10 @@ pub(super) fn add(
     sheet: &mut Sheet,
     traits: &mut Fingerprints,
     name: &str,
-    programs: Option<&Programs>,
+    programs: &Programs,
     shelf: &Catalog,
 ) {
-    let lab = match shelf.lab(name) {
+    let lab = match shelf.lab(name, programs) {
         Some(Ok(lab)) => lab,
         Some(Err(mistake)) => return sheet.problem = Some(printable(&format!("lab {name}: {mistake}"))),
         None => {
@@ -30,11 +30,15 @@ pub(super) fn add(
             return sheet.problem = Some(format!("its lab `{name}` is not known"));
         }
     };
+    if let Some(step) = lab.unknown(programs).next() {
+        sheet.is_proven = false;
+        sheet.notes.push(printable(&format!(
+            "lab {name} has no step `{step:.60}`, for which there is a program; add the version that has it"
+        )));
+    }
     for step in &lab.steps {
         let id = format!("{}/{}", lab_id(name), step.id);
-        let source = programs
-            .and_then(|programs| programs.get(&step.program))
-            .filter(|own| **own != step.check.source);
+        let source = programs.get(&step.program).filter(|own| **own != step.check.source);
         let mut answer = None;
         match source.map(|source| step.check.with_source(source)) {
             Some(Ok(check)) => traits.lab_checks.push((id.clone(), check)),

@@ -6,6 +6,7 @@ use super::labs;
 use super::sheet::{Fingerprints, Sheet};
 use crate::grading::{Given, Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, printable, seed_of};
+use crate::lab::Programs;
 use crate::plan::submission::Submission;
 use crate::plan::{Assigned, Plan, Work, lab_id};
 use faultline_exercise::{Answers, Field};
@@ -48,7 +49,13 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
     }
     for name in plan.labs() {
         if sheet.is_graded() {
-            labs::add(&mut sheet, &mut traits, name, submission.labs.get(name), shelf);
+            labs::add(
+                &mut sheet,
+                &mut traits,
+                name,
+                submission.labs.get(name).unwrap_or(&Programs::new()),
+                shelf,
+            );
         }
     }
     if sheet.is_graded() {

@@ -8,7 +8,7 @@ use crate::mistake::{Mistake, Problem};
 use crate::notation::Notation;
 use crate::score::WEIGHT_MAX;
 use crate::text::{self, Inline, Text};
-use faultline_lab_model::{FaultKind, Figure, Lab, Workload};
+use faultline_lab_model::{FaultKind, Figure, Lab, Load, Workload};
 use faultline_texts::content;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 use serde::Deserialize;
@@ -228,9 +228,16 @@ fn step(
     }
     check.schedules = own.schedules.unwrap_or(check.schedules);
     (check.link_ms, check.has_store, check.has_outage) = (front.link_ms, front.store, own.outage);
+    let least = check.outage_every() * u32::from(nodes);
+    if own.outage && check.schedules < least {
+        return Err(wrong(
+            "outage",
+            &format!("needs at least {least} schedules, so that it strikes every node"),
+        ));
+    }
     for (name, most) in &own.below {
         let figure = named("figure", name, &Figure::ALL, Figure::name).map_err(at("below"))?;
-        if matches!(figure, Figure::MedianMs | Figure::MaxMs) && workload != Workload::Broadcast {
+        if figure.load() == Load::Probed && workload != Workload::Broadcast {
             return Err(wrong("below", &format!("only the workload broadcast has a {name}")));
         }
         if *most <= 0.0 || *most > GOAL_MAX {

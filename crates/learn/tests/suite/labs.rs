@@ -38,6 +38,7 @@ fn a_mistake_is_named_with_its_line() {
         ("id = \"crashes\"", "id = \"calm\"", "line 32: id: "),
         ("[\"crash\"]", "[\"fire\"]", "line 34: "),
         ("schedules = 40", "schedules = 0", "line 36: schedules: must be from 1"),
+        ("schedules = 40", "schedules = 31", "line 35: outage: needs at least 32 schedules"),
         ("Nodes crash now.", "```start\n```", "line 41: a starting program stands before"),
     ] {
         let mistake = LabFile::parse(&LAB.replace(old, new)).unwrap_err().to_string();
@@ -92,4 +93,19 @@ fn a_submission_is_graded_only_once_its_programs_have_run_and_undecided_proves_n
     let total = sheet.scores().total;
     assert_eq!((sheet.is_graded(), sheet.is_proven, total.points, total.points_max), (true, false, 1.0, 3.0));
     assert!(Sheet::of("ada.json", SUBMISSION, &Catalog::new(Vec::new())).lacks_lesson);
+}
+
+#[test]
+fn of_two_versions_the_one_with_the_programs_steps_grades_and_another_gets_a_note() {
+    let given = |text: &str| Source {
+        name: "tickets".into(),
+        text: text.into(),
+        is_given: true,
+        ..Source::default()
+    };
+    let renamed = given(&LAB.replace("\"calm\"", "\"quiet\""));
+    let both = Sheet::of("ada.json", SUBMISSION, &Catalog::new(vec![renamed.clone(), given(LAB)]));
+    assert!(both.next_lab_check().is_some() && both.notes.is_empty());
+    let other = Sheet::of("ada.json", SUBMISSION, &Catalog::new(vec![renamed]));
+    assert!(!other.is_proven && other.notes[0].contains("no step `calm`"), "{:?}", other.notes);
 }

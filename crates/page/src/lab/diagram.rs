@@ -87,7 +87,7 @@ fn add_calls(
     calls.dedup();
     for (_, number) in calls {
         let call = &finding.operations[number];
-        let (words, begin) = (format!("c{} {}", number + 1, shortened(&call.text, 26)), x(call.sent_ns));
+        let (words, begin) = (format!("c{} {}", number + 1, shortened(&call.text, 38)), x(call.sent_ns));
         let end = x(call.replied_ns.unwrap_or(u64::MAX)).max(begin + LETTER * words.chars().count() as f64);
         let is_free = |spans: &Vec<(f64, f64)>| spans.iter().all(|(from, to)| *to < begin || end < *from);
         let lane = taken.iter().position(is_free).unwrap_or(taken.len());

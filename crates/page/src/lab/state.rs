@@ -3,6 +3,7 @@
 use super::OpenLab;
 use super::replay::Replay;
 use super::runner::{Heard, News, Runner};
+use super::view::element;
 use super::work::{LabWork, fingerprint};
 use crate::download::download;
 use crate::{clipboard, focus, gallery, language, opening, route};
@@ -11,7 +12,7 @@ use faultline_lab_model::{Intervention, Lab, Outcome, Report, Schedule, Task, Ve
 use faultline_learn::lab::{Step, link_to};
 use faultline_texts::text;
 use std::rc::Rc;
-use web_sys::File;
+use web_sys::{File, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 /// The number of earlier failures that are tried first.
@@ -199,7 +200,13 @@ impl Component for StepPage {
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        self.to_focus.take().and_then(focus::go_to);
+        if let Some(selector) = self.to_focus.take() {
+            focus::go_to(selector);
+            let nearest = ScrollIntoViewOptions::new();
+            nearest.set_block(ScrollLogicalPosition::Nearest);
+            element(selector)
+                .inspect(|element| element.scroll_into_view_with_scroll_into_view_options(&nearest));
+        }
         if std::mem::take(&mut self.has_moved) {
             super::diagram::scroll_to_now();
         }

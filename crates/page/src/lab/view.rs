@@ -192,7 +192,8 @@ impl StepPage {
     }
 
     fn ways_on(&self) -> Html {
-        match self.lab.file.steps.get(self.place + 1) {
+        let (before, after) = self.lab.file.steps.split_at(self.place);
+        match after.iter().chain(before).find(|step| !self.work.passed.contains_key(&step.id)) {
             Some(next) => {
                 html! { <a class="button primary" href={self.address_of(next)}>{ text!("labs.next-step", title = next.title) }</a> }
             }

@@ -71,7 +71,7 @@ pub fn as_text(lab: &Lab, report: &Report, has_history: bool) -> String {
         let _ = writeln!(
             text,
             "{}{}",
-            if place == 0 { "\nAt its end:\n" } else { "" },
+            if place == 0 { "\nThe nodes then:\n" } else { "" },
             format!("  {}  {shown}", node.name).trim_end()
         );
         for (key, value) in node.disk.iter().take(KEYS_MAX) {
