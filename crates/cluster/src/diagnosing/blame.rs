@@ -8,6 +8,7 @@ use crate::building::view::ClusterView;
 use crate::measuring::harm::Sample;
 use crate::measuring::trouble::RootCause;
 use faultline_engine::{SimDuration, SimTime};
+use faultline_workload::operation::ServedBy;
 use std::cmp::Reverse;
 use std::rc::Rc;
 
@@ -43,8 +44,8 @@ pub(crate) struct Blame {
     /// All causes in the order in which they were first seen, and the number of samples of each.
     pub(super) causes: Vec<Cause>,
     samples: Vec<u32>,
-    /// For each cause, how long its example took.
-    example_times: Vec<SimDuration>,
+    /// For each cause, how long its example took, and whether a cache answered it.
+    examples: Vec<(SimDuration, bool)>,
     /// The causes as of the end of the last bucket, so that their counts are those of the page's other figures.
     published: Rc<Vec<Cause>>,
     blamed: Rc<Vec<Blamed>>,
@@ -97,7 +98,7 @@ impl Blame {
         if place == self.causes.len() {
             self.causes.push(new.clone());
             self.samples.push(0);
-            self.example_times.push(SimDuration::ZERO);
+            self.examples.push((SimDuration::ZERO, false));
         }
         let cause = &mut self.causes[place];
         for node in new.nodes.into_iter().filter(|_| known.is_some()) {
@@ -117,15 +118,21 @@ impl Blame {
         cause.last_sent = cause.last_sent.max(sample.map_or(at, |sample| sample.done.invoked));
         self.samples[place] = self.samples[place].saturating_add(1);
         let time = |sample: &Sample| sample.at.since(sample.done.invoked);
+        let is_cached = |sample: &Sample| sample.done.served_by == ServedBy::Cache;
         let is_better = |sample: &Sample| {
-            let (own, other) = (time(sample).0, self.example_times[place].0);
+            let (SimDuration(other), was_cached) = self.examples[place];
+            // Only a read that reaches the store shows that the write is gone from there.
+            if cause.mechanism == Mechanism::ReadAfterLoss && is_cached(sample) != was_cached {
+                return was_cached;
+            }
+            let own = time(sample).0;
             match effect == Effect::Failures && own.max(other) > LONGER * own.min(other) {
                 true => own > other,
                 false => self.samples[place] <= EXAMPLE,
             }
         };
         if let Some(sample) = sample.filter(is_better).or(sample.filter(|_| cause.example.is_none())) {
-            self.example_times[place] = time(&sample);
+            self.examples[place] = (time(&sample), is_cached(&sample));
             cause.example = Some(Example { id: sample.done.id, ended: sample.at });
         }
         self.has_news = true;

@@ -167,6 +167,14 @@ fn failures(run: &ClusterRun, causes: &[&Cause], count: u64, in_all: &str) -> St
         }
         false => {
             let share = percent(count as f64 / ended.max(count) as f64);
+            // Requests are counted by bucket, so the share is that of whole buckets.
+            let [begin, end] = [bucket(first), bucket(last) + 1].map(|edge| {
+                let ns = edge as u64 * run.bucket().0;
+                faultline_measure::written::decimals(
+                    ns as f64 / 1e9,
+                    if ns.is_multiple_of(100_000_000) { 1 } else { 2 },
+                )
+            });
             text!("explanation.effect.failed", failed, in_all, share, begin, end)
         }
     }

@@ -10,7 +10,7 @@ use faultline_texts::text;
 use std::rc::Rc;
 
 /// Maximum number of faults that a heading names.
-const NAMED_MAX: usize = 3;
+const NAMED_MAX: usize = 4;
 
 /// Returns the heading of the explanation of some faults, or of the harm without a fault.
 pub(super) fn heading(designs: &[Names], faults: Option<&[Rc<InjectedFault>]>) -> String {
