@@ -39,7 +39,7 @@ test("a program is broken, repaired, kept and passed", async () => {
   await button(page, "Show line 3").click();
   assert.match(await page.locator(".cm-activeLine").innerText(), /node\.on\("generate"/);
   assert.deepEqual(await opened.accessibilityViolations(), []);
-  await check(page, "Broken by a schedule that broke it before");
+  await check(page, "Broken by the schedule of an earlier failure");
 
   const repaired = 'let next = 0; node.on("generate", () => ({ id: [node.id, next++] }));';
   await write(page, repaired);

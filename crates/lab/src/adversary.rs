@@ -6,7 +6,7 @@ use crate::tactics::{self, NodeFault, Span, Tactic, pick};
 use crate::{Job, Lab, MS};
 use faultline_engine::{Purpose, Stream};
 use faultline_lab_model::{Action, Fate, Move};
-use faultline_lab_model::{KEYS_MAX, Request};
+use faultline_lab_model::{KEYS_MAX, Request, Workload};
 use faultline_lab_runtime::Role;
 use std::collections::BTreeMap;
 
@@ -25,6 +25,8 @@ const CRASHES_MAX: usize = 7;
 /// The share of runs with many more requests, which fill batches and let nodes fall far behind, and their limit.
 const BUSY: f64 = 0.06;
 const BUSY_REQUESTS_MAX: usize = 200;
+/// A busy run asks one node for this many ids, which uses up a reserved block of a thousand.
+const BUSY_IDS_MAX: usize = 1_200;
 
 pub(crate) struct Adversary<'l> {
     lab: &'l Lab,
@@ -39,6 +41,8 @@ pub(crate) struct Adversary<'l> {
     is_over: bool,
     gap: Span,
     requests_left: usize,
+    /// The node that gets all requests, if one does.
+    only_node: Option<u16>,
     keys: u32,
     /// The chances that a request goes to the node that was last taken out, and that a reply is followed by a read elsewhere.
     to_victim: f64,
@@ -86,6 +90,7 @@ impl<'l> Adversary<'l> {
                 .iter()
                 .any(|tactic| matches!(tactic, Tactic::BareMajority { .. } | Tactic::DelayAndIsolate { .. }));
         let is_busy = dice.chance(BUSY);
+        let drains_ids = is_busy && lab.workload == Workload::UniqueIds;
         Adversary {
             lab,
             tactics,
@@ -95,12 +100,19 @@ impl<'l> Adversary<'l> {
             scale,
             turns,
             is_over: false,
-            gap: if is_busy {
+            gap: if drains_ids {
+                Span(0.2, 2.0)
+            } else if is_busy {
                 Span(3.0, 40.0)
             } else {
                 pick(&mut dice, &[Span(4.0, 100.0), Span(20.0, 300.0), Span(80.0, 400.0), Span(80.0, 400.0)])
             },
-            requests_left: if is_busy { BUSY_REQUESTS_MAX } else { REQUESTS_MAX },
+            requests_left: match (is_busy, drains_ids) {
+                (_, true) => BUSY_IDS_MAX,
+                (true, _) => BUSY_REQUESTS_MAX,
+                _ => REQUESTS_MAX,
+            },
+            only_node: drains_ids.then(|| dice.below(lab.nodes.into()) as u16),
             keys: 1 + dice.below(KEYS_MAX),
             to_victim: if isolates_senders { pick(&mut dice, &[0.0, 0.5, 1.0, 1.0]) } else { 0.0 },
             follow_up: pick(&mut dice, &[0.0, 0.0, 0.5]),
@@ -139,7 +151,7 @@ impl<'l> Adversary<'l> {
                 let node = if self.dice.chance(self.to_victim) {
                     self.absent_node(now_ns, agenda)
                 } else {
-                    Some(node)
+                    self.only_node.or(Some(node))
                 };
                 let request = self.lab.workload.draw(&mut self.dice, self.keys, &self.requests);
                 node.into_iter().for_each(|node| self.request(at_ns, node, request, agenda));

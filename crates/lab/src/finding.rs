@@ -142,6 +142,13 @@ fn relevant(run: &Simulation, journal: &Journal, witnesses: &[usize]) -> BTreeSe
                 && seen.insert((sent.packet.id.0, sent.to.clone(), sent.packet.envelope.body.clone()))
         });
         all.extend(Vec::from_iter(news.map(|(place, _)| place)).into_iter().rev().take(RELEVANT_MAX));
+        // So do the attempts that did not reach the node that was read.
+        let reader = witnesses.last().map(|call| run.calls[*call].node);
+        let is_lost = |sent: &Sent| {
+            sent.to.as_ref().ok() == reader.as_ref() && sent.handled_ns.is_empty() && sent.at_ns < until_ns
+        };
+        let lost = journal.messages.iter().enumerate().filter(|(_, sent)| is_lost(sent));
+        all.extend(lost.map(|(place, _)| place).rev().take(RELEVANT_MAX / 2));
     }
     let last =
         journal.current.filter(|_| matches!(run.problem, Some(Problem::Program { .. } | Problem::Limit(_))));

@@ -27,7 +27,7 @@ fn duration(ns: u64) -> String {
 }
 
 fn time(ns: u64) -> String {
-    format!("{:.3}", ns as f64 / 1e9)
+    faultline_texts::localised(format!("{:.3}", ns as f64 / 1e9))
 }
 
 fn megabytes(bytes: u64) -> u64 {
@@ -35,7 +35,8 @@ fn megabytes(bytes: u64) -> u64 {
 }
 
 fn nodes(lab: &Lab, nodes: &[u16]) -> String {
-    Vec::from_iter(nodes.iter().map(|node| lab.name(*node))).join(separator())
+    let names = Vec::from_iter(nodes.iter().map(|node| lab.name(*node))).join(separator());
+    if nodes.len() > 1 { format!("({names})") } else { names }
 }
 
 pub(crate) fn kind(problem: &Problem) -> &'static str {

@@ -88,7 +88,8 @@ impl Figure {
 
     /// Writes a value of the figure with its meaning.
     pub fn written(self, value: f64) -> String {
-        let (count, ms) = ((value * 100.0).round() / 100.0, value.round());
+        let (count, ms) =
+            (faultline_texts::localised(((value * 100.0).round() / 100.0).to_string()), value.round());
         match self {
             Figure::MessagesPerOperation => text!("lab.figure.messages", count),
             Figure::P90ReplyMs => text!("lab.figure.reply", ms),

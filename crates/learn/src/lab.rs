@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 
 pub const FOLDER: &str = "static/labs";
 /// The reference of what a program can use, which the page shows beside the editor.
-pub const REFERENCE: &str = "static/lab-reference.md";
+pub const REFERENCE: &str = "static/labs/reference.md";
 /// The area of the labs' translations.
 pub const AREA: &str = "labs";
 pub const LAB_BYTES_MAX: usize = 512 << 10;

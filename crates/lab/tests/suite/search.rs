@@ -97,3 +97,11 @@ fn a_verdict_names_the_refused_write_that_a_read_has_seen() {
     let sentence = threads::check(&Lab::new(source, Workload::Register, 1).unwrap(), 2, |_| {}).sentence;
     assert!(sentence.contains("with error 11") && sentence.contains("answered read("), "{sentence}");
 }
+
+#[test]
+fn a_block_of_ids_that_is_never_renewed_runs_out() {
+    let source = "let next = disk.get('end') ?? 0; disk.set('end', next + 100); await disk.sync();
+        node.on('generate', () => ({ id: [node.id, next++] }));";
+    let report = threads::check(&Lab::new(source, Workload::UniqueIds, 3).unwrap(), 2, |_| {});
+    assert_eq!(report.finding.unwrap().kind.as_deref(), Some("same_id"));
+}

@@ -2,7 +2,7 @@
 
 use super::replay::shortened;
 use super::view::element;
-use faultline_lab_model::{Action, Finding, Lab, Line, Subject};
+use faultline_lab_model::{Action, Finding, Lab, Line, MS, Subject};
 use faultline_report::space_time::{Arrow, Band, Bar, Diagram, Flag, Lane, Tone, Use, by_events};
 use faultline_texts::text;
 use std::collections::BTreeMap;
@@ -47,6 +47,12 @@ pub fn draw(lab: &Lab, finding: &Finding, steps: &[Vec<&Line>], now_ns: u64) -> 
         let Some(to_lane) = message.to.map(lane) else { continue };
         let lost =
             message.handled_ns.is_empty().then(|| message.due.map_or(message.sent_ns, |(due_ns, _)| due_ns));
+        // The run may have ended while it was on its way.
+        let delay_ns = u64::from(message.to.and_then(|to| lab.delay_ms(message.from, to)).unwrap_or(5)) * MS;
+        let lost = lost.filter(|_| {
+            message.due.is_some()
+                || finding.lines.last().is_some_and(|last| last.at_ns > message.sent_ns + delay_ns)
+        });
         for ended_ns in message.handled_ns.iter().copied().chain(lost) {
             labels.push((caller.is_none().then(|| shortened(&message.kind, 20)), *place));
             diagram.arrows.push(Arrow {
@@ -66,7 +72,7 @@ pub fn draw(lab: &Lab, finding: &Finding, steps: &[Vec<&Line>], now_ns: u64) -> 
         }
     }
     for line in steps.iter().flatten().take_while(|line| line.at_ns <= moments[moments.len() - 1]) {
-        add_mark(&mut diagram, finding, line, &lane);
+        add_mark(&mut diagram, lab, finding, line, &lane);
     }
     by_events::inline(&diagram, text!("labs.diagram"), &moments, now_ns, &labels)
 }
@@ -114,7 +120,7 @@ fn add_calls(
 }
 
 /// Adds a fault or a note, if it reaches into the diagram.
-fn add_mark(diagram: &mut Diagram, finding: &Finding, line: &Line, lane: &dyn Fn(u16) -> usize) {
+fn add_mark(diagram: &mut Diagram, lab: &Lab, finding: &Finding, line: &Line, lane: &dyn Fn(u16) -> usize) {
     let from_ns = line.at_ns;
     let flag =
         |node: u16, words: &str| Flag { lane: lane(node), at_ns: from_ns, words: shortened(words, 24) };
@@ -139,8 +145,12 @@ fn add_mark(diagram: &mut Diagram, finding: &Finding, line: &Line, lane: &dyn Fn
         Action::Crash { node, .. } => diagram.bars.push(bar(node, Some(to_ns), text!("labs.is-down"))),
         Action::Pause { node } => diagram.bars.push(bar(node, Some(to_ns), text!("labs.is-paused"))),
         Action::Clock { node, .. } => diagram.flags.push(flag(node, text!("labs.clock-jumps"))),
-        Action::Cut { .. } if diagram.bands.len() < BANDS_MAX => {
-            diagram.bands.push(Band { from_ns, to_ns, words: line.text.clone() })
+        Action::Cut { ref from, ref to, both_ways } if diagram.bands.len() < BANDS_MAX => {
+            let [from, to] = [from, to].map(|side| {
+                shortened(&Vec::from_iter(side.iter().map(|node| lab.name(*node))).join(" "), 14)
+            });
+            let words = text!("labs.cut", from, sign = if both_ways { "↔" } else { "→" }, to);
+            diagram.bands.push(Band { from_ns, to_ns, words });
         }
         Action::Cut { .. } | Action::Message { .. } | Action::Request { .. } => {}
     }

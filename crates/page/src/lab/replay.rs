@@ -6,7 +6,7 @@ use super::view::line_link;
 use crate::icon::icon;
 use faultline_lab_model::{Fate, Finding, Intervention, Lab, Line, NodeState, Schedule, Subject};
 use faultline_report::space_time::svg::seconds;
-use faultline_texts::text;
+use faultline_texts::{localised, text};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
@@ -36,7 +36,8 @@ impl Replay {
             .lines
             .iter()
             .rfind(|line| line.is_at_fault && matches!(line.subject, Subject::Arrived(_)));
-        let now_ns = last.or(finding.lines.last()).map_or(0, |line| line.at_ns);
+        let now_ns =
+            last.or(finding.lines.iter().rfind(|line| line.is_relevant)).map_or(0, |line| line.at_ns);
         Replay {
             nodes: finding.nodes.clone(),
             finding,
@@ -46,6 +47,12 @@ impl Replay {
             selected: None,
             before: Vec::new(),
         }
+    }
+
+    /// Returns when the first relevant message between nodes is sent.
+    pub fn first_sending_ns(&self) -> Option<u64> {
+        let is_between_nodes = |line: &&Line| matches!(line.subject, Subject::Sent(place) if self.finding.messages[place].due.is_some());
+        self.finding.summary().find(is_between_nodes).map(|line| line.at_ns)
     }
 
     pub fn end_ns(&self) -> u64 {
@@ -121,7 +128,7 @@ impl Replay {
         let is_fault = matches!(subject, Subject::Fault(_) | Subject::FaultEnd(_));
         html! {
             <li class={classes!(line.is_at_fault.then_some("at-fault"), is_fault.then_some("fault"))}>
-                <button aria-current={(at_ns == self.now_ns).then_some("true")} {onclick}><time>{ seconds(at_ns, 3) }</time><span>{ line.text.clone() }</span></button>
+                <button aria-current={(at_ns == self.now_ns).then_some("true")} {onclick}><time>{ localised(seconds(at_ns, 3)) }</time><span>{ line.text.clone() }</span></button>
             </li>
         }
     }
@@ -192,7 +199,7 @@ impl Replay {
         html! {
             <li class={classes!((!state.is_empty()).then_some("out"))}>
                 <p><b>{ node.name.clone() }</b>{ " " }<span>{ state }</span></p>
-                { for node.shown.iter().map(|shown| html! { <code>{ shortened(shown, VALUE_CHARS_MAX) }</code> }) }
+                { for node.shown.iter().map(|shown| html! { <code>{ shortened(shown, VALUE_CHARS_MAX).replace(',', ",\u{200b}") }</code> }) }
                 if !node.disk.is_empty() && number < lab.nodes {
                     <p class="hint">{ if node.unsynced_writes > 0 { text!("labs.disk-unsynced", writes = node.unsynced_writes) } else { text!("labs.disk").to_string() } }</p>
                 }

@@ -90,7 +90,7 @@ pub struct StepPage {
     pub runner: Runner,
     /// The latest check that was begun, with its program.
     pub checked: Option<Lab>,
-    /// The time at which to show the run that a worker is replaying. `u64::MAX` is its end.
+    /// The time at which to show the run that a worker is replaying. With `u64::MAX`, the replay chooses.
     pub awaited_ns: Option<u64>,
     pub judgement: Option<Judgement>,
     pub replay: Option<Replay>,
@@ -289,6 +289,7 @@ impl StepPage {
                     None if finding.is_undecided => {
                         (Some(Verdict::Undecided), text!("labs.run-undecided").to_string())
                     }
+                    None if replay.is_some() => (None, text!("labs.changed-held").to_string()),
                     None => (None, text!("labs.run-held").to_string()),
                 };
                 self.judgement = Some(Judgement { verdict, sentence, schedules: None });
@@ -300,7 +301,9 @@ impl StepPage {
                     }
                 }
                 self.note_failure();
-                let shown_ns = self.awaited_ns.take().unwrap_or(u64::MAX);
+                let own_ns = self.replay.as_ref().map(|replay| replay.now_ns);
+                let shown_ns =
+                    self.awaited_ns.take().filter(|at_ns| *at_ns < u64::MAX).or(own_ns).unwrap_or(0);
                 self.steer(Message::GoTo(shown_ns));
             }
             _ => {}
@@ -340,7 +343,13 @@ impl StepPage {
                 replay.selected = Some(place).filter(|place| replay.selected != Some(*place))
             }
             Message::ShowAll(has_all) => replay.has_all = has_all,
-            Message::ByHand => (replay.is_by_hand, replay.has_all) = (!replay.is_by_hand, true),
+            Message::ByHand => {
+                (replay.is_by_hand, replay.has_all) = (!replay.is_by_hand, true);
+                let is_idle = replay.is_by_hand && replay.finding.under_way(replay.now_ns).next().is_none();
+                if let Some(at_ns) = replay.first_sending_ns().filter(|_| is_idle) {
+                    self.steer(Message::GoTo(at_ns));
+                }
+            }
             Message::Intervene(intervention) => {
                 let (schedule, shown_ns) = replay.finding.with(replay.now_ns, intervention);
                 replay.before.push((replay.finding.schedule.clone(), replay.now_ns));

@@ -47,7 +47,7 @@ pub fn inline(
             "<line class=\"st-tick\" x1=\"{0:.1}\" x2=\"{0:.1}\" y1=\"{top}\" y2=\"{bottom}\"/>\
              <text class=\"st-time\" x=\"{0:.1}\" y=\"17\" text-anchor=\"middle\">{1}</text>",
             layout.axis.x(*at),
-            seconds(*at, 3)
+            faultline_texts::localised(seconds(*at, 3))
         );
     }
     let _ = write!(
