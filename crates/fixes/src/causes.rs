@@ -200,7 +200,7 @@ const WITHOUT_PART: List = &[
 ];
 
 /// Whether a cause's fault is aimed at a part, and so would strike any further nodes of it too.
-fn strikes_whole_part(run: &ClusterRun, cause: &Cause) -> bool {
+pub fn strikes_whole_part(run: &ClusterRun, cause: &Cause) -> bool {
     let key = &run.blueprint().design.parts[run.part_of(cause.root.node)].key;
     let fault = cause.fault.and_then(|fault| run.injected_faults().get(fault));
     fault.is_some_and(|fault| {

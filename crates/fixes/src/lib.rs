@@ -12,7 +12,7 @@ mod structure;
 
 pub use aiming::with_design;
 pub use catalogue::Fix;
-pub use causes::{against, against_promise, is_relevant};
+pub use causes::{against, against_promise, is_relevant, strikes_whole_part};
 
 use faultline_scenario::design::Design;
 use faultline_scenario::schema::{ClusterSection, DesignSection};

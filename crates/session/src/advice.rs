@@ -21,8 +21,12 @@ pub fn against_failures(run: &ClusterRun, cause: &RootCause) -> String {
 
 /// Like [`against_failures`], for a view that says "try" itself.
 pub(crate) fn against_root(run: &ClusterRun, cause: &RootCause) -> String {
-    let advice = run.cause_with_root(cause).and_then(|cause| against(run, cause));
-    advice.unwrap_or_else(|| text!("advice.none").to_string())
+    let cause = run.cause_with_root(cause);
+    let is_whole_part = cause.is_some_and(|cause| {
+        cause.mechanism == Mechanism::NoNodeLeft && faultline_fixes::strikes_whole_part(run, cause)
+    });
+    let otherwise = if is_whole_part { text!("advice.whole-part") } else { text!("advice.none") };
+    cause.and_then(|cause| against(run, cause)).unwrap_or_else(|| otherwise.to_string())
 }
 
 /// Adds the advice against harm to data to the figures of a finished run.

@@ -212,16 +212,16 @@ fn one_fault_many() {
 #[test]
 fn the_crash_of_every_kind_of_part_that_users_need_has_its_cause_and_advice() {
     for (wires, part, words) in [
-        ("people>cdn cdn>app app>db", "cdn", "(scale out)"),
+        ("people>cdn cdn>app app>db", "cdn", "More nodes do not help"),
         ("people>balancer balancer>app app>db", "balancer", "Run a second node"),
         ("people>app app>db", "app", "behind a pair of load balancers"),
         ("people>app app>db", "db", "Add a replica that takes over"),
-        ("people>app app>ring", "ring", "Keep five copies"),
+        ("people>app app>ring", "ring", "(a circuit breaker)"),
         ("people>app app>cache", "cache", "Add a replica that takes over"),
         ("people>app app>db app>search", "search", "(change data capture)"),
         ("people>app app>db app>mail", "mail", "Call it later"),
         ("people>app app>db app>queue queue>workers workers>mail", "queue", "(a replicated log)"),
-        ("people>app app>db app>log log>workers workers>db", "log", "Keep five copies"),
+        ("people>app app>db app>log log>workers workers>db", "log", "(a circuit breaker)"),
     ] {
         let mut file = drawn(wires);
         file["faults"] = json!([{"at_ms": 2_000, "do": {"crash": {"nodes": {"parts": [part]}}}}]);
@@ -230,5 +230,6 @@ fn the_crash_of_every_kind_of_part_that_users_need_has_its_cause_and_advice() {
         let cause = &run.most_blamed().unwrap_or_else(|| panic!("the crash of {part} has no cause")).cause;
         assert_eq!(run.blueprint().design.parts[run.part_of(cause.node)].key, part);
         assert!(advice(run, cause).contains(words), "{part}: {}", advice(run, cause));
+        assert!(!advice(run, cause).contains("five copies"), "the crash would strike those too");
     }
 }
