@@ -108,7 +108,7 @@ pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Conten
         let href = match &item.work {
             Work::Lesson(name) => page.link(all, Subject::Lesson(name.clone())),
             Work::Walkthrough(name) => page.link(all, Subject::Walkthrough(name.clone())),
-            Work::Lab(name) => page.live(&format!("#/lab/{name}")),
+            work if let Some(name) = work.as_lab() => page.live(&format!("#/lab/{name}")),
             Work::Challenge(name) => page.live(&format!("#/challenge/{name}")),
             Work::Interview(name) => page.live(&format!("#/interview/{name}")),
             Work::Exercises { kind, .. } => page.live(&format!("#/exercise/{kind}")),

@@ -145,7 +145,7 @@ fn describe(item: &Item, plan: &Path) -> Result<(String, u32), CommandError> {
             ));
         }
         Work::MockExam(count) => return Ok((format!("mock exam: {count} exercises"), item.minutes(None))),
-        Work::Lab(name) => {
+        work if let Some(name) = work.as_lab() => {
             let (_, lab) = super::lab::read(&near(plan, "labs", name).unwrap_or(name.into()), &[])?;
             return Ok((format!("lab: {}", printable(&lab.title)), item.minutes(Some(lab.minutes))));
         }

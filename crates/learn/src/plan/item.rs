@@ -11,6 +11,8 @@ pub const COUNT_MAX: u32 = 10;
 /// Maximum number of exercises in a mock exam.
 pub const EXAM_MAX: u32 = 30;
 const MINUTES_MAX: u32 = 600;
+/// What a lab's name begins with in a [`Work::Challenge`]. No challenge has such a name.
+const LAB: &str = "lab/";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "Fields", into = "Fields")]
@@ -32,9 +34,9 @@ pub enum Work {
     /// An ungraded mock exam with this many exercises of the plan's kinds. Results are shown only at the end.
     MockExam(u32),
     Walkthrough(String),
+    /// A challenge, or a [lab](Work::lab): a new variant would break the matches of the library's users.
     Challenge(String),
     Interview(String),
-    Lab(String),
 }
 
 impl Item {
@@ -45,8 +47,9 @@ impl Item {
             Work::Exercises { kind, count, .. } => Kind::find(kind).map_or(0, |kind| kind.minutes * count),
             Work::MockExam(count) => 4 * count,
             Work::Lesson(_) => 10,
+            work if work.as_lab().is_some() => 45,
             Work::Walkthrough(_) | Work::Challenge(_) => 15,
-            Work::Interview(_) | Work::Lab(_) => 45,
+            Work::Interview(_) => 45,
         })
     }
 }
@@ -58,8 +61,13 @@ impl From<Work> for Item {
 }
 
 impl Work {
-    pub(crate) fn as_lab(&self) -> Option<&str> {
-        if let Work::Lab(name) = self { Some(name) } else { None }
+    pub fn lab(name: String) -> Work {
+        Work::Challenge(format!("{LAB}{name}"))
+    }
+
+    /// Returns the lab's name, if the work is a lab.
+    pub fn as_lab(&self) -> Option<&str> {
+        if let Work::Challenge(name) = self { name.strip_prefix(LAB) } else { None }
     }
 
     /// Returns a short label for the type of work, such as "Lesson".
@@ -68,8 +76,8 @@ impl Work {
             Work::Lesson(_) => text!("plan.lesson").to_string(),
             Work::Exercises { count, .. } | Work::MockExam(count) => text!("plan.exercises", count),
             Work::Walkthrough(_) => text!("plan.walkthrough").to_string(),
+            work if work.as_lab().is_some() => text!("plan.lab").to_string(),
             Work::Challenge(_) => text!("plan.challenge").to_string(),
-            Work::Lab(_) => text!("plan.lab").to_string(),
             Work::Interview(_) => text!("plan.interview").to_string(),
         }
     }
@@ -79,8 +87,7 @@ impl Work {
         match self {
             Work::Lesson(name) => Some(("lessons", name)),
             Work::Walkthrough(name) => Some(("walkthroughs", name)),
-            Work::Challenge(name) => Some(("challenges", name)),
-            Work::Lab(name) => Some(("labs", name)),
+            Work::Challenge(name) => Some(self.as_lab().map_or(("challenges", name), |lab| ("labs", lab))),
             Work::Interview(name) => Some(("interviews", name)),
             Work::Exercises { .. } | Work::MockExam(_) => None,
         }
@@ -144,6 +151,9 @@ impl TryFrom<Fields> for Item {
             let kinds = KINDS.iter().map(|kind| kind.name.to_string()).collect();
             return Err(UnknownName::new("exercise", kind, kinds).to_string());
         }
+        if let Some(name) = challenge.as_ref().filter(|name| name.starts_with(LAB)) {
+            return Err(format!("`{name:.60}` is not a valid name of a challenge; a lab is named by `lab`"));
+        }
         let (level, count) = (level.unwrap_or(Level::Exam), count.unwrap_or(3));
         let named = [
             lesson.map(Work::Lesson),
@@ -152,7 +162,7 @@ impl TryFrom<Fields> for Item {
             walkthrough.map(Work::Walkthrough),
             challenge.map(Work::Challenge),
             interview.map(Work::Interview),
-            lab.map(Work::Lab),
+            lab.map(Work::lab),
         ];
         let mut named = named.into_iter().flatten();
         let (Some(work), None) = (named.next(), named.next()) else {
@@ -177,8 +187,10 @@ impl From<Item> for Fields {
             }
             Work::MockExam(count) => fields.mock_exam = Some(count),
             Work::Walkthrough(name) => fields.walkthrough = Some(name),
-            Work::Challenge(name) => fields.challenge = Some(name),
-            Work::Lab(name) => fields.lab = Some(name),
+            Work::Challenge(name) => match name.strip_prefix(LAB) {
+                Some(lab) => fields.lab = Some(lab.to_string()),
+                None => fields.challenge = Some(name),
+            },
             Work::Interview(name) => fields.interview = Some(name),
         }
         fields

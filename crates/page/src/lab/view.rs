@@ -206,7 +206,7 @@ impl StepPage {
     /// Renders a link to a plan that has only this lab, and whose page saves a submission.
     pub fn hand_in_link(&self) -> Html {
         let mut plan = Plan::new(&format!("lab-{}", self.lab.name), &self.lab.file.title);
-        plan.sections[0].items.push(Work::Lab(self.lab.name.clone()).into());
+        plan.sections[0].items.push(Work::lab(self.lab.name.clone()).into());
         html! { if let Ok(link) = plan.to_link() { <a class="button" href={format!("#/plan/{link}")}>{ text!("learn.hand_in") }</a> } }
     }
 }

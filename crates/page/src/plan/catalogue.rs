@@ -28,14 +28,15 @@ impl Catalogue {
     }
 
     fn entry(&self, work: &Work) -> Option<&Entry> {
-        let (list, name) = match work {
-            Work::Lesson(name) => (&self.lessons, name),
-            Work::Walkthrough(name) => (&self.walkthroughs, name),
-            Work::Challenge(name) => (&self.challenges, name),
-            Work::Lab(name) => (&self.labs, name),
-            Work::Interview(name) => (&self.interviews, name),
+        let list = match work {
+            Work::Lesson(_) => &self.lessons,
+            Work::Walkthrough(_) => &self.walkthroughs,
+            Work::Challenge(_) if work.as_lab().is_some() => &self.labs,
+            Work::Challenge(_) => &self.challenges,
+            Work::Interview(_) => &self.interviews,
             Work::Exercises { .. } | Work::MockExam(_) => return None,
         };
+        let (_, name) = work.file()?;
         list.iter().find(|entry| entry.name() == name)
     }
 

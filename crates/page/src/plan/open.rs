@@ -57,8 +57,8 @@ impl OpenPlan {
         match &item.work {
             Work::Lesson(name) => format!("#/learn/{name}"),
             Work::Walkthrough(name) => format!("#/walkthrough/{name}"),
+            work if let Some(name) = work.as_lab() => format!("#/lab/{name}"),
             Work::Challenge(name) => format!("#/challenge/{name}"),
-            Work::Lab(name) => format!("#/lab/{name}"),
             Work::Interview(name) => format!("#/interview/{name}"),
             Work::Exercises { .. } | Work::MockExam(_) => format!("{}/{}", self.address(), index + 1),
         }

@@ -109,8 +109,8 @@ impl PlanProgress {
                 Work::Exercises { .. } => verdicts.len() == own.len(),
                 Work::MockExam(_) => self.has_finished_exam,
                 Work::Walkthrough(name) => walkthrough::is_read(name),
+                work if let Some(name) = work.as_lab() => LabWork::of(name).is_done,
                 Work::Challenge(name) => challenge::won::is_won(name),
-                Work::Lab(name) => LabWork::of(name).is_done,
                 Work::Interview(name) => storage::read::<Value>(&format!("faultline-interview-{name}"))
                     .is_some_and(|kept| kept["phase"] == "verdict"),
             };
