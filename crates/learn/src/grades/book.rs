@@ -1,14 +1,13 @@
 //! The grade book of a course: detects copied submissions, and totals each student's scores over all lessons.
 
 use super::folding::Plans;
+use super::notes::Note;
 use super::sheet::{Marks, Scores, Sheet};
 use crate::score::Score;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of other submissions named in one submission's plagiarism warnings.
 const COPIES_NAMED_MAX: usize = 5;
-/// The ending of the note on a file that could not be graded.
-const NOT_GRADED: &str = " was not graded";
 
 /// The grades of a course.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,19 +32,12 @@ pub struct Student {
     pub notes: Vec<String>,
 }
 
-impl Student {
-    /// Returns the number of the student's files that could not be graded.
-    pub fn ungraded(&self) -> usize {
-        self.notes.iter().filter(|note| note.ends_with(NOT_GRADED)).count()
-    }
-}
-
 impl Book {
     pub fn new(mut sheets: Vec<Sheet>) -> Book {
         for place in 0..sheets.len() {
             let mut notes = copies(place, &sheets);
             notes.extend(other_plan(&sheets[place], &sheets));
-            sheets[place].notes.extend(notes);
+            sheets[place].add_notes(notes);
         }
         name_lessons_alike(&mut sheets);
         let plans = Plans::of(&sheets);
@@ -63,9 +55,14 @@ impl Book {
         }
         let groups = by_student(&sheets);
         groups.iter().for_each(|own| plans.fold(own, &mut sheets));
-        let mut students: Vec<Student> = groups.iter().map(|own| student(own, &sheets, &missed)).collect();
-        students.sort_by_key(|student| folded(&student.name));
+        let students = rows(&groups, &sheets, &missed).map(|(student, _)| student).collect();
         Book { sheets, lessons: missed.into_keys().collect(), students }
+    }
+
+    /// Returns the notes on each of [`Book::students`] as values.
+    pub fn student_notes(&self) -> Vec<Vec<Note>> {
+        let lessons = self.lessons.iter().map(|lesson| (lesson.clone(), Scores::default())).collect();
+        rows(&by_student(&self.sheets), &self.sheets, &lessons).map(|(_, notes)| notes).collect()
     }
 
     /// Returns whether any graded submission includes exercises, which only submissions of study plans do.
@@ -107,7 +104,7 @@ impl Book {
             None => {
                 let all = self.sheets.iter().filter(|sheet| sheet.is_graded() && sheet.lesson == *lesson);
                 // A folded sheet may have the questions of another version of a lesson.
-                let any = all.min_by_key(|sheet| sheet.fold_notes().len());
+                let any = all.min_by_key(|sheet| sheet.is_folded());
                 let score = any.map(|sheet| sheet.written().score).unwrap_or_default();
                 Marks { score: Score { points: 0.0, ..score }, open: 0 }
             }
@@ -122,7 +119,7 @@ impl Book {
 
 /// Returns notes on signs of copying in one submission: an identical file, another student's seed, identical
 /// command timing, or an identical free-text answer.
-fn copies(place: usize, sheets: &[Sheet]) -> Vec<String> {
+fn copies(place: usize, sheets: &[Sheet]) -> Vec<Note> {
     let Some(own) = &sheets[place].traits else { return Vec::new() };
     let own_id = &sheets[place].student_id;
     let others = sheets[..place].iter().chain(&sheets[place + 1..]);
@@ -132,33 +129,32 @@ fn copies(place: usize, sheets: &[Sheet]) -> Vec<String> {
             true => own.seed_of_name != other.seed_of_name,
             false => !own_id.eq_ignore_ascii_case(student_id),
         };
+        let named = || format!("{student} ({file})");
         if own.checksum == other.checksum {
-            Some(format!("is the same as {file}"))
+            Some(Note::SameFile { file: file.clone() })
         } else if own.seed != own.seed_of_name && own.seed == other.seed_of_name {
-            Some(format!("has the seed of {student} ({file})"))
+            Some(Note::SameSeed { other: named() })
         } else if is_another && own.moves.iter().any(|hash| other.moves.contains(hash)) {
-            Some(format!("did the same at the same moment as {student} ({file})"))
+            Some(Note::SameCommands { other: named() })
         } else if is_another && own.written.iter().any(|hash| other.written.contains(hash)) {
-            Some(format!("has the same written answer as {student} ({file})"))
+            Some(Note::SameAnswer { other: named() })
         } else {
             None
         }
     });
-    let mut notes: Vec<String> = found.by_ref().take(COPIES_NAMED_MAX).collect();
-    notes.extend(found.next().map(|_| "and more files are like it".to_string()));
+    let mut notes: Vec<Note> = found.by_ref().take(COPIES_NAMED_MAX).collect();
+    notes.extend(found.next().map(|_| Note::MoreCopies));
     notes
 }
 
 /// Warns if a submission's copy of the study plan differs from that in most other submissions, since a
 /// student can edit the plan.
-fn other_plan(sheet: &Sheet, sheets: &[Sheet]) -> Option<String> {
+fn other_plan(sheet: &Sheet, sheets: &[Sheet]) -> Option<Note> {
     let asks = |sheet: &Sheet| sheet.traits.as_ref()?.plan_asks;
     let own = asks(sheet)?;
     let all: Vec<u64> = sheets.iter().filter(|other| other.lesson == sheet.lesson).filter_map(asks).collect();
     let alike = all.iter().filter(|other| **other == own).count();
-    (2 * alike <= all.len()).then(|| {
-        "its plan has other lessons or exercises than that of other files; add your plan's file to grade all by it".to_string()
-    })
+    (2 * alike <= all.len()).then_some(Note::OtherPlan)
 }
 
 /// Gives all submissions graded against one lesson file their most common lesson name. A student who opened
@@ -204,23 +200,34 @@ fn by_student(sheets: &[Sheet]) -> Vec<Vec<usize>> {
     students.into_values().collect()
 }
 
+/// Builds the rows of all students, sorted by name, each with its notes.
+fn rows(
+    groups: &[Vec<usize>],
+    sheets: &[Sheet],
+    missed: &BTreeMap<String, Scores>,
+) -> std::vec::IntoIter<(Student, Vec<Note>)> {
+    let mut rows = Vec::from_iter(groups.iter().map(|own| student(own, sheets, missed)));
+    rows.sort_by_key(|(student, _)| folded(&student.name));
+    rows.into_iter()
+}
+
 /// Builds a student's row of the grade book from the indices of their submissions. `missed` holds each
 /// lesson's score if nothing is submitted.
-fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>) -> Student {
+fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>) -> (Student, Vec<Note>) {
     let own = || places.iter().map(|place| (*place, &sheets[*place]));
     let graded = || own().filter(|(_, sheet)| sheet.is_graded());
     let name = graded().next().map_or(&sheets[places[0]], |(_, sheet)| sheet).student.clone();
     let id = own().map(|(_, sheet)| sheet.student_id.clone()).find(|id| !id.is_empty()).unwrap_or_default();
     let with_id = sheets.iter().filter(|sheet| !id.is_empty() && sheet.student_id.eq_ignore_ascii_case(&id));
     let others = with_id.filter(|sheet| folded(&sheet.student) != folded(&name)).take(COPIES_NAMED_MAX);
-    let mut notes: Vec<String> = others
-        .map(|sheet| format!("{} has this number with the name {}", sheet.file, sheet.student))
+    let mut notes: Vec<Note> = others
+        .map(|sheet| Note::SameId { file: sheet.file.clone(), student: sheet.student.clone() })
         .collect();
     for (_, sheet) in own() {
         if !sheet.is_graded() {
-            notes.push(format!("{}{NOT_GRADED}", sheet.file));
+            notes.push(Note::NotGraded { file: sheet.file.clone() });
         } else if !sheet.notes.is_empty() {
-            notes.push(format!("see the note on {}", sheet.file));
+            notes.push(Note::SeeFile { file: sheet.file.clone() });
         }
     }
     let (mut counted, mut scores) = (Vec::new(), Vec::new());
@@ -228,14 +235,14 @@ fn student(places: &[usize], sheets: &[Sheet], missed: &BTreeMap<String, Scores>
         let tries = || graded().filter(|(_, sheet)| sheet.lesson == *lesson && !sheet.is_within_plan());
         let best = tries().max_by_key(|(_, sheet)| sheet.rank());
         if let (Some((_, best)), count @ 2..) = (best, tries().count()) {
-            notes.push(format!("{count} files for {lesson}, of which the best counts ({})", best.file));
+            notes.push(Note::BestCounts { count, lesson: lesson.clone(), file: best.file.clone() });
         }
         counted.push(best.map(|(place, _)| place));
         scores.push(best.map_or(*nothing, |(_, sheet)| sheet.scores()));
     }
     let sum = |of: fn(&Scores) -> Score| scores.iter().map(of).sum();
     let scores = Scores::new(sum(|one| one.predictions), sum(|one| one.tasks), sum(|one| one.exercises));
-    Student { name, id, counted, scores, notes }
+    (Student { name, id, counted, scores, notes: notes.iter().map(Note::to_string).collect() }, notes)
 }
 
 /// Normalises the case and spacing of a name, for comparison.

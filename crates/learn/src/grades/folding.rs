@@ -7,10 +7,10 @@
 //!   better result.
 //! - Otherwise the file becomes the sender's submission of the plan, with everything else unanswered.
 
+use super::notes::Note;
 use super::sheet::Sheet;
 use crate::grading::Part;
 use crate::score::Score;
-use faultline_texts::{in_english, text};
 use serde::{Deserialize, Serialize};
 
 /// The structure of a graded plan.
@@ -19,27 +19,6 @@ pub(super) struct Outline {
     pub lessons: Vec<String>,
     /// Each section's heading, with the names of its lessons and the IDs of its exercises.
     pub sections: Vec<(String, Vec<String>)>,
-}
-
-/// A note on how folding has changed a sheet.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) enum FoldNote {
-    /// This lesson's file counts only through the plan.
-    Within { plan: String },
-    /// This lesson's file stands for the whole plan, which its sender has not submitted.
-    InsteadOfPlan { lesson: String, plan: String },
-    /// This plan's sheet has a lesson from another file.
-    Replaced { lesson: String, file: String },
-}
-
-impl FoldNote {
-    pub fn text(&self) -> String {
-        match self {
-            FoldNote::Within { plan } => text!("teach.note.within-plan", plan),
-            FoldNote::InsteadOfPlan { lesson, plan } => text!("teach.note.instead-of-plan", lesson, plan),
-            FoldNote::Replaced { lesson, file } => text!("teach.note.lesson-from", lesson, file),
-        }
-    }
 }
 
 impl Outline {
@@ -128,16 +107,19 @@ impl Plans {
                 sheet.lesson.clone_from(&plan.lesson);
                 sheet.traits.iter_mut().for_each(|traits| traits.outline = plan.outline().cloned());
                 sheet.set_parts(parts);
-                sheet.note(FoldNote::InsteadOfPlan { lesson: lesson.clone(), plan: plan.lesson.clone() });
+                sheet.add_notes([Note::InsteadOfPlan { lesson: lesson.clone(), plan: plan.lesson.clone() }]);
                 continue;
             }
-            sheets[place].note(FoldNote::Within { plan: plan.lesson.clone() });
+            sheets[place].add_notes([Note::WithinPlan { plan: plan.lesson.clone() }]);
             for own in own_plans {
                 let mut folded = sheets[own].clone();
                 folded.set_parts(with_lesson(&folded.parts, lesson, &single));
                 if folded.rank() > sheets[own].rank() {
                     folded.is_proven &= single.is_proven;
-                    folded.note(FoldNote::Replaced { lesson: lesson.clone(), file: single.file.clone() });
+                    folded.add_notes([Note::LessonReplaced {
+                        lesson: lesson.clone(),
+                        file: single.file.clone(),
+                    }]);
                     sheets[own] = folded;
                 }
             }
@@ -155,16 +137,15 @@ fn with_lesson(parts: &[Part], lesson: &str, single: &Sheet) -> Vec<Part> {
 impl Sheet {
     /// Returns whether this is a lesson's file that counts only through another file, its sender's plan.
     pub fn is_within_plan(&self) -> bool {
-        self.fold_notes().iter().any(|(_, note)| matches!(note, FoldNote::Within { .. }))
+        self.note_values().iter().any(|note| matches!(note, Note::WithinPlan { .. }))
     }
 
-    /// Returns `notes[index]` in the current language, if folding has added it.
-    pub fn fold_note(&self, index: usize) -> Option<String> {
-        self.fold_notes().iter().find(|(at, _)| *at == index).map(|(_, note)| note.text())
-    }
-
-    pub(super) fn fold_notes(&self) -> &[(usize, FoldNote)] {
-        self.traits.as_ref().map_or(&[], |traits| &traits.fold_notes)
+    /// Returns whether folding has put a lesson into this sheet, or counted it in another.
+    pub(super) fn is_folded(&self) -> bool {
+        let is_of_folding = |note: &Note| {
+            matches!(note, Note::WithinPlan { .. } | Note::InsteadOfPlan { .. } | Note::LessonReplaced { .. })
+        };
+        self.note_values().iter().any(is_of_folding)
     }
 
     fn outline(&self) -> Option<&Outline> {
@@ -178,12 +159,5 @@ impl Sheet {
 
     pub(super) fn total_sections(&mut self) {
         self.sections = self.outline().map(|outline| outline.scores(self)).unwrap_or_default();
-    }
-
-    fn note(&mut self, note: FoldNote) {
-        self.notes.push(in_english(|| note.text()));
-        if let Some(traits) = &mut self.traits {
-            traits.fold_notes.push((self.notes.len() - 1, note));
-        }
     }
 }

@@ -4,6 +4,7 @@
 //! has entered all their results.
 
 use super::catalog::Catalog;
+use super::notes::Note;
 use super::sheet::{Fingerprints, Sheet};
 use crate::grading::{Given, Part, PartKind};
 use crate::hand_in::{printable, seed_of};
@@ -24,17 +25,19 @@ pub(super) fn add(
 ) {
     let lab = match shelf.lab(name, programs) {
         Some(Ok(lab)) => lab,
-        Some(Err(mistake)) => return sheet.problem = Some(printable(&format!("lab {name}: {mistake}"))),
+        Some(Err(mistake)) => {
+            return sheet.set_problem(Some(Note::english(format_args!("lab {name}: {mistake}"))));
+        }
         None => {
             sheet.lacks_lesson = true;
-            return sheet.problem = Some(format!("its lab `{name}` is not known"));
+            return sheet.set_problem(Some(Note::english(format_args!("its lab `{name}` is not known"))));
         }
     };
     if let Some(step) = lab.unknown(programs).next() {
         sheet.is_proven = false;
-        sheet.notes.push(printable(&format!(
+        sheet.add_notes([Note::english(format_args!(
             "lab {name} has no step `{step:.60}`, for which there is a program; add the version that has it"
-        )));
+        ))]);
     }
     for step in &lab.steps {
         let id = format!("{}/{}", lab_id(name), step.id);
@@ -62,9 +65,11 @@ pub(super) fn add(
 }
 
 impl Sheet {
-    pub(super) fn waiting_for_labs(self) -> Sheet {
-        let problem = self.next_lab_check().map(|_| NOT_RUN.to_string());
-        Sheet { problem: self.problem.clone().or(problem), ..self }
+    pub(super) fn waiting_for_labs(mut self) -> Sheet {
+        if self.is_graded() && self.next_lab_check().is_some() {
+            self.set_problem(Some(Note::english(NOT_RUN)));
+        }
+        self
     }
 
     /// Returns a check that has to be run before the sheet is graded.
@@ -84,13 +89,14 @@ impl Sheet {
             part.is_right = Some(report.verdict == Verdict::Held);
             part.answer = Some(Given::Text(printable(&report.sentence)));
         }
+        let was_last = traits.lab_checks.is_empty();
         if report.verdict == Verdict::Undecided {
             self.is_proven = false;
-            self.notes
-                .push(format!("{id} is undecided, and has earned nothing; look at the program yourself"));
+            let note = format!("{id} is undecided, and has earned nothing; look at the program yourself");
+            self.add_notes([Note::english(note)]);
         }
-        if traits.lab_checks.is_empty() {
-            self.problem = None;
+        if was_last {
+            self.set_problem(None);
             self.total_sections();
         }
     }

@@ -14,6 +14,7 @@
 
 pub mod book;
 pub mod catalog;
+mod compat;
 mod folding;
 pub mod job;
 mod labs;

@@ -1,76 +1,179 @@
-//! Translates the common grading notes for the teacher's page.
-//!
-//! Sheets store their notes in English, because the CSV files and the command line print them. A note is
-//! therefore recognised by its English wording when it is displayed.
+//! What grading tells the teacher about a file or a student. The page translates a note; CSV files and the command line
+//! print it in English.
 
+#[allow(deprecated)]
+pub use super::compat::translated;
 use crate::grading::Refusal;
-use crate::hand_in::HandInError;
-use faultline_texts::text;
+use crate::hand_in::{HandInError, printable};
+use faultline_texts::{in_english, text};
+use serde::{Deserialize, Serialize};
+use std::fmt;
 
-/// Returns a note or a refusal in the current language, or `None` if it has no translation.
-pub fn translated(note: &str) -> Option<String> {
-    // Notes on one lesson of a plan begin with the lesson's name.
-    let of_lesson = || {
-        let (lesson, rest) = note.strip_prefix("lesson ").unwrap_or(note).split_once(": ")?;
-        let note = sentence(rest).filter(|_| !lesson.contains(' '))?;
-        Some(text!("teach.note.of-lesson", lesson, note))
-    };
-    of_lesson().or_else(|| sentence(note))
+/// A remark for the teacher, or the reason why a file was not graded. `Display` writes it in English.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Note {
+    // Why a file was not graded.
+    /// Its checksum does not match.
+    Changed,
+    /// Its seed is not that of its name.
+    ForgedSeed,
+    NoLesson {
+        lesson: String,
+    },
+    /// It was made with the version of the lesson that has this hash.
+    OtherLesson {
+        hash: String,
+    },
+
+    // On one file.
+    Attempt {
+        number: u64,
+    },
+    FirstSavedAs {
+        student: String,
+    },
+    AlsoAnsweredAs {
+        student: String,
+    },
+    /// It was made with another version of the plan, which had `uncounted` further exercises that were answered.
+    PlanVersion {
+        uncounted: usize,
+    },
+    /// It was graded by the plan that it contains.
+    OwnPlan {
+        plan: String,
+    },
+    /// A note on one lesson of a plan.
+    OfLesson {
+        lesson: String,
+        note: Box<Note>,
+    },
+    /// The reason why one lesson of a plan was not graded.
+    LessonRefused {
+        lesson: String,
+        note: Box<Note>,
+    },
+
+    // Signs of copying. `other` names a student and a file.
+    SameFile {
+        file: String,
+    },
+    SameSeed {
+        other: String,
+    },
+    SameCommands {
+        other: String,
+    },
+    SameAnswer {
+        other: String,
+    },
+    MoreCopies,
+    /// Its copy of the plan differs from that in most other files.
+    OtherPlan,
+
+    // How a single lesson's file was folded into a plan.
+    /// This lesson's file counts only through the plan.
+    WithinPlan {
+        plan: String,
+    },
+    /// This lesson's file stands for the whole plan, which its sender has not submitted.
+    InsteadOfPlan {
+        lesson: String,
+        plan: String,
+    },
+    /// This plan's sheet has a lesson from another file.
+    LessonReplaced {
+        lesson: String,
+        file: String,
+    },
+
+    // On a student.
+    NotGraded {
+        file: String,
+    },
+    SeeFile {
+        file: String,
+    },
+    SameId {
+        file: String,
+        student: String,
+    },
+    BestCounts {
+        count: usize,
+        lesson: String,
+        file: String,
+    },
+
+    /// A rare note that has no translation.
+    English(String),
 }
 
-fn sentence(note: &str) -> Option<String> {
-    Some(if note == HandInError::Changed.to_string() {
-        text!("teach.note.changed").to_string()
-    } else if note == Refusal::Seed.to_string() {
-        text!("teach.note.seed").to_string()
-    } else if note == "and more files are like it" {
-        text!("teach.note.more").to_string()
-    } else if note.starts_with("its plan has other lessons or exercises") {
-        text!("teach.note.other-plan").to_string()
-    } else if note.starts_with("made with another version of the plan; ") {
-        text!("teach.note.plan-version").to_string()
-    } else if note.starts_with("made with another version of the lesson ") {
-        text!("teach.note.lesson-version").to_string()
-    } else if let Some([lesson]) = values(note, "there is no lesson `{}` here") {
-        text!("teach.note.no-lesson", lesson)
-    } else if let Some([number]) = values(note, "this is attempt {} at the lesson") {
-        text!("teach.note.attempt", number)
-    } else if let Some([student]) = values(note, "this work was first saved under the name {}") {
-        text!("teach.note.first-name", student)
-    } else if let Some([student]) =
-        values(note, "exercises were also answered under the name {}, with other numbers")
-    {
-        text!("teach.note.other-name", student)
-    } else if let Some([file]) = values(note, "is the same as {}") {
-        text!("teach.note.same-file", file)
-    } else if let Some([other]) = values(note, "has the seed of {}") {
-        text!("teach.note.same-seed", other)
-    } else if let Some([other]) = values(note, "did the same at the same moment as {}") {
-        text!("teach.note.same-moves", other)
-    } else if let Some([other]) = values(note, "has the same written answer as {}") {
-        text!("teach.note.same-answer", other)
-    } else if let Some([file]) = values(note, "see the note on {}") {
-        text!("teach.note.see", file)
-    } else if let Some([plan]) = values(note, "the plan {} inside the file") {
-        text!("teach.note.own-plan", plan)
-    } else if let Some([file]) = values(note, "{} was not graded") {
-        text!("teach.note.not-graded", file)
-    } else if let Some([file, student]) = values(note, "{} has this number with the name {}") {
-        text!("teach.note.same-id", file, student)
-    } else {
-        let [count, lesson, file] = values(note, "{} files for {}, of which the best counts ({})")?;
-        text!("teach.note.best", count, lesson, file)
-    })
-}
-
-/// Matches `note` against a pattern, and returns the text at each `{}`.
-fn values<'n, const N: usize>(note: &'n str, pattern: &str) -> Option<[&'n str; N]> {
-    let mut literals = pattern.split("{}");
-    let mut rest = note.strip_prefix(literals.next()?)?;
-    let mut values = [""; N];
-    for (index, literal) in literals.enumerate() {
-        (values[index], rest) =
-            if index + 1 == N { (rest.strip_suffix(literal)?, "") } else { rest.split_once(literal)? };
+impl Note {
+    pub(super) fn english(note: impl fmt::Display) -> Note {
+        Note::English(printable(&note.to_string()))
     }
-    Some(values)
+
+    /// Returns the note in the current language, or `None` if it exists only in English.
+    pub fn translated(&self) -> Option<String> {
+        Some(match self {
+            Note::Changed => text!("teach.note.changed").to_string(),
+            Note::ForgedSeed => text!("teach.note.seed").to_string(),
+            Note::NoLesson { lesson } => text!("teach.note.no-lesson", lesson),
+            Note::OtherLesson { .. } => text!("teach.note.lesson-version").to_string(),
+            Note::Attempt { number } => text!("teach.note.attempt", number),
+            Note::FirstSavedAs { student } => text!("teach.note.first-name", student),
+            Note::AlsoAnsweredAs { student } => text!("teach.note.other-name", student),
+            Note::PlanVersion { uncounted: 0 } => text!("teach.note.plan-version").to_string(),
+            Note::PlanVersion { uncounted } => text!("teach.note.plan-version-uncounted", uncounted),
+            Note::OwnPlan { plan } => text!("teach.note.own-plan", plan),
+            Note::OfLesson { lesson, note } | Note::LessonRefused { lesson, note } => {
+                text!("teach.note.of-lesson", lesson, note = note.translated()?)
+            }
+            Note::SameFile { file } => text!("teach.note.same-file", file),
+            Note::SameSeed { other } => text!("teach.note.same-seed", other),
+            Note::SameCommands { other } => text!("teach.note.same-moves", other),
+            Note::SameAnswer { other } => text!("teach.note.same-answer", other),
+            Note::MoreCopies => text!("teach.note.more").to_string(),
+            Note::OtherPlan => text!("teach.note.other-plan").to_string(),
+            Note::WithinPlan { plan } => text!("teach.note.within-plan", plan),
+            Note::InsteadOfPlan { lesson, plan } => text!("teach.note.instead-of-plan", lesson, plan),
+            Note::LessonReplaced { lesson, file } => text!("teach.note.lesson-from", lesson, file),
+            Note::NotGraded { file } => text!("teach.note.not-graded", file),
+            Note::SeeFile { file } => text!("teach.note.see", file),
+            Note::SameId { file, student } => text!("teach.note.same-id", file, student),
+            Note::BestCounts { count, lesson, file } => text!("teach.note.best", count, lesson, file),
+            Note::English(_) => return None,
+        })
+    }
+}
+
+impl fmt::Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Note::English(note) => f.write_str(note),
+            Note::NoLesson { lesson } => Refusal::NoLesson(lesson.clone()).fmt(f),
+            Note::OtherLesson { hash } => Refusal::OtherLesson(hash.clone()).fmt(f),
+            Note::OfLesson { lesson, note } => write!(f, "{lesson}: {note}"),
+            Note::LessonRefused { lesson, note } => write!(f, "lesson {lesson}: {note}"),
+            _ => f.write_str(&in_english(|| self.translated().unwrap_or_default())),
+        }
+    }
+}
+
+impl From<Refusal> for Note {
+    fn from(refusal: Refusal) -> Note {
+        match refusal {
+            Refusal::Seed => Note::ForgedSeed,
+            Refusal::NoLesson(lesson) => Note::NoLesson { lesson: printable(&lesson) },
+            Refusal::OtherLesson(hash) => Note::OtherLesson { hash: printable(&hash) },
+            other => Note::english(other),
+        }
+    }
+}
+
+impl From<HandInError> for Note {
+    fn from(error: HandInError) -> Note {
+        if error == HandInError::Changed { Note::Changed } else { Note::english(error) }
+    }
 }

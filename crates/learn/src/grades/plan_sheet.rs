@@ -3,7 +3,8 @@
 use super::catalog::Catalog;
 use super::folding::{Outline, in_plan};
 use super::labs;
-use super::sheet::{Fingerprints, Sheet};
+use super::notes::Note;
+use super::sheet::{Fingerprints, Remarks, Sheet};
 use crate::grading::{Given, Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, printable, seed_of};
 use crate::lab::Programs;
@@ -35,13 +36,15 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
         student: printable(&submission.student),
         student_id: printable(&submission.student_id),
         lesson: plan.name.clone(),
-        graded_by: given
-            .map_or_else(|| format!("the plan {} inside the file", plan.name), |(file, _)| file.to_string()),
+
         is_proven: true,
         ..Sheet::default()
     };
+    let own_plan = Note::OwnPlan { plan: plan.name.clone() };
+    sheet.graded_by = given.map_or_else(|| own_plan.to_string(), |(file, _)| file.to_string());
+    sheet.remarks.graded_by = given.is_none().then_some(own_plan);
     if traits.seed != seed_of_name {
-        sheet.problem = Some(Refusal::Seed.to_string());
+        sheet.set_problem(Some(Note::ForgedSeed));
     }
     for name in plan.lessons() {
         if sheet.is_graded() {
@@ -69,7 +72,7 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
             sheet.parts.push(part);
         }
         traits.outline = Some(outline(plan, &assigned));
-        sheet.notes.extend(notes(submission, plan));
+        sheet.add_notes(notes(submission, plan));
     } else {
         sheet.parts.clear();
         traits.lab_checks.clear();
@@ -80,25 +83,13 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
 }
 
 /// Returns notes for the teacher: a differing plan version, and other names that the student used.
-fn notes(submission: &Submission, plan: &Plan) -> impl Iterator<Item = String> {
+fn notes(submission: &Submission, plan: &Plan) -> impl Iterator<Item = Note> {
     let graded = plan.graded_names();
     let uncounted = submission.exercises.keys().filter(|id| !graded.contains(*id)).count();
-    let version = match uncounted {
-        _ if submission.plan.asks() == plan.asks() => None,
-        0 => Some(
-            "made with another version of the plan; what that version lacks counts as not answered"
-                .to_string(),
-        ),
-        _ => Some(format!(
-            "made with another version of the plan, and {uncounted} of its answered exercises are not in yours; add that version's file to count them"
-        )),
-    };
-    let names = submission.other_names.iter().take(NAMES_MAX).map(|name| {
-        format!(
-            "exercises were also answered under the name {:.STUDENT_CHARS_MAX$}, with other numbers",
-            printable(name)
-        )
-    });
+    let version = (submission.plan.asks() != plan.asks()).then_some(Note::PlanVersion { uncounted });
+    let names = submission.other_names.iter().take(NAMES_MAX);
+    let names = names
+        .map(|name| Note::AlsoAnsweredAs { student: format!("{:.STUDENT_CHARS_MAX$}", printable(name)) });
     version.into_iter().chain(names)
 }
 
@@ -132,33 +123,42 @@ fn outline(plan: &Plan, assigned: &[Assigned]) -> Outline {
 /// Grades one lesson of a plan submission. A lesson that is missing from the submission is graded as
 /// unanswered.
 fn lesson_sheet(name: &str, submission: &Submission, shelf: &Catalog) -> Sheet {
-    let refused = |problem: String| Sheet { problem: Some(problem), ..Sheet::default() };
     let hand_in = match (submission.lesson(name), shelf.latest(name)) {
         (Some(Ok(hand_in)), _) => hand_in,
-        (Some(Err(error)), _) => return refused(error.to_string()),
+        (Some(Err(error)), _) => return Sheet::with_problem(error.into()),
         (None, Some(lesson)) => HandIn::new(name, lesson, &submission.student),
         (None, None) => {
-            return Sheet { lacks_lesson: true, ..refused(Refusal::NoLesson(name.to_string()).to_string()) };
+            return Sheet {
+                lacks_lesson: true,
+                ..Sheet::with_problem(Refusal::NoLesson(name.to_string()).into())
+            };
         }
     };
     if seed_of(&hand_in.student) != seed_of(&submission.student) {
-        return refused(format!("forged: this is the work of {}", hand_in.student));
+        return Sheet::with_problem(Note::english(format_args!(
+            "forged: this is the work of {}",
+            hand_in.student
+        )));
     }
     // Otherwise a short lesson could stand in for a long one.
     let has_other_tasks = !shelf.asks_as(name, &hand_in);
     match Sheet::of_hand_in("", &hand_in, shelf) {
-        sheet if sheet.is_graded() && has_other_tasks => {
-            Sheet { lacks_lesson: true, ..refused(Refusal::OtherLesson(hand_in.lesson_hash).to_string()) }
-        }
+        sheet if sheet.is_graded() && has_other_tasks => Sheet {
+            lacks_lesson: true,
+            ..Sheet::with_problem(Refusal::OtherLesson(hand_in.lesson_hash).into())
+        },
         sheet => sheet,
     }
 }
 
 fn add_lesson(sheet: &mut Sheet, traits: &mut Fingerprints, name: &str, lesson: Sheet) {
-    sheet.problem = lesson.problem.map(|problem| printable(&format!("lesson {name}: {problem}")));
+    let Remarks { problem, notes, .. } = *lesson.remarks;
+    sheet.set_problem(problem.map(|note| Note::LessonRefused { lesson: printable(name), note: note.into() }));
     sheet.lacks_lesson = lesson.lacks_lesson;
     sheet.is_proven &= lesson.is_proven;
-    sheet.notes.extend(lesson.notes.iter().map(|note| format!("{name}: {note}")));
+    sheet.add_notes(
+        notes.into_iter().map(|note| Note::OfLesson { lesson: printable(name), note: note.into() }),
+    );
     sheet.parts.extend(in_plan(name, &lesson.parts));
     if let Some(of_lesson) = lesson.traits {
         traits.moves.extend(of_lesson.moves);

@@ -1,7 +1,8 @@
 //! The grade sheet of one submitted file.
 
 use super::catalog::{Catalog, Marked};
-use super::folding::{FoldNote, Outline};
+use super::folding::Outline;
+use super::notes::Note;
 use super::plan_sheet;
 use crate::grading::{Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, field_in, printable, seed_of};
@@ -41,6 +42,15 @@ pub struct Sheet {
     /// The teacher's points for free-text answers, keyed by question ID.
     pub marks: BTreeMap<String, f64>,
     pub(super) traits: Option<Box<Fingerprints>>,
+    pub(super) remarks: Box<Remarks>,
+}
+
+/// The values from which a sheet's English `graded_by`, `problem` and `notes` are written.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Remarks {
+    pub graded_by: Option<Note>,
+    pub problem: Option<Note>,
+    pub notes: Vec<Note>,
 }
 
 /// What the grade book needs to compare a submission with others: to detect copying, and to fold lessons into
@@ -63,8 +73,7 @@ pub(super) struct Fingerprints {
     pub outline: Option<Outline>,
     /// The names by which a plan can refer to the lesson of a graded single submission.
     pub lesson_names: Vec<String>,
-    /// The notes that folding has added, each with its index in [`Sheet::notes`].
-    pub fold_notes: Vec<(usize, FoldNote)>,
+
     /// The checks of labs' programs that are still to run, each with the ID of its part.
     pub lab_checks: Vec<(String, Lab)>,
     /// The points of exercises that are partly right, by the IDs of their parts.
@@ -78,7 +87,7 @@ impl Sheet {
             true => Submission::parse(text).map(|submission| plan_sheet::grade(file, &submission, shelf)),
             false => HandIn::parse(text).map(|hand_in| Sheet::of_hand_in(file, &hand_in, shelf)),
         };
-        sheet.unwrap_or_else(|error| Sheet::refused(file, text, &error.to_string()))
+        sheet.unwrap_or_else(|error| Sheet::refused_for(file, text, error.into()))
     }
 
     pub(super) fn of_hand_in(file: &str, hand_in: &HandIn, shelf: &Catalog) -> Sheet {
@@ -90,21 +99,20 @@ impl Sheet {
             traits: Some(Box::new(Fingerprints::of(hand_in))),
             ..Sheet::default()
         };
-        sheet.notes.extend(
-            hand_in.restarts.map(|count| format!("this is attempt {} at the lesson", u64::from(count) + 1)),
+        sheet.add_notes(hand_in.restarts.map(|count| Note::Attempt { number: u64::from(count) + 1 }));
+        sheet.add_notes(
+            hand_in.first_saved_as.iter().map(|name| Note::FirstSavedAs {
+                student: format!("{:.STUDENT_CHARS_MAX$}", printable(name)),
+            }),
         );
-        sheet.notes.extend(hand_in.first_saved_as.iter().map(|name| {
-            format!("this work was first saved under the name {:.STUDENT_CHARS_MAX$}", printable(name))
-        }));
         match shelf.grade(hand_in) {
             Ok(Marked { grade, by, asks_the_same }) => {
                 sheet.is_proven = asks_the_same && grade.is_proven();
-                sheet.notes.extend(grade.other_behaviour.map(|behaviour| behaviour.to_string()));
+                sheet.add_notes(grade.other_behaviour.map(Note::english));
                 if !asks_the_same {
-                    sheet.notes.push(format!(
+                    sheet.add_notes([Note::english(format_args!(
                         "an older submission, which does not say what its lesson asked, and {} was edited since; the grade is right if only prose was changed; to be sure, add the lesson as it was",
-                        by.file
-                    ));
+                        by.file ))]);
                 }
                 // A teacher may supply a version under any file name. Otherwise the student's name for the
                 // lesson is not trusted, or a short lesson could stand in for a long one.
@@ -116,7 +124,7 @@ impl Sheet {
             }
             Err(refusal) => {
                 sheet.lacks_lesson = matches!(refusal, Refusal::NoLesson(_) | Refusal::OtherLesson(_));
-                sheet.problem = Some(printable(&refusal.to_string()));
+                sheet.set_problem(Some(refusal.into()));
             }
         }
         sheet
@@ -125,9 +133,13 @@ impl Sheet {
     /// Creates the grading result for a file that cannot be graded, with any names that can still be
     /// extracted from it.
     pub fn refused(file: &str, text: &str, problem: &str) -> Sheet {
+        Sheet::refused_for(file, text, Note::english(problem))
+    }
+
+    fn refused_for(file: &str, text: &str, problem: Note) -> Sheet {
         let [student, student_id, lesson] =
             ["student", "student_id", "lesson"].map(|name| field_in(text, name).unwrap_or_default());
-        let problem = Some(printable(problem));
+
         let lesson = if is_submission(text) { field_in(text, "name").unwrap_or_default() } else { lesson };
         // A file whose student name was edited still has the seed of its original author.
         let seed = parse_tree(text).ok().and_then(|tree| tree["hand_in"]["seed"].as_u64());
@@ -138,7 +150,40 @@ impl Sheet {
             ..Fingerprints::default()
         });
         let traits = traits.map(Box::new);
-        Sheet { file: printable(file), student, student_id, lesson, problem, traits, ..Sheet::default() }
+        Sheet { file: printable(file), student, student_id, lesson, traits, ..Sheet::with_problem(problem) }
+    }
+
+    pub(super) fn with_problem(problem: Note) -> Sheet {
+        let mut sheet = Sheet::default();
+        sheet.set_problem(Some(problem));
+        sheet
+    }
+
+    pub(super) fn set_problem(&mut self, problem: Option<Note>) {
+        self.problem = problem.as_ref().map(Note::to_string);
+        self.remarks.problem = problem;
+    }
+
+    pub(super) fn add_notes(&mut self, notes: impl IntoIterator<Item = Note>) {
+        for note in notes {
+            self.notes.push(note.to_string());
+            self.remarks.notes.push(note);
+        }
+    }
+
+    /// Returns [`Sheet::problem`] as a value.
+    pub fn problem_value(&self) -> Option<&Note> {
+        self.remarks.problem.as_ref()
+    }
+
+    /// Returns [`Sheet::notes`] as values.
+    pub fn note_values(&self) -> &[Note] {
+        &self.remarks.notes
+    }
+
+    /// Returns [`Sheet::graded_by`] in the current language.
+    pub fn graded_by_text(&self) -> String {
+        self.remarks.graded_by.as_ref().and_then(Note::translated).unwrap_or_else(|| self.graded_by.clone())
     }
 
     /// Returns whether this is homework that was graded without the teacher's file of its plan.

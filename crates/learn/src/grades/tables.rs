@@ -1,6 +1,7 @@
 //! The grades as CSV: a row per file, a row per student, or only the totals.
 
 use super::book::Book;
+use super::notes::Note;
 use super::sheet::{Marks, Scores, Sheet};
 use crate::grading::{Given, Part};
 use faultline_report::csv::Style;
@@ -102,11 +103,11 @@ pub fn students(book: &Book, style: Style) -> String {
 
 /// Returns a CSV table for a grade book: each student with the total, which includes the marked free-text answers.
 pub fn totals(book: &Book, style: Style) -> String {
-    let rows = book.students.iter().map(|student| {
+    let rows = book.students.iter().zip(book.student_notes()).map(|(student, notes)| {
         let total =
             if book.has_marks() { book.marks_of(student).with(student.scores) } else { student.scores.total };
         // A file that could not be graded must not enter a grade book as a zero.
-        let is_known = student.ungraded() == 0
+        let is_known = !notes.iter().any(|note| matches!(note, Note::NotGraded { .. }))
             || !student.counted.is_empty() && student.counted.iter().all(Option::is_some);
         let number = |number: f64| if is_known { style.number(number) } else { String::new() };
         vec![student.name.clone(), student.id.clone(), number(total.points), number(total.points_max)]

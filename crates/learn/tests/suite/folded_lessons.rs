@@ -86,7 +86,10 @@ fn notes_and_tables_say_where_a_lesson_counts() {
             "this file has only the lesson weights of the plan first-homework; the rest of the plan counts as not answered",
         ]
     );
-    assert_eq!(book.sheets[1].fold_note(0).as_ref(), Some(&notes[1]));
+    assert_eq!(
+        book.sheets[1].note_values(),
+        [faultline_learn::grades::notes::Note::WithinPlan { plan: "first-homework".into() }]
+    );
     assert!(book.sheets[2].parts.iter().all(|part| part.id.starts_with("weights/") || part.answer.is_none()));
     let table = tables::students(&book, Style::Plain);
     let ends = [

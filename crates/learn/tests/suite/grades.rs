@@ -183,7 +183,30 @@ fn a_long_answer_that_two_have_written_and_a_renamed_file_say_whose_they_are() {
 }
 
 #[test]
-fn common_notes_are_recognised_for_translation() {
+fn notes_are_english_in_the_sheet_and_translated_when_shown() {
+    use faultline_learn::grades::notes::Note;
+    let texts: std::collections::BTreeMap<String, String> =
+        serde_json::from_str(include_str!("../../../../static/texts/de.json")).unwrap();
+    faultline_texts::translate(texts.iter().map(|(key, text)| (key.as_str(), text.as_str())));
+    let changed = text(&hand_in(LESSON, "Zoe", "")).replace("Zoe", "Ada");
+    let unreadable = Sheet::refused("eve.json", r#"{"student": "Eve"}"#, "unreadable");
+    let book = Book::new(vec![unreadable, Sheet::of("ada.json", &changed, &shelf(&[]))]);
+    let problems = book.sheets.iter().map(|sheet| sheet.problem_value().unwrap().translated());
+    let problems = Vec::from_iter(problems);
+    let uncounted = Note::PlanVersion { uncounted: 2 }.translated().unwrap();
+    faultline_texts::Translation::default().speak();
+
+    assert_eq!(book.sheets[1].problem, Some(HandInError::Changed.to_string()));
+    assert!(matches!(&problems[..], [None, Some(german)] if german.contains("Prüfsumme")), "{problems:?}");
+    assert!(uncounted.contains("fehlen 2"), "{uncounted}");
+    let not_graded = |file: &str| [Note::NotGraded { file: file.to_string() }];
+    assert_eq!(book.student_notes(), [not_graded("ada.json"), not_graded("eve.json")]);
+    assert_eq!(book.students[0].notes, ["ada.json was not graded"]);
+}
+
+#[test]
+#[allow(deprecated)]
+fn the_released_function_still_recognises_notes() {
     use faultline_learn::grades::notes::translated;
     let changed = HandInError::Changed.to_string();
     let book = Book::new(vec![Sheet::refused("eve.json", r#"{"student": "Eve"}"#, &changed)]);

@@ -6,7 +6,7 @@ use super::wording::Wording;
 use crate::dialog::Dialog;
 use crate::icon::icon;
 use faultline_learn::grades::book::Book;
-use faultline_learn::grades::notes::translated;
+
 use faultline_learn::grades::sheet::Sheet;
 use faultline_learn::grading::{Given, Part, PartKind};
 use faultline_texts::{language, localised, text};
@@ -37,7 +37,7 @@ impl Teach {
                 </>
             }
         };
-        let lesson = translated(&sheet.graded_by).unwrap_or_else(|| sheet.graded_by.clone());
+        let lesson = sheet.graded_by_text();
         html! {
             <Dialog title={text!("hand-in.title", student = sheet.student)} on_close={self.send.reform(|()| Message::Look(None))}>
                 <p class="hint">{ text!("teach.graded-by", file = sheet.file, lesson) }</p>

@@ -5,7 +5,7 @@ use super::state::{Message, Teach};
 use crate::icon::icon;
 use crate::language::quoted_english;
 use faultline_learn::grades::book::{Book, Student};
-use faultline_learn::grades::notes::translated;
+use faultline_learn::grades::notes::Note;
 use faultline_learn::grades::sheet::{Marks, Scores, Sheet};
 use faultline_learn::grades::tables::or_unknown;
 use faultline_learn::score::Score;
@@ -29,8 +29,12 @@ impl Teach {
                 .concat();
         let of_files =
             [&[student, text!("teach.lesson")][..], &scores, &[text!("teach.file"), notes]].concat();
-        let students =
-            book.students.iter().map(|student| self.student(student, book, has_exercises)).collect();
+        let students = book
+            .students
+            .iter()
+            .zip(book.student_notes())
+            .map(|(student, notes)| self.student(student, &notes, book, has_exercises))
+            .collect();
         let files = book
             .sheets
             .iter()
@@ -71,12 +75,12 @@ impl Teach {
         }
     }
 
-    fn student(&self, student: &Student, book: &Book, has_exercises: bool) -> Html {
+    fn student(&self, student: &Student, notes: &[Note], book: &Book, has_exercises: bool) -> Html {
         let lesson = |place: &Option<usize>| match *place {
             Some(place) => html! { <td>{ self.look(place, points(book.sheets[place].scores())) }</td> },
             None => html! { <td>{ "–" }</td> },
         };
-        let ungraded = student.ungraded();
+        let ungraded = notes.iter().filter(|note| matches!(note, Note::NotGraded { .. })).count();
         let section = |section| {
             let score = book.score_in(student, section);
             html! { <td>{ score.map_or("–".to_string(), |score| text!("teach.of", some = score.points, all = score.points_max)) }</td> }
@@ -92,7 +96,7 @@ impl Teach {
                 if book.has_marks() { { marks(book.marks_of(student), student.scores) } }
                 { for student.counted.iter().map(lesson) }
                 { for book.sections().into_iter().map(section) }
-                <td class="noted">{ for student.notes.iter().map(|one| html! { <p>{ note(one) }</p> }) }</td>
+                <td class="noted">{ for notes.iter().map(|one| html! { <p>{ note(one) }</p> }) }</td>
             </tr>
         }
     }
@@ -110,7 +114,7 @@ impl Teach {
                     <td class="path">{ sheet.file.clone() }</td>
                 }
                 <td class="noted">
-                    if let Some(problem) = &sheet.problem { <p class="refusal">{ note(problem) }</p> }
+                    if let Some(problem) = sheet.problem_value() { <p class="refusal">{ note(problem) }</p> }
                     { notes(sheet) }
                 </td>
             </tr>
@@ -170,15 +174,14 @@ fn points(scores: Scores) -> String {
 }
 
 pub fn notes(sheet: &Sheet) -> Html {
-    let shown = |(index, one): (usize, &String)| sheet.fold_note(index).map_or_else(|| note(one), Html::from);
-    sheet.notes.iter().enumerate().map(|one| html! { <p>{ shown(one) }</p> }).collect()
+    sheet.note_values().iter().map(|one| html! { <p>{ note(one) }</p> }).collect()
 }
 
 /// Renders a grading note in the page's language, or else marked as English.
-fn note(english: &str) -> Html {
-    match translated(english) {
-        _ if language() == "en" => Html::from(english.to_string()),
-        Some(note) => Html::from(note),
-        None => quoted_english(english.to_string().into()),
+fn note(note: &Note) -> Html {
+    match note.translated() {
+        _ if language() == "en" => Html::from(note.to_string()),
+        Some(translated) => Html::from(translated),
+        None => quoted_english(note.to_string().into()),
     }
 }
