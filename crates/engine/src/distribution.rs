@@ -17,7 +17,7 @@
 //! draw is rounded to a nanosecond at once, and every transcendental function
 //! is `libm`'s by name: the platform's own differ between machines.
 
-use super::lognormal::SIGMA_MAX;
+pub use super::lognormal::SIGMA_MAX;
 use super::random::Stream;
 use super::time::SimDuration;
 use serde::{Deserialize, Serialize};

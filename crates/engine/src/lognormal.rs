@@ -18,7 +18,7 @@ const MANTISSA_BITS: u32 = 52;
 /// Upper bound on the relative error of a table-based lognormal sample, for `sigma` up to [`SIGMA_MAX`]. Each
 /// polynomial documents its truncation error.
 const ERROR_MAX: f64 = 1e-9;
-pub(super) const SIGMA_MAX: f64 = 10.0;
+pub const SIGMA_MAX: f64 = 10.0;
 /// Largest uniform draw for the fast path. Above it, the Box–Muller radius is so small that the square root
 /// magnifies the logarithm's error.
 const UNIFORM_MAX: f64 = 0.9995;

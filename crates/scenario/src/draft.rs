@@ -16,7 +16,7 @@ use super::kind::kind_and_section;
 use super::limits::{PARTS_MAX, TEXT_BYTES_MAX};
 use super::parse::from_tree;
 use super::schema::{BoardSection, PartSection, Scenario};
-use faultline_setting::Check;
+
 use serde_json::{Map, Value};
 
 /// Maximum number of wires per design in a draft (an unfinished drawing). This is more than a runnable design
@@ -69,7 +69,7 @@ fn check_displayable(path: &str, design: &Value) -> Result<(), ScenarioError> {
         return Ok(());
     }
     match read_closed::<BoardSection>(&design["board"]) {
-        Ok(board) => Ok(Check::all(&format!("{path}.board"), &board)?),
+        Ok(board) => crate::violation::check_ranges(&format!("{path}.board"), &board),
         Err(error) => wrong("board", format!("cannot be read at {}", shortened(&error.to_string()))),
     }
 }

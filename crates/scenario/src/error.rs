@@ -2,7 +2,7 @@
 //!
 //! No error leaves any state changed, because a rejected scenario is never used.
 
-use super::limits::{EVEN_NODES, TEXT_BYTES_MAX};
+use super::limits::TEXT_BYTES_MAX;
 use super::schema::SCENARIO_VERSION;
 use faultline_setting::OutOfRange;
 pub use faultline_setting::shortened;
@@ -142,81 +142,8 @@ impl ScenarioError {
 
 impl From<OutOfRange> for ScenarioError {
     fn from(OutOfRange { field, problem }: OutOfRange) -> ScenarioError {
-        ScenarioError::WrongField { field, problem: translated(problem), line: None }
+        ScenarioError::WrongField { field, problem, line: None }
     }
-}
-
-/// Translates the message of a range check, and returns any other message unchanged. `faultline-setting` and
-/// the engine word these in English, because protocols use those crates and must not depend on texts.
-pub(crate) fn translated(problem: String) -> String {
-    translated_text(&problem)
-        .or_else(|| translated_length(&problem))
-        .or_else(|| translated_range(&problem))
-        .or_else(|| translated_parameter(&problem))
-        .unwrap_or(problem)
-}
-
-/// Translates the message about a blank string, or one with control characters.
-fn translated_text(problem: &str) -> Option<String> {
-    if problem == "is blank; it must say something" {
-        return Some(text!("refusal.blank").to_string());
-    }
-    let value =
-        problem.strip_prefix("is \"")?.strip_suffix("\"; it must be one line without control characters")?;
-    Some(text!("refusal.one-line", value))
-}
-
-/// Translates the message about the length of a string or a list.
-fn translated_length(problem: &str) -> Option<String> {
-    let (found, range) = problem.strip_prefix("has ")?.split_once("; it must have ")?;
-    let ((count, what), (least, most)) = (found.split_once(' ')?, range.split_once(" to ")?);
-    let what = match what {
-        "characters" => text!("refusal.counted.characters"),
-        "clusters" => text!("refusal.counted.clusters"),
-        "entries" => text!("refusal.counted.entries"),
-        "faults" => text!("refusal.counted.faults"),
-        "groups" => text!("refusal.counted.groups"),
-        "names" => text!("refusal.counted.names"),
-        "notes" => text!("refusal.counted.notes"),
-        "parts" => text!("refusal.counted.parts"),
-        "prices" => text!("refusal.counted.prices"),
-        "ranges" => text!("refusal.counted.ranges"),
-        "regions" => text!("refusal.counted.regions"),
-        "steps" => text!("refusal.counted.steps"),
-        "wires" => text!("refusal.counted.wires"),
-        _ => return None,
-    };
-    Some(text!("refusal.length", count, what, least, most))
-}
-
-/// Translates the message about a distribution's parameter, which begins with the parameter's name.
-fn translated_parameter(problem: &str) -> Option<String> {
-    let (name, rest) = problem.split_once(' ')?;
-    let time = rest.strip_suffix(" (milliseconds)");
-    let problem = match rest.strip_suffix("; it must be a number greater than 0") {
-        Some(found) => text!("refusal.positive", value = found.strip_prefix("is ")?),
-        None => translated_range(time.unwrap_or(rest))?,
-    };
-    Some(text!("refusal.parameter", name, problem, is_time = time.is_some()))
-}
-
-/// Translates the message about a number.
-fn translated_range(problem: &str) -> Option<String> {
-    let (value, rule) = problem.strip_prefix("is ")?.split_once("; it must be ")?;
-    let whole = rule.contains("a whole number ");
-    let Some((before, range)) = rule.split_once(if whole { "a whole number " } else { "a number " }) else {
-        let (least, rest) = rule.strip_prefix("0, ")?.split_once(" or ")?;
-        let (most, because) = rest.split_once(": ")?;
-        let because = if because == EVEN_NODES { text!("refusal.even-nodes") } else { because };
-        return Some(text!("refusal.range-only", value, least, most, because));
-    };
-    if let Some(range) = range.strip_prefix("greater than ").filter(|_| before.is_empty()) {
-        let (least, most) = range.split_once(" and at most ")?;
-        return Some(text!("refusal.range-above", value, whole, least, most));
-    }
-    let (least, most) = range.strip_prefix("from ")?.split_once(" to ")?;
-    let or_zero = before == "0, or ";
-    (or_zero || before.is_empty()).then(|| text!("refusal.range", value, or_zero, whole, least, most))
 }
 
 /// Returns the candidate most similar to `name`, by Jaro-Winkler similarity.

@@ -67,6 +67,7 @@ pub mod systems;
 mod traffic_schema;
 pub mod typos;
 pub mod validate;
+mod violation;
 pub mod wiring;
 
 pub use error::ScenarioError;

@@ -12,7 +12,7 @@
 
 use super::document::{EXACT_MAX, ReadError, Step, at, line_of, parse_tree, read, read_closed};
 use super::drawn_defaults::written_out;
-use super::error::{ScenarioError, UnknownName, shortened, translated};
+use super::error::{ScenarioError, UnknownName, shortened};
 use super::limits::TEXT_BYTES_MAX;
 use super::migration::migrate_moved_fields;
 use super::schema::{SCENARIO_VERSION, Scenario};
@@ -197,13 +197,13 @@ fn reworded_with(
     match text.rsplit_once(", expected ") {
         // The float is too large to identify one integer.
         Some((_, expected @ ("u64" | "i64"))) if found.and_then(Value::as_f64).is_some_and(is_inexact) => {
-            let problem = translated(format!("is {is}; it must be {}", right(expected)));
+            let problem = wrong_type(&is, expected);
             wrong(field, text!("refusal.digits-alone", problem))
         }
         Some((_, "f64")) if let Some(Value::String(typed)) = found => {
             wrong(field, text!("refusal.not-a-number", text = shortened(typed)))
         }
-        Some((_, expected)) => wrong(field, translated(format!("is {is}; it must be {}", right(expected)))),
+        Some((_, expected)) => wrong(field, wrong_type(&is, expected)),
         None => wrong(field, text.to_string()),
     }
 }
@@ -213,22 +213,24 @@ fn is_inexact(number: f64) -> bool {
     number.abs() > EXACT_MAX
 }
 
-/// Translates serde's name for an expected type into words for a scenario's author.
-fn right(expected: &str) -> String {
-    let whole = |max: u64| format!("a whole number from 0 to {max}");
-    match expected {
-        "f64" | "f32" => "a number".to_string(),
-        "u8" => whole(u64::from(u8::MAX)),
-        "u16" => whole(u64::from(u16::MAX)),
-        "u32" => whole(u64::from(u32::MAX)),
-        "u64" => whole(u64::MAX),
-        "a string" | "string" => "a text in quotes".to_string(),
-        "a boolean" => "true or false".to_string(),
-        "a sequence" => "a list".to_string(),
-        "an array of length 2" => "a list of exactly two numbers".to_string(),
-        _ if expected.starts_with("struct ") => "an object with named fields".to_string(),
-        _ => expected.to_string(),
-    }
+/// Says that the value `is` does not have the type that serde calls `expected`.
+fn wrong_type(is: &str, expected: &str) -> String {
+    let whole =
+        |most: u64| text!("refusal.range", value = is, or_zero = false, whole = true, least = 0, most);
+    let right = match expected {
+        "u8" => return whole(u64::from(u8::MAX)),
+        "u16" => return whole(u64::from(u16::MAX)),
+        "u32" => return whole(u64::from(u32::MAX)),
+        "u64" => return whole(u64::MAX),
+        "f64" | "f32" => "a number",
+        "a string" | "string" => "a text in quotes",
+        "a boolean" => "true or false",
+        "a sequence" => "a list",
+        "an array of length 2" => "a list of exactly two numbers",
+        _ if expected.starts_with("struct ") => "an object with named fields",
+        _ => expected,
+    };
+    format!("is {is}; it must be {right}")
 }
 
 /// Describes a JSON value in a few words, for an error message.

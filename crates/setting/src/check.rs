@@ -3,7 +3,7 @@
 //! Little of this code is generic: checking a field is one call to a function that all fields share.
 
 use super::range::{Characters, Entries, Numbers, shortened};
-use super::{Ranged, Settings};
+use super::{Ranged, Settings, Violation};
 #[cfg(not(target_arch = "wasm32"))]
 use super::{Shape, Type};
 use faultline_engine::{Distribution, DistributionError};
@@ -23,16 +23,22 @@ pub struct OutOfRange {
 pub struct Check {
     /// The path of the value being visited.
     path: String,
-    found: Option<OutOfRange>,
+    found: Option<(String, Violation)>,
 }
 
 impl Check {
     /// Checks every value in `settings`, and returns the first that is out of range. `path` prefixes the
     /// error's field path.
     pub fn all(path: &str, settings: &impl Settings) -> Result<(), OutOfRange> {
+        let found = Check::first(path, settings);
+        found.map_or(Ok(()), |(field, violation)| Err(OutOfRange { field, problem: violation.to_string() }))
+    }
+
+    /// Like [`Check::all`], but returns the field's path and the violation as a value.
+    pub fn first(path: &str, settings: &impl Settings) -> Option<(String, Violation)> {
         let mut check = Check { path: path.to_string(), found: None };
         settings.check(&mut check);
-        check.found.map_or(Ok(()), Err)
+        check.found
     }
 
     /// Checks a field that contains nested settings.
@@ -72,20 +78,20 @@ impl Check {
     #[inline(never)]
     fn number(&mut self, name: &str, value: f64, is_whole: bool, range: &Numbers) {
         if !range.contains(value) {
-            self.wrong(name, range.problem(value, is_whole));
+            self.wrong(name, Violation::Number { value, is_whole, range: *range });
         }
     }
 
     /// Records an error, unless one is already recorded. An empty `name` refers to the current path itself.
     #[cold]
     #[inline(never)]
-    fn wrong(&mut self, name: &str, problem: String) {
+    fn wrong(&mut self, name: &str, violation: Violation) {
         if self.found.is_none() {
             let before = self.path.len();
             if !name.is_empty() {
                 self.enter(name);
             }
-            self.found = Some(OutOfRange { field: self.path.clone(), problem });
+            self.found = Some((self.path.clone(), violation));
             self.leave(before);
         }
     }
@@ -115,8 +121,8 @@ impl Ranged for String {
     type Range = Characters;
 
     fn check(&self, name: &'static str, range: &'static Characters, check: &mut Check) {
-        if let Some(problem) = range.problem(self) {
-            check.wrong(name, problem);
+        if let Some(violation) = range.violation(self) {
+            check.wrong(name, violation);
         }
     }
 
@@ -148,8 +154,8 @@ impl<T: Settings> Ranged for Vec<T> {
     type Range = Entries;
 
     fn check(&self, name: &'static str, range: &'static Entries, check: &mut Check) {
-        match range.problem(self.len()) {
-            Some(problem) => check.wrong(name, problem),
+        match range.violation(self.len()) {
+            Some(violation) => check.wrong(name, violation),
             None => check.part(name, self),
         }
     }
@@ -165,8 +171,8 @@ impl Ranged for Vec<f64> {
     type Range = (Entries, Numbers);
 
     fn check(&self, name: &'static str, (entries, each): &'static Self::Range, check: &mut Check) {
-        if let Some(problem) = entries.problem(self.len()) {
-            return check.wrong(name, problem);
+        if let Some(violation) = entries.violation(self.len()) {
+            return check.wrong(name, violation);
         }
         let before = check.enter(name);
         for (index, entry) in self.iter().enumerate() {
@@ -289,7 +295,7 @@ impl Settings for Distribution {
                 _ => {}
             }
         }
-        check.wrong("", error.to_string());
+        check.wrong("", Violation::Distribution(error));
     }
 
     #[cfg(not(target_arch = "wasm32"))]

@@ -20,6 +20,7 @@ mod check;
 #[cfg(not(target_arch = "wasm32"))]
 mod described;
 mod range;
+mod violation;
 
 pub use check::{Check, OutOfRange};
 #[cfg(not(target_arch = "wasm32"))]
@@ -31,6 +32,7 @@ pub use range::{
     Characters, Ends, Entries, Numbers, above_zero, between, characters, entries, zero_or, zero_or_one_of,
 };
 pub use setting_derive::Settings;
+pub use violation::Violation;
 
 /// A section of a scenario, whose fields declare their allowed values.
 #[diagnostic::on_unimplemented(

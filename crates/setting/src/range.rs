@@ -1,5 +1,6 @@
-//! The valid ranges of numbers, strings and lists, and the error messages for values outside them.
+//! The valid ranges of numbers, strings and lists.
 
+use super::Violation;
 #[cfg(not(target_arch = "wasm32"))]
 use serde_json::{Value, json};
 
@@ -60,24 +61,8 @@ impl Numbers {
     /// Returns the error message for an out-of-range number, worded to follow the field's path.
     #[cold]
     pub fn problem(&self, value: f64, is_whole: bool) -> String {
-        let Numbers { least, most, ends } = self;
-        let value = shown(value);
-        let number = if is_whole { "a whole number" } else { "a number" };
-        match ends {
-            Ends::Included => format!("is {value}; it must be {number} from {least} to {most}"),
-            Ends::LeastExcluded => {
-                format!("is {value}; it must be {number} greater than {least} and at most {most}")
-            }
-            Ends::OrZero => format!("is {value}; it must be 0, or {number} from {least} to {most}"),
-            Ends::Only(because) => format!("is {value}; it must be 0, {least} or {most}: {because}"),
-        }
+        Violation::Number { value, is_whole, range: *self }.to_string()
     }
-}
-
-/// Formats a number for an error message, in scientific notation if it is very large or very small.
-fn shown(value: f64) -> String {
-    let size = value.abs();
-    if size == 0.0 || (1e-6..1e15).contains(&size) { format!("{value}") } else { format!("{value:e}") }
 }
 
 /// The valid length of a single-line string, in characters.
@@ -95,19 +80,18 @@ impl Characters {
     /// Returns the error message for an invalid string, worded to follow the field's path; `None` if the
     /// string is valid.
     pub fn problem(&self, text: &str) -> Option<String> {
-        let Characters { least, most } = *self;
-        let characters = text.chars().count();
-        if !(least..=most).contains(&characters) {
-            return Some(format!("has {characters} characters; it must have {least} to {most}"));
-        }
-        if least > 0 && text.trim().is_empty() {
-            return Some("is blank; it must say something".to_string());
-        }
-        if text.chars().any(char::is_control) {
-            let shown = shortened(&text.escape_debug().to_string());
-            return Some(format!("is \"{shown}\"; it must be one line without control characters"));
-        }
-        None
+        self.violation(text).as_ref().map(Violation::to_string)
+    }
+
+    /// Returns how a string is invalid, if it is.
+    pub fn violation(&self, text: &str) -> Option<Violation> {
+        entries(self.least, self.most, "characters").violation(text.chars().count()).or_else(|| {
+            if self.least > 0 && text.trim().is_empty() {
+                return Some(Violation::Blank);
+            }
+            let shown = || shortened(&text.escape_debug().to_string());
+            text.chars().any(char::is_control).then(|| Violation::ControlCharacters { shown: shown() })
+        })
     }
 }
 
@@ -137,9 +121,12 @@ pub const fn entries(least: usize, most: usize, called: &'static str) -> Entries
 impl Entries {
     /// Returns the error message for a list that is too short or too long, worded to follow the field's path.
     pub fn problem(&self, count: usize) -> Option<String> {
-        let Entries { least, most, called } = *self;
-        let is_right = (least..=most).contains(&count);
-        (!is_right).then(|| format!("has {count} {called}; it must have {least} to {most}"))
+        self.violation(count).as_ref().map(Violation::to_string)
+    }
+
+    /// Returns a violation if a list of `count` entries is too short or too long.
+    pub fn violation(&self, count: usize) -> Option<Violation> {
+        (!(self.least..=self.most).contains(&count)).then_some(Violation::Length { count, range: *self })
     }
 }
 

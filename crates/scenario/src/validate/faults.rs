@@ -12,7 +12,8 @@ use crate::fault::{FaultSpec, Selector};
 use crate::limits::{DURATION_MS_MAX, KEY_REPLICAS_MAX};
 use crate::names::{self, NodeRole, NodeSlot};
 use crate::schema::{PartitioningMode, RegionSection, Scenario, SqlSection, VersionsMode};
-use faultline_setting::{Check, OutOfRange, above_zero, between};
+use crate::violation;
+use faultline_setting::{above_zero, between};
 use faultline_sql::shard_map::hash_point;
 use faultline_texts::text;
 use std::collections::BTreeSet;
@@ -26,8 +27,8 @@ pub(super) fn check_schedule(scenario: &Scenario) -> Checked {
         let path = format!("faults[{index}]");
         let within_run = between(0.0, scenario.duration_ms);
         if !within_run.contains(scheduled.at_ms) {
-            let problem = crate::error::translated(within_run.problem(scheduled.at_ms, false));
-            return Err(OutOfRange { field: format!("{path}.at_ms"), problem }.into());
+            let problem = violation::number(scheduled.at_ms, false, within_run);
+            return Err(ScenarioError::wrong(format!("{path}.at_ms"), problem));
         }
         if scheduled.fault.database().is_some() {
             check_ranges(&format!("{path}.do"), &scheduled.fault)?;
@@ -40,9 +41,9 @@ pub(super) fn check_schedule(scenario: &Scenario) -> Checked {
 pub(super) fn check_command(scenario: &Scenario, spec: &FaultSpec, for_ms: Option<f64>) -> Checked {
     let range = above_zero(DURATION_MS_MAX);
     if let Some(for_ms) = for_ms.filter(|for_ms| !range.contains(*for_ms)) {
-        return Err(OutOfRange { field: "for_ms".to_string(), problem: range.problem(for_ms, false) }.into());
+        return Err(ScenarioError::wrong("for_ms", violation::number(for_ms, false, range)));
     }
-    Check::all("", spec.without_database())?;
+    violation::check_ranges("", spec.without_database())?;
     fault(&FaultTargets::of(scenario), spec.name(), spec)
 }
 
@@ -53,8 +54,8 @@ pub(super) fn check_at(scenario: &Scenario, path: &str, spec: &FaultSpec) -> Che
 }
 
 fn check_ranges(path: &str, spec: &FaultSpec) -> Checked {
-    Check::all("", spec.without_database())
-        .map_err(|error| ScenarioError::from(error).moved(|field| format!("{path}.{field}")))
+    violation::check_ranges("", spec.without_database())
+        .map_err(|error| error.moved(|field| format!("{path}.{field}")))
 }
 
 fn fault(known: &FaultTargets, path: &str, fault: &FaultSpec) -> Checked {

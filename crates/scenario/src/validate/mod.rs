@@ -24,12 +24,13 @@ mod wires;
 pub(crate) use wires::is_consistent;
 
 use super::design::{Content, Design};
-use super::error::{ScenarioError, translated};
+use super::error::ScenarioError;
 use super::fault::FaultSpec;
 use super::limits::*;
 use super::promise::Promise;
 use super::schema::{PayloadBytes, RingSection, Scenario, VersionsMode, WorkloadSection};
-use faultline_setting::{Check, characters};
+use super::violation::{check_ranges, describe};
+use faultline_setting::characters;
 use faultline_texts::text;
 
 type Checked = Result<(), ScenarioError>;
@@ -40,7 +41,7 @@ pub fn validate(scenario: &Scenario) -> Checked {
         let problem = text!("refusal.many-zones", regions = scenario.regions.len(), most = ZONES_MAX);
         return Err(ScenarioError::wrong("regions", problem));
     }
-    Check::all("", scenario)?;
+    check_ranges("", scenario)?;
     name(&scenario.name)?;
     for (index, sentence) in scenario.things_to_try.iter().enumerate() {
         text(&format!("try[{index}]"), sentence, SENTENCE_CHARS_MAX)?;
@@ -268,6 +269,6 @@ fn probes(workload: &WorkloadSection) -> Checked {
 /// Checks that a string has 1 to `most` characters.
 fn text(field: &str, text: &str, most: usize) -> Checked {
     characters(1, most)
-        .problem(text)
-        .map_or(Ok(()), |problem| Err(ScenarioError::wrong(field, translated(problem))))
+        .violation(text)
+        .map_or(Ok(()), |violation| Err(ScenarioError::wrong(field, describe(&violation))))
 }

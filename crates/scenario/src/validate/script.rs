@@ -2,7 +2,7 @@
 
 use super::{Checked, faults, rings};
 use crate::design::{Content, Design};
-use crate::error::{ScenarioError, translated};
+use crate::error::ScenarioError;
 use crate::kind::Kind;
 use crate::limits::{DURATION_MS_MAX, SENTENCE_CHARS_MAX};
 use crate::names::{NodeRole, seats};
@@ -11,6 +11,7 @@ use crate::script::{
     Action, CLIENTS_MAX, KEYS_MAX, Label, Lifted, Messages, Request, STEPS_MAX, Script, Step, Verb,
     WAIT_MS_MAX,
 };
+use crate::violation;
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
 use faultline_setting::{above_zero, between, characters};
 use faultline_texts::text;
@@ -33,8 +34,8 @@ pub(super) fn check(scenario: &Scenario, script: &Script) -> Checked {
     for (index, step) in script.steps.iter().enumerate() {
         let path = format!("script.steps[{index}]");
         known.action(&path, index, &step.action)?;
-        if let Some(problem) = characters(0, SENTENCE_CHARS_MAX).problem(&step.say) {
-            return Err(ScenarioError::wrong(format!("{path}.say"), problem));
+        if let Some(found) = characters(0, SENTENCE_CHARS_MAX).violation(&step.say) {
+            return Err(ScenarioError::wrong(format!("{path}.say"), violation::describe(&found)));
         }
         expectation(&format!("{path}.expect"), step, scenario.clusters.len())?;
     }
@@ -56,7 +57,10 @@ fn limits(scenario: &Scenario, script: &Script) -> Checked {
     }
     let start = between(0.0, DURATION_MS_MAX);
     if !start.contains(script.start_ms) {
-        return Err(ScenarioError::wrong("script.start_ms", start.problem(script.start_ms, false)));
+        return Err(ScenarioError::wrong(
+            "script.start_ms",
+            violation::number(script.start_ms, false, start),
+        ));
     }
     if script.waits_ms() > WAIT_MS_MAX {
         return Err(ScenarioError::wrong("script", text!("refusal.script-waits", most = WAIT_MS_MAX)));
@@ -176,7 +180,7 @@ impl ScriptChecker<'_> {
         let problem = match action {
             Action::Send(request) => return self.request(path, request),
             Action::Do { for_ms: Some(ms), .. } if !above_zero(DURATION_MS_MAX).contains(*ms) => {
-                ("for_ms", translated(above_zero(DURATION_MS_MAX).problem(*ms, false)))
+                ("for_ms", violation::number(*ms, false, above_zero(DURATION_MS_MAX)))
             }
             Action::Do { fault, .. } => return faults::check_at(self.scenario, &at("do"), fault),
             Action::Lift(Lifted::Step(step))
@@ -189,7 +193,9 @@ impl ScriptChecker<'_> {
                     ),
                 )
             }
-            Action::Wait { ms } if *ms < 0.0 => ("wait_ms", between(0.0, WAIT_MS_MAX).problem(*ms, false)),
+            Action::Wait { ms } if *ms < 0.0 => {
+                ("wait_ms", violation::number(*ms, false, between(0.0, WAIT_MS_MAX)))
+            }
             Action::Next(_) if before.last().is_none_or(|step| matches!(step.action, Action::Next(_))) => {
                 ("next", text!("refusal.script-next").to_string())
             }

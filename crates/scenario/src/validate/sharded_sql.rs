@@ -62,8 +62,8 @@ fn replication(field: &str, sql: &SqlSection) -> Checked {
 
 /// Checks that the shards' key ranges are in order and cover A to Z exactly once.
 fn shards(path: &str, shards: &[ShardRange]) -> Checked {
-    if let Some(problem) = entries(1, SHARDS_MAX as usize, "ranges").problem(shards.len()) {
-        return Err(ScenarioError::wrong(path, crate::error::translated(problem)));
+    if let Some(found) = entries(1, SHARDS_MAX as usize, "ranges").violation(shards.len()) {
+        return Err(ScenarioError::wrong(path, crate::violation::describe(&found)));
     }
     let mut next = name_point("A", 0);
     for (index, shard) in shards.iter().enumerate() {
