@@ -7,6 +7,7 @@
 use super::brief::Brief;
 use super::exam::{Exam, Examined};
 use super::grade::Grade;
+use super::metric::Metric;
 use super::question::Question;
 use super::variants::{Mistake, classic_mistakes, harmless_changes};
 use super::work::Results;
@@ -41,9 +42,7 @@ impl Calibration {
         }
         for (name, drawing) in harmless_changes(strong, &design) {
             let exam = exam(&brief, &drawing, results);
-            let is_of_money = |miss: &&Examined| {
-                miss.requirement.figure().is_some_and(|figure| figure.contains("usd_per_month"))
-            };
+            let is_of_money = |miss: &&Examined| miss.requirement.reads(&[Metric::Cost]);
             let misses = misses(&exam).filter(|miss| !is_of_money(miss)).map(describe_miss);
             found.problems.extend(
                 misses

@@ -1,6 +1,8 @@
 //! Identifies the parts responsible for a missed requirement, from the report of the failing run.
 
 use super::facts::{list, number};
+use super::metric::Metric;
+use super::question::Requirement;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::Design;
 use faultline_scenario::kind::Kind;
@@ -18,19 +20,18 @@ struct Evidence<'a> {
     report: &'a Value,
 }
 
-/// Returns the keys of the parts responsible for a metric of the full-load run. `figure` is the requirement's
-/// expression.
-pub fn of_figure(figure: &str, scenario: &Scenario, report: &Value) -> Vec<String> {
+/// Returns the keys of the parts responsible for what a requirement measures in the full-load run.
+pub fn of_figure(requirement: &Requirement, scenario: &Scenario, report: &Value) -> Vec<String> {
     let run = Evidence { scenario, design: Design::of(&scenario.clusters[0]), report };
-    let is_about = |names: &[&str]| names.iter().any(|name| figure.contains(name));
+    let is_about = |metrics: &[Metric]| requirement.reads(metrics);
     run.keys(match () {
-        () if is_about(&["usd_per_month", "keeps_events"]) => Vec::new(),
-        () if is_about(&["stale", "sessions"]) => run.serving_old_data(),
-        () if is_about(&["lost", "transactions"]) => run.losing(),
-        () if is_about(&["providers", "copies", "backlog", "fan_out", "service."]) => {
+        () if is_about(&[Metric::Cost, Metric::KeepsEvents]) => Vec::new(),
+        () if is_about(&[Metric::Staleness, Metric::SessionGuarantees]) => run.serving_old_data(),
+        () if is_about(&[Metric::LostWrites, Metric::WrongTotals, Metric::Transactions]) => run.losing(),
+        () if is_about(&[Metric::WrongCalls, Metric::Background, Metric::FanOut]) => {
             run.design.parts_of(Kind::Workers).chain(run.miscopied()).collect()
         }
-        () if is_about(&["answered", "operations"]) => run.failing().into_iter().collect(),
+        () if is_about(&[Metric::Answers]) => run.failing().into_iter().collect(),
         () => Vec::from_iter(run.failing().or_else(|| run.part_of(&report["forecast"]["first"]["node"]))),
     })
 }

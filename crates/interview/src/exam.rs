@@ -5,6 +5,7 @@ use super::brief::{Brief, at_quiet_hour};
 use super::culprits;
 use super::facts::{facts, number};
 use super::grade::{Grade, Point};
+use super::metric::Metric;
 use super::names::Names;
 use super::question::Requirement;
 use super::trial::cures;
@@ -25,13 +26,6 @@ const CLOSE: f64 = 1.15;
 /// Maximum shortfall in availability under faults that counts as a near miss, in percentage points. Within
 /// this cap, a near miss may have 50 % more failed requests than allowed.
 const NEAR_POINTS_MAX: f64 = 3.0;
-
-/// Returns whether a requirement's expression measures lost or corrupted data.
-fn counts_data(figure: &str) -> bool {
-    ["lost_acknowledged_writes", "providers.twice", "providers.missing", "repeated_effects", "total_change"]
-        .iter()
-        .any(|name| figure.contains(name))
-}
 
 /// Whether the feedback on a miss says what to try, and where to look.
 #[derive(Clone, Copy, PartialEq)]
@@ -95,7 +89,7 @@ pub(crate) fn is_about_data(requirement: &Requirement) -> bool {
                 | TotalUnchanged
                 | NeverNegative
         ),
-        None => counts_data(requirement.figure().unwrap_or_default()),
+        None => requirement.reads(Metric::DAMAGE),
     }
 }
 
@@ -209,16 +203,16 @@ fn at_full_load(
         said += &text!("ending.cause", cause = cure.sentence);
     }
     let advises = grade != Grade::Right && advice == Advice::Given;
-    if advises && figure.contains("stale") {
+    if advises && requirement.reads(&[Metric::Staleness]) {
         said = with_remedy(said, report, &["stale"]);
-    } else if advises && counts_data(figure) {
+    } else if advises && requirement.reads(Metric::DAMAGE) {
         said = with_remedy(said, report, &["inconsistent", "lost"]);
     }
     let number = Expression::parse(figure).and_then(|figure| figure.number(facts)).ok().flatten();
     let found = number.filter(|_| requirement.holds.is_none()).map(|number| requirement.unit.written(number));
     let point = Point {
         address: report["address"].as_str().map(String::from),
-        parts: culprits::of_figure(figure, scenario, &facts["it"]),
+        parts: culprits::of_figure(requirement, scenario, &facts["it"]),
         ..Point::new(
             grade,
             &requirement.label,
@@ -358,8 +352,7 @@ pub(crate) fn measured(requirement: &Requirement, facts: &Value) -> (Grade, Stri
 }
 
 fn graded(requirement: &Requirement, facts: &Value) -> (Grade, String) {
-    let written = requirement.figure().unwrap_or_default();
-    let figure = Expression::parse(written);
+    let figure = Expression::parse(requirement.figure().unwrap_or_default());
     let Some(bound) = requirement.bound().filter(|_| requirement.holds.is_none()) else {
         let holds = figure.and_then(|figure| figure.holds(facts)) == Ok(true);
         let said = requirement.otherwise.clone().filter(|_| !holds);
@@ -380,14 +373,14 @@ fn graded(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let mut said =
         text!("exam.measured", margin, found = unit.written(found), is_most, limit = unit.written(limit));
     let it = &facts["it"];
-    if written.contains("it.usd_per_month") {
+    if requirement.reads(&[Metric::Cost]) {
         let kept_usd = number(&it["kept_usd_per_month"]);
         if kept_usd >= 1.0 {
             said = text!("exam.kept", said, usd = Unit::Usd.written(kept_usd));
         }
     } else if let Some(node) = it["forecast"]["first"]["node"].as_str()
-        && (written.contains("it.busiest")
-            || !is_met && !counts_data(written) && number(&it["busiest"]) > 0.9)
+        && (requirement.reads(&[Metric::Busiest])
+            || !is_met && !requirement.reads(Metric::DAMAGE) && number(&it["busiest"]) > 0.9)
     {
         said = text!("exam.busiest", said, node);
         match it["forecast"]["first"]["resource"].as_str() {

@@ -7,6 +7,7 @@
 use super::exam::Exam;
 use super::facts::{answered, number};
 use super::grade::{Grade, Point};
+use super::metric::Metric;
 use super::names::Names;
 use super::question::Question;
 use super::work::{Results, Work};
@@ -101,11 +102,7 @@ fn asked(exam: &Exam, results: &Results, asks_share: bool) -> Result<Vec<FollowU
     // Many designs need no fault to fail.
     if let Some(scenario) = exam.all().iter().find_map(|one| one.run.as_ref()) {
         let report = results.report(scenario)?;
-        let can_lose = exam
-            .all()
-            .iter()
-            .filter_map(|one| one.requirement.figure())
-            .any(|figure| figure.contains("lost"));
+        let can_lose = exam.all().iter().any(|one| one.requirement.reads(&[Metric::LostWrites]));
         let lost =
             promised(Promise::NoAcknowledgedWriteLost, &report["clusters"][0]["lost_acknowledged_writes"])
                 .filter(|_| can_lose);

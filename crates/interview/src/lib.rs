@@ -33,6 +33,7 @@ pub mod export;
 pub mod facts;
 pub mod follow_up;
 pub mod grade;
+mod metric;
 pub mod names;
 pub mod pattern;
 pub mod question;

@@ -4,6 +4,7 @@
 
 use super::edits::changed_settings;
 use super::exam::{Examined, admitted, is_about_data};
+use super::metric::Metric;
 use super::pattern::Pattern;
 use super::question::Requirement;
 use super::trial::{Tester, Trial};
@@ -123,7 +124,7 @@ impl Repairer<'_> {
         let promise = |one: &Requirement| match &one.survives {
             Some(attack) => Some(attack.promise),
             None if is_about_data(one) => Some(Promise::NoAcknowledgedWriteLost),
-            None => one.figure()?.contains("it.stale").then_some(Promise::Linearizable),
+            None => one.reads(&[Metric::Staleness]).then_some(Promise::Linearizable),
         };
         !self
             .tester

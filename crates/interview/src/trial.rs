@@ -4,6 +4,7 @@ use super::brief::Brief;
 use super::exam::{Examined, admitted, is_about_data, measured, searched};
 use super::facts::facts;
 use super::grade::Grade;
+use super::metric::Metric;
 use super::question::Requirement;
 use super::work::{Results, Work};
 use faultline_cluster::causes::Effect;
@@ -80,14 +81,15 @@ pub(crate) fn cures(report: &Value, requirement: &Requirement) -> Vec<Cure> {
 /// Whether an effect can make a design miss a requirement.
 fn can_miss(effect: Effect, requirement: &Requirement) -> bool {
     use Effect::{Backlog, Failures, LostWrites, Slowness, StaleReads, WrongData};
-    let reads =
-        |names: &[&str]| names.iter().any(|name| requirement.figure().is_some_and(|own| own.contains(name)));
+    let reads = |metrics: &[Metric]| requirement.reads(metrics);
     match &requirement.survives {
         Some(attack) => is_relevant(effect, attack.promise),
         None if is_about_data(requirement) => matches!(effect, LostWrites | WrongData),
-        None if reads(&["it.stale", "it.sessions"]) => matches!(effect, StaleReads | Backlog),
-        None if reads(&["it.providers", "it.copies", "it.backlog", "it.service"]) => effect == Backlog,
-        None if reads(&["it.latency_ms", "it.busiest"]) => matches!(effect, Slowness | Failures),
-        None => reads(&["it.answered", "it.operations"]) && effect == Failures,
+        None if reads(&[Metric::Staleness, Metric::SessionGuarantees]) => {
+            matches!(effect, StaleReads | Backlog)
+        }
+        None if reads(&[Metric::Background]) => effect == Backlog,
+        None if reads(&[Metric::Latency, Metric::Busiest]) => matches!(effect, Slowness | Failures),
+        None => reads(&[Metric::Answers]) && effect == Failures,
     }
 }

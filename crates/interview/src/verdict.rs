@@ -7,6 +7,7 @@ use super::choices::{self, SubmittedDrawing};
 use super::defence::defending;
 use super::exam::{Exam, Examined};
 use super::grade::{Grade, Point};
+use super::metric::Metric;
 use super::question::{Decision, Estimate, Question, Requirement, named_in};
 use super::question_file::QuestionFile;
 use super::review::Review;
@@ -240,7 +241,7 @@ fn designing(question: &Question, sitting: &InterviewState, exam: &Exam) -> Skil
         if !sitting.has_asked_for(question, &one.requirement.name) {
             point.title = text!("skill.designing.never", label = point.title);
         }
-        if one.requirement.figure().is_some_and(|figure| figure.contains("it.usd_per_month")) {
+        if one.requirement.reads(&[Metric::Cost]) {
             point.said += &unbilled(question, sitting).unwrap_or_default();
         }
         point

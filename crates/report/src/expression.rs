@@ -141,6 +141,13 @@ impl Expression {
         names
     }
 
+    /// Returns the path of each metric that the expression reads, without its cluster.
+    pub fn paths(&self) -> Vec<&[String]> {
+        let mut paths = Vec::new();
+        self.root.figures(&mut |figure| paths.push(&figure.path[..]));
+        paths
+    }
+
     /// Evaluates the expression against a [`RunReport`](super::run_report::RunReport) in JSON form.
     pub fn ask(&self, report: &Value) -> Result<Answer, ExpressionError> {
         self.root.ask(report).map_err(|why| self.error(why))
