@@ -148,13 +148,22 @@ impl<'a> Subject<'a> {
     /// Converts a node's values into display rows. Each sibling (concurrent version) shows the write that
     /// created it, and an extra row below shows the siblings' joint version vector.
     pub fn rows(&self, holdings: &[&Holding]) -> Vec<Row> {
+        self.rows_with_notes(holdings, |_| None)
+    }
+
+    /// Like [`rows`](Self::rows), but a value for which `note` returns a text gets that as its note.
+    pub(crate) fn rows_with_notes(
+        &self,
+        holdings: &[&Holding],
+        note: impl Fn(&Holding) -> Option<String>,
+    ) -> Vec<Row> {
         let are_siblings = |one: &&Holding, next: &&Holding| {
             matches!(one.version, Version::Sibling { .. })
                 && (one.key, one.keeping) == (next.key, next.keeping)
         };
         let mut rows = Vec::new();
         for group in holdings.chunk_by(are_siblings) {
-            rows.extend(group.iter().map(|holding| self.row(holding)));
+            rows.extend(group.iter().map(|holding| self.row(holding, note(holding))));
             if let Version::Sibling { seen, .. } = &group[0].version {
                 let note = self.version(&Version::Vector(seen.clone()));
                 rows.push(Row { note: text!("hand.kept.together", note), ..Row::default() });
@@ -163,7 +172,7 @@ impl<'a> Subject<'a> {
         rows
     }
 
-    fn row(&self, holding: &Holding) -> Row {
+    fn row(&self, holding: &Holding, note: Option<String>) -> Row {
         let is_unread = matches!(
             holding.keeping,
             StorageState::Uncommitted
@@ -181,7 +190,7 @@ impl<'a> Subject<'a> {
                 Chip { is_outline: is_unread || holding.value.number.is_none(), ..self.chip(&holding.value) }
             }
         };
-        Row { key: self.key(holding.key), chip, note: self.note(holding), lock: None }
+        Row { key: self.key(holding.key), chip, note: note.unwrap_or_else(|| self.note(holding)), lock: None }
     }
 
     /// Returns a note on how a value is stored, such as cached or uncommitted. For an ordinarily stored

@@ -9,8 +9,7 @@ use faultline_texts::text;
 use serde_json::Value;
 
 pub struct Entry {
-    /// A one-word label for the entry's type, such as "lesson".
-    pub kind: &'static str,
+    pub kind: EntryKind,
     pub title: String,
     pub about: String,
     /// Extra keywords that match the entry.
@@ -18,6 +17,41 @@ pub struct Entry {
     /// A topic's title and synonyms, each normalised by [`plain`]. Empty for other entries.
     terms: Vec<String>,
     pub to: To,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum EntryKind {
+    Challenge,
+    Exercise,
+    Fault,
+    Lab,
+    Lesson,
+    NotCovered,
+    Page,
+    Plan,
+    Scenario,
+    Setting,
+    Walkthrough,
+    Word,
+}
+
+impl EntryKind {
+    pub fn label(self) -> &'static str {
+        match self {
+            EntryKind::Challenge => text!("finder.challenge"),
+            EntryKind::Exercise => text!("finder.exercise"),
+            EntryKind::Fault => text!("finder.fault"),
+            EntryKind::Lab => text!("plan.lab"),
+            EntryKind::Lesson => text!("finder.lesson"),
+            EntryKind::NotCovered => text!("finder.not-covered"),
+            EntryKind::Page => text!("finder.page"),
+            EntryKind::Plan => text!("finder.plan"),
+            EntryKind::Scenario => text!("finder.scenario"),
+            EntryKind::Setting => text!("finder.setting"),
+            EntryKind::Walkthrough => text!("finder.walkthrough"),
+            EntryKind::Word => text!("finder.word"),
+        }
+    }
 }
 
 /// The destination of a search result.
@@ -39,7 +73,7 @@ impl Entry {
         let appearance = kind.appearance();
         let about = kind.questions().meaning.to_string();
         Entry {
-            kind: text!("finder.fault"),
+            kind: EntryKind::Fault,
             title: appearance.title.to_string(),
             about,
             also: appearance.name.replace('_', " "),
@@ -50,7 +84,7 @@ impl Entry {
 
     /// Creates a search entry from an item of a JSON index file, given the names of its fields.
     fn listed(
-        kind: &'static str,
+        kind: EntryKind,
         value: &Value,
         [title, about, also]: [&str; 3],
         to: impl Fn(&Value) -> To,
@@ -68,11 +102,11 @@ impl Entry {
     fn topic(value: &Value) -> Entry {
         let to = value["to"].as_str().unwrap_or("/learn");
         let kind = match to.split('/').nth(1) {
-            _ if value["is_covered"] == false => text!("finder.not-covered"),
-            Some("learn") => text!("finder.lesson"),
-            Some("s") => text!("finder.scenario"),
-            Some("challenge") => text!("finder.challenge"),
-            _ => text!("finder.page"),
+            _ if value["is_covered"] == false => EntryKind::NotCovered,
+            Some("learn") => EntryKind::Lesson,
+            Some("s") => EntryKind::Scenario,
+            Some("challenge") => EntryKind::Challenge,
+            _ => EntryKind::Page,
         };
         let terms = value["also"].as_array().into_iter().flatten().chain([&value["title"]]);
         Entry {
@@ -114,15 +148,14 @@ pub fn found<'a>(entries: &'a [Entry], wanted: &str) -> Vec<&'a Entry> {
     let wanted = wanted.trim().to_ascii_lowercase();
     let mut found: Vec<_> =
         entries.iter().filter_map(|entry| Some((entry.misfit(&wanted)?, entry))).collect();
-    found
-        .sort_by_key(|(misfit, entry)| (*misfit, !wanted.is_empty() && entry.kind != text!("finder.lesson")));
+    found.sort_by_key(|(misfit, entry)| (*misfit, !wanted.is_empty() && entry.kind != EntryKind::Lesson));
     found.into_iter().map(|(_, entry)| entry).collect()
 }
 
 /// Returns search entries for the site's fixed pages.
 pub fn pages(has_run: bool) -> Vec<Entry> {
     let page = |title: &'static str, address: &str| Entry {
-        kind: text!("finder.page"),
+        kind: EntryKind::Page,
         title: title.to_string(),
         about: String::new(),
         also: String::new(),
@@ -169,7 +202,7 @@ pub async fn read() -> Vec<Entry> {
     let mut entries: Vec<Entry> = cards
         .into_iter()
         .map(|card| Entry {
-            kind: text!("finder.scenario"),
+            kind: EntryKind::Scenario,
             title: card.title,
             about: card.question,
             also: format!("{} {} {}", card.group, card.things_to_try.join(" "), card.faults.join(" ")),
@@ -178,11 +211,11 @@ pub async fn read() -> Vec<Entry> {
         })
         .collect();
     for (folder, kind, section) in [
-        ("lessons", text!("finder.lesson"), "learn"),
-        ("walkthroughs", text!("finder.walkthrough"), "walkthrough"),
-        ("labs", text!("plan.lab"), "lab"),
-        ("plans", text!("finder.plan"), "plan"),
-        ("challenges", text!("finder.challenge"), "challenge"),
+        ("lessons", EntryKind::Lesson, "learn"),
+        ("walkthroughs", EntryKind::Walkthrough, "walkthrough"),
+        ("labs", EntryKind::Lab, "lab"),
+        ("plans", EntryKind::Plan, "plan"),
+        ("challenges", EntryKind::Challenge, "challenge"),
     ] {
         for value in listed(&format!("static/{folder}/index.json")).await {
             let name = value["name"].as_str().or(value["file"].as_str()).unwrap_or_default();
@@ -199,7 +232,7 @@ pub async fn read() -> Vec<Entry> {
     }
     entries.extend(listed("static/topics.json").await.iter().map(Entry::topic));
     entries.extend(faultline_exercise::Kind::current().map(|kind| Entry {
-        kind: text!("finder.exercise"),
+        kind: EntryKind::Exercise,
         title: (kind.title)().to_string(),
         about: (kind.rule)().to_string(),
         also: kind.family().replace('-', " "),
@@ -208,11 +241,11 @@ pub async fn read() -> Vec<Entry> {
     }));
     for entry in listed("static/glossary.json").await {
         let glossary = |_: &Value| To::Page("/learn/glossary".to_string());
-        entries.push(Entry::listed(text!("finder.word"), &entry, ["term", "means", "also"], glossary));
+        entries.push(Entry::listed(EntryKind::Word, &entry, ["term", "means", "also"], glossary));
     }
     for entry in listed("static/switches.json").await {
         let mut setting =
-            Entry::listed(text!("finder.setting"), &entry, ["label", "help", "part"], |_| To::Setting);
+            Entry::listed(EntryKind::Setting, &entry, ["label", "help", "part"], |_| To::Setting);
         // Also match the name used in scenario files, such as `pool_size`.
         let path = entry["path"].as_str().unwrap_or_default().replace(['_', '.'], " ");
         setting.also = format!("{} {path}", setting.also);

@@ -93,7 +93,7 @@ impl Component for Search {
             html! {
                 <li key={at} id={option_id(at)} role="option" aria-selected={(at == self.at).to_string()}
                     onclick={link.callback(move |_: MouseEvent| Act::Go(at))}>
-                    <b>{ entry.title.clone() }</b><small>{ entry.kind }</small>
+                    <b>{ entry.title.clone() }</b><small>{ entry.kind.label() }</small>
                     if !entry.about.is_empty() { <p>{ entry.about.clone() }</p> }
                 </li>
             }

@@ -42,7 +42,7 @@ fn steps(attempt: &Attempt, design: &Design) -> Vec<String> {
         let switch =
             |length: usize| Some((design.any_switch_of(&written(&steps[..length]))?, &steps[length..]));
         match (1..=steps.len()).rev().find_map(switch) {
-            Some((switch, [])) if switch.words(value) == text!("design.other") => {
+            Some((switch, [])) if switch.text("control") == "choice" && switch.choice_of(value).is_none() => {
                 format!("{} → {value}", switch.text("label"))
             }
             Some((switch, [])) => format!("{} → {}", switch.text("label"), switch.words(value)),
