@@ -72,10 +72,10 @@ test("moments are looked at closer by keyboard, and a cut has its ledger", long,
   await opened.page.keyboard.press("Escape");
 
   await opened.page.getByRole("button", { name: "What was lost?", exact: true }).click();
-  const lost = dialog(opened).getByRole("row", { name: /lost with the old primary/ });
+  const lost = dialog(opened).getByRole("row", { name: /lost, although it was acknowledged/ });
   await lost.waitFor();
   const told = await runCommandLine("ledger", "zone-partition", "--cluster", "Sharded SQL");
-  const expected = told.match(/lost with the old primary +(\d+) +(\d+)/).slice(1);
+  const expected = told.match(/lost, although it was acknowledged +(\d+) +(\d+)/).slice(1);
   assert.deepEqual(await lost.getByRole("cell").allInnerTexts(), expected);
   opened.assertNoProblems();
   await opened.close();

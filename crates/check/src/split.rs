@@ -8,7 +8,7 @@
 //! overwritten  replaced by a later write on its own side, which could have seen it
 //! displaced    replaced by a write on the other side, which cannot have seen it
 //! conflicted   kept as a sibling of a write on the other side, until they are merged
-//! lost         dropped from the store's history, because another primary was promoted
+//! lost         dropped from the store's history, for example because another primary was promoted
 //! ```
 
 use crate::history::Operation;

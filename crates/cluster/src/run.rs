@@ -151,6 +151,9 @@ impl ClusterRun {
     /// Starts to capture messages and operations.
     pub fn begin_tap(&mut self, wanted: Wanted) {
         self.simulation.watcher.acceptors = (wanted == Wanted::Writes).then(Default::default);
+        if let (Wanted::Writes, Some(writes)) = (&wanted, &mut self.simulation.watcher.writes) {
+            writes.ledger.begin_listing();
+        }
         self.simulation.tap = Some(OpenTap::new(wanted));
     }
 

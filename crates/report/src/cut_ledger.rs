@@ -1,4 +1,6 @@
 //! Reports the outcome of the writes accepted during a network partition, as tables and text.
+//!
+//! The ledger of writes says which of them are lost. [`judge`] orders the others, and compares their sides.
 
 use super::space_time::of_run::value_of;
 use super::space_time::svg::seconds;
@@ -6,6 +8,7 @@ use faultline_check::history::Operation;
 use faultline_check::split::{Accepted, Store, WriteOutcome, judge};
 use faultline_engine::fault::GROUP_NONE;
 use faultline_engine::{SimDuration, SimTime};
+use faultline_ledger::loss::LossCause;
 use faultline_measure::written::whole;
 use faultline_ring::row::Row;
 use faultline_scenario::fault::FaultSpec;
@@ -60,13 +63,9 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
     lookback.go_on_until((healed + SETTLES).min(session.end()));
     let run = lookback.cluster();
 
-    let is_lost = |operation: &Operation| {
-        // An operation has the number of its shard within its database. The recorder numbers all shards.
-        let records = &run.blueprint().records;
-        let first = records.of(operation.key).and_then(|part| records.first_shard(part)).unwrap_or(0);
-        run.blueprint().ring_of(operation.key).is_none()
-            && run.recorder().is_lost(usize::from(first + operation.shard), operation.result.version)
-    };
+    let loss = |operation: &Operation| run.loss_of(operation.key, operation.id);
+    // A write that another write has beaten keeps its place in the row's order of versions.
+    let is_lost = |operation: &Operation| loss(operation).is_some_and(|cause| !cause.is_by_another_write());
     // A partition also loses writes not yet replicated when it began, and writes that the old primary accepts
     // before it learns of the new one.
     let during = |operation: &&Operation| {
@@ -91,9 +90,14 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
     };
     let store = Store { is_lost: &is_lost, siblings: &keeps_siblings, counts: false };
     let mut writes = judge(writes, &store);
-    // A counter keeps every change.
-    for write in writes.iter_mut().filter(|write| run.blueprint().has_counters(write.operation.key)) {
-        write.fate = if write.fate == WriteOutcome::Lost { WriteOutcome::Lost } else { WriteOutcome::Kept };
+    for write in &mut writes {
+        write.fate = match (loss(&write.operation), write.fate) {
+            // This says why it is lost.
+            (Some(_), WriteOutcome::Displaced) => WriteOutcome::Displaced,
+            (Some(_), _) => WriteOutcome::Lost,
+            (None, _) if run.blueprint().has_counters(write.operation.key) => WriteOutcome::Kept,
+            (None, outcome) => outcome,
+        };
     }
     let mut sides = match session.script().fault(number).map(|fault| &fault.fault) {
         Some(FaultSpec::Partition { groups }) => groups.iter().map(|group| group.describe()).collect(),
@@ -109,7 +113,11 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
             side(&sides, write.side).to_string(),
             names.name(operation.key),
             value_of(run, operation.key, operation.id.0),
-            words(write.fate).to_string(),
+            match loss(operation) {
+                Some(LossCause::Failover | LossCause::ReplacedPrimary) => text!("cut.lost-with-primary"),
+                _ => words(write.fate),
+            }
+            .to_string(),
         ]
     };
     let lines = writes.iter().map(line).collect();

@@ -7,7 +7,7 @@ use crate::measuring::log_backlog;
 use crate::measuring::writes::by_rule;
 use faultline_check::ledger::Ledger;
 use faultline_engine::NodeId;
-use faultline_ledger::loss::Loss;
+use faultline_ledger::loss::{Loss, LossCause};
 use faultline_ledger::{Balance, WriteLedger};
 use faultline_node::describe::pending_redeliveries;
 use faultline_scenario::design::Content;
@@ -27,6 +27,12 @@ impl ClusterRun {
     /// Returns the time, node and cause of each loss of acknowledged writes.
     pub fn losses(&self) -> &[Loss] {
         self.write_ledger().map_or(&[], WriteLedger::losses)
+    }
+
+    /// Returns why a write is lost, if it is, and was acknowledged after a capture of writes began.
+    #[doc(hidden)]
+    pub fn loss_of(&self, key: KeyId, write: OperationId) -> Option<LossCause> {
+        self.write_ledger()?.loss_of(key, write.0)
     }
 
     /// Returns the number of acknowledged writes that are in transit to their store, or only in a backup.

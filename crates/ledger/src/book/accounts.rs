@@ -2,6 +2,7 @@
 //! this module, so the totals always agree with the entries.
 
 use super::entry::{Entry, LossState, Marks, Turn};
+use super::listing::Listing;
 use crate::loss::{Incident, Loss, LossCause, Losses};
 use faultline_engine::{NodeId, SimTime};
 use faultline_workload::operation::KeyId;
@@ -40,6 +41,8 @@ pub(crate) struct Accounts {
     pub has_new_doubt: bool,
     /// Pending changes to pass on to the tracking of derived stores, or `None` if the design has none.
     pub changes: Option<Vec<Change>>,
+    /// Which writes are lost. Kept only on request, because it grows with every write.
+    pub listing: Option<Box<Listing>>,
 }
 
 impl Accounts {
@@ -54,9 +57,28 @@ impl Accounts {
 
     /// Counts the acknowledgement of a write that is not lost.
     #[inline]
-    pub(super) fn count_acknowledgement(&mut self, entry: &mut Entry) {
+    pub(super) fn count_acknowledgement(&mut self, key: KeyId, entry: &mut Entry) {
         entry.weight += 1;
         self.waiting += u64::from(!entry.is_safe);
+        if let Some(listing) = &mut self.listing {
+            listing.acknowledge(key, entry.id);
+        }
+    }
+
+    /// Lets `heir` count the writes of `earlier`, which can then be dropped.
+    pub(super) fn merge(&mut self, key: KeyId, earlier: &Entry, heir: &mut Entry) {
+        heir.absorb(earlier);
+        if let Some(listing) = &mut self.listing {
+            listing.merge(key, earlier.id, heir.id);
+        }
+    }
+
+    /// Counts the writes of an entry as neither kept nor lost.
+    pub(super) fn expire(&mut self, key: KeyId, entry: &mut Entry) {
+        self.expired += u64::from(std::mem::take(&mut entry.weight));
+        if let Some(listing) = &mut self.listing {
+            listing.close(key, entry.id, None);
+        }
     }
 
     /// Marks a write as possibly lost because no node is known to hold it. The next search of all nodes and
@@ -126,6 +148,9 @@ impl Accounts {
         self.waiting -= if entry.is_safe { 0 } else { writes };
         let Incident { at, node, cause } = incident;
         self.lost[cause as usize] += writes;
+        if let Some(listing) = &mut self.listing {
+            listing.close(key, entry.id, Some(cause));
+        }
         let (example, rival) = (entry.evidence(key), rival.and_then(|rival| rival.evidence(key)));
         let loss = Loss { at, until: at, node, cause, writes, example, rival };
         self.losses.add(loss);
@@ -134,7 +159,7 @@ impl Accounts {
 
     /// Counts the loss of a write whose acknowledgement arrives after it is already gone.
     pub(super) fn lose_late(&mut self, key: KeyId, entry: &mut Entry, incident: Incident, now: SimTime) {
-        self.count_acknowledgement(entry);
+        self.count_acknowledgement(key, entry);
         self.write_off(key, entry, Incident { at: now, ..incident }, None);
     }
 

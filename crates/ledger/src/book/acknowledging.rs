@@ -102,7 +102,7 @@ impl Book {
             }
             None => {}
         }
-        accounts.count_acknowledgement(entry);
+        accounts.count_acknowledgement(key, entry);
         if let Some(cause) = entry.extra.as_ref().and_then(|extra| extra.displaces) {
             accounts.write_off(key, entry, Incident { at: now, node, cause }, None);
         }

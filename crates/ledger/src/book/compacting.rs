@@ -48,7 +48,8 @@ impl Book {
     pub fn compact(&mut self, order: Order, key: KeyId, pins: &Pins) {
         let intents = self.intents.values().filter(|_| order.builds_upon_reads());
         let read: BTreeSet<u64> = intents.flat_map(|intent| &intent.bases).copied().collect();
-        let Some((row, _)) = self.open(key) else { return };
+        let Some((row, accounts)) = self.open(key) else { return };
+        let mut merge = |earlier: &Entry, heir: &mut Entry| accounts.merge(key, earlier, heir);
         let mut pinned = pinned(row, order, pins);
         // A client can build upon a value that a lagging replica has replaced since it answered.
         for (entry, pinned) in row.entries.iter_mut().zip(&mut pinned).filter(|_| order.builds_upon_reads()) {
@@ -66,7 +67,7 @@ impl Book {
             row.entries.iter().zip(&pinned).map(|(entry, pinned)| !pinned && entry.is_safe).collect();
         match order {
             Order::ReadModifyWrite | Order::Siblings => {
-                merge_ancestors(&mut row.entries, order, &is_free, &mut is_kept)
+                merge_ancestors(&mut row.entries, order, &is_free, &mut is_kept, merge)
             }
             Order::Applied | Order::Timestamp | Order::Counter => {
                 let remembered = row.entries.iter().zip(&is_free).filter(|(_, is_free)| !**is_free);
@@ -77,7 +78,8 @@ impl Book {
                 rivals.sort_unstable();
                 for position in (0..row.entries.len()).filter(|position| is_free[*position]) {
                     let (earlier, later) = row.entries.split_at_mut(position + 1);
-                    is_kept[position] = !hand_over(order, &earlier[position], later, &rivals);
+                    let heir = heir_of(order, &earlier[position], later, &rivals);
+                    is_kept[position] = heir.map(|heir| merge(&earlier[position], heir)).is_none();
                 }
             }
         }
@@ -127,11 +129,16 @@ fn pinned(row: &Row, order: Order, pins: &Pins) -> Vec<bool> {
     row.entries.iter().enumerate().map(is_pinned).collect()
 }
 
-/// Merges a stored write's acknowledgement count into the row's next write. Returns false if there is none,
+/// Returns the row's next write, into which a stored write can be merged. Returns `None` if there is none,
 /// or if one of the two could still be lost without the other: a write that is applied late overtakes only
 /// those sent after it was acknowledged. `rivals` has the sorted acknowledgement times of the writes that may
 /// still be applied.
-fn hand_over(order: Order, entry: &Entry, later: &mut [Entry], rivals: &[SimTime]) -> bool {
+fn heir_of<'e>(
+    order: Order,
+    entry: &Entry,
+    later: &'e mut [Entry],
+    rivals: &[SimTime],
+) -> Option<&'e mut Entry> {
     let overtakers = |entry: &Entry| match entry.is_acknowledged() {
         true => rivals.partition_point(|acknowledged| *acknowledged < entry.invoked),
         false => 0,
@@ -145,14 +152,19 @@ fn hand_over(order: Order, entry: &Entry, later: &mut [Entry], rivals: &[SimTime
         Order::Counter => other.bases() == entry.bases(),
         _ => !other.is_gone() && other.version > 0,
     };
-    let heir = later.iter_mut().find(is_next).filter(|heir| heir.is_safe && fares_alike(heir));
-    heir.map(|heir| heir.absorb(entry)).is_some()
+    later.iter_mut().find(is_next).filter(|heir| heir.is_safe && fares_alike(heir))
 }
 
 /// Compacts a history of writes that build upon each other. A write that need not be kept survives only
 /// through its kept descendants, so writes with the same kept descendants survive or are lost together. Each
 /// such group is merged into its latest write.
-fn merge_ancestors(entries: &mut [Entry], order: Order, is_free: &[bool], is_kept: &mut [bool]) {
+fn merge_ancestors(
+    entries: &mut [Entry],
+    order: Order,
+    is_free: &[bool],
+    is_kept: &mut [bool],
+    mut merge: impl FnMut(&Entry, &mut Entry),
+) {
     let places: BTreeMap<u64, usize> =
         entries.iter().enumerate().map(|(position, entry)| (entry.id, position)).collect();
     let free_bases = |entry: &Entry| {
@@ -191,7 +203,7 @@ fn merge_ancestors(entries: &mut [Entry], order: Order, is_free: &[bool], is_kep
             let latest = *classes.entry(own).or_insert(position);
             if latest != position {
                 let (earlier, later) = entries.split_at_mut(latest);
-                later[0].absorb(&earlier[position]);
+                merge(&earlier[position], &mut later[0]);
                 let remembered = earlier[position]
                     .bases()
                     .iter()

@@ -14,6 +14,7 @@ mod acknowledging;
 mod compacting;
 mod deciding;
 mod entry;
+mod listing;
 mod row;
 mod storing;
 

@@ -165,7 +165,7 @@ impl Book {
             && let Some((row, accounts)) = self.open(key)
         {
             for entry in row.entries.iter_mut().filter(|entry| entry.is_safe) {
-                accounts.expired += u64::from(std::mem::take(&mut entry.weight));
+                accounts.expire(key, entry);
                 entry.extra = None;
             }
             row.renewed_at = now;
@@ -180,7 +180,7 @@ fn record(entry: &mut Entry, accounts: &mut Accounts, applied: Applied, is_of_co
     if entry.version == 0 || entry.is_gone() {
         accounts.note(Change::Stored { key: write.key, id: write.id, store });
         if is_of_copy {
-            accounts.count_acknowledgement(entry);
+            accounts.count_acknowledgement(write.key, entry);
         }
     }
     (entry.version, entry.store, entry.shard) = (version, store as u8, shard);

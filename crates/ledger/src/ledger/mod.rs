@@ -199,6 +199,16 @@ impl WriteLedger {
         self.sources.accounts.lost.iter().sum()
     }
 
+    /// Begins to remember which writes are lost, for [`WriteLedger::loss_of`]. Memory then grows with every write.
+    pub fn begin_listing(&mut self) {
+        self.sources.accounts.listing.get_or_insert_default();
+    }
+
+    /// Returns why a write is lost, if it is, and was acknowledged after [`WriteLedger::begin_listing`].
+    pub fn loss_of(&self, key: KeyId, id: u64) -> Option<LossCause> {
+        self.sources.accounts.listing.as_ref()?.lost.get(&(key, id)).copied()
+    }
+
     pub fn lost_by(&self, cause: LossCause) -> u64 {
         self.sources.accounts.lost[cause as usize]
     }

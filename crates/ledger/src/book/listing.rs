@@ -1,0 +1,35 @@
+//! Names the writes that are lost. The ledger otherwise only counts them, because it merges old entries.
+
+use crate::loss::LossCause;
+use faultline_workload::operation::KeyId;
+use std::collections::BTreeMap;
+
+/// Follows each acknowledged write to the entry that counts it. Entries and writes are named by row and write id.
+#[derive(Clone, Default)]
+pub(crate) struct Listing {
+    counted_by: BTreeMap<(KeyId, u64), Vec<u64>>,
+    pub lost: BTreeMap<(KeyId, u64), LossCause>,
+}
+
+impl Listing {
+    pub fn acknowledge(&mut self, key: KeyId, id: u64) {
+        self.counted_by.entry((key, id)).or_default().push(id);
+    }
+
+    /// Moves the writes of the entry `earlier` to `heir`.
+    pub fn merge(&mut self, key: KeyId, earlier: u64, heir: u64) {
+        let Some(mut moved) = self.counted_by.remove(&(key, earlier)) else { return };
+        let own = self.counted_by.entry((key, heir)).or_default();
+        // A hot row is merged again and again, so only the shorter list is copied.
+        if own.len() < moved.len() {
+            std::mem::swap(own, &mut moved);
+        }
+        own.append(&mut moved);
+    }
+
+    /// Ends the writes that an entry counts: as lost, or without a cause as expired.
+    pub fn close(&mut self, key: KeyId, entry: u64, cause: Option<LossCause>) {
+        let writes = self.counted_by.remove(&(key, entry)).unwrap_or_default();
+        self.lost.extend(writes.into_iter().filter_map(|id| Some(((key, id), cause?))));
+    }
+}
