@@ -20,6 +20,8 @@ mod participants;
 pub mod playback;
 mod raft;
 mod scenes;
+#[doc(hidden)]
+pub mod stages;
 pub mod table;
 mod values;
 mod words;

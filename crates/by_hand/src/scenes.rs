@@ -7,12 +7,13 @@ use crate::playback::{
 };
 use crate::values::{Subject, label};
 use faultline_cluster::run::ClusterRun;
-use faultline_cluster::script::holdings::Value;
+use faultline_cluster::script::holdings::{StorageState, Value};
 use faultline_cluster::script::{Answer, Moment, NodeState, Passage, ProcessState, ScriptEvent, UnderWay};
 use faultline_engine::NodeId;
 use faultline_report::run_report::RunReport;
 use faultline_scenario::script::{Action, Verb};
 use faultline_scenario::{Scenario, ScenarioError};
+use faultline_session::Session;
 use faultline_session::layout::layout;
 use faultline_session::link::ShareLink;
 use faultline_session::run::ScriptPlayer;
@@ -32,19 +33,29 @@ const LOCKS_MAX: usize = 4;
 /// # Errors
 /// If the scenario is not valid, or has no script.
 pub fn play(player: &mut ScriptPlayer, scenario: Scenario) -> Result<Playback, ScenarioError> {
+    Ok(playback_of(player.play(scenario)?, true))
+}
+
+/// Builds the playback of a scripted run. One that is not over yet has scenes, but no report and no findings.
+pub(crate) fn playback_of(session: &Session, is_over: bool) -> Playback {
+    let scenario = session.scenario().clone();
     let run = ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None };
-    let link = run.encode().unwrap_or_default();
-    let session = player.play(run.scenario)?;
     let layout = layout(session);
     let design = |(number, run)| played(run, Titles::of(&layout, Some(number as u8)));
-    Ok(Playback {
+    let mut playback = Playback {
         designs: session.clusters().iter().enumerate().filter_map(design).collect(),
-        link,
-        report: serde_json::to_string(&RunReport::of(session, None, None).detailed(session))
-            .unwrap_or_default(),
+        link: run.encode().unwrap_or_default(),
+        report: String::new(),
         end_ns: session.end().0,
         trace_hash: session.trace_hash(),
-    })
+    };
+    if is_over {
+        playback.report =
+            serde_json::to_string(&RunReport::of(session, None, None).detailed(session)).unwrap_or_default();
+    } else {
+        playback.designs.iter_mut().for_each(|design| design.findings.clear());
+    }
+    playback
 }
 
 /// Builds the drawable playback of a script in one cluster. `None` if the cluster recorded no snapshots.
@@ -253,13 +264,11 @@ impl SceneBuilder<'_> {
             (ProcessState::Up, _) => "",
         };
         let held = holdings.iter().filter(|holding| self.keys.contains(&holding.key)).take(ROWS_MAX);
-        let mut rows = self.subject.rows(&held.collect::<Vec<_>>());
-        for row in rows.iter_mut().filter(|row| row.note == text!("hand.kept.proposed")) {
-            let accepted = ballots.iter().find(|(key, _)| self.subject.key(*key) == row.key);
-            if let Some(ballot) = accepted.and_then(|(_, ballots)| self.subject.ballot(ballots.1)) {
-                row.note = text!("hand.kept.in-ballot", ballot);
-            }
-        }
+        let mut rows = self.subject.rows_with_notes(&held.collect::<Vec<_>>(), |holding| {
+            let is_proposed = holding.keeping == StorageState::Proposed;
+            let (_, (_, accepted)) = ballots.iter().find(|(key, _)| is_proposed && *key == holding.key)?;
+            Some(text!("hand.kept.in-ballot", ballot = self.subject.ballot(*accepted)?))
+        });
         let locks = locks.iter().filter(|lock| self.keys.contains(&lock.key));
         rows.extend(locks.take(LOCKS_MAX).map(|lock| Row {
             key: self.subject.key(lock.key),

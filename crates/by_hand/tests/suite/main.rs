@@ -5,4 +5,5 @@ mod following;
 mod pressing;
 mod raft;
 mod scripts;
+mod stages;
 mod transactions;

@@ -213,6 +213,12 @@ impl Runner {
         if let Phase::Settled(at) = self.phase { Some(at) } else { None }
     }
 
+    /// Returns whether every step that can be sent has been sent, and has ended or is blocked.
+    #[doc(hidden)]
+    pub fn has_done_all_steps(&self) -> bool {
+        self.turn.is_some() && self.next_step().is_none() || self.settled_at().is_some()
+    }
+
     /// Processes a run's events up to and including `until`, and sends the script steps that become due.
     pub(crate) fn run_until(&mut self, simulation: &mut Simulation, until: SimTime) {
         loop {

@@ -7,6 +7,7 @@
 
 mod anomalies;
 mod logs;
+
 mod node_marks;
 mod panel;
 mod picture;
@@ -26,6 +27,7 @@ use crate::{gallery, instance, presenter, route};
 use faultline_by_hand::edit;
 use faultline_by_hand::fitting::Fitted;
 use faultline_by_hand::playback::{Playback, ScriptPosition};
+use faultline_by_hand::stages::Stage;
 use faultline_learn::figure::Figure;
 use faultline_learn::task::Attempt;
 use faultline_learn::trial::resumed;
@@ -168,6 +170,8 @@ struct ByHand {
     open: Option<Open>,
     /// The pending playback request: its scenario, the position to show, and whether it is undoable.
     asked: Option<(Rc<Scenario>, Arrival, bool)>,
+    /// Whether the worker is still simulating the end of the open playback, which has no report yet.
+    is_settling: bool,
     earlier: Vec<(Rc<Scenario>, ScriptPosition)>,
     is_reported: bool,
     design: Shared<Design>,
@@ -198,6 +202,7 @@ impl Component for ByHand {
             first: None,
             open: None,
             asked: None,
+            is_settling: false,
             earlier: Vec::new(),
             is_reported: false,
             design: Shared::new(Design { number: instance::next(), ..Design::default() }),
@@ -247,7 +252,15 @@ impl Component for ByHand {
             Act::Seen(is_seen) => return self.see(source, is_seen),
             Act::Resized => return self.fit(),
             Act::Read(scenario) => self.begin(source, *scenario),
-            Act::WorkerEvent(FromWorker::Told(answer)) => self.receive(source, &answer),
+            Act::WorkerEvent(FromWorker::Told(answer)) => {
+                let Ok(Answer::Played(stage)) = postcard::from_bytes(&answer) else { return false };
+                match Stage::from_bytes(&stage) {
+                    Some(Stage::Whole(playback)) => self.receive(source, playback, false),
+                    Some(Stage::Results(playback)) => self.receive(source, playback, true),
+                    Some(Stage::Settled(playback)) => self.complete(playback),
+                    _ => return false,
+                }
+            }
             Act::WorkerEvent(FromWorker::Refused(why)) => (self.asked, self.problem) = (None, Some(why)),
             Act::WorkerEvent(_) => return false,
             Act::Failed(details) => {
@@ -291,7 +304,7 @@ impl ByHand {
     fn see(&mut self, source: &Source, is_seen: bool) -> bool {
         match source {
             Source::Figure(props) if is_seen && !self.is_reading => self.read(&props.figure),
-            Source::Figure(_) if !is_seen && self.asked.is_none() => {
+            Source::Figure(_) if !is_seen && self.asked.is_none() && !self.is_settling => {
                 self.worker.take().iter().for_each(WorkerLink::stop)
             }
             _ => {}
@@ -422,13 +435,9 @@ impl ByHand {
         }
     }
 
-    fn receive(&mut self, source: &Source, answer: &[u8]) {
-        let Ok(Answer::Played(bytes)) = postcard::from_bytes(answer) else { return };
-        let (Some(playback), Some((scenario, arrival, can_undo))) =
-            (Playback::from_bytes(&bytes), self.asked.take())
-        else {
-            return;
-        };
+    fn receive(&mut self, source: &Source, playback: Playback, is_settling: bool) {
+        let Some((scenario, arrival, can_undo)) = self.asked.take() else { return };
+        self.is_settling = is_settling;
         let is_by_reader = self.open.is_some();
         if let Some(Open { scenario: Some(before), place, .. }) = self.open.take().filter(|_| can_undo) {
             self.earlier.push((before, place));
@@ -446,6 +455,14 @@ impl ByHand {
         self.show(Some(scenario), playback, arrival);
         if is_by_reader && let Source::Figure(props) = source {
             props.on_attempt.emit(self.attempt(&props.figure));
+        }
+    }
+
+    /// Replaces the scenes so far with those of the whole run, and stays at the same scene.
+    fn complete(&mut self, playback: Playback) {
+        if let Some(open) = self.open.take() {
+            self.is_settling = false;
+            self.show(open.scenario, playback, Arrival::At(open.place));
         }
     }
 
@@ -516,6 +533,7 @@ impl ByHand {
         }
         let (Some(open), Some(now)) = (&self.open, self.scenario()) else { return };
         if self.is_reported
+            || self.is_settling
             || self.asked.is_some()
             || !(props.on_still.is_some() || open.playback.is_over(open.place))
         {

@@ -145,6 +145,7 @@ impl ByHand {
                     { for playback.designs.iter().map(sentence) }
                     if is_over && playback.designs.iter().any(|design| design.has_open_request(open.place)) { <p><b>{ text!("hand.your-turn") }</b></p> }
                     else if is_over { { for playback.designs.iter().map(findings) } }
+                    if self.is_settling && self.problem.is_none() { <p class="hint">{ text!("hand.settling") }</p> }
                     if next.is_none() && playback.designs.iter().any(|design| design.is_cut_short) { <p>{ text!("hand.cut-short") }</p> }
                 </div>
             </div>

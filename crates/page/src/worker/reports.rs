@@ -5,6 +5,7 @@
 
 use super::post;
 use crate::in_later_part;
+use faultline_by_hand::stages::Stage;
 use faultline_by_hand::{self as by_hand, follow::follow};
 use faultline_challenge::attempt::{Attempt, design_in};
 use faultline_challenge::file::Challenge;
@@ -89,7 +90,9 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
             let followed = followed.map(|playback| playback.to_bytes()).unwrap_or_default();
             Answer::Seen(Picture { followed, ..questions::look(session, &sight)? })
         }
-        Question::Play { scenario } => Answer::Played(play(&scenario).map_err(|error| error.to_string())?),
+        Question::Play { scenario } => {
+            return play(&scenario).map(Reply::Begun).map_err(|error| error.to_string());
+        }
         Question::Anomalies => {
             let rows =
                 postcard::to_allocvec(&by_hand::anomalies::table()).map_err(|error| error.to_string())?;
@@ -146,13 +149,20 @@ async fn teach(job: Vec<u8>) {
     post(&js_sys::global().unchecked_into(), &answer);
 }
 
-/// Plays a script of single requests. The script player is cached for the next call.
-fn play(scenario: &str) -> Result<Vec<u8>, ScenarioError> {
+/// Begins to play a script of single requests, stage by stage. The script player is cached for the next call.
+fn play(scenario: &str) -> Result<Search, ScenarioError> {
     thread_local! {
         static PLAYER: RefCell<ScriptPlayer> = RefCell::default();
     }
     let scenario = scenario::parse(scenario)?;
-    Ok(PLAYER.with_borrow_mut(|player| by_hand::play(player, scenario))?.to_bytes())
+    PLAYER.with_borrow_mut(|player| player.begin(scenario))?;
+    let mut is_first = true;
+    Ok(Box::new(move || {
+        let stage = PLAYER.with_borrow_mut(|player| Stage::next(player, std::mem::take(&mut is_first)));
+        // A later script that was refused may have taken the run with it.
+        let Some(stage) = stage else { return (Answer::Played(Stage::Settling.to_bytes()).to_bytes(), true) };
+        (Answer::Played(stage.to_bytes()).to_bytes(), stage.is_last())
+    }))
 }
 
 /// Executes one job of a fault search. The simulation setup is cached for the next job of the same search.

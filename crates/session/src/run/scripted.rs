@@ -44,13 +44,22 @@ pub(super) fn expected_end(scenario: &Scenario) -> SimTime {
 
 /// Runs until the script has settled in every cluster, and the scenario's own duration is over.
 pub(super) fn run_until_settled(state: &mut State, scenario: &Scenario, schedule: &FaultSchedule) {
-    let limit = latest_end(scenario);
-    let is_settled =
-        |state: &State| state.clusters.iter().all(|run| run.runner().and_then(Runner::settled_at).is_some());
     state.run_until(time(scenario.duration_ms).max(state.now), schedule);
-    while !is_settled(state) && state.now < limit {
-        state.run_until(SimTime((state.now.0 / STRIDE.0 + 1) * STRIDE.0).min(limit), schedule);
+    while !is_over(state, scenario) {
+        run_stride(state, scenario, schedule);
     }
+}
+
+fn is_over(state: &State, scenario: &Scenario) -> bool {
+    let is_settled = state.clusters.iter().all(|run| run.runner().and_then(Runner::settled_at).is_some());
+    state.now >= time(scenario.duration_ms) && is_settled || state.now >= latest_end(scenario)
+}
+
+/// Runs until the next time at which the run can end.
+fn run_stride(state: &mut State, scenario: &Scenario, schedule: &FaultSchedule) {
+    let duration = time(scenario.duration_ms);
+    let limit = if state.now < duration { duration } else { latest_end(scenario) };
+    state.run_until(SimTime((state.now.0 / STRIDE.0 + 1) * STRIDE.0).min(limit), schedule);
 }
 
 /// Plays successive versions of a script. The run up to the first step is reused as long as only the steps
@@ -68,6 +77,17 @@ impl ScriptPlayer {
     ///
     /// If the scenario is not valid.
     pub fn play(&mut self, scenario: Scenario) -> Result<&Session, ScenarioError> {
+        self.begin(scenario)?;
+        Ok(self.advance(u64::MAX).expect("a run has begun").0)
+    }
+
+    /// Prepares the run of a scripted scenario for [`ScriptPlayer::advance`], and drops an unfinished one.
+    ///
+    /// # Errors
+    ///
+    /// If the scenario is not valid.
+    #[doc(hidden)]
+    pub fn begin(&mut self, scenario: Scenario) -> Result<(), ScenarioError> {
         validate(&scenario)?;
         let Some(start) = scenario.script.as_ref().map(|script| time(script.start_ms)) else {
             return Err(ScenarioError::wrong("script", "is missing"));
@@ -83,10 +103,28 @@ impl ScriptPlayer {
         };
         session.state = begun.clone();
         session.state.clusters.iter_mut().for_each(|run| run.replace_script(&scenario));
-        run_until_settled(&mut session.state, &scenario, &session.futures[0].script);
-        (session.end, session.futures[0].frontier) = (session.state.now, session.state.now);
+        session.state.run_until(session.state.now, &session.futures[0].script);
         session.scenario = Rc::new(scenario);
-        Ok(&self.last.insert((session, begun)).0)
+        self.last = Some((session, begun));
+        Ok(())
+    }
+
+    /// Runs until every step has its result, and on until the run is over or has taken about `events` events in all.
+    /// Returns the run so far, and whether it is over. Returns `None` if no run has begun.
+    #[doc(hidden)]
+    pub fn advance(&mut self, events: u64) -> Option<(&Session, bool)> {
+        let (session, _) = self.last.as_mut()?;
+        let enough = session.events().saturating_add(events);
+        let only_settles = |state: &State| {
+            state.clusters.iter().all(|run| run.runner().is_some_and(Runner::has_done_all_steps))
+        };
+        while !(is_over(&session.state, &session.scenario)
+            || session.events() >= enough && only_settles(&session.state))
+        {
+            run_stride(&mut session.state, &session.scenario, &session.futures[0].script);
+        }
+        (session.end, session.futures[0].frontier) = (session.state.now, session.state.now);
+        Some((session, is_over(&session.state, &session.scenario)))
     }
 }
 

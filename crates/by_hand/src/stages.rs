@@ -1,0 +1,47 @@
+//! Plays a script in stages, so that the page shows a step's result before a busy design has settled.
+
+use crate::playback::Playback;
+use crate::scenes::playback_of;
+use faultline_session::run::ScriptPlayer;
+use serde::{Deserialize, Serialize};
+
+/// The events of one stage, which take a browser about a twentieth of a second. A script without other traffic needs fewer.
+const EVENTS: u64 = 100_000;
+
+/// What is known after one stage of a script's run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Stage {
+    /// The whole run, in one stage.
+    Whole(Playback),
+    /// The scenes up to the result of every step, or further. Later stages end with [`Stage::Settled`].
+    Results(Playback),
+    Settling,
+    /// The whole run. It begins with the scenes of [`Stage::Results`].
+    Settled(Playback),
+}
+
+impl Stage {
+    /// Runs the next stage of the script that `player` has begun. Returns `None` if it has begun none.
+    pub fn next(player: &mut ScriptPlayer, is_first: bool) -> Option<Stage> {
+        let (session, is_over) = player.advance(EVENTS)?;
+        Some(match (is_first, is_over) {
+            (true, true) => Stage::Whole(playback_of(session, true)),
+            (true, false) => Stage::Results(playback_of(session, false)),
+            (false, false) => Stage::Settling,
+            (false, true) => Stage::Settled(playback_of(session, true)),
+        })
+    }
+
+    pub fn is_last(&self) -> bool {
+        matches!(self, Stage::Whole(_) | Stage::Settled(_))
+    }
+
+    pub fn to_bytes(&self) -> Vec<u8> {
+        postcard::to_allocvec(self).expect("every stage can be encoded")
+    }
+
+    pub fn from_bytes(bytes: &[u8]) -> Option<Stage> {
+        postcard::from_bytes(bytes).ok()
+    }
+}
