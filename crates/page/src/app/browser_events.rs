@@ -63,7 +63,7 @@ pub(super) fn listen(send: &Callback<Message>) -> Vec<EventListener> {
         "drop",
         Box::new(move |event| {
             event.prevent_default();
-            sender.emit(Message::OpenFiles(dropped(event)));
+            sender.emit(Message::OpenFiles(dropped(wasm_bindgen::JsCast::unchecked_ref(event))));
         }),
     ));
     if let Some(document) = window.document() {

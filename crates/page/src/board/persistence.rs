@@ -10,7 +10,7 @@ use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::as_on_board;
 use faultline_texts::text;
 use gloo::events::EventListener;
-use js_sys::Reflect;
+use wasm_bindgen::JsCast;
 use web_sys::Storage;
 use yew::Callback;
 
@@ -106,7 +106,7 @@ fn storage() -> Option<Storage> {
 pub(super) fn watch_other_tabs(route: &Route, act: &Callback<Act>) -> Option<EventListener> {
     let (window, entry, act) = (web_sys::window()?, entry(route)?, act.clone());
     Some(EventListener::new(&window, "storage", move |event| {
-        if Reflect::get(event, &"key".into()).is_ok_and(|key| key == entry) {
+        if event.unchecked_ref::<web_sys::StorageEvent>().key().is_some_and(|key| key == entry) {
             act.emit(Act::KeptElsewhere);
         }
     }))

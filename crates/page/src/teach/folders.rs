@@ -1,45 +1,58 @@
 //! Lists the files in dropped or chosen folders.
-//!
-//! The browser's entries API is called through reflection, because bindings would enlarge the initial
-//! download.
 
 use faultline_learn::grades::{FILES_MAX, FOLDER_DEPTH_MAX, is_hidden};
 use faultline_texts::text;
-use js_sys::{Array, Function, Promise, Reflect};
-use wasm_bindgen::{JsCast, JsValue};
+use js_sys::{Array, Promise};
+use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::File;
+use web_sys::{DragEvent, File, FileSystemDirectoryEntry, FileSystemEntry, FileSystemFileEntry};
 
-/// Name of the JavaScript property in which a dropped file's directory entry is stashed.
-const ENTRY: &str = "entry";
+#[wasm_bindgen]
+extern "C" {
+    /// A file with the properties that `web_sys` lacks.
+    type GivenFile;
+    /// The file's path within a folder that was chosen in a dialog, or empty.
+    #[wasm_bindgen(method, getter, js_name = webkitRelativePath)]
+    fn relative_path(file: &GivenFile) -> Option<String>;
+    /// The directory entry that [`dropped`] has attached.
+    #[wasm_bindgen(method, getter)]
+    fn entry(file: &GivenFile) -> Option<FileSystemEntry>;
+    #[wasm_bindgen(method, setter)]
+    fn set_entry(file: &GivenFile, entry: Option<FileSystemEntry>);
+}
 
 /// Returns a drop event's files, each with its directory entry attached. The entry is needed to read a
 /// folder, and is available only during the event.
-pub fn dropped(event: &JsValue) -> Vec<File> {
-    let mut files = Vec::new();
-    let items = js_property(&js_property(event, "dataTransfer"), "items");
-    let item = |place: u32| Reflect::get(&items, &place.into()).ok().filter(JsValue::is_truthy);
-    for item in (0..).map_while(item) {
-        let file = js_method(&item, "getAsFile");
-        if Reflect::set(&file, &ENTRY.into(), &js_method(&item, "webkitGetAsEntry")).is_ok() {
-            files.push(file.unchecked_into());
-        }
-    }
-    files
+pub fn dropped(event: &DragEvent) -> Vec<File> {
+    let Some(items) = event.data_transfer().map(|transfer| transfer.items()) else { return Vec::new() };
+    let file = |index: u32| {
+        let item = items.get(index)?;
+        let file = item.get_as_file().ok()??;
+        file.unchecked_ref::<GivenFile>().set_entry(item.webkit_get_as_entry().ok().flatten());
+        Some(file)
+    };
+    (0..items.length()).filter_map(file).collect()
 }
 
 pub fn is_folder(file: &File) -> bool {
-    js_property(&js_property(file, ENTRY), "isDirectory").is_truthy()
+    folder_of(file).is_some()
+}
+
+fn folder_of(file: &File) -> Option<FileSystemDirectoryEntry> {
+    file.unchecked_ref::<GivenFile>()
+        .entry()
+        .filter(FileSystemEntry::is_directory)
+        .map(JsCast::unchecked_into)
 }
 
 /// Lists all files by path, recursing into folders. An unreadable file is `None`.
 pub async fn files_in(given: &[File]) -> Result<Vec<(String, Option<File>)>, String> {
     let (mut files, mut folders) = (Vec::new(), Vec::new());
     for file in given {
-        let path = js_property(file, "webkitRelativePath").as_string().filter(|path| !path.is_empty());
+        let path = file.unchecked_ref::<GivenFile>().relative_path().filter(|path| !path.is_empty());
         let path = path.unwrap_or_else(|| file.name());
-        if is_folder(file) {
-            folders.push((path, js_property(file, ENTRY)));
+        if let Some(folder) = folder_of(file) {
+            folders.push((path, folder));
         } else if !path.split('/').skip(1).any(is_hidden) {
             files.push((path, Some(file.clone())));
         }
@@ -55,14 +68,12 @@ pub async fn files_in(given: &[File]) -> Result<Vec<(String, Option<File>)>, Str
         };
         seen += entries.len();
         for entry in entries {
-            let name = js_property(&entry, "name").as_string().unwrap_or_default();
+            let name = entry.name();
             let path = format!("{folder}/{name}");
-            match js_property(&entry, "isDirectory").is_truthy() {
+            match entry.is_directory() {
                 _ if is_hidden(&name) => {}
-                true => folders.push((path, entry)),
-                false => {
-                    files.push((path, awaited_js_method(&entry, "file").await.map(JsCast::unchecked_into)))
-                }
+                true => folders.push((path, entry.unchecked_into())),
+                false => files.push((path, file_of(entry.unchecked_ref()).await)),
             }
         }
     }
@@ -70,32 +81,23 @@ pub async fn files_in(given: &[File]) -> Result<Vec<(String, Option<File>)>, Str
 }
 
 /// Reads all entries of a folder. Chrome returns them 100 at a time.
-async fn entries(folder: &JsValue) -> Option<Vec<JsValue>> {
-    let (reader, mut all) = (js_method(folder, "createReader"), Vec::new());
+async fn entries(folder: &FileSystemDirectoryEntry) -> Option<Vec<FileSystemEntry>> {
+    let (reader, mut all) = (folder.create_reader(), Vec::new());
     loop {
-        let some: Array = awaited_js_method(&reader, "readEntries").await?.unchecked_into();
+        let read = Promise::new(&mut |resolve, reject| {
+            if let Err(error) = reader.read_entries_with_callback_and_callback(&resolve, &reject) {
+                _ = reject.call1(&JsValue::NULL, &error);
+            }
+        });
+        let some: Array = JsFuture::from(read).await.ok()?.unchecked_into();
         if some.length() == 0 || all.len() > FILES_MAX {
             return Some(all);
         }
-        all.extend(some.iter());
+        all.extend(some.iter().map(JsCast::unchecked_into::<FileSystemEntry>));
     }
 }
 
-fn js_property(object: &JsValue, name: &str) -> JsValue {
-    Reflect::get(object, &name.into()).unwrap_or_default()
-}
-
-fn js_method(object: &JsValue, method: &str) -> JsValue {
-    js_property(object, method).unchecked_into::<Function>().call0(object).unwrap_or_default()
-}
-
-/// Calls a JavaScript method that takes success and error callbacks, and awaits its result.
-async fn awaited_js_method(object: &JsValue, method: &str) -> Option<JsValue> {
-    let answer = Promise::new(&mut |resolve, reject| {
-        if js_property(object, method).unchecked_into::<Function>().call2(object, &resolve, &reject).is_err()
-        {
-            let _ = reject.call0(&JsValue::NULL);
-        }
-    });
-    JsFuture::from(answer).await.ok()
+async fn file_of(entry: &FileSystemFileEntry) -> Option<File> {
+    let read = Promise::new(&mut |resolve, reject| entry.file_with_callback_and_callback(&resolve, &reject));
+    JsFuture::from(read).await.ok().map(JsCast::unchecked_into)
 }
