@@ -16,6 +16,8 @@ pub mod fitting;
 pub mod follow;
 pub mod geometry;
 mod locks;
+#[doc(hidden)]
+pub mod marks;
 mod participants;
 pub mod playback;
 mod raft;

@@ -28,6 +28,8 @@ pub mod lab;
 pub mod lesson;
 pub mod lessons;
 mod markdown;
+#[doc(hidden)]
+pub mod markup;
 mod markup_lints;
 pub mod mistake;
 pub mod notation;

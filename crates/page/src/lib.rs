@@ -51,6 +51,7 @@ mod lab;
 mod language;
 mod later;
 mod learn;
+mod markup;
 mod menu;
 mod motion;
 mod name_field;

@@ -27,6 +27,7 @@
 //! | `wires`, `routes` | which cards are connected, and paths that cross no card |
 //! | `cuts` | the line and the marks of a network partition |
 //! | `state`, `part_state` | what a card says at one moment |
+//! | [`marks`] | the SVG of cards, lanes, rings and labels, for the live page and the plain pages |
 //! | [`lettering`] | the width of text |
 
 mod board;
@@ -36,6 +37,7 @@ mod grid;
 mod labels;
 mod lanes;
 pub mod lettering;
+pub mod marks;
 mod open_part;
 mod part_state;
 mod rect;
@@ -72,6 +74,9 @@ pub const LINE_HEIGHT: f32 = 15.0;
 pub const CARD_HEIGHT: f32 = 44.0;
 /// SVG path data of the crown icon that marks a primary, centred on the origin.
 pub const CROWN: &str = "M-7.5 5V-4.5L-3.5 -0.5L0 -6L3.5 -0.5L7.5 -4.5V5Z";
+/// SVG path data of a padlock, centred on the origin.
+pub const PADLOCK: &str =
+    "M-5 -1H5V6H-5ZM-3 -1V-3.5A3 3 0 0 1 3 -3.5V-1H2.4V-3.5A2.4 2.4 0 0 0 -2.4 -3.5V-1Z";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Form {

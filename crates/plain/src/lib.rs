@@ -20,6 +20,7 @@ mod layout;
 mod lesson;
 mod lists;
 mod manual;
+mod markup;
 mod page;
 mod preview;
 mod prose;

@@ -1,10 +1,12 @@
 //! The pages that are lists: all lessons, a plan, and the glossary.
 
 use crate::figure::Still;
+use crate::markup::render;
 use crate::page::{Content, Page, Subject};
 use crate::site::{Entry, Site};
 use faultline_exercise::Kind;
 use faultline_learn::glossary::Glossary;
+use faultline_learn::markup;
 use faultline_learn::plan::{Item, Plan, Work, duration};
 use faultline_texts::text;
 use maud::{Markup, html};
@@ -75,21 +77,7 @@ pub fn lessons(site: &Site, page: &Page, all: &[Page]) -> Content {
 
 pub fn glossary(site: &Site, page: &Page, all: &[Page]) -> Result<Content, String> {
     let glossary = Glossary::parse(&site.text("static/glossary.json")?)?;
-    let body = html! {
-        dl.glossary {
-            @for entry in &glossary.entries {
-                div {
-                    dt { (entry.term) @if let Some(english) = entry.english_term() { " " small lang="en" { "(" (english) ")" } } }
-                    dd {
-                        p { (entry.means) }
-                        @if !entry.products.is_empty() {
-                            ul.products { @for (product, name) in entry.product_names() { li lang="en" { b { (product) } " " (name) } } }
-                        }
-                    }
-                }
-            }
-        }
-    };
+    let body = render(markup::glossary(&glossary.entries));
     let back = (text!("learn.all"), page.link(all, Subject::Lessons));
     Ok(content(text!("learn.glossary"), text!("learn.glossary_about"), Some(back), body))
 }

@@ -3,7 +3,7 @@
 use crate::figure::Still;
 use crate::svg::{arrow, state};
 use faultline_picture::lettering::{width_of, wrapped};
-use faultline_picture::{Cards, Form, LINE_HEIGHT, Rect, TEXT_INSET, TEXT_SIZE, TITLE_BASELINE, TRACK_WIDTH};
+use faultline_picture::{Cards, Form, Rect, TEXT_INSET, TEXT_SIZE, TRACK_WIDTH};
 use skrifa::instance::{LocationRef, Size};
 use skrifa::outline::OutlinePen;
 use skrifa::{FontRef, MetadataProvider};
@@ -130,17 +130,11 @@ impl Canvas {
             if card.form != Form::OpenPart {
                 self.panel(card.rect, 8.0, EDGE);
             }
-            let state = state(card, design, frame);
-            let titles = card.title.iter().map(|words| (words, Weight::Bold, INK));
-            let lines = titles.chain(state.lines.iter().map(|words| (words, Weight::Regular, FAINT_INK)));
-            for (row, (words, weight, ink)) in lines.enumerate() {
-                self.text(
-                    words,
-                    (x + TEXT_INSET, y + TITLE_BASELINE + LINE_HEIGHT * row as f32),
-                    TEXT_SIZE,
-                    weight,
-                    ink,
-                );
+            for line in card.text(&state(card, design, frame)) {
+                let (weight, ink) =
+                    if line.is_title { (Weight::Bold, INK) } else { (Weight::Regular, FAINT_INK) };
+                // There is no icon before the title.
+                self.text(line.text, (x + TEXT_INSET, y + line.at.1), TEXT_SIZE, weight, ink);
             }
         }
         for wire in &cards.wires {

@@ -1,8 +1,10 @@
 //! The text of a lesson as HTML. The templates escape every string, so an author's text stays text.
 
+use crate::markup::render_with;
 use crate::page::{Page, Subject};
+use faultline_learn::markup::{self, Slot};
 use faultline_learn::program::{self, ProgramFigure};
-use faultline_learn::text::{Address, Colour, Inline, Text};
+use faultline_learn::text::{Address, Inline, Text};
 use faultline_texts::text;
 use maud::{Markup, PreEscaped, html};
 
@@ -18,65 +20,30 @@ impl Prose<'_> {
     }
 
     pub fn block(&self, text: &Text) -> Markup {
-        let items = |entries: &[Vec<Text>]| html! { @for entry in entries { li { (self.blocks(entry)) } } };
-        match text {
-            Text::Heading { level: 2, text } => html! { h2 { (self.line(text)) } },
-            Text::Heading { level: 3, text } => html! { h3 { (self.line(text)) } },
-            Text::Heading { text, .. } => html! { h4 { (self.line(text)) } },
-            Text::Paragraph(line) => html! { p { (self.line(line)) } },
-            Text::List { numbered: true, entries } => html! { ol { (items(entries)) } },
-            Text::List { entries, .. } => html! { ul { (items(entries)) } },
-            Text::Quote(inner) => html! { blockquote { (self.blocks(inner)) } },
-            Text::Code(_) if let Some(figure) = ProgramFigure::in_text(text) => program(&figure),
-            Text::Code(code) => html! { pre { code { (code) } } },
-            Text::Table { head, rows } => html! {
-                div.scroll tabindex="0" {
-                    table {
-                        thead { tr { @for cell in head { th scope="col" { (self.line(cell)) } } } }
-                        tbody { @for row in rows { tr { @for cell in row { td { (self.line(cell)) } } } } }
-                    }
-                }
-            },
-        }
+        render_with(markup::block(text), &|slot| self.fill(slot))
     }
 
     pub fn line(&self, line: &[Inline]) -> Markup {
-        html! { @for part in line { (self.inline(part)) } }
+        render_with(line.iter().map(markup::inline).collect(), &|slot| self.fill(slot))
     }
 
-    fn inline(&self, part: &Inline) -> Markup {
-        match part {
-            Inline::Plain(words) => html! { (words) },
-            Inline::Emphasis(inner) => html! { em { (self.line(inner)) } },
-            Inline::Strong(inner) => html! { strong { (self.line(inner)) } },
-            Inline::Code(code) => html! { code { (code) } },
-            Inline::Break => html! { br; },
-            Inline::Link { text, to, .. } => html! { a href=(self.url(to)) { (self.line(text)) } },
-            Inline::Term { text, .. } => {
+    fn fill(&self, slot: Slot) -> Markup {
+        match slot {
+            Slot::Line(line) => self.line(line),
+            Slot::Link { text, to } => html! { a href=(self.url(to)) { (self.line(text)) } },
+            Slot::Term { text, .. } => {
                 html! { a.term href=(self.page.link(self.all, Subject::Glossary)) { (self.line(text)) } }
             }
-            Inline::Coloured { text, colour } => {
-                let class = match colour {
-                    Colour::Client(index) => format!("client-{}", index + 1),
-                    Colour::Design(index) => format!("k{index}"),
-                    Colour::Initial => "initial".to_string(),
-                };
-                html! { b class={ "coloured " (class) } { (self.line(text)) } }
+            Slot::Claim(claim) => html! { span.claim { (claim.text) } },
+            Slot::Image { file, alt } => {
+                html! { img src={ (self.page.root()) "static/lessons/" (file) } alt=(alt); }
             }
-            Inline::Claim(claim) => html! { span.claim { (claim.text) } },
-            Inline::Image(image) => html! {
-                span.image {
-                    img src={ (self.page.root()) "static/lessons/" (image.file) } alt=(image.alt);
-                    @if !image.caption.is_empty() { small { (image.caption) } }
-                }
+            Slot::Formula(formula) => match formula.mathml() {
+                // The converter escapes the formula's text. The security policy forbids its inline styles.
+                Ok(mathml) => PreEscaped(mathml.replace(" style=\"", " data-style=\"")),
+                Err(_) => html! { (formula.written()) },
             },
-            Inline::Formula(formula) => html! {
-                span.formula.displayed[formula.is_displayed] {
-                    // The converter escapes the formula's text. The security policy forbids its inline styles.
-                    @if let Ok(mathml) = formula.mathml() { (PreEscaped(mathml.replace(" style=\"", " data-style=\""))) }
-                    @else { (formula.written()) }
-                }
-            },
+            Slot::Program(figure) => program(&figure),
         }
     }
 

@@ -2,14 +2,14 @@
 //! [`faultline_by_hand::fitting`] and the classes of `static/by_hand.css`.
 
 use crate::figure::scenario_of;
+use crate::markup::render;
 use crate::site::Site;
-use faultline_by_hand::fitting::{CHIP_GAP, Fitted, chip_width, fit};
-use faultline_by_hand::geometry::{Curve, HEAD, ROW, Rect};
-use faultline_by_hand::playback::{Node, Playback, Played, Row, Shown};
+use faultline_by_hand::fitting::{Fitted, fit};
+use faultline_by_hand::geometry::Curve;
+use faultline_by_hand::marks::{person, server};
+use faultline_by_hand::playback::{Playback, Played};
 use faultline_learn::figure::Figure;
-use faultline_picture::{CROWN, TEXT_INSET, TITLE_BASELINE, TITLE_INSET};
 use faultline_scenario::Scenario;
-use faultline_scenario::kind::Kind;
 use faultline_session::run::ScriptPlayer;
 use faultline_texts::text;
 use maud::{Markup, html};
@@ -69,53 +69,12 @@ fn picture(class: &str, design: &Played, room: (f64, f64)) -> Markup {
                 g.hand-line { path d=(format!("M{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}", from.0, from.1, control.0, control.1, to.0, to.1)) {} }
             }
             @for ((node, shown), rect) in design.nodes.iter().zip(&scene.nodes).zip(&geometry.nodes) {
-                @match node.hue {
-                    Some(hue) => (client(node, hue, *rect)),
-                    None => (server(node, shown, *rect, shows_values)),
+                @if node.hue.is_some() { (render(person(node, shown, *rect))) } @else {
+                    g.hand-node.down[shown.is_down] transform=(format!("translate({:.1} {:.1})", rect.left(), rect.top())) {
+                        (render(server(design, node, shown, *rect, shows_values)))
+                    }
                 }
             }
-        }
-    }
-}
-
-fn translate(x: f64, y: f64) -> String {
-    format!("translate({x:.1} {y:.1})")
-}
-
-fn client(node: &Node, hue: u8, rect: Rect) -> Markup {
-    html! {
-        g class={ "hand-person client-" (hue % 4 + 1) } transform=(translate(rect.centre.0, rect.top())) {
-            circle cy="10" r="8" {}
-            path d="M-15 36q0 -16 15 -16t15 16z" {}
-            text.title y="50" { (node.title) }
-        }
-    }
-}
-
-fn server(node: &Node, shown: &Shown, rect: Rect, shows_values: bool) -> Markup {
-    let (title, part) = node.names();
-    let state = Vec::from_iter([part, &shown.state].into_iter().filter(|words| !words.is_empty()));
-    html! {
-        g.hand-node.down[shown.is_down] transform=(translate(rect.left(), rect.top())) {
-            rect.box width=(rect.width.round()) height=(rect.height.round()) rx="8" {}
-            @if shown.is_primary { path.crown transform="translate(15 13.5)" d=(CROWN) {} }
-            @else { path.part-icon transform="translate(5.7 6.1)scale(0.62)" d=[Kind::of(&node.kind).map(|kind| kind.spec().icon)] {} }
-            text.title x=(TITLE_INSET) y=(TITLE_BASELINE) { (title) }
-            text.state x=(TEXT_INSET) y="34" { (state.join(" · ")) }
-            @for (index, row) in (0..).zip(shown.values().filter(|_| shows_values)) {
-                g transform=(translate(TEXT_INSET.into(), HEAD + ROW * (f64::from(index) + 0.5))) { (value(row)) }
-            }
-        }
-    }
-}
-
-fn value(Row { key, chip, note, .. }: &Row) -> Markup {
-    let width = chip_width(&chip.text);
-    html! {
-        @if chip.text.is_empty() { text.note { (note) } } @else {
-            g.hand-chip.initial { rect y="-12" width=(width) height="24" rx="7" {} text x=(width / 2.0) y="4.5" { (chip.text) } }
-            text.key x=(width + CHIP_GAP) y=(if note.is_empty() { 4 } else { -2 }) { (key) }
-            text.note x=(width + CHIP_GAP) y="11.5" { (note) }
         }
     }
 }

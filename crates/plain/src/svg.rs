@@ -1,10 +1,7 @@
 //! Draws the layout of [`faultline_picture`] as SVG, with the classes of `static/picture.css`.
 
-use faultline_picture::{
-    CROWN, Card, CardState, Cards, Form, LINE_HEIGHT, Label, Lane, Ring, TEXT_INSET, TITLE_BASELINE,
-    TITLE_INSET, TRACK_WIDTH, Wire, WireUse,
-};
-use faultline_scenario::kind::Kind;
+use crate::markup::render;
+use faultline_picture::{Card, CardState, Cards, Form, Wire, WireUse, marks};
 use faultline_session::frame::{ClusterFrame, ClusterLayout, Layout};
 use faultline_texts::text;
 use maud::{Markup, html};
@@ -25,10 +22,10 @@ pub fn picture(class: &str, layout: &Layout, index: usize, frame: &ClusterFrame,
     html! {
         svg class=(class) role="img" aria-label=(text!("picture.title", cluster = faultline_texts::name(&design.name))) width=(width) height=(height)
             viewBox={ "0 0 " (width) " " (height) } {
-            @for one in &cards.lanes { (lane(one, "lane")) }
-            @for one in &cards.regions { (lane(one, "region")) }
+            @for one in &cards.lanes { (render(marks::lane(one, "lane"))) }
+            @for one in &cards.regions { (render(marks::lane(one, "region"))) }
             (layer(true))
-            @for one in &cards.rings { (ring(one)) }
+            @for one in &cards.rings { (render(marks::ring(one, None))) }
             g.wires { @for one in &cards.wires { (wire(one)) } }
             (layer(false))
         }
@@ -42,36 +39,12 @@ pub fn state(card: &Card, design: &ClusterLayout, frame: &ClusterFrame) -> CardS
     }
 }
 
-fn lane(Lane { name, rect, label, .. }: &Lane, class: &str) -> Markup {
-    html! {
-        g class=(class) {
-            rect x=(px(rect.x)) y=(px(rect.y)) width=(px(rect.width)) height=(px(rect.height)) rx="10" {}
-            text x=(px(label.x)) y=(px(label.bottom() - 2.0)) { (name) }
-        }
-    }
-}
-
 fn card(card: &Card, state: &CardState) -> Markup {
-    let (rect, is_disc) = (card.rect, matches!(card.form, Form::Disc { .. }));
-    let corner = if is_disc { px(rect.width / 2.0) } else { 8.0 };
-    let shape = |class: &str, shift: f32| {
-        html! { rect class=(class) x=(shift) y=(0.0 - shift) width=(px(rect.width)) height=(px(rect.height)) rx=(corner) {} }
-    };
-    let baseline = |line: usize| TITLE_BASELINE + LINE_HEIGHT * line as f32;
-    let is_open = card.form == Form::OpenPart;
+    let (is_disc, is_open) = (matches!(card.form, Form::Disc { .. }), card.form == Form::OpenPart);
     html! {
-        g class={ "named" @if is_disc { " disc" } @if is_open { " open" } @if let Some(colour) = card.colour { " owner-" (colour % 8) } }
-            transform={ "translate(" (px(rect.x)) " " (px(rect.y)) ")" } {
-            @if card.nodes.len() > 1 && card.icon != Kind::Users && !is_open { (shape("behind", 3.0)) }
-            (shape("body", 0.0)) (shape("rim", 0.0))
-            @if is_disc {
-                @for number in &card.title { text.card-title x=(corner) y=(corner + 4.0) { (number) } }
-            } @else {
-                @if state.has_crown { path.crown transform="translate(15 13.5)" d=(CROWN) {} }
-                @else { path.part-icon transform="translate(5.7 6.1)scale(0.62)" d=(card.icon.spec().icon) {} }
-                @for (line, words) in card.title.iter().enumerate() { text.card-title x=(TITLE_INSET) y=(baseline(line)) { (words) } }
-                @for (line, words) in (card.title.len()..).zip(&state.lines) { text x=(TEXT_INSET) y=(baseline(line) + 1.0) { (words) } }
-            }
+        g class={ "named" @if is_disc { " disc" } @if is_open { " open" } @if let Some(colour) = card.colour { " " (marks::colour_class(colour)) } }
+            transform={ "translate(" (px(card.rect.x)) " " (px(card.rect.y)) ")" } {
+            (render(card.surface())) (render(card.face(state)))
         }
     }
 }
@@ -87,11 +60,7 @@ fn wire(wire: &Wire) -> Markup {
         g class=[class] {
             path.line d={ "M" (points.join("L")) } {}
             @if let Some(corners) = arrow(wire) { path.arrow d={ "M" @for (x, y) in corners { (px(x)) " " (px(y)) " " } "Z" } {} }
-            @if let Some(Label { rect, lines, .. }) = &wire.label {
-                @for (row, line) in lines.iter().enumerate() {
-                    text x=(px(rect.centre().0)) y=(px(rect.y + Label::LINE_HEIGHT * (row as f32 + 0.8))) { (line) }
-                }
-            }
+            @if let Some(label) = &wire.label { (render(marks::wire_label(label, None))) }
         }
     }
 }
@@ -108,22 +77,4 @@ pub fn arrow(wire: &Wire) -> Option<[(f32, f32); 3]> {
     let from = wire.path.iter().rfind(|point| distance(point) >= 4.0)?;
     let (x, y) = ((tip.0 - from.0) * size / distance(from), (tip.1 - from.1) * size / distance(from));
     Some([tip, (tip.0 - x - y / 2.0, tip.1 - y + x / 2.0), (tip.0 - x + y / 2.0, tip.1 - y - x / 2.0)])
-}
-
-fn ring(ring: &Ring) -> Markup {
-    html! {
-        g.ring {
-            @for range in &ring.ranges {
-                path class={ "owned owner-" (range.colour % 8) } stroke-width=(TRACK_WIDTH) d=(ring.arcs(ring.radius, &range.owned)) {}
-            }
-            @for key in &ring.keys {
-                @let (x, y) = key.label.centre();
-                g.key {
-                    circle cx=(px(key.at.0)) cy=(px(key.at.1)) r="4" {}
-                    text.card-title x=(px(x)) y=(px(y - 2.5)) { (key.lines[0]) }
-                    text x=(px(x)) y=(px(y + 11.0)) { (key.lines[1]) }
-                }
-            }
-        }
-    }
 }

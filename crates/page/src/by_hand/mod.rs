@@ -8,7 +8,6 @@
 mod anomalies;
 mod logs;
 
-mod node_marks;
 mod panel;
 mod picture;
 mod room;

@@ -1,8 +1,10 @@
 //! One scene of one design: nodes with the values that they hold, and values on the lines between them.
 
-use super::node_marks::{chip, person, server};
+use crate::markup::render;
 use faultline_by_hand::fitting::{Fitted, chip_width, text_width};
 use faultline_by_hand::geometry::{Curve, Point, Rect};
+pub use faultline_by_hand::marks::hue;
+use faultline_by_hand::marks::{chip, person, server};
 use faultline_by_hand::playback::{Message, MessageState, Node, Played, Scene, Shown, Wait};
 use faultline_texts::text;
 use yew::prelude::*;
@@ -11,11 +13,6 @@ use yew::prelude::*;
 const MESSAGES_MAX: usize = 3;
 /// How far an arrow of the wait-for graph bends aside.
 const WAIT_BEND: f64 = 26.0;
-
-/// Returns the CSS class of a client's colour. `None` is for values that no scripted client wrote.
-pub fn hue(hue: Option<u8>) -> &'static str {
-    hue.map_or("initial", |hue| ["client-1", "client-2", "client-3", "client-4"][usize::from(hue) % 4])
-}
 
 pub(super) fn px(number: f64) -> String {
     format!("{number:.1}")
@@ -37,7 +34,7 @@ pub fn picture(
     let node = |(index, node): (usize, &Node)| {
         let (rect, shown) = (geometry.nodes[index], &scene.nodes[index]);
         if node.hue.is_some() {
-            return person(node, shown, rect);
+            return render(person(node, shown, rect));
         }
         let name = node.name.clone();
         let onclick = aim.map(|aim| aim.reform(move |_: MouseEvent| name.clone()));
@@ -47,7 +44,7 @@ pub fn picture(
             shown.acts.then_some("acts"),
             (node.name == target).then_some("aimed")
         );
-        html! { <g {class} data-node={node.name.clone()} transform={at((rect.left(), rect.top()))} {onclick}>{ server(design, node, shown, rect, *shows_values) }</g> }
+        html! { <g {class} data-node={node.name.clone()} transform={at((rect.left(), rect.top()))} {onclick}>{ render(server(design, node, shown, rect, *shows_values)) }</g> }
     };
     let links = || design.links.iter().zip(&geometry.links).enumerate();
     html! {
@@ -153,7 +150,7 @@ fn message(message: &Message, curve: Curve, offset: Point, index: u32) -> Html {
     let mut left = -width / 2.0;
     let chips = message.chips.iter().take(2).map(|own| {
         left += chip_width(&own.text) + 2.0;
-        chip(own, (left - chip_width(&own.text) / 2.0 - 1.0, 0.0), is_stopped)
+        render(chip(own, (left - chip_width(&own.text) / 2.0 - 1.0, 0.0), is_stopped))
     });
     let chips: Html = chips.collect();
     let pill = text_width(&message.label) + 14.0;

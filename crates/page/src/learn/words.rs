@@ -6,48 +6,19 @@ use super::program::{Program, Shown};
 use super::state::{Explained, FOLDER, Message};
 use crate::dialog::beside;
 use crate::later::later;
+use crate::markup::render_with;
 use crate::site;
 use faultline_learn::claim::Claim;
+use faultline_learn::markup::{self, Slot};
 use faultline_learn::notation::Notation;
 use faultline_learn::program::ProgramFigure;
-use faultline_learn::text::{Address, Colour, Inline, Text};
+use faultline_learn::text::{Address, Inline, Text};
 use faultline_texts::text;
 use yew::prelude::*;
 
 /// Renders a block of text, such as a heading, paragraph, list or table.
 pub fn part(part: &Text, send: &Callback<Message>) -> Html {
-    let inner = |parts: &[Text]| parts.iter().map(|part| self::part(part, send)).collect::<Html>();
-    match part {
-        Text::Heading { level, text } => {
-            html! { <@{format!("h{level}")}>{ line(text, send) }</@> }
-        }
-        Text::Paragraph(text) => html! { <p>{ line(text, send) }</p> },
-        Text::List { numbered, entries } => {
-            let entries = entries.iter().map(|entry| html! { <li>{ inner(entry) }</li> });
-            if *numbered {
-                html! { <ol>{ for entries }</ol> }
-            } else {
-                html! { <ul>{ for entries }</ul> }
-            }
-        }
-        Text::Quote(parts) => html! { <blockquote>{ inner(parts) }</blockquote> },
-        Text::Code(_) if let Some(figure) = ProgramFigure::in_text(part) => {
-            program(figure, Shown::Steps(None))
-        }
-        Text::Code(code) => html! { <pre><code>{ code.clone() }</code></pre> },
-        Text::Table { head, rows } => {
-            let head = head.iter().map(|cell| html! { <th scope="col">{ line(cell, send) }</th> });
-            let row = |row: &Vec<Vec<Inline>>| {
-                html! { <tr>{ for row.iter().map(|cell| html! { <td>{ line(cell, send) }</td> }) }</tr> }
-            };
-            html! {
-                // Scrollable regions must be reachable by keyboard.
-                <div class="scroll" tabindex="0">
-                    <table><thead><tr>{ for head }</tr></thead><tbody>{ for rows.iter().map(row) }</tbody></table>
-                </div>
-            }
-        }
-    }
+    render_with(markup::block(part), &|slot| fill(slot, send))
 }
 
 /// Renders a figure that runs a program.
@@ -80,13 +51,13 @@ pub fn line(line: &[Inline], send: &Callback<Message>) -> Html {
 }
 
 fn inline(part: &Inline, send: &Callback<Message>) -> Html {
-    match part {
-        Inline::Plain(words) => html! { words.clone() },
-        Inline::Emphasis(inner) => html! { <em>{ line(inner, send) }</em> },
-        Inline::Strong(inner) => html! { <strong>{ line(inner, send) }</strong> },
-        Inline::Code(code) => html! { <code>{ code.clone() }</code> },
-        Inline::Break => html! { <br /> },
-        Inline::Link { text, to, .. } => {
+    render_with(markup::inline(part), &|slot| fill(slot, send))
+}
+
+fn fill(slot: Slot, send: &Callback<Message>) -> Html {
+    match slot {
+        Slot::Line(parts) => line(parts, send),
+        Slot::Link { text, to } => {
             let text = line(text, send);
             match to {
                 Address::Web(address) => {
@@ -96,29 +67,15 @@ fn inline(part: &Inline, send: &Callback<Message>) -> Html {
                 Address::Lesson(name) => html! { <a href={format!("#/learn/{name}")}>{ text }</a> },
             }
         }
-        Inline::Term { text, term, .. } => {
-            explained("term", line(text, send), Explained::Term(term.clone()), send)
+        Slot::Term { text, term } => {
+            explained("term", line(text, send), Explained::Term(term.to_string()), send)
         }
-        Inline::Coloured { text, colour } => {
-            let class = match colour {
-                Colour::Client(index) => format!("client-{}", index + 1),
-                Colour::Design(index) => format!("k{index}"),
-                Colour::Initial => "initial".to_string(),
-            };
-            html! { <b class={classes!("coloured", class)}>{ line(text, send) }</b> }
+        Slot::Claim(claim) => self::claim(claim, send),
+        Slot::Image { file, alt } => {
+            html! { <img src={site::image(&format!("{FOLDER}/{file}"))} alt={alt.to_string()} /> }
         }
-        Inline::Image(image) => html! {
-            <span class="image">
-                <img src={site::image(&format!("{FOLDER}/{}", image.file))} alt={image.alt.clone()} />
-                if !image.caption.is_empty() { <small>{ image.caption.clone() }</small> }
-            </span>
-        },
-        Inline::Formula(formula) => html! {
-            <span class={classes!("formula", formula.is_displayed.then_some("displayed"))} data-tex={formula.written()}>
-                { later!(formula, ShownFormula { formula: formula.clone() }) }
-            </span>
-        },
-        Inline::Claim(claim) => self::claim(claim, send),
+        Slot::Formula(formula) => later!(formula, ShownFormula { formula: formula.clone() }),
+        Slot::Program(figure) => program(*figure, Shown::Steps(None)),
     }
 }
 

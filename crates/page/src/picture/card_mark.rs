@@ -3,29 +3,23 @@
 
 use super::curve::sine_and_cosine;
 use super::node_words::describe;
-use super::signs::{CROWN, PADLOCK, sign_of};
+use super::signs::sign_of;
+use crate::markup::render;
 use crate::run::ClusterNow;
 use crate::view::View;
-use faultline_picture::{
-    Card, CardState, Form, LINE_HEIGHT, TEXT_INSET, TITLE_BASELINE, TITLE_INSET, Tone, describe_part,
-};
-use faultline_scenario::kind::Kind;
+use faultline_picture::marks::{ICON, colour_class};
+use faultline_picture::{Card, CardState, Form, TEXT_INSET, Tone, describe_part};
 use faultline_session::frame::{ArcKind, ClusterLayout, NodeFrame};
 use std::f32::consts::TAU;
 use web_sys::{KeyboardEvent, MouseEvent};
 use yew::prelude::*;
 
-const CORNER: f32 = 8.0;
 const BAR_HEIGHT: f32 = 3.0;
-/// The centre of the icon in a node's box, relative to the box's top left corner.
-const ICON: (f32, f32) = (15.0, 13.5);
 /// Number of steps in the arc that shows a node's timer. Quantising avoids re-rendering a node that would
 /// look the same.
 const ARC_STEPS: f32 = 24.0;
 /// Spacing of the dots that show a queue, in pixels.
 const DOTS_APART: f32 = 6.0;
-/// The number of colours that the style sheet has for the nodes of a ring.
-const COLOURS: usize = 8;
 
 /// The properties that make a node's box in the diagram an interactive button.
 #[derive(PartialEq)]
@@ -51,10 +45,6 @@ pub struct CardMark {
     /// Whether the node being inspected believes that this node is dead.
     pub is_doubted: bool,
     pub opening: Option<CardButton>,
-}
-
-pub fn colour_class(colour: usize) -> String {
-    format!("owner-{}", colour % COLOURS)
 }
 
 impl CardMark {
@@ -118,48 +108,23 @@ impl CardMark {
         )
     }
 
-    fn shape(&self, class: &'static str, shift: f32, grown: f32) -> Html {
-        let rect = self.card.rect;
-        let corner = if matches!(self.card.form, Form::Disc { .. }) { rect.width / 2.0 } else { CORNER };
-        html! {
-            <rect {class} x={(shift - grown).to_string()} y={(-shift - grown).to_string()} rx={(corner + grown).to_string()}
-                width={(rect.width + 2.0 * grown).to_string()} height={(rect.height + 2.0 * grown).to_string()} />
+    /// Renders what only a running card has: its timer, its load and its badge.
+    fn live_marks(&self) -> Html {
+        let (width, sign) = (self.card.rect.width, sign_of(self.state.condition));
+        if !matches!(self.card.form, Form::Disc { .. }) {
+            return html! {
+                <>
+                    <g transform={format!("translate({},{})", ICON.0, ICON.1)}>{ self.timer(9.0) }</g>
+                    { self.foot() }
+                    { for sign.map(|sign| sign.badge((width - 1.0, 1.0), 1.0)) }
+                </>
+            };
         }
-    }
-
-    fn card(&self) -> Html {
-        let CardMark { card, state, .. } = self;
-        let text = |class: &'static str, x: f32, y: f32, words: &String| {
-            html! { <text {class} x={x.to_string()} y={y.to_string()}>{ words.clone() }</text> }
-        };
-        let baseline = |line: usize| TITLE_BASELINE + LINE_HEIGHT * line as f32;
-        html! {
-            <>
-                <g transform={format!("translate({},{})", ICON.0, ICON.1)}>
-                    if state.has_crown {
-                        <path class="crown" d={CROWN} />
-                    } else if state.has_lock {
-                        <path class="padlock" d={PADLOCK} />
-                    } else {
-                        <path class="part-icon" transform="scale(0.62)translate(-15,-12)" d={card.icon.spec().icon} />
-                    }
-                    { self.timer(9.0) }
-                </g>
-                { for card.title.iter().enumerate().map(|(line, words)| text("card-title", TITLE_INSET, baseline(line), words)) }
-                { for (card.title.len()..).zip(&state.lines).map(|(line, words)| text("card-state", TEXT_INSET, baseline(line) + 1.0, words)) }
-                { self.foot() }
-                { for sign_of(state.condition).map(|sign| sign.badge((card.rect.width - 1.0, 1.0), 1.0)) }
-            </>
-        }
-    }
-
-    fn disc(&self) -> Html {
-        let radius = self.card.rect.width / 2.0;
+        let radius = width / 2.0;
         html! {
             <g transform={format!("translate({radius:.1},{radius:.1})")}>
                 { self.timer(radius + 2.5) }
-                { for self.card.title.iter().map(|number| html! { <text class="card-title" y="4.2">{ number.clone() }</text> }) }
-                { for sign_of(self.state.condition).map(|sign| sign.badge((radius * 0.9, -radius * 0.9), (radius / 16.0).max(0.5))) }
+                { for sign.map(|sign| sign.badge((radius * 0.9, -radius * 0.9), (radius / 16.0).max(0.5))) }
             </g>
         }
     }
@@ -216,7 +181,6 @@ impl View for CardMark {
         });
         // A twin disc is not a button, since its node has its own card.
         let button = self.opening.as_ref().filter(|_| !is_twin);
-        let is_stacked = card.nodes.len() > 1 && card.icon != Kind::Users && card.form != Form::OpenPart;
         html! {
             <g id={self.opening.as_ref().map(|opening| opening.id.clone())} class={self.class()}
                 role={if button.is_some() { "button" } else { "img" }} aria-hidden={is_twin.then_some("true")}
@@ -224,10 +188,10 @@ impl View for CardMark {
                 transform={format!("translate({:.1},{:.1})", card.rect.x, card.rect.y)}
                 onclick={onclick.clone()} oncontextmenu={onclick} onkeydown={button.map(|button| button.on_key.clone())}>
                 <title>{ self.description.clone() }</title>
-                if is_stacked { { self.shape("behind", 3.0, 0.0) } }
-                { self.shape("body", 0.0, 0.0) }{ self.shape("tint", 0.0, 0.0) }{ self.shape("rim", 0.0, 0.0) }
-                if self.opening.is_some() { { self.shape("halo", 0.0, 3.0) } }
-                { if matches!(card.form, Form::Disc { .. }) { self.disc() } else { self.card() } }
+                { render(card.surface()) }
+                if self.opening.is_some() { { render(card.outline("halo", 3.0)) } }
+                { render(card.face(&self.state)) }
+                { self.live_marks() }
             </g>
         }
     }

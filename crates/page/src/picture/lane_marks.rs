@@ -1,25 +1,12 @@
-//! Draws zone lanes, region frames and network partition lines.
+//! Draws the lines and marks of a network partition.
 
-use faultline_picture::{CutMarks, Lane, MARK_RADIUS, Rect};
+use crate::markup::render;
+use faultline_picture::marks::rounded;
+use faultline_picture::{CutMarks, MARK_RADIUS};
 use yew::prelude::*;
 
 /// Width of one tooth of the zigzag line that shows a network partition, in pixels.
 const TOOTH: f32 = 16.0;
-
-fn rounded(rect: Rect, corner: f32) -> Html {
-    html! {
-        <rect x={rect.x.to_string()} y={rect.y.to_string()} width={rect.width.to_string()} height={rect.height.to_string()} rx={corner.to_string()} />
-    }
-}
-
-pub fn lane_mark(lane: &Lane, class: &'static str) -> Html {
-    html! {
-        <g {class} aria-hidden="true">
-            { rounded(lane.rect, 10.0) }
-            <text x={lane.label.x.to_string()} y={(lane.label.bottom() - 2.0).to_string()}>{ lane.name.clone() }</text>
-        </g>
-    }
-}
 
 pub fn cut_mark(marks: &CutMarks, width: f32) -> Html {
     let border = |y: &f32| {
@@ -38,7 +25,7 @@ pub fn cut_mark(marks: &CutMarks, width: f32) -> Html {
             { for marks.lines.iter().map(border) }
             { for marks.crosses.iter().map(cross) }
             if let Some((rect, name)) = marks.label {
-                { rounded(rect, rect.height / 2.0) }
+                { render(rounded(rect, rect.height / 2.0)) }
                 <text class="cut-name" x={rect.centre().0.to_string()} y={(rect.centre().1 + 4.0).to_string()}>{ name }</text>
             }
         </g>

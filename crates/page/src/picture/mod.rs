@@ -7,7 +7,7 @@ mod cut;
 mod lane_marks;
 mod node_words;
 mod partitions;
-mod ring_mark;
+
 pub mod signs;
 mod stroke;
 mod view;

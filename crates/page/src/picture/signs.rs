@@ -1,6 +1,5 @@
 //! The badge for each unhealthy node condition. Each has its own shape, so it does not depend on colour.
 
-pub use faultline_picture::CROWN;
 use faultline_session::frame::Condition;
 use faultline_texts::text;
 use yew::prelude::*;
@@ -13,10 +12,6 @@ pub struct Sign {
     /// The badge's SVG path data, centred on the origin, for a circle of radius 8.
     path: &'static str,
 }
-
-/// SVG path data of a padlock, centred on the origin.
-pub const PADLOCK: &str =
-    "M-5 -1H5V6H-5ZM-3 -1V-3.5A3 3 0 0 1 3 -3.5V-1H2.4V-3.5A2.4 2.4 0 0 0 -2.4 -3.5V-1Z";
 
 pub const TROUBLES: [Condition; 8] = [
     Condition::Failing,

@@ -3,18 +3,19 @@
 use super::card_mark::{CardButton, CardMark};
 use super::curve::{Curve, Point};
 use super::cut::Cut;
-use super::lane_marks::{cut_mark, lane_mark};
-use super::ring_mark::ring_mark;
+use super::lane_marks::cut_mark;
 use super::stroke::Stroke;
 use super::viewport::point_in;
 use super::wire_marks::WireMarks;
 use crate::app::{Message, NodeAddress, Popup};
 use crate::instance;
+use crate::markup::render;
 use crate::motion::FastLayer;
 use crate::run::ClusterNow;
 use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::view::{draw, draw_keyed};
+use faultline_picture::marks;
 use faultline_picture::{Card, Cards, Form};
 use faultline_scenario::fault::Selector;
 use faultline_session::frame::{ClusterLayout, Layout};
@@ -242,10 +243,10 @@ impl Picture {
         let is_board = picture.cards.first().is_some_and(|card| card.part.is_some());
         html! {
             <svg role="group" aria-label={label} width={picture.size.0.to_string()} height={picture.size.1.to_string()}>
-                <g>{ for picture.lanes.iter().map(|lane| lane_mark(lane, "lane")) }</g>
-                <g>{ for picture.regions.iter().map(|region| lane_mark(region, "region")) }</g>
+                <g>{ for picture.lanes.iter().map(|lane| render(marks::lane(lane, "lane"))) }</g>
+                <g>{ for picture.regions.iter().map(|region| render(marks::lane(region, "region"))) }</g>
                 <g>{ for cards(true) }</g>
-                <g>{ for picture.rings.iter().map(|ring| ring_mark(ring, props.selected)) }</g>
+                <g>{ for picture.rings.iter().map(|ring| render(marks::ring(ring, props.selected))) }</g>
                 { draw(WireMarks {
                     layout: props.layout.clone(), cluster: props.cluster, picture: picture.clone(), cuts: self.cuts.clone(),
                     wires: if is_board { props.now.wires.clone() } else { Rc::default() },

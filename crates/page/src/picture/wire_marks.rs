@@ -2,9 +2,11 @@
 
 use super::curve::{Curve, Point};
 use super::cut::Cut;
+use crate::markup::render;
 use crate::shared::Shared;
 use crate::view::View;
-use faultline_picture::{Cards, Label, Wire, WireUse};
+use faultline_picture::marks::wire_label;
+use faultline_picture::{Cards, Wire, WireUse};
 use faultline_session::conditions::rounded;
 use faultline_session::frame::{ClusterLayout, Layout, WireFrame};
 use faultline_texts::text;
@@ -56,12 +58,7 @@ impl WireMarks {
         let now = self.wires.iter().find(|wire| wire.from == from.key && wire.to == to.key);
         let rate = now.map(|now| text!("board.a-second", count = brief(now.per_second)));
         let width = WIDTH_OF_TENFOLD * libm::log10f(now.map_or(0.0, |now| now.per_second) + 1.0);
-        let label = wire.label.iter().flat_map(|label| {
-            label.lines.iter().chain(rate.as_ref().filter(|_| label.has_rate)).enumerate().map(|(row, line)| {
-                let y = label.rect.y + Label::LINE_HEIGHT * (row as f32 + 0.8);
-                html! { <text x={label.rect.centre().0.to_string()} y={y.to_string()}>{ line.clone() }</text> }
-            })
-        });
+        let label = wire.label.iter().map(|label| render(wire_label(label, rate.as_ref())));
         let troubled = now.is_some_and(|wire| wire.is_troubled).then_some("troubled");
         html! {
             <g class={classes!("wire", troubled, is_later.then_some("later"), severed)}>
