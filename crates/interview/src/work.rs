@@ -1,7 +1,7 @@
 //! A cache of the runs and fault searches that grading needs.
 //!
 //! A grading function looks up what it needs in [`Results`], and returns the first missing [`Work`] as its
-//! error. The page hands that work to a web worker, the command line does it inline, and both then call the
+//! error. The page hands that work to a web worker, the command line does it itself, and both then call the
 //! function again. Nothing is run twice.
 
 use faultline_report::outcome::outcome;
@@ -33,9 +33,16 @@ impl Work {
 pub struct Results {
     reports: BTreeMap<u64, Value>,
     findings: BTreeMap<u64, Finding>,
+    /// The threads of a search. With fewer than two, all work is done on the calling thread.
+    threads: usize,
 }
 
 impl Results {
+    /// Creates an empty cache whose searches use `threads` threads. Their findings do not depend on the number.
+    pub fn with_threads(threads: usize) -> Results {
+        Results { threads, ..Results::default() }
+    }
+
     /// Returns the cached JSON report of a valid scenario, including the `remedies` and `cures` of its
     /// [`outcome`], or the run that is missing.
     pub fn report(&self, scenario: &Scenario) -> Result<&Value, Work> {
@@ -61,19 +68,49 @@ impl Results {
         self.findings.insert(fingerprint(quest), finding);
     }
 
-    /// Calls `judge` until it succeeds, executing each missing run or search on this thread.
+    /// Calls `judge` until it succeeds, executing each missing run or search.
     pub fn settle<T>(&mut self, judge: impl Fn(&Results) -> Result<T, Work>) -> T {
         loop {
             match judge(self) {
                 Ok(judged) => return judged,
-                Err(Work::Run(scenario)) => {
-                    self.ran(&scenario, &outcome(Scenario::clone(&scenario), None).expect("it is valid"))
-                }
-                Err(Work::Search(quest)) => {
-                    self.found(&quest, find(SearchRequest::clone(&quest)).expect("it can be searched"))
-                }
+                Err(work) => self.execute(&work),
             }
         }
+    }
+
+    /// Executes work that is known to be needed. The first run goes on beside the rest, if there are threads.
+    pub fn execute_all(&mut self, work: &[Work]) {
+        let beside = work.iter().filter(|_| self.threads > 1).find_map(|work| match work {
+            Work::Run(scenario) => Some(&**scenario),
+            Work::Search(_) => None,
+        });
+        std::thread::scope(|scope| {
+            let running = beside.map(|scenario| (scenario, scope.spawn(|| run(scenario))));
+            for work in work.iter().filter(|work| !matches!(work, Work::Run(own) if Some(&**own) == beside)) {
+                self.execute(work);
+            }
+            if let Some((scenario, thread)) = running {
+                self.ran(scenario, &thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)));
+            }
+        });
+    }
+
+    fn execute(&mut self, work: &Work) {
+        match work {
+            Work::Run(scenario) if self.report(scenario).is_err() => self.ran(scenario, &run(scenario)),
+            Work::Search(quest) if self.finding(quest).is_err() => self.found(quest, self.search(quest)),
+            _ => {}
+        }
+    }
+
+    fn search(&self, request: &SearchRequest) -> Finding {
+        #[cfg(not(target_arch = "wasm32"))]
+        if self.threads > 1 {
+            let mut search = faultline_search::Search::new(request.clone()).expect("it can be searched");
+            faultline_search::threads::finish(&mut search, self.threads, &mut ());
+            return search.finding();
+        }
+        find(request.clone()).expect("it can be searched")
     }
 
     /// Returns the total number of runs so far, including those inside searches.
@@ -81,4 +118,8 @@ impl Results {
         let searched = self.findings.values().map(|finding| 1 + finding.schedules + finding.shrink_runs);
         self.reports.len() + searched.sum::<u32>() as usize
     }
+}
+
+fn run(scenario: &Scenario) -> String {
+    outcome(scenario.clone(), None).expect("it is valid")
 }

@@ -99,7 +99,7 @@ fn check(files: &[PathBuf], schedules: Option<u32>, mut answers: Answers) -> Res
 
 /// Checks a question's text. Returns its problems, and the number of runs that the check took.
 fn checked(text: &str, schedules: Option<u32>) -> (Calibration, usize) {
-    let (mut results, mut found) = (Results::default(), Calibration::default());
+    let (mut results, mut found) = (Results::with_threads(super::sweep::jobs()), Calibration::default());
     let problems = match Question::read(text).map(|question| (mistakes(&question, text), question)) {
         Ok((seen, question)) if seen.is_empty() => {
             found = schedules.map_or(found, |schedules| Calibration::of(&question, schedules, &mut results));
@@ -124,7 +124,7 @@ fn show(file: &Path, name: &str, json: bool) -> Result<bool, CommandError> {
     };
     let (_, candidate) =
         Candidate::ALL.into_iter().find(|(own, _)| *own == name).expect("clap has checked it");
-    let mut results = Results::default();
+    let mut results = Results::with_threads(super::sweep::jobs());
     let sitting = candidate.attempt(&question, 0, &mut results);
     let verdict = results.settle(|results| Assessment::of_attempt(&question, &sitting, results));
     if json {

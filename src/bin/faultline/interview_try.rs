@@ -2,14 +2,14 @@
 
 use super::error::CommandError;
 use super::output::print_json;
-use super::{input, print, questions};
+use super::{input, print, questions, sweep};
 use clap::Args;
 use faultline::challenge::attempt::design_in;
 use faultline::challenge::rules::merged;
 use faultline::interview::brief::{Brief, drawing_in};
 use faultline::interview::comparison::Comparison;
 use faultline::interview::durations::Durations;
-use faultline::interview::exam::Examined;
+use faultline::interview::exam::{Examined, Progress};
 use faultline::interview::grade::Grade;
 use faultline::interview::question_file::QuestionFile;
 use faultline::interview::review::Review;
@@ -88,7 +88,10 @@ impl TryOptions {
                 }
             })?;
         brief.scenario(&drawing).map_err(unusable)?;
-        let review = Results::default().settle(|results| {
+        let mut results = Results::with_threads(sweep::jobs());
+        // Every requirement needs its first run or search, so these need not wait for each other.
+        results.execute_all(&Progress::of(&brief, &drawing, &results).unwrap_or_default().pending);
+        let review = results.settle(|results| {
             let review = Review::of(&brief, &drawing, &Durations::new(), results)?;
             if self.no_fixes { Ok(review) } else { review.with_fixes(&brief, &drawing, results) }
         });
