@@ -70,7 +70,7 @@ pub fn judge(writes: Vec<(Operation, Option<u8>)>, store: &Store) -> Vec<Accepte
     for pair in order.windows(2).filter(|pair| place(&pair[0]).0 == place(&pair[1]).0) {
         next[pair[0]] = Some(pair[1]);
     }
-    let fate = |at: usize| {
+    let outcome = |at: usize| {
         let (operation, side) = &writes[at];
         let siblings = (store.siblings)(operation.key);
         match (siblings, next[at]) {
@@ -83,7 +83,7 @@ pub fn judge(writes: Vec<(Operation, Option<u8>)>, store: &Store) -> Vec<Accepte
             (None, Some(_)) => WriteOutcome::Displaced,
         }
     };
-    let fates: Vec<WriteOutcome> = (0..writes.len()).map(fate).collect();
-    let accepted = writes.into_iter().zip(fates);
-    accepted.map(|((operation, side), fate)| Accepted { operation, side, fate }).collect()
+    let outcomes: Vec<WriteOutcome> = (0..writes.len()).map(outcome).collect();
+    let accepted = writes.into_iter().zip(outcomes);
+    accepted.map(|((operation, side), outcome)| Accepted { operation, side, fate: outcome }).collect()
 }

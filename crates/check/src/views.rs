@@ -25,7 +25,7 @@ struct Cell {
 
 /// Ground truth for a service that counts video views: the acknowledged views of each video and time window.
 #[derive(Clone)]
-pub struct ViewLedger {
+pub struct ViewCounts {
     window: SimDuration,
     windows: u32,
     videos: u32,
@@ -68,10 +68,10 @@ impl Followed {
     }
 }
 
-impl ViewLedger {
-    pub fn new(videos: u32, windows: u32, window: SimDuration) -> ViewLedger {
+impl ViewCounts {
+    pub fn new(videos: u32, windows: u32, window: SimDuration) -> ViewCounts {
         let cells = PagedVec::filled(Cell::default(), (videos * windows) as usize);
-        ViewLedger { window, windows, videos, cells, taken: 0 }
+        ViewCounts { window, windows, videos, cells, taken: 0 }
     }
 
     fn cell(&mut self, video: KeyId, at: SimTime) -> &mut Cell {
@@ -158,3 +158,6 @@ impl ViewLedger {
         overdue
     }
 }
+
+#[doc(hidden)]
+pub use self::ViewCounts as ViewLedger;

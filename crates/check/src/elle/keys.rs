@@ -64,11 +64,11 @@ pub fn split(history: &[Recorded]) -> Result<Vec<Key<'_>>, ImportError> {
     for key in &mut keys {
         let mut writes = key.touches.iter().filter(|touch| touch.is_write).peekable();
         while let Some(&KeyAccess { transaction, step, value, .. }) = writes.next() {
-            let Recorded { fate, line, .. } = history[transaction as usize];
+            let Recorded { fate: outcome, line, .. } = history[transaction as usize];
             let is_final = writes.peek().is_none_or(|next| next.transaction != transaction);
             match key.writes.get(value).filter(|earlier| earlier.fate != TransactionOutcome::Aborted) {
-                None => drop(key.writes.insert(value, Write { transaction, step, fate, is_final })),
-                Some(_) if fate == TransactionOutcome::Aborted => {}
+                None => drop(key.writes.insert(value, Write { transaction, step, fate: outcome, is_final })),
+                Some(_) if outcome == TransactionOutcome::Aborted => {}
                 Some(earlier) => {
                     let [value, name] = [value, key.name].map(|value| excerpt(&value.to_string()));
                     let before = history[earlier.transaction as usize].line;

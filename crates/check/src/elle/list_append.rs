@@ -115,12 +115,13 @@ impl Inference<'_> {
         unread.sort_unstable();
         unread.dedup();
         let (mut previous, mut aborted) = (None, None);
-        for Write { transaction, fate, .. } in order.iter().filter_map(|index| trace.writes[*index]) {
-            if fate == TransactionOutcome::Aborted {
+        for Write { transaction, fate: outcome, .. } in order.iter().filter_map(|index| trace.writes[*index])
+        {
+            if outcome == TransactionOutcome::Aborted {
                 aborted = aborted.or(Some(transaction));
                 continue;
             }
-            if let Some(aborted) = aborted.take_if(|_| fate == TransactionOutcome::Committed) {
+            if let Some(aborted) = aborted.take_if(|_| outcome == TransactionOutcome::Committed) {
                 self.tally.direct(
                     AnomalyKind::DirtyUpdate,
                     Pattern::DirtyWrite,

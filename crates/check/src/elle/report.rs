@@ -193,12 +193,12 @@ fn finding(anomaly: &Anomaly, history: &[Recorded], keys: &[&Value], workload: W
     }
 }
 
-fn describe_step(step: &MicroOperation, fate: TransactionOutcome, workload: Workload) -> String {
+fn describe_step(step: &MicroOperation, outcome: TransactionOutcome, workload: Workload) -> String {
     let (key, value) = (shown(&step.key), shown(&step.value));
     match (step.is_write, workload) {
         (true, Workload::ListAppend) => format!("append {value} to {key}"),
         (true, Workload::RwRegister) => format!("write {key} = {value}"),
-        (false, _) if fate == TransactionOutcome::Committed => format!("read {key} = {value}"),
+        (false, _) if outcome == TransactionOutcome::Committed => format!("read {key} = {value}"),
         (false, _) => format!("read {key}"),
     }
 }

@@ -173,7 +173,7 @@ impl Pairing {
                 ));
             }
         };
-        let fate = match kind {
+        let outcome = match kind {
             EventType::Ok => TransactionOutcome::Committed,
             EventType::Fail => TransactionOutcome::Aborted,
             EventType::Invoke | EventType::Info => TransactionOutcome::Unknown,
@@ -184,7 +184,7 @@ impl Pairing {
                 let expected = format!("how its transaction of line {} ended", begun.line);
                 return Err(ImportError::unexpected(line, format!("process {process} asks again"), expected));
             }
-            (begun.fate, begun.completed, begun.line) = (fate, self.events, line);
+            (begun.fate, begun.completed, begun.line) = (outcome, self.events, line);
             // A transaction that broke off may report fewer steps than it was asked for.
             if let Some(operations) =
                 operations.filter(|all| kind == EventType::Ok || all.len() >= begun.operations.len())
@@ -201,7 +201,14 @@ impl Pairing {
             self.open.insert(process.clone(), self.transactions.len());
         }
         let operations = operations.unwrap_or_default();
-        self.transactions.push(Recorded { process, fate, operations, invoked, completed: self.events, line });
+        self.transactions.push(Recorded {
+            process,
+            fate: outcome,
+            operations,
+            invoked,
+            completed: self.events,
+            line,
+        });
         Ok(())
     }
 

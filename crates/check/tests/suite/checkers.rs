@@ -9,7 +9,7 @@ use faultline_check::ledger::{Ledger, Lost};
 use faultline_check::sessions::{Broken, Sessions, Versions};
 use faultline_check::split::{self, Store, WriteOutcome};
 use faultline_check::staleness::{AcknowledgedWrites, WRITES_REMEMBERED};
-use faultline_check::views::{Compared, ViewLedger};
+use faultline_check::views::{Compared, ViewCounts};
 use faultline_check::violation::{self, Violation, Witness};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::client_event::Completed;
@@ -309,7 +309,7 @@ fn a_counter_that_is_changed_often_while_it_is_read_is_accused_of_nothing() {
 
 #[test]
 fn views_are_missing_overdue_or_too_many_by_video_and_window() {
-    let mut views = ViewLedger::new(2, 3, SimDuration(10));
+    let mut views = ViewCounts::new(2, 3, SimDuration(10));
     let mut ask = |video, at, outcome, is_malformed| {
         views.asked(video, SimTime(at));
         let asked = done(1, at, OperationKind::Write, video, 1, 1);
@@ -371,21 +371,21 @@ fn the_next_write_in_the_order_of_the_store_decides() {
     ];
     let no = |_: &Operation| false;
     let store = Store { is_lost: &no, siblings: &|_| None, counts: false };
-    let fates = |store: &Store| -> Vec<WriteOutcome> {
+    let outcomes = |store: &Store| -> Vec<WriteOutcome> {
         split::judge(writes.clone(), store).iter().map(|accepted| accepted.fate).collect()
     };
     use WriteOutcome::{Conflicted, Displaced, Kept, Lost, Overwritten};
-    assert_eq!(fates(&store), [Displaced, Displaced, Kept, Kept, Displaced, Kept, Displaced]);
+    assert_eq!(outcomes(&store), [Displaced, Displaced, Kept, Kept, Displaced, Kept, Displaced]);
     // What is lost displaces nobody.
     let seventh = |operation: &Operation| operation.id.0 == 7;
     let lost = Store { is_lost: &seventh, ..store };
-    assert_eq!(fates(&lost), [Overwritten, Displaced, Kept, Kept, Displaced, Kept, Lost]);
+    assert_eq!(outcomes(&lost), [Overwritten, Displaced, Kept, Kept, Displaced, Kept, Lost]);
     let siblings = Store { siblings: &|key| Some(if key == 2 { vec![4, 5] } else { vec![3, 6] }), ..store };
     let expected = [Overwritten, Overwritten, Conflicted, Conflicted, Conflicted, Conflicted, Overwritten];
-    assert_eq!(fates(&siblings), expected);
+    assert_eq!(outcomes(&siblings), expected);
     let merged = Store { siblings: &|_| Some(vec![6]), ..store };
-    assert_eq!(fates(&merged)[5], Kept, "it stands alone");
-    assert!(fates(&Store { counts: true, ..store }).iter().all(|fate| *fate == Kept));
+    assert_eq!(outcomes(&merged)[5], Kept, "it stands alone");
+    assert!(outcomes(&Store { counts: true, ..store }).iter().all(|outcome| *outcome == Kept));
 }
 
 #[test]

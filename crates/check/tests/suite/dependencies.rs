@@ -14,8 +14,10 @@ fn write(key: u32, write: u64) -> Access {
 }
 
 fn check(history: Vec<(TransactionOutcome, Vec<Access>)>) -> Findings {
-    let transactions: Vec<_> =
-        (10..).zip(history).map(|(id, (fate, accesses))| Transaction { id, fate, accesses }).collect();
+    let transactions: Vec<_> = (10..)
+        .zip(history)
+        .map(|(id, (outcome, accesses))| Transaction { id, fate: outcome, accesses })
+        .collect();
     check_versioned(&transactions)
 }
 
@@ -55,9 +57,9 @@ fn anomalies_get_the_words_of_the_lecture() {
 #[test]
 fn an_unknown_transaction_counts_once_a_committed_one_has_seen_it() {
     let blind = |key| Access::Write { key, write: 1, version: 0, overwrote: None };
-    let with = |fate, other| {
+    let with = |outcome, other| {
         check(vec![
-            (fate, vec![read(1, 0), blind(0)]),
+            (outcome, vec![read(1, 0), blind(0)]),
             (Committed, vec![read(0, 0), write(1, 1)]),
             (Committed, other),
         ])

@@ -95,16 +95,17 @@ impl Clients {
             let (function, value) = self.asks(number, &mut random);
             let moment = now + 1 + u64::from(random.below(TAKES));
             let mut returned = Some(moment + 1 + u64::from(random.below(TAKES)));
-            let fate = random.below(100);
-            let outcome = if fate < self.lost {
+            let write_outcome = random.below(100);
+            let outcome = if write_outcome < self.lost {
                 returned = None;
                 // It may have been done, soon or late.
-                let late = u64::from(random.below(if fate.is_multiple_of(3) { 20 } else { 1 } * TAKES));
+                let late =
+                    u64::from(random.below(if write_outcome.is_multiple_of(3) { 20 } else { 1 } * TAKES));
                 if random.below(2) == 0 {
                     moments.push((moment + late, calls.len()));
                 }
                 Outcome::Unknown
-            } else if fate < self.lost + self.failed {
+            } else if write_outcome < self.lost + self.failed {
                 Outcome::Failed
             } else {
                 moments.push((moment, calls.len()));
