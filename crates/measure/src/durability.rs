@@ -13,15 +13,15 @@ use faultline_workload::operation::KeyId;
 const POSITIONS_MAX: usize = 1 << 20;
 
 #[derive(Clone)]
-struct ShardLedger {
+struct ShardHistory {
     acknowledged: PagedLog<(u64, KeyId)>,
     /// The shard's epochs in start order, each with the sequence number after which it began.
     epochs: Vec<(u32, u64)>,
 }
 
-impl ShardLedger {
-    fn new() -> ShardLedger {
-        ShardLedger { acknowledged: PagedLog::starting_at(0, POSITIONS_MAX), epochs: Vec::new() }
+impl ShardHistory {
+    fn new() -> ShardHistory {
+        ShardHistory { acknowledged: PagedLog::starting_at(0, POSITIONS_MAX), epochs: Vec::new() }
     }
 }
 
@@ -47,17 +47,17 @@ pub(crate) struct ErrantList(PagedVec<(Option<u16>, ErrantEntry)>);
 type ErrantEntry = (NodeId, u8, u64, KeyId);
 
 impl ErrantList {
-    /// `first_shard` is the index of the database's first shard in the [`PromotionLedger`], if it has one.
+    /// `first_shard` is the index of the database's first shard in the [`PromotionHistory`], if it has one.
     pub fn push(&mut self, first_shard: Option<u16>, errant: ErrantEntry) {
         if self.0.len() < ERRANT_MAX {
             self.0.push((first_shard, errant));
         }
     }
 
-    pub fn list<'a>(&'a self, ledger: Option<&'a PromotionLedger>) -> impl Iterator<Item = Errant> + 'a {
+    pub fn list<'a>(&'a self, history: Option<&'a PromotionHistory>) -> impl Iterator<Item = Errant> + 'a {
         self.0.iter().map(move |&(first_shard, (node, shard, version, key))| {
             let own =
-                first_shard.and_then(|first| ledger?.shards.get(usize::from(first) + usize::from(shard)));
+                first_shard.and_then(|first| history?.shards.get(usize::from(first) + usize::from(shard)));
             let acknowledged =
                 own.is_some_and(|own| own.acknowledged.iter().any(|(other, _)| *other == version));
             Errant { node, shard, position: Position::of_version(version), key, acknowledged }
@@ -67,14 +67,14 @@ impl ErrantList {
 
 /// Tracks each shard's acknowledged writes and epoch boundaries, to find writes lost in failovers.
 #[derive(Clone, Default)]
-pub struct PromotionLedger {
-    shards: Vec<ShardLedger>,
+pub struct PromotionHistory {
+    shards: Vec<ShardHistory>,
     errant: ErrantList,
 }
 
-impl PromotionLedger {
-    pub fn new(shards: usize) -> PromotionLedger {
-        PromotionLedger { shards: vec![ShardLedger::new(); shards], errant: ErrantList::default() }
+impl PromotionHistory {
+    pub fn new(shards: usize) -> PromotionHistory {
+        PromotionHistory { shards: vec![ShardHistory::new(); shards], errant: ErrantList::default() }
     }
 
     /// Records an errant transaction.
@@ -98,7 +98,7 @@ impl PromotionLedger {
     /// the next epoch.
     pub fn is_lost(&self, shard: usize, version: u64) -> bool {
         let position = Position::of_version(version);
-        let epochs = self.shards.get(shard).map_or(&[][..], |ledger| &ledger.epochs);
+        let epochs = self.shards.get(shard).map_or(&[][..], |history| &history.epochs);
         let next = epochs.iter().find(|(epoch, _)| *epoch > position.epoch);
         next.is_some_and(|(_, base)| position.sequence > *base)
     }
@@ -106,12 +106,12 @@ impl PromotionLedger {
     /// Forgets the acknowledged writes of keys that moved to another shard, since a failover of the source
     /// shard can no longer lose them.
     pub fn moved(&mut self, source: usize, moves: impl Fn(KeyId) -> bool) {
-        let ledger = &mut self.shards[source];
+        let history = &mut self.shards[source];
         let mut kept = PagedLog::starting_at(0, POSITIONS_MAX);
-        for entry in ledger.acknowledged.iter().filter(|(_, key)| !moves(*key)) {
+        for entry in history.acknowledged.iter().filter(|(_, key)| !moves(*key)) {
             kept.push(*entry);
         }
-        ledger.acknowledged = kept;
+        history.acknowledged = kept;
     }
 
     pub(crate) fn began_epoch(&mut self, shard: usize, epoch: u32, base: u64) {
@@ -129,7 +129,7 @@ impl PromotionLedger {
         let (lost, last) = self.promoted(shard, u32::MAX, 0);
         self.shards[shard].epochs.pop();
         if lost > 0 {
-            self.shards[shard] = ShardLedger::new();
+            self.shards[shard] = ShardHistory::new();
         }
         (lost, last)
     }
@@ -137,18 +137,21 @@ impl PromotionLedger {
     /// Records a promotion. Returns the number of acknowledged writes that it loses, and the version and key
     /// of the last one.
     pub fn promoted(&mut self, shard: usize, epoch: u32, base: u64) -> (u64, Option<(u64, KeyId)>) {
-        let ledger = &mut self.shards[shard];
+        let history = &mut self.shards[shard];
         let is_lost = |(version, _): &&(u64, KeyId)| {
             let position = Position::of_version(*version);
-            let next = ledger.epochs.iter().find(|(later, _)| *later > position.epoch);
+            let next = history.epochs.iter().find(|(later, _)| *later > position.epoch);
             position.epoch < epoch
                 && position.sequence > base
                 // Writes beyond an earlier epoch's base were counted at that promotion.
                 && next.is_none_or(|(_, earlier_base)| position.sequence <= *earlier_base)
         };
-        let lost = ledger.acknowledged.iter().filter(is_lost);
+        let lost = history.acknowledged.iter().filter(is_lost);
         let (count, last) = lost.fold((0, None), |(count, _), lost| (count + 1, Some(*lost)));
-        ledger.epochs.push((epoch, base));
+        history.epochs.push((epoch, base));
         (count, last)
     }
 }
+
+#[doc(hidden)]
+pub use self::PromotionHistory as PromotionLedger;

@@ -4,7 +4,7 @@ use faultline_engine::{SimDuration, SimTime};
 use std::collections::{BTreeMap, VecDeque};
 
 #[derive(Clone)]
-pub struct LimitLedger {
+pub struct RateLimitChecker {
     pub part: usize,
     pub limit: u32,
     pub window: SimDuration,
@@ -14,9 +14,9 @@ pub struct LimitLedger {
     pub most: u32,
 }
 
-impl LimitLedger {
-    pub fn new(part: usize, limit: u32, window: SimDuration) -> LimitLedger {
-        LimitLedger { part, limit, window, passed: BTreeMap::new(), most: 0 }
+impl RateLimitChecker {
+    pub fn new(part: usize, limit: u32, window: SimDuration) -> RateLimitChecker {
+        RateLimitChecker { part, limit, window, passed: BTreeMap::new(), most: 0 }
     }
 
     pub fn admitted(&mut self, client: u32, now: SimTime) {
@@ -31,3 +31,6 @@ impl LimitLedger {
         f64::from(self.most.saturating_sub(self.limit)) / f64::from(self.limit)
     }
 }
+
+#[doc(hidden)]
+pub use self::RateLimitChecker as LimitLedger;

@@ -9,9 +9,9 @@ use super::recent::Recent;
 use super::restores::Restores;
 use super::service::ServiceRecorder;
 use super::visibility::Visibility;
-use crate::durability::{Errant, ErrantList, PromotionLedger};
-use crate::limits::LimitLedger;
-use crate::transactions::{Effect, TransactionLedger};
+use crate::durability::{Errant, ErrantList, PromotionHistory};
+use crate::limits::RateLimitChecker;
+use crate::transactions::{Effect, TransactionChecker};
 use faultline_check::history::{HISTORY_MAX, Operation};
 use faultline_check::ledger::Lost;
 use faultline_check::sessions::{Sessions, Versions};
@@ -94,7 +94,7 @@ pub struct Recorder {
     /// The earlier write that wins over the most recently completed write, if any.
     overtaken_by: Option<Witness>,
     /// The tracker of writes lost in failovers; `Some` for SQL clusters only.
-    promotions: Option<PromotionLedger>,
+    promotions: Option<PromotionHistory>,
     errant: ErrantList,
     /// The order of writes accepted by a write-behind cache or an event log, if the design has one.
     behind: Option<WritesBehind>,
@@ -109,12 +109,12 @@ pub struct Recorder {
     pub further_off_time: OffTime,
     /// The record of transactions for isolation checks, if the run has transactions or checks a guarantee
     /// about them.
-    pub transactions: Option<Box<TransactionLedger>>,
+    pub transactions: Option<Box<TransactionChecker>>,
     /// A deprecated tracker of derived stores. Always `None` in a simulation, whose ledger of writes tracks
     /// them instead.
     #[allow(deprecated)]
     pub copies: Option<Box<crate::copies::CopyLedger>>,
-    pub limits: Vec<LimitLedger>,
+    pub limits: Vec<RateLimitChecker>,
     /// Number of successful operations that no checker examined.
     pub unchecked: u64,
 }
@@ -178,7 +178,7 @@ impl Recorder {
             former: compat::Former::default(),
             siblings: Vec::new(),
             overtaken_by: None,
-            promotions: shards.map(PromotionLedger::new),
+            promotions: shards.map(PromotionHistory::new),
             errant: ErrantList::default(),
             has_rings_too: matches!(rows, Rows::OfShardsAndRings(_)),
             behind,
@@ -200,7 +200,7 @@ impl Recorder {
         let counters = Carried::of((0..versions.len()).filter(|kind| versions[*kind] == Versions::Count));
         if !counters.is_empty() {
             self.acknowledged.set_counters(data.clone(), counters);
-            self.transactions.iter_mut().for_each(|ledger| ledger.set_counters(data.clone(), counters));
+            self.transactions.iter_mut().for_each(|checker| checker.set_counters(data.clone(), counters));
         }
         if versions.iter().any(|versions| *versions != Versions::Order) {
             self.sessions = Sessions::of_kinds(data.clone(), versions);
@@ -362,9 +362,9 @@ impl Recorder {
     }
 
     pub fn took_effect(&mut self, effect: Effect) {
-        if let Some(mut ledger) = self.transactions.take() {
-            ledger.took_effect(effect, &|shard, version| self.is_lost(shard, version));
-            self.transactions = Some(ledger);
+        if let Some(mut checker) = self.transactions.take() {
+            checker.took_effect(effect, &|shard, version| self.is_lost(shard, version));
+            self.transactions = Some(checker);
         }
     }
 
@@ -372,7 +372,7 @@ impl Recorder {
     pub fn repeated_effects(&self) -> u64 {
         self.transactions
             .as_ref()
-            .map_or(0, |ledger| ledger.repeated_effects(&|shard, version| self.is_lost(shard, version)))
+            .map_or(0, |checker| checker.repeated_effects(&|shard, version| self.is_lost(shard, version)))
     }
 
     /// Returns a copy of an operation for the checkers, with its shard set to 0 and its version taken from

@@ -2,7 +2,7 @@
 
 use super::latency::{Latencies, LatencySummary};
 use super::off_time::OffTime;
-use faultline_check::views::{Compared, ViewLedger};
+use faultline_check::views::{Compared, ViewCounts};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_event_log::message::LogEvent;
 use faultline_service::message::ServiceEvent;
@@ -27,7 +27,7 @@ struct Name {
 /// Collects the metrics of one service that counts video views.
 #[derive(Clone)]
 pub struct ServiceRecorder {
-    pub views: ViewLedger,
+    pub views: ViewCounts,
     /// Delay from a sampled video view until it is stored, and until a read includes it.
     stored: Latencies,
     shown: Latencies,
@@ -79,7 +79,7 @@ impl ServiceRecorder {
         let sizes = &service.tables.sizes;
         ServiceRecorder {
             off_time: OffTime::new(service),
-            views: ViewLedger::new(sizes.videos, sizes.windows, sizes.window),
+            views: ViewCounts::new(sizes.videos, sizes.windows, sizes.window),
             stored: Latencies::of_delays(),
             shown: Latencies::of_delays(),
             names: Vec::new(),

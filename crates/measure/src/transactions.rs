@@ -48,7 +48,7 @@ pub struct Effect {
 }
 
 #[derive(Clone)]
-pub struct TransactionLedger {
+pub struct TransactionChecker {
     pub counts: TransactionCounts,
     /// The lowest value that any row has held, and that row's key.
     pub lowest: Option<(Number, KeyId)>,
@@ -70,11 +70,11 @@ pub struct TransactionLedger {
     earlier_repeats: Option<u64>,
 }
 
-impl TransactionLedger {
+impl TransactionChecker {
     /// Creates a ledger for `keys` keys. `has_versions` is `false` for counters, whose history cannot be
     /// checked.
-    pub fn new(keys: usize, has_versions: bool) -> TransactionLedger {
-        TransactionLedger {
+    pub fn new(keys: usize, has_versions: bool) -> TransactionChecker {
+        TransactionChecker {
             has_versions,
             counters: Default::default(),
             counts: TransactionCounts::default(),
@@ -279,3 +279,6 @@ fn fate(outcome: Outcome) -> TransactionOutcome {
         Outcome::Unknown(_) => TransactionOutcome::Unknown,
     }
 }
+
+#[doc(hidden)]
+pub use self::TransactionChecker as TransactionLedger;
