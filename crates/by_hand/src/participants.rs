@@ -36,7 +36,7 @@ pub(crate) fn messages_of(moment: &Moment) -> impl Iterator<Item = &UnderWay> {
 impl Participants {
     pub fn of(subject: &Subject) -> Participants {
         let blueprint = subject.run.blueprint();
-        let (seats, names) = (&blueprint.directory.seats, &blueprint.directory.names);
+        let (slots, names) = (&blueprint.directory.seats, &blueprint.directory.names);
         let moments = subject.runner.moments().iter();
         let ways: BTreeSet<(NodeId, NodeId)> = moments
             .flat_map(|moment| messages_of(moment))
@@ -46,25 +46,25 @@ impl Participants {
             .run
             .world()
             .node_ids()
-            .filter(|node| !matches!(seats[node.index()].post, NodeRole::Client(_)))
+            .filter(|node| !matches!(slots[node.index()].post, NodeRole::Client(_)))
             .collect();
         let mut ids = shown(subject, &ways, &servers);
         let depths = depths(&blueprint.design);
         let tier =
-            |node: &NodeId| (depths[usize::from(seats[node.index()].part)], tier(seats[node.index()].post));
+            |node: &NodeId| (depths[usize::from(slots[node.index()].part)], tier(slots[node.index()].post));
         ids[subject.clients.len()..].sort_by_key(|node| (tier(node), *node));
         let tiers: BTreeSet<_> = ids.iter().map(tier).collect();
         let node = |id: &NodeId| {
-            let (seat, hue) = (seats[id.index()], subject.clients.iter().position(|client| client == id));
+            let (slot, hue) = (slots[id.index()], subject.clients.iter().position(|client| client == id));
             let label = subject.runner.cast().clients.iter().find(|(_, client)| client == id);
             let endpoints = subject.run.node(*id).client().map_or(&[][..], |client| client.endpoints);
             Node {
                 name: label.map_or_else(|| names[id.index()].clone(), |(label, _)| label.to_string()),
                 title: subject.name(*id).to_string(),
-                kind: blueprint.design.parts[usize::from(seat.part)].content.kind().name().to_string(),
+                kind: blueprint.design.parts[usize::from(slot.part)].content.kind().name().to_string(),
                 hue: hue.map(|hue| hue as u8),
                 column: tiers.range(..tier(id)).count() as u8,
-                group: group(seat),
+                group: group(slot),
                 rows: 0,
                 endpoints: (0..servers.len())
                     .filter(|target| endpoints.contains(&servers[*target]))
@@ -75,7 +75,7 @@ impl Participants {
         let target = |id: &NodeId| Target {
             name: names[id.index()].clone(),
             title: subject.name(*id).to_string(),
-            part: seats[id.index()].part,
+            part: slots[id.index()].part,
         };
         let is_linked = |(one, other): &(usize, usize)| {
             let peers =
@@ -96,9 +96,9 @@ impl Participants {
 
 /// Returns the nodes to draw: the script's clients first, then the servers that are shown.
 fn shown(subject: &Subject, ways: &BTreeSet<(NodeId, NodeId)>, servers: &[NodeId]) -> Vec<NodeId> {
-    let seats = &subject.run.blueprint().directory.seats;
+    let slots = &subject.run.blueprint().directory.seats;
     let is_on_the_way =
-        |node: &NodeId| !matches!(seats[node.index()].post, NodeRole::Config(_) | NodeRole::BackupStore);
+        |node: &NodeId| !matches!(slots[node.index()].post, NodeRole::Config(_) | NodeRole::BackupStore);
     let mut others: BTreeSet<NodeId> = servers.iter().copied().filter(is_on_the_way).collect();
     if others.len() > WHOLE_MAX {
         others.clear();
@@ -129,17 +129,17 @@ fn depths(design: &Design) -> Vec<usize> {
 }
 
 /// Returns a node's column within a database: query proxies, then shard proxies, then servers.
-fn tier(post: NodeRole) -> u8 {
-    match post {
+fn tier(role: NodeRole) -> u8 {
+    match role {
         NodeRole::ShardProxy { .. } => 1,
         NodeRole::Mysql { .. } | NodeRole::BackupStore => 2,
         _ => 0,
     }
 }
 
-fn group(seat: NodeSlot) -> Option<u16> {
-    let part = u16::from(seat.part) << 8;
-    match seat.post {
+fn group(slot: NodeSlot) -> Option<u16> {
+    let part = u16::from(slot.part) << 8;
+    match slot.post {
         NodeRole::Mysql { shard, .. } => Some(part | (shard % 256) as u16),
         NodeRole::RingNode(_) | NodeRole::Broker(_) => Some(part),
         _ => None,

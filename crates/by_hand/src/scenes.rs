@@ -239,7 +239,8 @@ impl SceneBuilder<'_> {
 
     fn node(&self, node: usize, moment: &Moment) -> Shown {
         let id = self.participants.ids[node];
-        let NodeState { standing, is_primary, holdings, locks, raft, ballots } = &*moment.nodes[id.index()];
+        let NodeState { standing: process_state, is_primary, holdings, locks, raft, ballots } =
+            &*moment.nodes[id.index()];
         // With several keys, the one of the latest ballot is shown.
         let latest =
             ballots.iter().filter(|(key, _)| self.keys.contains(key)).map(|(_, ballots)| ballots.0).max();
@@ -253,7 +254,7 @@ impl SceneBuilder<'_> {
             .filter(|other| other.group == self.participants.nodes[node].group)
             .count()
             > 1;
-        let state = match (standing, is_primary) {
+        let state = match (process_state, is_primary) {
             (ProcessState::Crashed, _) => text!("hand.state.crashed"),
             (ProcessState::Killed, _) => text!("hand.state.killed"),
             (ProcessState::Starting, _) => text!("hand.state.starting"),
@@ -278,8 +279,8 @@ impl SceneBuilder<'_> {
         }));
         Shown {
             state: state.to_string(),
-            is_down: *standing != ProcessState::Up,
-            is_primary: *standing == ProcessState::Up && *is_primary == Some(true) && has_peers,
+            is_down: *process_state != ProcessState::Up,
+            is_primary: *process_state == ProcessState::Up && *is_primary == Some(true) && has_peers,
             acts: moment.happenings.iter().any(|happening| actor(happening) == Some(id)),
             rows: self.last_answers[node].clone().unwrap_or(rows),
         }
@@ -308,9 +309,13 @@ impl SceneBuilder<'_> {
         all.into_iter().filter_map(|(message, passage)| self.message(message, passage)).collect()
     }
 
-    fn message(&self, UnderWay { from, to, cargo, .. }: &UnderWay, passage: Passage) -> Option<Message> {
+    fn message(
+        &self,
+        UnderWay { from, to, cargo: payload, .. }: &UnderWay,
+        passage: Passage,
+    ) -> Option<Message> {
         let subject = self.subject;
-        let chips: Vec<_> = cargo
+        let chips: Vec<_> = payload
             .values
             .iter()
             .filter(|value| value.number.is_some())
@@ -319,12 +324,12 @@ impl SceneBuilder<'_> {
         Some(Message {
             from: self.participants.index_of(*from)?,
             to: self.participants.index_of(*to)?,
-            key: subject.runner.cast().label(cargo.key).map(ToString::to_string).unwrap_or_default(),
-            label: match cargo.ballot.and_then(|ballot| subject.ballot(ballot)) {
-                Some(ballot) => format!("{} #{ballot}", label(subject, cargo)),
-                None => label(subject, cargo).to_string(),
+            key: subject.runner.cast().label(payload.key).map(ToString::to_string).unwrap_or_default(),
+            label: match payload.ballot.and_then(|ballot| subject.ballot(ballot)) {
+                Some(ballot) => format!("{} #{ballot}", label(subject, payload)),
+                None => label(subject, payload).to_string(),
             },
-            hue: cargo.operation.and_then(|id| subject.hue(id)).or(chips.first().and_then(|chip| chip.hue)),
+            hue: payload.operation.and_then(|id| subject.hue(id)).or(chips.first().and_then(|chip| chip.hue)),
             chips,
             state: match passage {
                 Passage::Travels => MessageState::Travels,

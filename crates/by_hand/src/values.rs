@@ -98,8 +98,8 @@ impl<'a> Subject<'a> {
     }
 
     fn client_of(&self, id: OperationId) -> Option<NodeId> {
-        let mut seats = self.run.blueprint().directory.seats.iter();
-        seats.position(|seat| seat.post == NodeRole::Client(id.client() + 1)).map(|node| NodeId(node as u16))
+        let mut slots = self.run.blueprint().directory.seats.iter();
+        slots.position(|slot| slot.post == NodeRole::Client(id.client() + 1)).map(|node| NodeId(node as u16))
     }
 
     /// Returns the display name of the client that issued an operation.
@@ -333,9 +333,9 @@ pub(crate) fn list(entries: impl IntoIterator<Item = String>) -> String {
 }
 
 /// Returns the label that is drawn on a message beside its values.
-pub(crate) fn label(subject: &Subject, cargo: &RowPayload) -> &'static str {
-    let is_statement = cargo.operation.is_some_and(|id| subject.is_statement(id));
-    match cargo.purpose {
+pub(crate) fn label(subject: &Subject, payload: &RowPayload) -> &'static str {
+    let is_statement = payload.operation.is_some_and(|id| subject.is_statement(id));
+    match payload.purpose {
         Purpose::Request(OperationKind::Delete) | Purpose::CacheRemove => text!("hand.label.delete"),
         Purpose::Request(OperationKind::Commit | OperationKind::Decide | OperationKind::CommitPrepared)
         | Purpose::Verdict { commits: true } => {
@@ -357,7 +357,7 @@ pub(crate) fn label(subject: &Subject, cargo: &RowPayload) -> &'static str {
         Purpose::Response(kind, Outcome::Ok) if kind.is_write() && is_statement => text!("hand.answer.ok"),
         Purpose::Response(kind, Outcome::Ok) if kind.is_write() => text!("hand.answer.saved"),
         Purpose::ReplicaReply { is_digest: true } => text!("hand.label.digest"),
-        Purpose::CacheReply if cargo.values.is_empty() => text!("hand.label.miss"),
+        Purpose::CacheReply if payload.values.is_empty() => text!("hand.label.miss"),
         Purpose::Response(_, Outcome::Ok) | Purpose::ReplicaReply { .. } | Purpose::CacheReply => {
             text!("hand.label.answer")
         }

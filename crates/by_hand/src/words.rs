@@ -248,10 +248,14 @@ impl Subject<'_> {
 
     /// For a Paxos promise that reports an accepted value, returns the display number (1, 2, …) of the ballot
     /// in which that value was accepted.
-    fn reported_ballot(&self, UnderWay { from, cargo, .. }: &UnderWay, moment: &Moment) -> Option<usize> {
-        let reports = cargo.purpose == Purpose::Promise { is_granted: true } && !cargo.values.is_empty();
+    fn reported_ballot(
+        &self,
+        UnderWay { from, cargo: payload, .. }: &UnderWay,
+        moment: &Moment,
+    ) -> Option<usize> {
+        let reports = payload.purpose == Purpose::Promise { is_granted: true } && !payload.values.is_empty();
         let (_, (_, accepted)) =
-            moment.nodes[from.index()].ballots.iter().find(|(key, _)| reports && *key == cargo.key)?;
+            moment.nodes[from.index()].ballots.iter().find(|(key, _)| reports && *key == payload.key)?;
         self.ballot(*accepted)
     }
 
@@ -276,12 +280,12 @@ impl Subject<'_> {
         })
     }
 
-    fn cargo(&self, cargo: &RowPayload, from: &str, to: &str) -> String {
-        let (key, value) = (self.key(cargo.key), values_text(&cargo.values));
-        let first = cargo.values.first().copied().unwrap_or_default();
-        let ballot = cargo.ballot.and_then(|ballot| self.ballot(ballot)).unwrap_or_default();
-        let is_statement = cargo.operation.is_some_and(|id| self.is_statement(id));
-        match cargo.purpose {
+    fn cargo(&self, payload: &RowPayload, from: &str, to: &str) -> String {
+        let (key, value) = (self.key(payload.key), values_text(&payload.values));
+        let first = payload.values.first().copied().unwrap_or_default();
+        let ballot = payload.ballot.and_then(|ballot| self.ballot(ballot)).unwrap_or_default();
+        let is_statement = payload.operation.is_some_and(|id| self.is_statement(id));
+        match payload.purpose {
             Purpose::Request(kind) if !kind.is_of_rows() => ending_asked(kind, from, to),
             Purpose::Response(kind, Outcome::Ok) if !kind.is_of_rows() => ending_confirmed(kind, from, to),
             Purpose::Raft(says) => crate::raft::sent(says, from, to),
@@ -298,8 +302,8 @@ impl Subject<'_> {
             Purpose::Request(OperationKind::Raise) => text!("hand.sent.sum", from, to, key, value),
             Purpose::Response(kind, Outcome::Ok)
                 if !kind.is_write()
-                    && cargo.values.len() > 1
-                    && self.run.blueprint().is_summed(cargo.key) =>
+                    && payload.values.len() > 1
+                    && self.run.blueprint().is_summed(payload.key) =>
             {
                 text!("hand.sent.sums", from, to, value)
             }
@@ -308,7 +312,7 @@ impl Subject<'_> {
                 text!("hand.sent.add", from, to, key, value = first.number.unwrap_or(0))
             }
             Purpose::Request(_)
-                if cargo.operation.is_some_and(|id| self.is_insert(id)) && first.number.is_some() =>
+                if payload.operation.is_some_and(|id| self.is_insert(id)) && first.number.is_some() =>
             {
                 text!("hand.sent.insert", from, to, key, value)
             }
@@ -318,10 +322,10 @@ impl Subject<'_> {
             }
             Purpose::Response(kind, Outcome::Ok) if kind.is_write() => text!("hand.sent.saved", from, to),
             Purpose::ReplicaReply { is_digest: true } => text!("hand.sent.digest", from, to),
-            Purpose::CacheReply if cargo.values.is_empty() => text!("hand.sent.miss", from, to, key),
+            Purpose::CacheReply if payload.values.is_empty() => text!("hand.sent.miss", from, to, key),
             Purpose::Response(_, Outcome::Ok) | Purpose::ReplicaReply { .. } | Purpose::CacheReply => {
                 match first.number {
-                    None if cargo.values.len() < 2 => text!("hand.sent.no-row", from, to),
+                    None if payload.values.len() < 2 => text!("hand.sent.no-row", from, to),
                     _ => text!("hand.sent.answer", from, to, value),
                 }
             }
@@ -332,7 +336,7 @@ impl Subject<'_> {
             }
             Purpose::Replicate if first.is_share => text!("hand.sent.share", from, to),
             Purpose::Replicate | Purpose::ReadRepair | Purpose::Hint | Purpose::Sync
-                if first.number.is_none() && cargo.values.len() < 2 =>
+                if first.number.is_none() && payload.values.len() < 2 =>
             {
                 text!("hand.sent.deletion", from, to, key)
             }
@@ -480,9 +484,9 @@ impl Subject<'_> {
             ScriptEvent::InDoubt { node } => text!("hand.said.in-doubt", node = self.named(node)),
             ScriptEvent::Decided { node } => text!("hand.said.decided", node = self.named(node)),
             ScriptEvent::Waited { ms } => text!("hand.said.waited", time = Unit::Ms.written(ms)),
-            ScriptEvent::Became { node, standing } => {
+            ScriptEvent::Became { node, standing: process_state } => {
                 let node = self.named(node);
-                match standing {
+                match process_state {
                     ProcessState::Up => text!("hand.said.up", node),
                     ProcessState::Paused => text!("hand.said.paused", node),
                     ProcessState::Starting => text!("hand.said.starting", node),
