@@ -134,9 +134,9 @@ impl Rules<'_> {
     fn same_people(&self, scenario: &Scenario, design: &Design) -> Result<(), ScenarioError> {
         let mut unmoved = design.clone();
         unmoved.placement.clear();
-        let mut people = seats(design, &scenario.workload).into_iter().filter(|seat| seat.role() == CLIENT);
+        let mut people = seats(design, &scenario.workload).into_iter().filter(|slot| slot.role() == CLIENT);
         let zones = &scenario.zones;
-        if people.all(|seat| zone_of(design, seat, zones) == zone_of(&unmoved, seat, zones)) {
+        if people.all(|slot| zone_of(design, slot, zones) == zone_of(&unmoved, slot, zones)) {
             return Ok(());
         }
         let problem = "moves people; where they live belongs to the task: place machines only";
