@@ -79,9 +79,9 @@ pub(super) fn aggregation(plan: &Plan, part: usize) -> Option<Aggregation> {
     };
     let nodes = Nodes {
         collectors: Vec::new(),
-        workers: plan.nodes(part, |post| matches!(post, NodeRole::Worker(_))),
+        workers: plan.nodes(part, |role| matches!(role, NodeRole::Worker(_))),
         readers: Vec::new(),
-        object_store: plan.nodes(archive.unwrap_or(part), |post| post == NodeRole::ObjectStore)[0],
+        object_store: plan.nodes(archive.unwrap_or(part), |role| role == NodeRole::ObjectStore)[0],
         database: Vec::new(),
         metadata: Vec::new(),
     };

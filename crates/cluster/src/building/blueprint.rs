@@ -63,10 +63,10 @@ impl Blueprint {
         let design = Design::of(section);
         let traffic = &with_sums(scenario, &design, traffic);
         #[allow(deprecated)]
-        let Built { seats, world, ring, neighbours, maps, service, mut aggregations } =
+        let Built { seats: slots, world, ring, neighbours, maps, service, mut aggregations } =
             build(scenario, &design, traffic, seed);
         aggregations.sort_by_key(|aggregation| Some(aggregation.workers) != design.audited_aggregator());
-        let directory = Directory::new(scenario, &design, seats);
+        let directory = Directory::new(scenario, &design, slots);
         let mut tariff = tariff(&design, &directory.seats, prices);
         if let Some(scale) = &scenario.scale {
             tariff = tariff.scaled(scale.copies, StoredCost::of(&scale.stored, &design, prices));
@@ -146,30 +146,30 @@ impl Blueprint {
 
     /// Returns a node's machine. `None` for clients, the backup store and the object store, which have no
     /// billed machine.
-    pub fn machine(&self, seat: NodeSlot) -> Option<&MachineSection> {
-        machine_of(&self.design, seat).map(|(machine, _)| machine)
+    pub fn machine(&self, slot: NodeSlot) -> Option<&MachineSection> {
+        machine_of(&self.design, slot).map(|(machine, _)| machine)
     }
 }
 
 /// Returns a node's machine, and its disk if it has a dedicated disk.
-pub fn machine_of(design: &Design, seat: NodeSlot) -> Option<(&MachineSection, Option<&DiskSection>)> {
-    design.machine_of(seat)
+pub fn machine_of(design: &Design, slot: NodeSlot) -> Option<(&MachineSection, Option<&DiskSection>)> {
+    design.machine_of(slot)
 }
 
 /// How long the process of a node needs to start.
-pub fn start_ms_of(design: &Design, seat: NodeSlot) -> f64 {
-    design.start_ms_of(seat)
+pub fn start_ms_of(design: &Design, slot: NodeSlot) -> f64 {
+    design.start_ms_of(slot)
 }
 
 /// Whether a node is a process that runs only when an autoscaler has started it.
-pub fn stands_by(design: &Design, seat: NodeSlot) -> bool {
-    matches!((&design.parts[usize::from(seat.part)].content, seat.post), (Content::Service(service), NodeRole::Service(number)) if number > service.nodes)
+pub fn stands_by(design: &Design, slot: NodeSlot) -> bool {
+    matches!((&design.parts[usize::from(slot.part)].content, slot.post), (Content::Service(service), NodeRole::Service(number)) if number > service.nodes)
 }
 
 /// Returns a cluster's fixed costs and its prices for usage.
-pub fn tariff(design: &Design, seats: &[NodeSlot], prices: &PriceSheet) -> Tariff {
-    let machine = |seat: &NodeSlot| {
-        machine_of(design, *seat).filter(|_| !stands_by(design, *seat)).map(|(machine, _)| machine)
+pub fn tariff(design: &Design, slots: &[NodeSlot], prices: &PriceSheet) -> Tariff {
+    let machine = |slot: &NodeSlot| {
+        machine_of(design, *slot).filter(|_| !stands_by(design, *slot)).map(|(machine, _)| machine)
     };
-    Tariff::of(prices, seats.iter().map(|seat| (seat.role(), machine(seat))))
+    Tariff::of(prices, slots.iter().map(|slot| (slot.role(), machine(slot))))
 }

@@ -71,39 +71,39 @@ fn alike<N, S>(role: fn(Box<N>) -> Role, new: fn(Rc<S>) -> N, settings: S) -> Op
 }
 
 /// Creates the role of a node in a part that is neither a database nor a ring.
-pub(super) fn role(plan: &Plan, (node, seat): (NodeId, NodeSlot), setup: &Setup) -> Role {
-    let name = plan.design.node_name(seat);
-    let region = || plan.scenario.region_of(plan.design, seat);
+pub(super) fn role(plan: &Plan, (node, slot): (NodeId, NodeSlot), setup: &Setup) -> Role {
+    let name = plan.design.node_name(slot);
+    let region = || plan.scenario.region_of(plan.design, slot);
     let slots = || slots_before(plan.design, plan.design.parts.len());
     match setup {
         Setup::LoadBalancer(settings) => Role::LoadBalancer(Box::new(Balancer::new(Rc::clone(settings)))),
-        Setup::Service(_) if seat.post == NodeRole::Autoscaler => Role::Autoscaler(Box::new(
-            Autoscaler::new(Rc::new(autoscaler_settings(plan, usize::from(seat.part)))),
+        Setup::Service(_) if slot.post == NodeRole::Autoscaler => Role::Autoscaler(Box::new(
+            Autoscaler::new(Rc::new(autoscaler_settings(plan, usize::from(slot.part)))),
         )),
         Setup::Service(settings) => {
             let service = Application::new(Rc::clone(settings), plan.seed, (node, &name), region());
             Role::Service(Box::new(
-                service.behind_searchers(plan.design.searchers_in_front_of(seat.part.into())),
+                service.behind_searchers(plan.design.searchers_in_front_of(slot.part.into())),
             ))
         }
         Setup::Cache(settings) => {
             Role::Cache(Box::new(CacheNode::new(Rc::clone(settings), plan.seed, &name, region())))
         }
-        Setup::EventLog(_) if matches!(seat.post, NodeRole::Service(_)) => {
-            let settings = Rc::new(ingest_settings(plan, usize::from(seat.part)));
+        Setup::EventLog(_) if matches!(slot.post, NodeRole::Service(_)) => {
+            let settings = Rc::new(ingest_settings(plan, usize::from(slot.part)));
             Role::Service(Box::new(Application::new(settings, plan.seed, (node, &name), region())))
         }
         Setup::EventLog(log) => {
-            Role::Broker(Box::new(Broker::new(Rc::clone(log), seat.post.numbers().1 as usize - 1)))
+            Role::Broker(Box::new(Broker::new(Rc::clone(log), slot.post.numbers().1 as usize - 1)))
         }
         Setup::Workers(settings) => {
             Role::Consumer(Box::new(Consumer::new(Rc::clone(settings), plan.seed, (node, &name), region())))
         }
-        Setup::Aggregator(aggregation, _) if seat.post == NodeRole::ObjectStore => Role::ObjectStore(
+        Setup::Aggregator(aggregation, _) if slot.post == NodeRole::ObjectStore => Role::ObjectStore(
             Box::new(ObjectStore::new(Rc::clone(&aggregation.settings.object_store), slots(), 0)),
         ),
         Setup::Aggregator(aggregation, writer) => {
-            let worker = Worker::new(Rc::clone(&aggregation.settings), seat.post.numbers().1 as usize - 1);
+            let worker = Worker::new(Rc::clone(&aggregation.settings), slot.post.numbers().1 as usize - 1);
             let writer = Consumer::new(Rc::clone(writer), plan.seed, (node, &name), region());
             let (source, threads) = (
                 aggregation.source_nodes(),
@@ -119,8 +119,8 @@ pub(super) fn role(plan: &Plan, (node, seat): (NodeId, NodeSlot), setup: &Setup)
             Role::ObjectStore(Box::new(store.with_sizes(Rc::clone(plan.traffic))))
         }
         Setup::MemoryStore(settings) => {
-            let has_replica = matches!(&plan.design.parts[usize::from(seat.part)].content, Content::Cache(cache) if cache.replica);
-            let first = node.0 - (seat.post.numbers().1 as u16 - 1) % 2;
+            let has_replica = matches!(&plan.design.parts[usize::from(slot.part)].content, Content::Cache(cache) if cache.replica);
+            let first = node.0 - (slot.post.numbers().1 as u16 - 1) % 2;
             Role::MemoryStore(Box::new(MemoryStore::new(
                 Rc::clone(settings),
                 has_replica.then_some((NodeId(first), NodeId(first + 1))),
@@ -129,26 +129,26 @@ pub(super) fn role(plan: &Plan, (node, seat): (NodeId, NodeSlot), setup: &Setup)
         Setup::Cdn(settings) => Role::Edge(Box::new(Edge::new(
             Rc::clone(settings),
             plan.seed,
-            (&name, plan.scenario.zone_of(plan.design, seat)),
+            (&name, plan.scenario.zone_of(plan.design, slot)),
         ))),
         Setup::Alike(role) => role.clone(),
-        Setup::Counting(settings) => counting_role(seat.post, Rc::clone(settings)),
+        Setup::Counting(settings) => counting_role(slot.post, Rc::clone(settings)),
         Setup::Database(_) | Setup::Ring(_) | Setup::Users(_) => {
-            unreachable!("{:?} is no post of these parts", seat.post)
+            unreachable!("{:?} is no post of these parts", slot.post)
         }
     }
 }
 
 /// Creates the connector that reads a database's binlog (change data capture).
-pub(super) fn connector(plan: &Plan, (node, seat): (NodeId, NodeSlot), setups: &[Setup]) -> Role {
+pub(super) fn connector(plan: &Plan, (node, slot): (NodeId, NodeSlot), setups: &[Setup]) -> Role {
     let stores: Vec<Option<Setup>> = setups.iter().cloned().map(Some).collect();
-    let settings = Rc::new(connector_settings(plan, usize::from(seat.part), &stores));
-    let (name, region) = (plan.design.node_name(seat), plan.scenario.region_of(plan.design, seat));
+    let settings = Rc::new(connector_settings(plan, usize::from(slot.part), &stores));
+    let (name, region) = (plan.design.node_name(slot), plan.scenario.region_of(plan.design, slot));
     Role::Consumer(Box::new(Consumer::new(settings, plan.seed, (node, &name), region)))
 }
 
-fn counting_role(post: NodeRole, settings: Rc<ServiceSettings>) -> Role {
-    match post {
+fn counting_role(role: NodeRole, settings: Rc<ServiceSettings>) -> Role {
+    match role {
         NodeRole::Collector(number) => {
             Role::Collector(Box::new(Collector::new(settings, number as usize - 1)))
         }
@@ -161,6 +161,6 @@ fn counting_role(post: NodeRole, settings: Rc<ServiceSettings>) -> Role {
             let speed = Rc::clone(&settings.object_store);
             Role::ObjectStore(Box::new(ObjectStore::new(speed, settings.log.partitions, 0)))
         }
-        _ => unreachable!("{post:?} is no post of a counting service"),
+        _ => unreachable!("{role:?} is no post of a counting service"),
     }
 }

@@ -41,7 +41,7 @@ pub(super) fn consumer_settings(
 /// workers.
 pub(super) fn connector_settings(plan: &Plan, database: usize, stores: &[Option<Setup>]) -> ConsumerSettings {
     let servers = |shard: u32| {
-        plan.nodes(database, |post| matches!(post, NodeRole::Mysql { shard: own, .. } if own == shard))
+        plan.nodes(database, |role| matches!(role, NodeRole::Mysql { shard: own, .. } if own == shard))
     };
     let source = Source::Binlog((1..).map(servers).take_while(|servers| !servers.is_empty()).collect());
     settings(plan, database, source, &WorkersSection::default(), stores)

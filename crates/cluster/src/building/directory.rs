@@ -40,7 +40,7 @@ pub struct Directory {
 
 impl Directory {
     /// Creates the directory for the nodes of a design.
-    pub fn new(scenario: &Scenario, design: &Design, seats: Vec<NodeSlot>) -> Directory {
+    pub fn new(scenario: &Scenario, design: &Design, slots: Vec<NodeSlot>) -> Directory {
         Directory {
             clients_have_clocks: design
                 .parts
@@ -51,12 +51,12 @@ impl Directory {
                 .filter(|(_, sql)| sql.has_raft())
                 .map(|(part, _)| part as u8)
                 .collect(),
-            names: seats.iter().map(|seat| design.node_name(*seat)).collect(),
+            names: slots.iter().map(|slot| design.node_name(*slot)).collect(),
             parts: design.parts.iter().map(|part| part.key.clone()).collect(),
-            zones_of: seats.iter().map(|seat| scenario.zone_of(design, *seat)).collect(),
+            zones_of: slots.iter().map(|slot| scenario.zone_of(design, *slot)).collect(),
             zone_names: scenario.zones.clone(),
             regions: scenario.regions.clone(),
-            seats,
+            seats: slots,
         }
     }
 
@@ -68,7 +68,7 @@ impl Directory {
     /// Returns the nodes that a selector matches. Clients match by role, name or zone, so network faults
     /// affect them, but machine faults do not: see [`Directory::machines`].
     pub fn select(&self, selector: &Selector) -> NodeSet {
-        let chosen = self.seats.iter().enumerate().filter(|(at, seat)| {
+        let chosen = self.seats.iter().enumerate().filter(|(at, slot)| {
             let zone = &self.zone_names[self.zones_of[*at] as usize];
             selector.all
                 || selector.zones.contains(zone)
@@ -76,8 +76,8 @@ impl Directory {
                     .regions
                     .iter()
                     .any(|region| selector.regions.contains(&region.name) && region.zones.contains(zone))
-                || selector.roles.iter().any(|role| role == seat.role())
-                || selector.parts.contains(&self.parts[usize::from(seat.part)])
+                || selector.roles.iter().any(|role| role == slot.role())
+                || selector.parts.contains(&self.parts[usize::from(slot.part)])
                 || selector.nodes.contains(&self.names[*at])
         });
         NodeSet::new(self.seats.len(), chosen.map(|(at, _)| NodeId(at as u16)))
@@ -96,21 +96,21 @@ impl Directory {
         let machines = self.machines(selector);
         let named =
             self.select(&Selector { all: false, zones: Vec::new(), regions: Vec::new(), ..selector.clone() });
-        self.nodes_where(|node, seat| {
-            machines.contains(node) || named.contains(node) && role_can_be_down(seat.role())
+        self.nodes_where(|node, slot| {
+            machines.contains(node) || named.contains(node) && role_can_be_down(slot.role())
         })
     }
 
     /// Returns the selected nodes that support injected error responses.
     fn answering(&self, selector: &Selector) -> NodeSet {
         let named = self.select(selector);
-        self.nodes_where(|node, seat| named.contains(node) && faults_of(seat.post).contains(&Fault::Errors))
+        self.nodes_where(|node, slot| named.contains(node) && faults_of(slot.post).contains(&Fault::Errors))
     }
 
     /// Whether a node is a server of a Raft shard.
     pub fn is_raft_server(&self, node: NodeId) -> bool {
-        let seat = self.seats[node.index()];
-        seat.role() == MYSQL && self.raft_parts.contains(&seat.part)
+        let slot = self.seats[node.index()];
+        slot.role() == MYSQL && self.raft_parts.contains(&slot.part)
     }
 
     /// Whether a fault is an operator command that no node of this cluster can execute.
@@ -123,7 +123,7 @@ impl Directory {
     fn within(&self, part: Option<usize>, command: FaultKind<Control>) -> FaultKind<Control> {
         let FaultKind::Control { nodes, begin, lift } = command else { return command };
         let nodes =
-            self.nodes_where(|node, seat| nodes.contains(node) && Some(usize::from(seat.part)) == part);
+            self.nodes_where(|node, slot| nodes.contains(node) && Some(usize::from(slot.part)) == part);
         FaultKind::Control { nodes, begin, lift }
     }
 
@@ -137,17 +137,17 @@ impl Directory {
     }
 
     fn nodes_where(&self, is_meant: impl Fn(NodeId, NodeSlot) -> bool) -> NodeSet {
-        let nodes = (0..).map(NodeId).zip(&self.seats).filter(|(node, seat)| is_meant(*node, **seat));
+        let nodes = (0..).map(NodeId).zip(&self.seats).filter(|(node, slot)| is_meant(*node, **slot));
         NodeSet::new(self.seats.len(), nodes.map(|(node, _)| node))
     }
 
     /// Returns the selected nodes that have an election timer.
     fn candidates(&self, selector: &Selector) -> NodeSet {
         let named = self.select(selector);
-        self.nodes_where(|node, seat| {
-            let faults = faults_of(seat.post);
+        self.nodes_where(|node, slot| {
+            let faults = faults_of(slot.post);
             let has_shard_timer =
-                faults.contains(&Fault::ShardElectionTimeout) && self.raft_parts.contains(&seat.part);
+                faults.contains(&Fault::ShardElectionTimeout) && self.raft_parts.contains(&slot.part);
             named.contains(node) && (has_shard_timer || faults.contains(&Fault::ElectionTimeout))
         })
     }
@@ -169,13 +169,13 @@ impl Directory {
     }
 
     fn clients(&self) -> NodeSet {
-        self.nodes_where(|_, seat| faults_of(seat.post).contains(&Fault::Traffic))
+        self.nodes_where(|_, slot| faults_of(slot.post).contains(&Fault::Traffic))
     }
 
     /// Returns a fault that sends the configuration service the operator command `begin`, and `lift` to
     /// cancel it.
     fn admin(&self, begin: Admin, lift: Admin) -> FaultKind<Control> {
-        let configs = self.seats.iter().enumerate().filter(|(_, seat)| seat.role() == CONFIG);
+        let configs = self.seats.iter().enumerate().filter(|(_, slot)| slot.role() == CONFIG);
         FaultKind::Control {
             nodes: NodeSet::new(self.seats.len(), configs.map(|(at, _)| NodeId(at as u16))),
             begin: Control::Admin(begin),
@@ -186,7 +186,7 @@ impl Directory {
     /// Returns a fault that sends `begin` to all nodes with one of `roles` when it starts, and `lift` when it
     /// ends.
     fn broadcast(&self, roles: &[&str], begin: Control, lift: Control) -> FaultKind<Control> {
-        let receivers = self.seats.iter().enumerate().filter(|(_, seat)| roles.contains(&seat.role()));
+        let receivers = self.seats.iter().enumerate().filter(|(_, slot)| roles.contains(&slot.role()));
         let nodes = NodeSet::new(self.seats.len(), receivers.map(|(at, _)| NodeId(at as u16)));
         FaultKind::Control { nodes, begin, lift }
     }
@@ -221,12 +221,12 @@ impl Directory {
             };
         }
         // With a configuration service, only that service may promote.
-        if self.seats.iter().any(|seat| seat.part == own.part && seat.role() == CONFIG) {
+        if self.seats.iter().any(|slot| slot.part == own.part && slot.role() == CONFIG) {
             return nothing;
         }
-        let is_of_shard = |seat: &NodeSlot| {
-            seat.part == own.part
-                && matches!(seat.post, NodeRole::Mysql { shard: other, .. } if other == shard)
+        let is_of_shard = |slot: &NodeSlot| {
+            slot.part == own.part
+                && matches!(slot.post, NodeRole::Mysql { shard: other, .. } if other == shard)
         };
         let mut servers = (0..all).filter(|at| is_of_shard(&self.seats[*at])).map(|at| NodeId(at as u16));
         let first = servers.next().unwrap_or(primary);
@@ -316,9 +316,9 @@ impl Directory {
             }
             FaultSpec::Switchover { shard } => {
                 let begin = Admin::SwitchOver { shard: shard.saturating_sub(1) };
-                let is_of_shard = |seat: NodeSlot| matches!(seat.post, NodeRole::Mysql { shard: own, .. } if own == u32::from(*shard));
-                let nodes = self.nodes_where(|node, seat| {
-                    seat.role() == CONFIG || self.is_raft_server(node) && is_of_shard(seat)
+                let is_of_shard = |slot: NodeSlot| matches!(slot.post, NodeRole::Mysql { shard: own, .. } if own == u32::from(*shard));
+                let nodes = self.nodes_where(|node, slot| {
+                    slot.role() == CONFIG || self.is_raft_server(node) && is_of_shard(slot)
                 });
                 FaultKind::Control { nodes, begin: Control::Admin(begin), lift: Control::Nothing }
             }

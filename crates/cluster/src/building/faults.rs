@@ -8,8 +8,8 @@ use faultline_scenario::schema::WorkloadSection;
 
 /// Returns the role-specific faults that a node supports. Workers and caches each have two implementations,
 /// which support the same faults.
-pub(super) fn faults_of(post: NodeRole) -> &'static [Fault] {
-    match post {
+pub(super) fn faults_of(role: NodeRole) -> &'static [Fault] {
+    match role {
         NodeRole::Client(_) => faultline_workload::client::Client::FAULTS,
         NodeRole::QueryProxy(_) => faultline_sql::query_proxy::QueryProxy::FAULTS,
         NodeRole::Config(_) => faultline_sql::config_service::ConfigService::FAULTS,
@@ -37,16 +37,16 @@ pub(super) fn faults_of(post: NodeRole) -> &'static [Fault] {
 
 /// Returns the names of the single-node faults that can change a node's behaviour. Network cuts apply to
 /// every node and are not listed.
-pub fn effective_faults(design: &Design, workload: &WorkloadSection, seat: NodeSlot) -> Vec<&'static str> {
-    let (part, post) = (usize::from(seat.part), seat.post);
+pub fn effective_faults(design: &Design, workload: &WorkloadSection, slot: NodeSlot) -> Vec<&'static str> {
+    let (part, role) = (usize::from(slot.part), slot.post);
     let runs_programs = matches!(design.parts[part].content, Content::Service(_))
-        && post.has_machine()
+        && role.has_machine()
         && programs(workload).next().is_some();
     let stamps_writes = design
         .called_by(part)
         .any(|wire| matches!(&design.parts[wire.to].content, Content::Ring(ring) if ring.client_timestamps));
-    let is_replica = matches!(post, NodeRole::Mysql { .. } | NodeRole::RingNode(_) | NodeRole::Config(_));
-    let has_disk = match (&design.parts[part].content, post) {
+    let is_replica = matches!(role, NodeRole::Mysql { .. } | NodeRole::RingNode(_) | NodeRole::Config(_));
+    let has_disk = match (&design.parts[part].content, role) {
         (Content::Cache(cache), _) => cache.persistence.is_some() && design.is_store(part),
         (Content::Queue(queue), _) => queue.durable,
         (Content::Workers(_), NodeRole::Worker(_)) => design.counts_in(part),
@@ -57,14 +57,14 @@ pub fn effective_faults(design: &Design, workload: &WorkloadSection, seat: NodeS
         _ => is_replica || runs_programs,
     };
     // Programs read the clock for the leases of locks.
-    let reads_time = is_replica || runs_programs || stamps_writes && post != NodeRole::Autoscaler;
+    let reads_time = is_replica || runs_programs || stamps_writes && role != NodeRole::Autoscaler;
     let faults = [
-        (&["crash", "kill", "restart", "pause"][..], role_can_be_down(seat.role())),
-        (&["slow_machine"], post.has_machine() && !matches!(post, NodeRole::Edge(_) | NodeRole::BackupStore)),
+        (&["crash", "kill", "restart", "pause"][..], role_can_be_down(slot.role())),
+        (&["slow_machine"], role.has_machine() && !matches!(role, NodeRole::Edge(_) | NodeRole::BackupStore)),
         (&["slow_disk"], has_disk),
         (&["clock_skew"], reads_time),
-        (&["clock_drift"], post.has_machine() && (reads_time || matches!(post, NodeRole::Broker(_)))),
-        (&["errors"], faults_of(post).contains(&Fault::Errors)),
+        (&["clock_drift"], role.has_machine() && (reads_time || matches!(role, NodeRole::Broker(_)))),
+        (&["errors"], faults_of(role).contains(&Fault::Errors)),
     ];
     faults.into_iter().filter(|(_, applies)| *applies).flat_map(|(names, _)| names).copied().collect()
 }

@@ -23,14 +23,14 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
     let Blueprint { design, directory, traffic, .. } = blueprint;
     let flows: Vec<Flow> = design.kinds(&scenario.workload).map(|data| Flow { design, data }).collect();
     let reads_before_writing = traffic.counts || scenario.script.as_ref().is_some_and(Script::only_adds);
-    let post_of = |node: &NodeId| directory.seats[node.index()].post;
+    let role_of = |node: &NodeId| directory.seats[node.index()].post;
     let nodes_of = |part: usize| world.node_ids().filter(move |node| blueprint.part_of(*node) == part);
     let nodes: Vec<Vec<NodeId>> = (0..design.parts.len()).map(|part| nodes_of(part).collect()).collect();
-    let seat = |node: NodeId| {
+    let slot = |node: NodeId| {
         let part = blueprint.part_of(node);
         NodeLocation {
             part,
-            place: if post_of(&node) == NodeRole::Connector {
+            place: if role_of(&node) == NodeRole::Connector {
                 place_of_feed(part)
             } else {
                 place_of_part(part)
@@ -39,7 +39,7 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
     };
     let feed = |reader: usize| {
         if design.has_connector(reader) {
-            let members = nodes_of(reader).filter(|node| post_of(node) == NodeRole::Connector).collect();
+            let members = nodes_of(reader).filter(|node| role_of(node) == NodeRole::Connector).collect();
             return Some(Feed { log: reader, reader, members, group: None });
         }
         let log = design.source_of(reader).filter(|_| !design.adds_up(reader))?;
@@ -66,7 +66,7 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
         keys: traffic.keys.subjects(),
         data: data_of(design, traffic),
         homes: flows.iter().map(home).collect(),
-        seats: world.node_ids().map(seat).collect(),
+        seats: world.node_ids().map(slot).collect(),
         feeds: (0..design.parts.len()).filter_map(feed).filter(|feed| !feed.members.is_empty()).collect(),
         owed: (0..design.parts.len()).map(owed).collect(),
         caches: world.node_ids().filter(|node| traffic.has_requests() && is_cache(node)).collect(),

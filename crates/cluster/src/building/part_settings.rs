@@ -20,7 +20,7 @@ use faultline_scenario::schema::{
 use std::rc::Rc;
 
 pub(super) fn edge_settings(plan: &Plan, part: usize, cdn: &CdnSection) -> EdgeSettings {
-    let readers = plan.all(|post| matches!(post, NodeRole::Reader(_)));
+    let readers = plan.all(|role| matches!(role, NodeRole::Reader(_)));
     EdgeSettings {
         queries_from: (!readers.is_empty()).then(|| plan.traffic.keys.len() as u32),
         origin: Rc::new(if readers.is_empty() { to_nearest(plan, part) } else { to_any(readers) }),

@@ -35,18 +35,18 @@ const TOKEN_BYTES: u32 = 8;
 
 /// Computes the settings of a ring part. The design must be valid.
 pub(super) fn ring_settings(plan: &Plan, part: usize, ring: &RingSection, keys: KeySpace) -> RingSettings {
-    let Plan { scenario, design, seats, seed, .. } = *plan;
+    let Plan { scenario, design, seats: slots, seed, .. } = *plan;
     let members: Vec<(usize, String, u8)> = plan
-        .nodes(part, |post| matches!(post, NodeRole::RingNode(_)))
+        .nodes(part, |role| matches!(role, NodeRole::RingNode(_)))
         .into_iter()
         .map(|node| {
-            let seat = seats[node.index()];
-            (node.index(), design.node_name(seat), scenario.zone_of(design, seat))
+            let slot = slots[node.index()];
+            (node.index(), design.node_name(slot), scenario.zone_of(design, slot))
         })
         .collect();
     // Viewers of a counting service are notified too, although they do not call the ring directly.
     let clients = match design.service() {
-        Some(_) => plan.all(|post| matches!(post, NodeRole::Client(_))),
+        Some(_) => plan.all(|role| matches!(role, NodeRole::Client(_))),
         None => callers(plan, part),
     };
     let named: Vec<(&str, u8)> = members.iter().map(|(_, name, zone)| (name.as_str(), *zone)).collect();

@@ -86,13 +86,13 @@ pub(super) fn split_of(design: &Design, part: usize, targets: impl Iterator<Item
 /// Returns the nodes of a part that accept a request for any row, for callers without a shard-aware driver.
 fn entries(plan: &Plan, part: usize) -> Vec<NodeId> {
     match &plan.design.parts[part].content {
-        Content::EventLog(_) => plan.nodes(part, |post| matches!(post, NodeRole::Service(_))),
+        Content::EventLog(_) => plan.nodes(part, |role| matches!(role, NodeRole::Service(_))),
         Content::Database(sql) if sql.query_proxies > 0 => {
-            plan.nodes(part, |post| matches!(post, NodeRole::QueryProxy(_)))
+            plan.nodes(part, |role| matches!(role, NodeRole::QueryProxy(_)))
         }
-        Content::Database(_) => plan.nodes(part, |post| matches!(post, NodeRole::Mysql { .. })),
+        Content::Database(_) => plan.nodes(part, |role| matches!(role, NodeRole::Mysql { .. })),
         Content::Ring(ring) => {
-            plan.nodes(part, |post| matches!(post, NodeRole::RingNode(number) if number <= ring.nodes))
+            plan.nodes(part, |role| matches!(role, NodeRole::RingNode(number) if number <= ring.nodes))
         }
         _ => request_nodes(plan, part),
     }
@@ -109,12 +109,12 @@ fn updates(ring: &RingSection) -> Updates {
 
 /// Returns the route from users or a CDN to the nearest of the parts that they are wired to.
 pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
-    let Plan { scenario, design, seats, .. } = *plan;
+    let Plan { scenario, design, seats: slots, .. } = *plan;
     let endpoints: Vec<NodeId> = design.called_by(router).flat_map(|wire| entries(plan, wire.to)).collect();
     let places = |parts: Vec<usize>| {
         let is_meant = |place: &u16| {
             parts.is_empty()
-                || parts.contains(&usize::from(seats[endpoints[usize::from(*place)].index()].part))
+                || parts.contains(&usize::from(slots[endpoints[usize::from(*place)].index()].part))
         };
         (0..endpoints.len() as u16).filter(is_meant).collect()
     };
@@ -123,7 +123,7 @@ pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
         _ => (0.0, false),
     };
     let place = |node: &NodeId| {
-        (scenario.zone_of(design, seats[node.index()]), matches!(seats[node.index()].post, NodeRole::Edge(_)))
+        (scenario.zone_of(design, slots[node.index()]), matches!(slots[node.index()].post, NodeRole::Edge(_)))
     };
     let nearest = Nearest {
         data: plan.data.clone(),
@@ -135,14 +135,14 @@ pub(super) fn to_nearest(plan: &Plan, router: usize) -> Way {
         regions: (0..scenario.zones.len() as u8).map(|zone| scenario.region_of_zone(zone)).collect(),
         failover: SimDuration::from_ms_f64(failover_ms),
         leaves_on_errors,
-        split: split_of(design, router, endpoints.iter().map(|node| usize::from(seats[node.index()].part))),
+        split: split_of(design, router, endpoints.iter().map(|node| usize::from(slots[node.index()].part))),
     };
     Way { sends_heartbeats: true, nearest: Some(nearest), ..to_any(endpoints) }
 }
 
 /// Returns the nodes of a part that accept requests: all except an autoscaler.
 pub(super) fn request_nodes(plan: &Plan, part: usize) -> Vec<NodeId> {
-    plan.nodes(part, |post| post != NodeRole::Autoscaler)
+    plan.nodes(part, |role| role != NodeRole::Autoscaler)
 }
 
 /// Returns the shards of a cache or a search index. For a replicated cache, these are the initial primaries.
@@ -186,7 +186,7 @@ fn to_ring(ring: &RingSection, settings: &RingSettings) -> Way {
 /// Returns the route to a database: its query proxies, or without them the shard that owns the key.
 fn to_database(plan: &Plan, called: usize, sql: &SqlSection, settings: &SqlSettings) -> Way {
     if sql.query_proxies > 0 {
-        let proxies = plan.nodes(called, |post| matches!(post, NodeRole::QueryProxy(_)));
+        let proxies = plan.nodes(called, |role| matches!(role, NodeRole::QueryProxy(_)));
         return Way { sends_heartbeats: true, ..to_any(proxies) };
     }
     let topology = driver::topology(settings, &settings.first_map, &[]);
@@ -232,9 +232,9 @@ fn settings(plan: &Plan, way: Way, sends_session: bool, updates: Updates) -> Rc<
 
 /// Returns the nodes that call a part directly, and are notified when its topology changes.
 pub(super) fn callers(plan: &Plan, called: usize) -> Vec<NodeId> {
-    let asks = |post| {
+    let asks = |role| {
         matches!(
-            post,
+            role,
             NodeRole::Client(_)
                 | NodeRole::Service(_)
                 | NodeRole::Cache(_)

@@ -18,10 +18,10 @@ use std::rc::Rc;
 pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> ServiceSettings {
     let nodes = |wanted: fn(NodeRole) -> bool| -> Vec<NodeId> { plan.all(wanted) };
     let (counts, metadata) = sizes(plan.scenario, plan.design, service);
-    let query_proxies = nodes(|post| matches!(post, NodeRole::QueryProxy(_)));
+    let query_proxies = nodes(|role| matches!(role, NodeRole::QueryProxy(_)));
     let ring_nodes: Vec<NodeId> = match plan.design.ring_of_counts() {
         Some((_, ring)) => {
-            plan.all(|post| matches!(post, NodeRole::RingNode(number) if number <= ring.nodes))
+            plan.all(|role| matches!(role, NodeRole::RingNode(number) if number <= ring.nodes))
         }
         None => Vec::new(),
     };
@@ -31,12 +31,12 @@ pub(super) fn service_settings(plan: &Plan, service: &ServiceSection) -> Service
         None => Tables::new(sizes),
     };
     let is_apart = service.metadata.is_some();
-    let brokers = nodes(|post| matches!(post, NodeRole::Broker(_)));
+    let brokers = nodes(|role| matches!(role, NodeRole::Broker(_)));
     let nodes = Nodes {
-        collectors: nodes(|post| matches!(post, NodeRole::Collector(_))),
-        workers: nodes(|post| matches!(post, NodeRole::Worker(_))),
-        readers: nodes(|post| matches!(post, NodeRole::Reader(_))),
-        object_store: nodes(|post| matches!(post, NodeRole::ObjectStore))[0],
+        collectors: nodes(|role| matches!(role, NodeRole::Collector(_))),
+        workers: nodes(|role| matches!(role, NodeRole::Worker(_))),
+        readers: nodes(|role| matches!(role, NodeRole::Reader(_))),
+        object_store: nodes(|role| matches!(role, NodeRole::ObjectStore))[0],
         metadata: if is_apart { query_proxies } else { database.clone() },
         database,
     };
@@ -118,7 +118,7 @@ pub(super) fn settings_with(
 pub(super) fn log_of(plan: &Plan, part: usize, section: &LogSection) -> Log {
     let further_groups =
         plan.design.readers(part).skip(1).map(|workers| plan.nodes(workers, |_| true)).collect();
-    Log { further_groups, ..log_with(section, plan.nodes(part, |post| matches!(post, NodeRole::Broker(_)))) }
+    Log { further_groups, ..log_with(section, plan.nodes(part, |role| matches!(role, NodeRole::Broker(_)))) }
 }
 
 /// Returns the settings of an event log that runs on `brokers`.

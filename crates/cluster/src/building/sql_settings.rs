@@ -30,19 +30,19 @@ pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: Key
     let ms = SimDuration::from_ms_f64;
     let nodes = |wanted: fn(NodeRole) -> bool| -> Vec<NodeId> { plan.nodes(part, wanted) };
     let first_map = Rc::new(first_map(sql, plan, part));
-    let mut proxies = nodes(|post| matches!(post, NodeRole::QueryProxy(_)));
-    proxies.extend(nodes(|post| matches!(post, NodeRole::ShardProxy { .. })));
+    let mut proxies = nodes(|role| matches!(role, NodeRole::QueryProxy(_)));
+    proxies.extend(nodes(|role| matches!(role, NodeRole::ShardProxy { .. })));
     let callers = if sql.query_proxies == 0 { callers(plan, part) } else { Vec::new() };
     SqlSettings {
         keys,
         sharding: first_map.sharding,
         first_map,
-        config: nodes(|post| matches!(post, NodeRole::Config(_))),
+        config: nodes(|role| matches!(role, NodeRole::Config(_))),
         proxies,
         callers,
         tablets: sql.has_tablets(),
-        regions: plan.seats.iter().map(|seat| plan.scenario.region_of(plan.design, *seat)).collect(),
-        backup_store: nodes(|post| matches!(post, NodeRole::BackupStore)).first().copied(),
+        regions: plan.seats.iter().map(|slot| plan.scenario.region_of(plan.design, *slot)).collect(),
+        backup_store: nodes(|role| matches!(role, NodeRole::BackupStore)).first().copied(),
         backups: sql.backups.as_ref().map(|backups| Backups {
             snapshot_every: ms(backups.snapshot_every_ms),
             snapshots: backups.snapshots as usize,
@@ -221,9 +221,9 @@ fn first_map(sql: &SqlSection, plan: &Plan, part: usize) -> ShardMap {
     let spares = (0..sql.spare_shards).map(|_| None);
     let ranges = ranges.into_iter().map(Some).chain(spares);
     let entries = ranges.zip(1..).map(|(range, shard)| {
-        let servers = |post| matches!(post, NodeRole::Mysql { shard: own, .. } if own == shard);
+        let servers = |role| matches!(role, NodeRole::Mysql { shard: own, .. } if own == shard);
         let nodes = plan.nodes(part, servers);
-        let proxies = |post| matches!(post, NodeRole::ShardProxy { shard: own, .. } if own == shard);
+        let proxies = |role| matches!(role, NodeRole::ShardProxy { shard: own, .. } if own == shard);
         let proxies = plan.nodes(part, proxies);
         ShardEntry {
             range,

@@ -219,8 +219,8 @@ pub(super) struct Plan<'a> {
 impl Plan<'_> {
     /// Returns the nodes of one part whose role matches `wanted`.
     pub fn nodes(&self, part: usize, wanted: impl Fn(NodeRole) -> bool) -> Vec<NodeId> {
-        let of_part = |seat: &NodeSlot| usize::from(seat.part) == part && wanted(seat.post);
-        let found = self.seats.iter().enumerate().filter(|(_, seat)| of_part(seat));
+        let of_part = |slot: &NodeSlot| usize::from(slot.part) == part && wanted(slot.post);
+        let found = self.seats.iter().enumerate().filter(|(_, slot)| of_part(slot));
         found.map(|(at, _)| NodeId(at as u16)).collect()
     }
 
@@ -272,15 +272,15 @@ pub(crate) fn data_of(design: &Design, traffic: &Traffic) -> Kinds {
 
 /// Builds the world of one cluster from its design.
 pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: u64) -> Built {
-    let seats = seats(design, &scenario.workload);
-    let plan = Plan { scenario, design, seats: &seats, traffic, data: data_of(design, traffic), seed };
+    let slots = seats(design, &scenario.workload);
+    let plan = Plan { scenario, design, seats: &slots, traffic, data: data_of(design, traffic), seed };
     let setups = set_up(&plan);
-    let nodes = seats.iter().enumerate().map(|(node, seat)| {
-        let name = design.node_name(*seat);
+    let nodes = slots.iter().enumerate().map(|(node, slot)| {
+        let name = design.node_name(*slot);
         let offset =
-            clocks(design, usize::from(seat.part)).map_or(0, |clocks| clock_offset_ns(clocks, seed, &name));
-        let process = role(&plan, (NodeId(node as u16), *seat), &setups);
-        (node_spec(scenario, design, *seat, offset), process)
+            clocks(design, usize::from(slot.part)).map_or(0, |clocks| clock_offset_ns(clocks, seed, &name));
+        let process = role(&plan, (NodeId(node as u16), *slot), &setups);
+        (node_spec(scenario, design, *slot, offset), process)
     });
     let mut world = World::new(seed, network(scenario), nodes.collect());
     for (part, ring) in design.rings() {
@@ -311,7 +311,7 @@ pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: 
         ring: ring.map(|ring| Rc::clone(&ring.atlas.view(ring.atlas.first()).current)),
         maps: setups.iter().map(map).collect(),
         service,
-        seats,
+        seats: slots,
     }
 }
 
@@ -358,19 +358,19 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
 }
 
 /// Creates the state machine that a node runs.
-fn role(plan: &Plan, (node, seat): (NodeId, NodeSlot), setups: &[Setup]) -> Role {
-    let (region, setup) = (|| plan.scenario.region_of(plan.design, seat), &setups[usize::from(seat.part)]);
-    match (seat.post, setup) {
+fn role(plan: &Plan, (node, slot): (NodeId, NodeSlot), setups: &[Setup]) -> Role {
+    let (region, setup) = (|| plan.scenario.region_of(plan.design, slot), &setups[usize::from(slot.part)]);
+    match (slot.post, setup) {
         (NodeRole::Client(number), Setup::Users(settings)) => {
             // Every design of a run gets the same requests, whatever its users are named.
-            let name = seat.post.name();
+            let name = slot.post.name();
             let region = match () {
-                () if settings.way.nearest.is_some() => plan.scenario.zone_of(plan.design, seat),
+                () if settings.way.nearest.is_some() => plan.scenario.zone_of(plan.design, slot),
                 () if plan.design.rings().next().is_some() => region(),
                 () => 0,
             };
             let generator = Generator::new(
-                traffic_of(plan, usize::from(seat.part), number - 1),
+                traffic_of(plan, usize::from(slot.part), number - 1),
                 plan.seed,
                 number - 1,
                 &name,
@@ -380,14 +380,14 @@ fn role(plan: &Plan, (node, seat): (NodeId, NodeSlot), setups: &[Setup]) -> Role
         (NodeRole::RingNode(number), Setup::Ring(settings)) => {
             Role::Ring(Box::new(RingNode::new(Rc::clone(settings), number as u16 - 1)))
         }
-        (NodeRole::Connector, _) => callers::connector(plan, (node, seat), setups),
-        (post, Setup::Database(settings)) => sql_role(post, Rc::clone(settings)),
-        _ => callers::role(plan, (node, seat), setup),
+        (NodeRole::Connector, _) => callers::connector(plan, (node, slot), setups),
+        (role, Setup::Database(settings)) => sql_role(role, Rc::clone(settings)),
+        _ => callers::role(plan, (node, slot), setup),
     }
 }
 
-fn sql_role(post: NodeRole, settings: Rc<SqlSettings>) -> Role {
-    match post {
+fn sql_role(role: NodeRole, settings: Rc<SqlSettings>) -> Role {
+    match role {
         NodeRole::QueryProxy(_) => Role::QueryProxy(Box::new(QueryProxy::new(settings))),
         NodeRole::Config(number) => Role::Config(Box::new(ConfigService::new(settings, number as usize - 1))),
         NodeRole::ShardProxy { shard, .. } => {
@@ -398,20 +398,20 @@ fn sql_role(post: NodeRole, settings: Rc<SqlSettings>) -> Role {
             let backups = settings.backups.expect("only with backups is there a store");
             Role::BackupStore(Box::new(BackupStore::new(settings, backups)))
         }
-        _ => unreachable!("{post:?} is no post of a database"),
+        _ => unreachable!("{role:?} is no post of a database"),
     }
 }
 
-fn node_spec(scenario: &Scenario, design: &Design, seat: NodeSlot, clock_offset_ns: i64) -> NodeSpec {
-    let found = machine_of(design, seat);
+fn node_spec(scenario: &Scenario, design: &Design, slot: NodeSlot, clock_offset_ns: i64) -> NodeSpec {
+    let found = machine_of(design, slot);
     let is_paid = found.is_some();
     let (machine, disk) = match found {
         Some((machine, disk)) => (machine.clone(), disk.cloned().unwrap_or_default()),
-        None => free_machine(design, seat),
+        None => free_machine(design, slot),
     };
     NodeSpec {
-        name: design.node_name(seat),
-        zone: scenario.zone_of(design, seat),
+        name: design.node_name(slot),
+        zone: scenario.zone_of(design, slot),
         cores: machine.cores,
         queue_limit: machine.queue_limit,
         disk: DiskSpeed {
@@ -425,14 +425,14 @@ fn node_spec(scenario: &Scenario, design: &Design, seat: NodeSlot, clock_offset_
             },
         },
         clock_offset_ns,
-        start_time: SimDuration::from_ms_f64(start_ms_of(design, seat)),
+        start_time: SimDuration::from_ms_f64(start_ms_of(design, slot)),
     }
 }
 
 /// Returns the machine of a client or a managed store, which has unlimited cores. A database's backup store has
 /// the database's disk.
-fn free_machine(design: &Design, seat: NodeSlot) -> (MachineSection, DiskSection) {
-    let disk = match &design.parts[usize::from(seat.part)].content {
+fn free_machine(design: &Design, slot: NodeSlot) -> (MachineSection, DiskSection) {
+    let disk = match &design.parts[usize::from(slot.part)].content {
         Content::Database(sql) => sql.disk.clone(),
         _ => DiskSection::default(),
     };

@@ -212,8 +212,8 @@ impl<'a> Diagnosis<'a> {
     /// Returns the nodes of a node's part that have its role and shard, including itself.
     pub(super) fn group_of(&self, node: NodeId) -> Vec<NodeId> {
         let place = |node: NodeId| {
-            let seat = self.view.blueprint.directory.seats[node.index()];
-            (seat.role(), seat.post.numbers().0)
+            let slot = self.view.blueprint.directory.seats[node.index()];
+            (slot.role(), slot.post.numbers().0)
         };
         self.view.nodes_of(self.view.part_of(node)).filter(|other| place(*other) == place(node)).collect()
     }

@@ -26,16 +26,16 @@ pub(crate) fn obstacle_to_views(view: ClusterView) -> Obstacle {
         .unwrap_or_default();
     // The lower the rank, the more certain it is that the views need the node.
     let rank = |node: NodeId| {
-        let post = view.blueprint.directory.seats[node.index()].post;
+        let role = view.blueprint.directory.seats[node.index()].post;
         let is_of_store = matches!(
-            post,
+            role,
             NodeRole::QueryProxy(_)
                 | NodeRole::ShardProxy { .. }
                 | NodeRole::Mysql { .. }
                 | NodeRole::RingNode(_)
         ) || behind.contains(&view.part_of(node));
         let is_of_log = matches!(
-            post,
+            role,
             NodeRole::Broker(_) | NodeRole::Worker(_) | NodeRole::ObjectStore | NodeRole::Queue
         );
         let is_on_path = if cannot_store { is_of_store } else { is_of_log };

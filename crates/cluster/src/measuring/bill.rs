@@ -92,16 +92,16 @@ impl Bill<'_> {
     pub fn parts(&self) -> Vec<Part> {
         let blueprint = self.view.blueprint;
         let is_rented = blueprint.prices.ownership.is_none();
-        let run_by_vendor = |seat: NodeSlot| match blueprint.machine(seat) {
+        let run_by_vendor = |slot: NodeSlot| match blueprint.machine(slot) {
             Some(machine) => blueprint.prices.is_run_by_vendor(&machine.machine_type),
-            None => is_rented && seat.role() != CLIENT,
+            None => is_rented && slot.role() != CLIENT,
         };
         let mut parts: Vec<Part> =
             blueprint.tariff.roles().iter().map(|cost| Part::none_of(cost.role)).collect();
-        for seat in &blueprint.directory.seats {
-            if let Some(part) = parts.iter_mut().find(|part| part.role == seat.role()) {
+        for slot in &blueprint.directory.seats {
+            if let Some(part) = parts.iter_mut().find(|part| part.role == slot.role()) {
                 part.processes += 1;
-                part.run_by_vendor += u32::from(run_by_vendor(*seat));
+                part.run_by_vendor += u32::from(run_by_vendor(*slot));
             }
         }
         parts

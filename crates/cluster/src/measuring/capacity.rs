@@ -85,7 +85,7 @@ impl Capacity<'_> {
             Source::Generated(_) => now,
         };
         let nodes = self.bill.view.world.node_ids().zip(self.bill.view.world.network().wire_times());
-        let is_paid = |seat| blueprint.machine(seat).is_some() && !stands_by(&blueprint.design, seat);
+        let is_paid = |slot| blueprint.machine(slot).is_some() && !stands_by(&blueprint.design, slot);
         let paid = nodes.filter(|(node, _)| is_paid(blueprint.directory.seats[node.index()]));
         let loads: Vec<NodeLoad> = paid.map(|(node, on_wire)| self.load_of(node, on_wire, loaded)).collect();
         (loads, loaded)

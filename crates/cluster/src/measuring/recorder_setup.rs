@@ -4,10 +4,10 @@ use crate::building::blueprint::Blueprint;
 use crate::building::world::data_of;
 use faultline_check::sessions::Versions;
 use faultline_engine::SimDuration;
-use faultline_measure::limits::LimitLedger;
+use faultline_measure::limits::RateLimitChecker;
 use faultline_measure::recorder::{Recorder, Rows};
 use faultline_measure::service::ServiceRecorder;
-use faultline_measure::transactions::TransactionLedger;
+use faultline_measure::transactions::TransactionChecker;
 use faultline_scenario::design::Design;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::schema::{Scenario, VersionsMode};
@@ -31,7 +31,7 @@ pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
     let is_audited =
         scenario.has_transactions() || scenario.checks.promised().any(Promise::is_about_transactions);
     if is_audited && blueprint.service.is_none() {
-        recorder.transactions = Some(Box::new(TransactionLedger::new(traffic.keys.len(), true)));
+        recorder.transactions = Some(Box::new(TransactionChecker::new(traffic.keys.len(), true)));
     }
     if blueprint.service.is_none() {
         let versions = blueprint.records.of_kinds().iter().map(|store| versions(&blueprint.design, *store));
@@ -59,11 +59,11 @@ fn versions(design: &Design, store: Option<usize>) -> Versions {
 }
 
 /// Creates a rate limit checker for each part that has a rate limit.
-fn limits(design: &Design) -> Vec<LimitLedger> {
+fn limits(design: &Design) -> Vec<RateLimitChecker> {
     let ledger = |part| {
-        design
-            .rate_limit(part)
-            .map(|limit| LimitLedger::new(part, limit.requests, SimDuration::from_ms_f64(limit.window_ms)))
+        design.rate_limit(part).map(|limit| {
+            RateLimitChecker::new(part, limit.requests, SimDuration::from_ms_f64(limit.window_ms))
+        })
     };
     (0..design.parts.len()).filter_map(ledger).collect()
 }

@@ -46,7 +46,7 @@ impl Cast {
             script.all_keys().into_iter().filter_map(|label| Some((label.clone(), id(label)?))).collect();
         keys.sort_by_key(|(_, key)| space.rank(*key));
         let node = |number: u32| {
-            blueprint.directory.seats.iter().position(|seat| seat.post == NodeRole::Client(number))
+            blueprint.directory.seats.iter().position(|slot| slot.post == NodeRole::Client(number))
         };
         let players = script.players(&blueprint.design, &scenario.workload).into_iter();
         let clients =

@@ -158,13 +158,15 @@ impl Gate {
     fn take(&mut self, world: &mut World<Role>, read: Read, is_taken: impl Fn(&InFlight, &Message) -> bool) {
         for (way, message) in world.intercept(is_taken) {
             if self.held.len() < HELD_MAX {
-                let cargo = read(world, (way.from, way.to), &message);
+                let payload = read(world, (way.from, way.to), &message);
                 let place = self
                     .held
                     .iter()
                     .position(|held| held.is_on_stream(way.from, way.to) && held.way.arrives > way.arrives);
-                self.held
-                    .insert(place.unwrap_or(self.held.len()), Held { way, message, cargo, is_chosen: false });
+                self.held.insert(
+                    place.unwrap_or(self.held.len()),
+                    Held { way, message, cargo: payload, is_chosen: false },
+                );
             } else {
                 world.discard(way.to, &message);
             }

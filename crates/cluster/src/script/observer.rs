@@ -162,10 +162,10 @@ impl Observer {
     fn see_arrival(&mut self, simulation: &Simulation) {
         let world = simulation.world();
         let Some((way, message)) = world.next_arrival() else { return };
-        let Some(cargo) = self.reader.read(simulation.view(), (way.from, way.to), message) else {
+        let Some(payload) = self.reader.read(simulation.view(), (way.from, way.to), message) else {
             return;
         };
-        let message = UnderWay { from: way.from, to: way.to, cargo, passage: Passage::Travels };
+        let message = UnderWay { from: way.from, to: way.to, cargo: payload, passage: Passage::Travels };
         if is_cut(world, way.from, way.to) {
             return;
         }
@@ -198,14 +198,14 @@ impl Observer {
     }
 
     fn see_send(&mut self, simulation: &mut Simulation, (from, to): (NodeId, NodeId), message: &Message) {
-        let cargo = self.reader.read_sent(simulation.view(), (from, to), message);
+        let payload = self.reader.read_sent(simulation.view(), (from, to), message);
         if from == to {
             return;
         }
         let is_queued =
             self.at_gate(simulation, |gate, world, read| gate.queue(world, (from, to), message, read));
-        let Some(cargo) = cargo else { return };
-        let mut message = UnderWay { from, to, cargo, passage: Passage::Travels };
+        let Some(payload) = payload else { return };
+        let mut message = UnderWay { from, to, cargo: payload, passage: Passage::Travels };
         message.passage = match () {
             () if is_cut(simulation.world(), from, to) => Passage::Cut,
             () if is_queued => Passage::Queued,
@@ -324,7 +324,7 @@ impl Observer {
 
     fn state_without_holdings(&self, simulation: &Simulation, node: NodeId) -> NodeState {
         let body = simulation.world().body(node);
-        let standing = match () {
+        let state = match () {
             () if body.is_machine_dead() => ProcessState::Crashed,
             () if body.is_starting() => ProcessState::Starting,
             () if body.is_down() => ProcessState::Killed,
@@ -334,7 +334,7 @@ impl Observer {
         let (view, focus) = (simulation.view(), &self.reader.focus);
         let running = Some(view.node(node)).filter(|_| !body.is_down());
         NodeState {
-            standing,
+            standing: state,
             is_primary: running.and_then(|node| node.server()).map(|server| server.is_primary),
             holdings: Vec::new(),
             locks: running.map(|node| node.locks(&focus.keys)).unwrap_or_default(),
@@ -351,8 +351,9 @@ impl Observer {
     fn inspect_node(&mut self, simulation: &Simulation, node: NodeId) {
         let mut now = self.state_without_holdings(simulation, node);
         let has_same_holdings = self.advance_bookmarks(simulation, node);
-        let NodeState { standing, is_primary, holdings, locks, raft, ballots } = &*self.nodes[node.index()];
-        let is_otherwise_same = (standing, is_primary, locks, raft, ballots)
+        let NodeState { standing: process_state, is_primary, holdings, locks, raft, ballots } =
+            &*self.nodes[node.index()];
+        let is_otherwise_same = (process_state, is_primary, locks, raft, ballots)
             == (&now.standing, &now.is_primary, &now.locks, &now.raft, &now.ballots);
         if is_otherwise_same && has_same_holdings {
             return;
@@ -420,8 +421,8 @@ impl Observer {
     /// Returns all messages about the watched rows that are held, stopped or in flight.
     pub fn under_way(&self, simulation: &Simulation) -> Vec<UnderWay> {
         let read = |(from, to, message): (NodeId, NodeId, &Message), passage| {
-            let cargo = self.reader.read(simulation.view(), (from, to), message)?;
-            (from != to).then_some(UnderWay { from, to, cargo, passage })
+            let payload = self.reader.read(simulation.view(), (from, to), message)?;
+            (from != to).then_some(UnderWay { from, to, cargo: payload, passage })
         };
         let mut all: Vec<UnderWay> = Vec::new();
         for stuck in self

@@ -37,10 +37,10 @@ impl PayloadReader {
         (from, to): (NodeId, NodeId),
         message: &Message,
     ) -> Option<RowPayload> {
-        let cargo = self.with_reading(view, (from, to), |reading| {
+        let payload = self.with_reading(view, (from, to), |reading| {
             reading.read_call(message, ends(view.world, from, to))
         })?;
-        Some(self.questions.remember((from, to), message, cargo))
+        Some(self.questions.remember((from, to), message, payload))
     }
 
     fn with_reading(
