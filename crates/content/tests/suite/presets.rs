@@ -60,8 +60,8 @@ fn nodes_are_named_and_placed_as_documented() {
         let design = Design::of(&scenario.clusters[cluster]);
         names::seats(&design, &scenario.workload)
             .into_iter()
-            .find(|seat| design.node_name(*seat) == wanted)
-            .map(|seat| (seat.role(), scenario.zone_of(&design, seat)))
+            .find(|slot| design.node_name(*slot) == wanted)
+            .map(|slot| (slot.role(), scenario.zone_of(&design, slot)))
     };
     for (name, role, zone) in [
         ("client-1", "client", 0),
