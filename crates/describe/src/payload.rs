@@ -122,18 +122,18 @@ impl SentRequests {
         &mut self,
         (from, to): (NodeId, NodeId),
         message: &impl DescribeMessage,
-        cargo: RowPayload,
+        payload: RowPayload,
     ) -> RowPayload {
-        if let (Purpose::Request(kind), Some(id)) = (cargo.purpose, cargo.operation) {
+        if let (Purpose::Request(kind), Some(id)) = (payload.purpose, payload.operation) {
             match kind.is_of_rows() {
-                true => remember(&mut self.requests, id, (cargo.key, kind)),
-                false => remember(&mut self.endings, (to, id), (cargo.key, kind)),
+                true => remember(&mut self.requests, id, (payload.key, kind)),
+                false => remember(&mut self.endings, (to, id), (payload.key, kind)),
             }
         }
         if let Some((series, ticket)) = message.ticket() {
-            remember(&mut self.tickets, (from, series, ticket), (cargo.key, cargo.operation));
+            remember(&mut self.tickets, (from, series, ticket), (payload.key, payload.operation));
         }
-        cargo.of_trunk()
+        payload.of_trunk()
     }
 
     pub fn request(&self, id: OperationId) -> Option<(KeyId, OperationKind)> {
@@ -177,21 +177,21 @@ impl Reading<'_> {
     /// Returns a message's payload like [`read`](Self::read), but with the sub-call's id instead of the
     /// user's operation id.
     pub fn read_call<M: DescribeMessage>(self, message: &M, ends: Ends<M::Node>) -> Option<RowPayload> {
-        message.payload(ends, self).filter(|cargo| self.is_watched(cargo))
+        message.payload(ends, self).filter(|payload| self.is_watched(payload))
     }
 
-    pub fn is_watched(self, cargo: &RowPayload) -> bool {
+    pub fn is_watched(self, payload: &RowPayload) -> bool {
         // The answer to another client's read can carry a watched write, but is not part of that write's path.
         let is_copy = !matches!(
-            cargo.purpose,
+            payload.purpose,
             Purpose::Response(..)
                 | Purpose::ReplicaReply { .. }
                 | Purpose::CacheReply
                 | Purpose::Promise { .. }
         );
-        let writes = cargo.values.iter().filter(|_| is_copy).map(|value| value.write);
-        let mut operations = cargo.operation.into_iter().chain(writes);
-        self.watch.focus.has_key(cargo.key)
+        let writes = payload.values.iter().filter(|_| is_copy).map(|value| value.write);
+        let mut operations = payload.operation.into_iter().chain(writes);
+        self.watch.focus.has_key(payload.key)
             && (self.watch.focus.operations.is_none()
                 || operations.any(|id| self.watch.focus.has_operation(id.trunk())))
     }
