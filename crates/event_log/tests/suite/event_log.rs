@@ -68,8 +68,8 @@ fn written(event: &Request, version: u64) -> Response {
     Response::ok(event.id, Versioned::of(0, version), 0)
 }
 
-fn answer(event: &Request, viewer: NodeId, fate: DeliveryOutcome, ctx: &mut Context<Part>) {
-    let response = match fate {
+fn answer(event: &Request, viewer: NodeId, outcome: DeliveryOutcome, ctx: &mut Context<Part>) {
+    let response = match outcome {
         DeliveryOutcome::Written(offset) => written(event, offset + 1),
         DeliveryOutcome::NeverSent(cause) => Response::failed(event.id, cause),
         DeliveryOutcome::Unknown(cause) => Response::unknown(event.id, cause),
