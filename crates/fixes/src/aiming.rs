@@ -11,15 +11,15 @@ use faultline_scenario::names::{NodeSlot, node_names, seats};
 pub fn with_design(scenario: &Scenario, place: usize, changed: &Design) -> Scenario {
     let before = Design::of(&scenario.clusters[place]);
     let (old, new) = (seats(&before, &scenario.workload), seats(changed, &scenario.workload));
-    let key = |seat: &NodeSlot| &before.parts[usize::from(seat.part)].key;
-    let successors = |seat: &NodeSlot| {
-        let own = new.iter().filter(|other| changed.parts[usize::from(other.part)].key == *key(seat));
+    let key = |slot: &NodeSlot| &before.parts[usize::from(slot.part)].key;
+    let successors = |slot: &NodeSlot| {
+        let own = new.iter().filter(|other| changed.parts[usize::from(other.part)].key == *key(slot));
         Vec::from_iter(own.copied())
     };
     let renamed = |name: &String| {
-        let seat = old.iter().find(|seat| before.node_name(**seat) == *name)?;
-        let own = successors(seat);
-        let successor = own.iter().find(|other| other.post == seat.post).or(own.first())?;
+        let slot = old.iter().find(|slot| before.node_name(**slot) == *name)?;
+        let own = successors(slot);
+        let successor = own.iter().find(|other| other.post == slot.post).or(own.first())?;
         Some(changed.node_name(*successor)).filter(|new| new != name)
     };
     let is_in_another_design = |name: &String| {
@@ -40,18 +40,18 @@ pub fn with_design(scenario: &Scenario, place: usize, changed: &Design) -> Scena
                 let old = (new.is_none() || is_in_another_design(&name)).then_some(name);
                 old.into_iter().chain(new).for_each(|name| add(&mut selector.nodes, name));
             }
-            for seat in old.iter().filter(|seat| selector.roles.iter().any(|role| role == seat.role())) {
-                let kind = |design: &Design| design.drawn().parts.get(key(seat)).map(|part| part.kind());
+            for slot in old.iter().filter(|slot| selector.roles.iter().any(|role| role == slot.role())) {
+                let kind = |design: &Design| design.drawn().parts.get(key(slot)).map(|part| part.kind());
                 if kind(changed).is_some_and(|new| Some(new) != kind(&before)) {
-                    add(&mut selector.parts, key(seat).clone());
+                    add(&mut selector.parts, key(slot).clone());
                 }
             }
-            for seat in old.iter().filter(|_| stops_nodes && scenario.clusters.len() == 1) {
-                let was_alone = old.iter().all(|other| other == seat || other.part != seat.part);
-                let is_named = selector.parts.contains(key(seat));
-                if was_alone && is_named && successors(seat).len() > 1 {
-                    let name = before.node_name(*seat);
-                    selector.parts.retain(|part| part != key(seat));
+            for slot in old.iter().filter(|_| stops_nodes && scenario.clusters.len() == 1) {
+                let was_alone = old.iter().all(|other| other == slot || other.part != slot.part);
+                let is_named = selector.parts.contains(key(slot));
+                if was_alone && is_named && successors(slot).len() > 1 {
+                    let name = before.node_name(*slot);
+                    selector.parts.retain(|part| part != key(slot));
                     add(&mut selector.nodes, renamed(&name).unwrap_or(name));
                 }
             }
