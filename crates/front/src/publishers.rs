@@ -96,7 +96,7 @@ impl Publishers {
         let mut ended = Vec::new();
         if let Some((log, producer)) = self.0.iter_mut().enumerate().find(|(_, producer)| is_meant(producer))
         {
-            act(producer, &mut |event, _, fate, _| ended.push((log, event.id, fate)), ctx);
+            act(producer, &mut |event, _, outcome, _| ended.push((log, event.id, outcome)), ctx);
         }
         ended
     }

@@ -42,13 +42,13 @@ impl Application {
 
     /// Continues the requests whose events have been written to a log, or have failed.
     fn published<P: FrontHost>(&mut self, ended: Vec<Published>, ctx: &mut Context<P>) {
-        for (log, id, fate) in ended {
+        for (log, id, outcome) in ended {
             let Some(&Task { request, fork, sub_count, .. }) =
                 self.tasks.get(id.0).filter(|task| task.step == Step::Publish(log as u8))
             else {
                 continue;
             };
-            match fate {
+            match outcome {
                 DeliveryOutcome::Written(_) if fork.is_some() => {
                     self.finish(id, Response::ended(id, Outcome::Ok), ctx)
                 }

@@ -97,11 +97,11 @@ impl Consumer {
 
     /// Continues the partitions whose events have been published to a log, or have failed.
     pub(super) fn published<P: FrontHost>(&mut self, ended: Vec<Published>, ctx: &mut Context<P>) {
-        for (log, id, fate) in ended {
+        for (log, id, outcome) in ended {
             let part = self.under_way.get(id.0).and_then(|partition| self.parts.get((*partition).into()));
             let waits =
                 |part: &&PartitionState| self.settings.log_at(part.store) == Some(log) && !part.is_processing;
-            match (part.filter(waits).map(|part| part.partition), fate) {
+            match (part.filter(waits).map(|part| part.partition), outcome) {
                 (Some(partition), DeliveryOutcome::Written(_)) => self.on_written(partition, ctx),
                 (Some(partition), DeliveryOutcome::NeverSent(cause)) => {
                     self.store_failed(partition, Outcome::Failed(cause), ctx)

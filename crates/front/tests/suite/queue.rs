@@ -10,7 +10,7 @@ use faultline_workload::sampling::Sample;
 use std::rc::Rc;
 
 /// Starts both nodes, and enqueues a write of key 1, which reaches the store.
-fn start(telling: CommitPolicy, deliveries_max: Option<u32>) -> Script {
+fn start(policy: CommitPolicy, deliveries_max: Option<u32>) -> Script {
     let (all, none, service) = (Carried::of(0..1), Carried::of(0..0), Distribution::constant_ms(0.1));
     let queue = QueueSettings {
         visibility: ms(1_000),
@@ -46,7 +46,7 @@ fn start(telling: CommitPolicy, deliveries_max: Option<u32>) -> Script {
         ordered: none,
         keeps_ids: false,
         data: Default::default(),
-        telling,
+        telling: policy,
         fetch_events: 1,
         timeout: ms(10_000),
         backoff_first: ms(100),
