@@ -148,7 +148,7 @@ impl Request {
         let both = [alone(own), alone(cluster(drawn))];
         let has_node = |one: &Scenario, name: &String| {
             let design = Design::of(&one.clusters[0]);
-            seats(&design, &one.workload).into_iter().any(|seat| design.node_name(seat) == *name)
+            seats(&design, &one.workload).into_iter().any(|slot| design.node_name(slot) == *name)
         };
         let fits = |Trial { faults, .. }: &&Trial| {
             let mut nodes = faults.iter().flat_map(|one| one.fault.selectors()).flat_map(|side| &side.nodes);
