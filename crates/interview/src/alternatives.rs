@@ -102,10 +102,10 @@ impl Own<'_> {
     }
 
     fn with_ring(&self, part: usize) -> Alternative {
-        let seats = seats(self.design, &self.scenario.workload);
-        let nodes = seats
+        let slots = seats(self.design, &self.scenario.workload);
+        let nodes = slots
             .iter()
-            .filter(|seat| usize::from(seat.part) == part && seat.role() == MYSQL)
+            .filter(|slot| usize::from(slot.part) == part && slot.role() == MYSQL)
             .count()
             .max(COPIES as usize);
         let workload = tree_of(self.scenario)["workload"].to_string();

@@ -50,43 +50,43 @@ impl Candidate {
 
     /// Plays a mock interview up to its verdict.
     pub fn attempt(self, file: &QuestionFile, round: u32, results: &mut Results) -> Attempt {
-        let mut sitting = Attempt::from(InterviewState::new(file, true, round));
-        for phase in sitting.phases() {
-            self.act(phase, file, &mut sitting, results);
+        let mut attempt = Attempt::from(InterviewState::new(file, true, round));
+        for phase in attempt.phases() {
+            self.act(phase, file, &mut attempt, results);
             if phase == Phase::Defend {
-                file.deep_dives.iter().for_each(|dive| self.dive(file, dive, &mut sitting, results));
+                file.deep_dives.iter().for_each(|dive| self.dive(file, dive, &mut attempt, results));
             }
             let timed = Phase::planned(file).into_iter().find(|(timed, _)| *timed == phase);
-            sitting.spend(timed.map_or(0, |(_, minutes)| minutes * 50));
-            sitting.go_on();
+            attempt.spend(timed.map_or(0, |(_, minutes)| minutes * 50));
+            attempt.go_on();
         }
-        sitting
+        attempt
     }
 
     /// Takes a deep dive. Only the strong candidate changes a design that does not cope.
-    fn dive(self, file: &QuestionFile, dive: &DeepDive, sitting: &mut Attempt, results: &mut Results) {
+    fn dive(self, file: &QuestionFile, dive: &DeepDive, attempt: &mut Attempt, results: &mut Results) {
         let levels = dive.levels();
         let known = Vec::from_iter(levels.iter().take(2 - self as usize).flat_map(|(_, points)| points));
         let words = Vec::from_iter(known.iter().map(|(_, point)| *point)).join(" ");
-        sitting.dive(&dive.name, DiveMove::Answer(words));
-        known.iter().for_each(|(number, _)| sitting.dive(&dive.name, DiveMove::Mark(*number)));
-        let mut is_open = |sitting: &Attempt| {
-            let progress = results.settle(|results| DiveProgress::of(file, dive, sitting, results));
+        attempt.dive(&dive.name, DiveMove::Answer(words));
+        known.iter().for_each(|(number, _)| attempt.dive(&dive.name, DiveMove::Mark(*number)));
+        let mut is_open = |attempt: &Attempt| {
+            let progress = results.settle(|results| DiveProgress::of(file, dive, attempt, results));
             !progress.is_done && progress.next.is_none()
         };
         let solution = dive.case.as_ref().and_then(|case| case.solution.as_ref());
-        if let Some(solution) = solution.filter(|_| self == Candidate::Strong && is_open(sitting)) {
-            sitting.dive(&dive.name, DiveMove::Change);
-            sitting.redrawn = Some(merged(&sitting.last_drawing(), solution));
-            sitting.go_on();
+        if let Some(solution) = solution.filter(|_| self == Candidate::Strong && is_open(attempt)) {
+            attempt.dive(&dive.name, DiveMove::Change);
+            attempt.redrawn = Some(merged(&attempt.last_drawing(), solution));
+            attempt.go_on();
         }
-        if is_open(sitting) {
-            sitting.dive(&dive.name, DiveMove::Accept);
+        if is_open(attempt) {
+            attempt.dive(&dive.name, DiveMove::Accept);
         }
-        sitting.dive(&dive.name, DiveMove::Answer(String::new()));
+        attempt.dive(&dive.name, DiveMove::Answer(String::new()));
     }
 
-    fn act(self, phase: Phase, question: &Question, sitting: &mut InterviewState, results: &mut Results) {
+    fn act(self, phase: Phase, question: &Question, attempt: &mut InterviewState, results: &mut Results) {
         let brief = Brief::new(question, None);
         match phase {
             Phase::Ask => {
@@ -94,36 +94,36 @@ impl Candidate {
                 for (_, topic) in
                     question.useful_topics().enumerate().filter(|(number, _)| self.knows(*number))
                 {
-                    sitting.ask(&hearing, topic.examples.first().unwrap_or(&topic.ask));
+                    attempt.ask(&hearing, topic.examples.first().unwrap_or(&topic.ask));
                 }
                 if self == Candidate::Careless {
-                    sitting.ask(&hearing, "Which programming language should I use?");
+                    attempt.ask(&hearing, "Which programming language should I use?");
                 }
             }
             Phase::Estimate => {
                 for estimate in &question.estimates {
                     let off = libm::pow(estimate.within, f64::from(self as u8) * 1.5);
-                    sitting.estimate(
+                    attempt.estimate(
                         &estimate.name,
                         brief.number(&estimate.formula).ok().map(|right| right * off),
                     );
                 }
             }
-            Phase::Draw => sitting.draw(self.drawing(question)),
+            Phase::Draw => attempt.draw(self.drawing(question)),
             Phase::Model | Phase::Explain => {
-                for (_, decision) in sitting
+                for (_, decision) in attempt
                     .decisions_now(question)
                     .iter()
                     .enumerate()
                     .filter(|(number, _)| self.knows(*number))
                 {
-                    sitting.explain(&decision.name, &decision.strong);
-                    (0..decision.points.len() as u8).for_each(|point| sitting.tick(&decision.name, point));
+                    attempt.explain(&decision.name, &decision.strong);
+                    (0..decision.points.len() as u8).for_each(|point| attempt.tick(&decision.name, point));
                 }
             }
             Phase::Defend => {
                 let asked = results.settle(|results| {
-                    follow_ups_on(question, &Exam::of(&brief, &sitting.first_drawing(), results)?, results)
+                    follow_ups_on(question, &Exam::of(&brief, &attempt.first_drawing(), results)?, results)
                 });
                 let mut numbers = 0..;
                 for follow_up in asked {
@@ -135,12 +135,12 @@ impl Candidate {
                                 _ => 0,
                             }
                         });
-                    sitting.predict(&follow_up.key, options.collect());
+                    attempt.predict(&follow_up.key, options.collect());
                 }
             }
             Phase::React => {
-                if let Some(twist) = sitting.twist(question).filter(|_| self == Candidate::Strong) {
-                    sitting.draw(merged(&question.candidates.strong, &twist.solution));
+                if let Some(twist) = attempt.twist(question).filter(|_| self == Candidate::Strong) {
+                    attempt.draw(merged(&question.candidates.strong, &twist.solution));
                 }
             }
             Phase::Verdict => {}

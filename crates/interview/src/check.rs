@@ -322,8 +322,8 @@ impl Checker<'_> {
         {
             let field = format!("candidates.{name}");
             self.graded(&field, &brief, &candidate.drawing(question), expected, results);
-            let sitting = candidate.sit(question, 0, results);
-            let verdict = results.settle(|results| Assessment::of(question, &sitting, results));
+            let attempt = candidate.sit(question, 0, results);
+            let verdict = results.settle(|results| Assessment::of(question, &attempt, results));
             for skill in [&verdict.asking, &verdict.estimating, &verdict.designing] {
                 let problem = format!(
                     "must be {} in {}, and the verdict says: {}",

@@ -77,8 +77,8 @@ impl Evidence<'_> {
     }
 
     fn part_of(&self, node: &Value) -> Option<usize> {
-        let seats = seats(&self.design, &self.scenario.workload);
-        seats.into_iter().find(|seat| *node == self.design.node_name(*seat)).map(|seat| seat.part.into())
+        let slots = seats(&self.design, &self.scenario.workload);
+        slots.into_iter().find(|slot| *node == self.design.node_name(*slot)).map(|slot| slot.part.into())
     }
 
     fn stores(&self) -> impl Iterator<Item = usize> {

@@ -239,8 +239,8 @@ fn attacked(
     advice: Advice,
 ) -> Result<Examined, Work> {
     let quiet = searched(requirement, scenario);
-    let quest = attack.on(quiet.clone(), 0);
-    let search = match Search::new(quest.clone()) {
+    let request = attack.on(quiet.clone(), 0);
+    let search = match Search::new(request.clone()) {
         Ok(search) => search,
         Err(error) => {
             let said = requirement.otherwise.clone().unwrap_or_else(|| error.to_string());
@@ -251,17 +251,17 @@ fn attacked(
             ));
         }
     };
-    let finding = results.finding(&quest)?;
+    let finding = results.finding(&request)?;
     let weaker = requirement.defensible.as_ref().and_then(|weaker| weaker.survives.as_ref());
     let holds = |attack: &Attack| {
-        let quest = SearchRequest { shrinks: false, ..attack.on(quiet.clone(), 0) };
-        let Some(weaker) = Search::new(quest.clone()).ok().filter(|_| !finding.has_held()) else {
+        let request = SearchRequest { shrinks: false, ..attack.on(quiet.clone(), 0) };
+        let Some(weaker) = Search::new(request.clone()).ok().filter(|_| !finding.has_held()) else {
             return Ok(false);
         };
         // A second search can miss the break that the first has found.
         let is_refuted =
             |broken: &Break| attack.promise == finding.promise && weaker.stage().allows(&broken.faults);
-        Ok(!finding.broken.as_ref().is_some_and(is_refuted) && results.finding(&quest)?.has_held())
+        Ok(!finding.broken.as_ref().is_some_and(is_refuted) && results.finding(&request)?.has_held())
     };
     let is_defensible = weaker.map_or(Ok(false), holds)?;
     // The search shrinks a fault until it only just breaks the promise, so its figure does not say how near the design came.
@@ -292,13 +292,13 @@ fn attacked(
             _ => with_remedy(said, report, &["inconsistent", "lost"]),
         };
     }
-    let rate = quest.scenario.workload.rate_per_s;
+    let rate = request.scenario.workload.rate_per_s;
     if rate < scenario.workload.rate_per_s {
         said = text!("exam.lower-load", said, rate = Unit::Count.written(rate));
     }
     let found = finding.broken.as_ref().map(|broken| broken.harm.clone()).unwrap_or_default();
     let point = Point { address, parts, ..Point::new(grade, &requirement.label, said) };
-    Ok(Examined { search: Some((quest, finding.clone())), ..examined(requirement, point, found) })
+    Ok(Examined { search: Some((request, finding.clone())), ..examined(requirement, point, found) })
 }
 
 /// Appends the main root cause of failed requests, and advice: a failure rate alone does not say which part

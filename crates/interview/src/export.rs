@@ -14,14 +14,14 @@ use faultline_report::markdown::escape;
 use faultline_texts::text;
 
 /// Renders a finished interview as Markdown. `site` is the page's URL before the `#`, used for links.
-pub fn markdown(question: &Question, sitting: &InterviewState, verdict: &Assessment, site: &str) -> String {
-    attempt_as_markdown(&question.clone().into(), &sitting.clone().into(), verdict, site)
+pub fn markdown(question: &Question, attempt: &InterviewState, verdict: &Assessment, site: &str) -> String {
+    attempt_as_markdown(&question.clone().into(), &attempt.clone().into(), verdict, site)
 }
 
 /// Renders a finished interview with its deep dives as Markdown.
 pub fn attempt_as_markdown(
     file: &QuestionFile,
-    sitting: &Attempt,
+    attempt: &Attempt,
     verdict: &Assessment,
     site: &str,
 ) -> String {
@@ -36,17 +36,17 @@ pub fn attempt_as_markdown(
     let mut parts = vec![format!("# {}", escape(&question.title))];
     // The page opens the first link in a file, so the interview's link comes first.
     parts.extend(
-        sitting.address().map(|address| format!("[{}]({site}{address})", text!("room.open-interview"))),
+        attempt.address().map(|address| format!("[{}]({site}{address})", text!("room.open-interview"))),
     );
     parts.extend([format!("## {}", text!("room.decisive")), escape(&verdict.decisive)]);
-    for skill in verdict.skills().into_iter().chain([&own_assessment(file, sitting)]) {
+    for skill in verdict.skills().into_iter().chain([&own_assessment(file, attempt)]) {
         parts.extend([
             format!("## {}: {}", skill.title, skill.grade.map_or("–", Grade::strength)),
             escape(&skill.said),
         ]);
         parts.extend(skill.points.iter().map(point));
     }
-    if let Some(twist) = sitting.twist(question) {
+    if let Some(twist) = attempt.twist(question) {
         parts.extend([
             format!("## {}", text!("room.twist")),
             escape(&Brief::new(question, Some(twist)).say(&twist.says)),
@@ -54,15 +54,15 @@ pub fn attempt_as_markdown(
         parts.push(format!("{}: {}", text!("room.strong"), escape(&twist.strong)));
     }
     parts.push(format!("## {}", text!("room.reasons")));
-    for decision in sitting.decisions(question) {
-        let own = sitting.reason(&decision.name).unwrap_or(text!("room.no-reason"));
+    for decision in attempt.decisions(question) {
+        let own = attempt.reason(&decision.name).unwrap_or(text!("room.no-reason"));
         parts.extend([format!("### {}", escape(&decision.ask)), quoted(own)]);
         parts.push(format!("{}: {}", text!("room.strong"), escape(&decision.strong)));
         for (number, words) in (0..).zip(&decision.points) {
-            parts.push(checkbox(sitting.has_ticked(&decision.name, number), words));
+            parts.push(checkbox(attempt.has_ticked(&decision.name, number), words));
         }
     }
-    for (dive, own) in file.deep_dives.iter().filter_map(|dive| Some((dive, sitting.answers_to(dive)?))) {
+    for (dive, own) in file.deep_dives.iter().filter_map(|dive| Some((dive, attempt.answers_to(dive)?))) {
         parts.push(format!("### {}", escape(&text!("dive.title", title = dive.title))));
         parts.push(escape(&dive.ask));
         let words = [Some(&own.answer), own.follow_up.as_ref()].into_iter().flatten();
@@ -72,15 +72,15 @@ pub fn attempt_as_markdown(
             parts.extend(points.iter().map(|(number, words)| checkbox(own.marks.contains(number), words)));
         }
     }
-    for alternative in alternatives(&Brief::new(question, None), &sitting.first_drawing()) {
-        if let Some(own) = sitting.reason(&alternative.key) {
+    for alternative in alternatives(&Brief::new(question, None), &attempt.first_drawing()) {
+        if let Some(own) = attempt.reason(&alternative.key) {
             parts.extend([format!("### {}", escape(&alternative.ask)), quoted(own)]);
         }
     }
     parts.push(format!("## {}", text!("room.talk")));
     let (hearing, brief) = (TopicMatcher::new(question), Brief::new(question, None));
     parts.extend(
-        sitting
+        attempt
             .exchanges
             .iter()
             .map(|one| format!("- **{}** {}", escape(&one.typed), escape(&one.answer(&hearing, &brief)))),

@@ -69,16 +69,16 @@ pub fn follow_ups(exam: &Exam, results: &Results) -> Result<Vec<FollowUp>, Work>
 fn asked(exam: &Exam, results: &Results, asks_share: bool) -> Result<Vec<FollowUp>, Work> {
     let searches = exam.all().iter().filter_map(|one| one.search.as_ref());
     let searches =
-        searches.filter(|(quest, _)| asks_share || promised(quest.promise, &Value::Null).is_some());
+        searches.filter(|(request, _)| asks_share || promised(request.promise, &Value::Null).is_some());
     let (broken, held): (Vec<_>, Vec<_>) = searches.partition(|(_, finding)| finding.broken.is_some());
     let mut all: Vec<FollowUp> = Vec::new();
-    for (quest, finding) in broken.into_iter().chain(held).take(FOLLOW_UPS_MAX) {
+    for (request, finding) in broken.into_iter().chain(held).take(FOLLOW_UPS_MAX) {
         let faults = finding
             .broken
             .as_ref()
             .map(|broken| &broken.faults)
             .or(finding.closest.as_ref().map(|closest| &closest.faults));
-        let (Some(faults), Ok(stage)) = (faults, SearchSetup::new(quest)) else { continue };
+        let (Some(faults), Ok(stage)) = (faults, SearchSetup::new(request)) else { continue };
         let scenario = Scenario { faults: faults.clone(), ..stage.scenario.clone() };
         let report = results.report(&scenario)?;
         let rate = Unit::Count.written(scenario.workload.rate_per_s);
@@ -89,12 +89,12 @@ fn asked(exam: &Exam, results: &Results, asks_share: bool) -> Result<Vec<FollowU
         };
         let says = zone_hit(&stage, faults).iter().fold(says, |says, zone| format!("{says} {zone}"));
         let says = Names::of(&scenario).put_into(&says);
-        let probes = promised(quest.promise, &report["checks"][0]["found"])
+        let probes = promised(request.promise, &report["checks"][0]["found"])
             .and_then(|probe| by_search(probe, finding))
             .into_iter()
             .chain(asks_share.then(|| failing(&scenario, report)))
             .collect();
-        let key = format!("{:016x}", fingerprint(&(faults, quest.promise.name())));
+        let key = format!("{:016x}", fingerprint(&(faults, request.promise.name())));
         if all.iter().all(|other| other.key != key) {
             all.push(FollowUp { key, says, probes, address: report["address"].as_str().map(String::from) });
         }

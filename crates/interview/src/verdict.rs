@@ -50,38 +50,38 @@ pub struct Skill {
 
 impl Assessment {
     /// Assesses an interview without deep dives, in which no durations were named.
-    pub fn of(question: &Question, sitting: &InterviewState, results: &Results) -> Result<Assessment, Work> {
-        Assessment::of_attempt(&question.clone().into(), &sitting.clone().into(), results)
+    pub fn of(question: &Question, attempt: &InterviewState, results: &Results) -> Result<Assessment, Work> {
+        Assessment::of_attempt(&question.clone().into(), &attempt.clone().into(), results)
     }
 
-    pub fn of_attempt(file: &QuestionFile, sitting: &Attempt, results: &Results) -> Result<Assessment, Work> {
-        let (question, twist) = (&file.question, sitting.twist(file));
+    pub fn of_attempt(file: &QuestionFile, attempt: &Attempt, results: &Results) -> Result<Assessment, Work> {
+        let (question, twist) = (&file.question, attempt.twist(file));
         let (brief, twisted) = (Brief::new(question, None), Brief::new(question, twist));
-        let Review { exam, as_drawn, .. } = sitting.review(question, false, results)?;
+        let Review { exam, as_drawn, .. } = attempt.review(question, false, results)?;
         let changed =
-            twist.map(|_| sitting.review(question, true, results)).transpose()?.map(|review| review.exam);
-        let first = SubmittedDrawing { brief: &brief, drawing: sitting.first_drawing(), exam: &exam };
+            twist.map(|_| attempt.review(question, true, results)).transpose()?.map(|review| review.exam);
+        let first = SubmittedDrawing { brief: &brief, drawing: attempt.first_drawing(), exam: &exam };
         let last = changed.as_ref().map(|exam| SubmittedDrawing {
             brief: &twisted,
-            drawing: sitting.last_drawing(),
+            drawing: attempt.last_drawing(),
             exam,
         });
         let choices = choices::judged(&[first].into_iter().chain(last).collect::<Vec<_>>(), results)?;
         let decided = |decision: &&Decision| Some((decision.name.clone(), decided(decision, &exam)?));
         let mut verdict = Assessment {
             decisive: String::new(),
-            asking: asking(&brief, sitting, &exam),
-            estimating: estimating(&brief, sitting),
-            designing: designing(question, sitting, &exam),
-            defending: defending(file, sitting, &as_drawn, results)?,
+            asking: asking(&brief, attempt, &exam),
+            estimating: estimating(&brief, attempt),
+            designing: designing(question, attempt, &exam),
+            defending: defending(file, attempt, &as_drawn, results)?,
             reacting: changed
                 .as_ref()
                 .map_or_else(|| not_reached(text!("skill.reacting")), |changed| reacting(&exam, changed)),
-            time: time(question, sitting),
-            decisions: sitting.decisions(question).iter().filter_map(decided).collect(),
+            time: time(question, attempt),
+            decisions: attempt.decisions(question).iter().filter_map(decided).collect(),
             practise: Vec::new(),
         };
-        verdict.decisive = verdict.decisive(question, sitting, &exam, changed.as_ref());
+        verdict.decisive = verdict.decisive(question, attempt, &exam, changed.as_ref());
         verdict.designing.points.extend(choices);
         verdict.choose_practice(&exam, changed.as_ref());
         Ok(verdict)
@@ -94,7 +94,7 @@ impl Assessment {
     fn decisive(
         &self,
         question: &Question,
-        sitting: &InterviewState,
+        attempt: &InterviewState,
         exam: &Exam,
         changed: Option<&Exam>,
     ) -> String {
@@ -102,7 +102,7 @@ impl Assessment {
             return text!("verdict.no-design").to_string();
         }
         // Losing what the interviewer said must not be lost outweighs every other miss.
-        let is_stated = |one: &&Examined| one.loses_data() && sitting.knows(question, &one.requirement.name);
+        let is_stated = |one: &&Examined| one.loses_data() && attempt.knows(question, &one.requirement.name);
         if let Some(lost) = exam.all().iter().chain(changed.into_iter().flat_map(Exam::all)).find(is_stated) {
             let is_repaired = changed.is_some_and(|changed| is_repaired(lost, changed));
             return text!("verdict.data-lost", label = lost.point.title, said = lost.point.said, is_repaired);
@@ -112,7 +112,7 @@ impl Assessment {
             if let Some(Examined { point, requirement, .. }) =
                 exam.all().iter().find(|one| one.point.grade == grade)
             {
-                let was_asked = sitting.has_asked_for(question, &requirement.name);
+                let was_asked = attempt.has_asked_for(question, &requirement.name);
                 return text!("verdict.requirement", label = point.title, said = point.said, was_asked);
             }
             let by_weight = [&self.reacting, &self.defending, &self.time, &self.asking, &self.estimating];
@@ -160,12 +160,12 @@ pub(crate) fn count(points: &[Point], grade: Grade) -> usize {
 
 /// Grades the candidate's clarifying questions. An omitted question is wrong only if the design then missed a
 /// requirement that it would have revealed.
-fn asking(brief: &Brief, sitting: &InterviewState, exam: &Exam) -> Skill {
+fn asking(brief: &Brief, attempt: &InterviewState, exam: &Exam) -> Skill {
     let question = brief.question;
     let mut points = Vec::new();
     for topic in question.useful_topics() {
         let untold: Vec<&String> =
-            topic.tells.iter().filter(|name| !sitting.has_asked_for(question, name)).collect();
+            topic.tells.iter().filter(|name| !attempt.has_asked_for(question, name)).collect();
         let did_harm =
             untold.iter().any(|name| exam.find(name).is_some_and(|one| one.point.grade == Grade::Wrong));
         // Another answer may have revealed some of these requirements.
@@ -182,11 +182,11 @@ fn asking(brief: &Brief, sitting: &InterviewState, exam: &Exam) -> Skill {
         }
     }
     let hearing = TopicMatcher::new(question);
-    let useless = sitting.exchanges.iter().filter(|exchange| exchange.is_useless(&hearing)).count();
+    let useless = attempt.exchanges.iter().filter(|exchange| exchange.is_useless(&hearing)).count();
     let all = question.useful_topics().count();
     let asked = all - points.len();
     let is_right = asked * 4 >= all * 3 && count(&points, Grade::Wrong) == 0 && useless <= 1;
-    let mut said = text!("skill.asking.said", asked, all, had_help = sitting.had_help);
+    let mut said = text!("skill.asking.said", asked, all, had_help = attempt.had_help);
     if useless > 0 {
         said = text!("skill.asking.useless", said, count = useless);
     }
@@ -198,21 +198,21 @@ fn asking(brief: &Brief, sitting: &InterviewState, exam: &Exam) -> Skill {
     }
 }
 
-fn estimating(brief: &Brief, sitting: &InterviewState) -> Skill {
-    if !sitting.has_reached(Phase::Estimate) {
+fn estimating(brief: &Brief, attempt: &InterviewState) -> Skill {
+    if !attempt.has_reached(Phase::Estimate) {
         return not_reached(text!("skill.estimating"));
     }
     let points: Vec<Point> =
-        brief.question.estimates.iter().map(|estimate| estimated(brief, sitting, estimate)).collect();
+        brief.question.estimates.iter().map(|estimate| estimated(brief, attempt, estimate)).collect();
     let said = text!("skill.estimating.said", right = count(&points, Grade::Right), all = points.len());
     Skill { title: text!("skill.estimating"), grade: Some(Grade::together(&points)), said, points }
 }
 
 /// Grades a numeric estimate: full credit within its tolerance factor, and partial credit within the square
 /// of that factor.
-pub fn estimated(brief: &Brief, sitting: &InterviewState, estimate: &Estimate) -> Point {
+pub fn estimated(brief: &Brief, attempt: &InterviewState, estimate: &Estimate) -> Point {
     let right = brief.number(&estimate.formula).unwrap_or(f64::NAN);
-    let given = sitting.estimates.get(&estimate.name).copied();
+    let given = attempt.estimates.get(&estimate.name).copied();
     let factor =
         given.filter(|given| *given > 0.0).map_or(f64::INFINITY, |given| (given / right).max(right / given));
     let grade = Grade::of(factor <= estimate.within, factor <= estimate.within * estimate.within);
@@ -228,21 +228,21 @@ pub fn estimated(brief: &Brief, sitting: &InterviewState, estimate: &Estimate) -
 
 /// Returns whether showing an estimate's solution would reveal a requirement that the candidate has not asked
 /// about.
-pub fn gives_away(question: &Question, sitting: &InterviewState, estimate: &Estimate) -> bool {
-    named_in(&estimate.formula).chain(named_in(&estimate.working)).any(|name| !sitting.knows(question, name))
+pub fn gives_away(question: &Question, attempt: &InterviewState, estimate: &Estimate) -> bool {
+    named_in(&estimate.formula).chain(named_in(&estimate.working)).any(|name| !attempt.knows(question, name))
 }
 
-fn designing(question: &Question, sitting: &InterviewState, exam: &Exam) -> Skill {
-    if !sitting.has_reached(Phase::Draw) {
+fn designing(question: &Question, attempt: &InterviewState, exam: &Exam) -> Skill {
+    if !attempt.has_reached(Phase::Draw) {
         return not_reached(text!("skill.designing"));
     }
     let point = |one: &Examined| {
         let mut point = one.point.clone();
-        if !sitting.has_asked_for(question, &one.requirement.name) {
+        if !attempt.has_asked_for(question, &one.requirement.name) {
             point.title = text!("skill.designing.never", label = point.title);
         }
         if one.requirement.reads(&[Metric::Cost]) {
-            point.said += &unbilled(question, sitting).unwrap_or_default();
+            point.said += &unbilled(question, attempt).unwrap_or_default();
         }
         point
     };
@@ -250,7 +250,7 @@ fn designing(question: &Question, sitting: &InterviewState, exam: &Exam) -> Skil
 }
 
 /// Says why the board showed another bill, if it did: it has only the traffic and the data that were asked for.
-fn unbilled(question: &Question, sitting: &InterviewState) -> Option<String> {
+fn unbilled(question: &Question, attempt: &InterviewState) -> Option<String> {
     let is_billed = |one: &&Requirement| {
         let mut stored = question.keeps.iter().flat_map(|kept| named_in(&kept.megabytes));
         one.assumed.is_some() || stored.any(|name| name == one.name)
@@ -259,7 +259,7 @@ fn unbilled(question: &Question, sitting: &InterviewState) -> Option<String> {
         .requirements
         .iter()
         .filter(is_billed)
-        .filter(|one| !sitting.has_asked_for(question, &one.name));
+        .filter(|one| !attempt.has_asked_for(question, &one.name));
     let labels = Vec::from_iter(unasked.map(|one| format!("“{}”", one.label))).join(separator());
     (!labels.is_empty()).then(|| text!("skill.designing.unbilled", labels))
 }
@@ -321,33 +321,33 @@ fn decided(decision: &Decision, exam: &Exam) -> Option<Point> {
         .min_by_key(|point| point.grade)
 }
 
-fn time(question: &Question, sitting: &InterviewState) -> Skill {
+fn time(question: &Question, attempt: &InterviewState) -> Skill {
     let written = |seconds: u32| {
         let rounded = if seconds < 60 { seconds } else { (seconds + 30) / 60 * 60 };
         Unit::Ms.written(f64::from(rounded) * 1e3)
     };
     let mut points = Vec::new();
-    for ((phase, minutes), seconds) in Phase::planned(question).into_iter().zip(sitting.seconds) {
+    for ((phase, minutes), seconds) in Phase::planned(question).into_iter().zip(attempt.seconds) {
         if f64::from(seconds) > f64::from(minutes * 60) * LONG {
             let said = text!("skill.time.long", time = written(seconds), minutes);
-            points.push(Point::new(Grade::of(false, sitting.spent() < SECONDS), phase.title(), said));
+            points.push(Point::new(Grade::of(false, attempt.spent() < SECONDS), phase.title(), said));
         }
     }
-    let (grade, said) = match sitting.cut_off_in {
+    let (grade, said) = match attempt.cut_off_in {
         Some(phase) => {
             (Grade::of(false, phase == Phase::React), text!("skill.time.cut-off", phase = phase.title()))
         }
         // No real interview is so short, so it says nothing about the use of time.
-        None if sitting.spent() < SECONDS / 3 => {
-            let said = text!("skill.time.short", time = written(sitting.spent()));
+        None if attempt.spent() < SECONDS / 3 => {
+            let said = text!("skill.time.short", time = written(attempt.spent()));
             return Skill { title: text!("skill.time"), grade: None, said, points };
         }
         None => (
             Grade::of(
-                sitting.spent() <= SECONDS && points.is_empty(),
-                sitting.spent() <= SECONDS + SECONDS / 5,
+                attempt.spent() <= SECONDS && points.is_empty(),
+                attempt.spent() <= SECONDS + SECONDS / 5,
             ),
-            text!("skill.time.said", time = written(sitting.spent())),
+            text!("skill.time.said", time = written(attempt.spent())),
         ),
     };
     Skill { title: text!("skill.time"), grade: Some(grade), said, points }

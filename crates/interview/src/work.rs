@@ -24,7 +24,7 @@ impl Work {
     pub fn fingerprint(&self) -> u64 {
         match self {
             Work::Run(scenario) => fingerprint(&**scenario),
-            Work::Search(quest) => fingerprint(&**quest),
+            Work::Search(request) => fingerprint(&**request),
         }
     }
 }
@@ -50,8 +50,8 @@ impl Results {
     }
 
     /// Returns the cached result of a valid search request, or the search that is missing.
-    pub fn finding(&self, quest: &SearchRequest) -> Result<&Finding, Work> {
-        self.findings.get(&fingerprint(quest)).ok_or_else(|| Work::Search(Rc::new(quest.clone())))
+    pub fn finding(&self, request: &SearchRequest) -> Result<&Finding, Work> {
+        self.findings.get(&fingerprint(request)).ok_or_else(|| Work::Search(Rc::new(request.clone())))
     }
 
     /// Caches a run's result, given as the JSON text that [`outcome`] returns.
@@ -64,8 +64,8 @@ impl Results {
         self.reports.insert(fingerprint(scenario), report);
     }
 
-    pub fn found(&mut self, quest: &SearchRequest, finding: Finding) {
-        self.findings.insert(fingerprint(quest), finding);
+    pub fn found(&mut self, request: &SearchRequest, finding: Finding) {
+        self.findings.insert(fingerprint(request), finding);
     }
 
     /// Calls `judge` until it succeeds, executing each missing run or search.
@@ -98,7 +98,9 @@ impl Results {
     fn execute(&mut self, work: &Work) {
         match work {
             Work::Run(scenario) if self.report(scenario).is_err() => self.ran(scenario, &run(scenario)),
-            Work::Search(quest) if self.finding(quest).is_err() => self.found(quest, self.search(quest)),
+            Work::Search(request) if self.finding(request).is_err() => {
+                self.found(request, self.search(request))
+            }
             _ => {}
         }
     }

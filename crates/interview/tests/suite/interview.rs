@@ -133,26 +133,26 @@ proptest! {
     #[test]
     fn an_answer_stays_told_whatever_is_typed_after_it(typed in prop::collection::vec("\\PC{1,60}", 100)) {
         let question = question("url-shortener");
-        let (hearing, mut sitting) = (TopicMatcher::new(&question), InterviewState::new(&question, false, 0));
-        sitting.ask(&hearing, "budget?");
-        typed.iter().for_each(|typed| sitting.ask(&hearing, typed));
-        prop_assert!(sitting.knows(&question, "budget") && sitting.exchanges.len() <= 80);
+        let (hearing, mut attempt) = (TopicMatcher::new(&question), InterviewState::new(&question, false, 0));
+        attempt.ask(&hearing, "budget?");
+        typed.iter().for_each(|typed| attempt.ask(&hearing, typed));
+        prop_assert!(attempt.knows(&question, "budget") && attempt.exchanges.len() <= 80);
     }
 }
 
 #[test]
 fn what_was_never_asked_is_not_told_and_is_judged_all_the_same() {
     let question = question("url-shortener");
-    let mut sitting = InterviewState::new(&question, false, 0);
+    let mut attempt = InterviewState::new(&question, false, 0);
     let rate = |brief: Brief| brief.board(&question.candidates.strong).expect("it runs").workload.rate_per_s;
     assert!(
-        rate(sitting.told(&question)) * 10.0 < rate(Brief::new(&question, None)),
+        rate(attempt.told(&question)) * 10.0 < rate(Brief::new(&question, None)),
         "the board tells the load"
     );
-    assert!(gives_away(&question, &sitting, &question.estimates[0]));
-    assert!(!sitting.told(&question).requirements.iter().any(Requirement::is_judged));
-    sitting.ask(&TopicMatcher::new(&question), "How much traffic? Is there a peak?");
-    assert_eq!(rate(sitting.told(&question)), rate(Brief::new(&question, None)));
+    assert!(gives_away(&question, &attempt, &question.estimates[0]));
+    assert!(!attempt.told(&question).requirements.iter().any(Requirement::is_judged));
+    attempt.ask(&TopicMatcher::new(&question), "How much traffic? Is there a peak?");
+    assert_eq!(rate(attempt.told(&question)), rate(Brief::new(&question, None)));
 
     let (question, mut results) =
         (super::verdicts::with_only("url-shortener", &["kept"]), Results::default());
@@ -229,35 +229,35 @@ fn an_estimate_is_judged_in_any_unit_and_stands_once_it_is_handed_in() {
         let Reading::Number(number) = Field::of(storage.unit, &storage.label).read(typed) else {
             panic!("{typed}")
         };
-        let mut sitting = InterviewState { phase: Phase::Estimate, ..InterviewState::default() };
-        sitting.estimate("storage", Some(number));
-        sitting.go_on();
-        sitting.estimate("storage", Some(1.8e6));
-        assert_eq!(estimated(&Brief::new(&question, None), &sitting, storage).grade, grade, "{typed}");
+        let mut attempt = InterviewState { phase: Phase::Estimate, ..InterviewState::default() };
+        attempt.estimate("storage", Some(number));
+        attempt.go_on();
+        attempt.estimate("storage", Some(1.8e6));
+        assert_eq!(estimated(&Brief::new(&question, None), &attempt, storage).grade, grade, "{typed}");
     }
-    let mut sitting = InterviewState { phase: Phase::Defend, ..InterviewState::default() };
-    [0, 1].into_iter().for_each(|option| sitting.predict("one", vec![option]));
-    assert_eq!(sitting.predictions["one"], [0], "a prediction was corrected");
+    let mut attempt = InterviewState { phase: Phase::Defend, ..InterviewState::default() };
+    [0, 1].into_iter().for_each(|option| attempt.predict("one", vec![option]));
+    assert_eq!(attempt.predictions["one"], [0], "a prediction was corrected");
 }
 
 #[test]
 fn a_mock_interview_ends_at_45_minutes_and_its_export_has_the_candidates_words() {
     let question = question("url-shortener");
     for is_mock in [false, true] {
-        let mut sitting = InterviewState::new(&question, is_mock, 0);
-        sitting.ask(&TopicMatcher::new(&question), "Which colour has the logo?");
-        assert_eq!((sitting.spent(), sitting.runs_over()), (60, false));
-        sitting.phase = Phase::Explain;
-        sitting.explain(&question.decisions[0].name, "Weil Größe zählt");
-        sitting.spend(SECONDS - 61);
-        assert!(sitting.runs_over() && sitting.phase == Phase::Explain);
-        sitting.spend(1);
-        assert_eq!(sitting.phase == Phase::Verdict, is_mock);
-        let verdict = Results::default().settle(|results| Assessment::of(&question, &sitting, results));
+        let mut attempt = InterviewState::new(&question, is_mock, 0);
+        attempt.ask(&TopicMatcher::new(&question), "Which colour has the logo?");
+        assert_eq!((attempt.spent(), attempt.runs_over()), (60, false));
+        attempt.phase = Phase::Explain;
+        attempt.explain(&question.decisions[0].name, "Weil Größe zählt");
+        attempt.spend(SECONDS - 61);
+        assert!(attempt.runs_over() && attempt.phase == Phase::Explain);
+        attempt.spend(1);
+        assert_eq!(attempt.phase == Phase::Verdict, is_mock);
+        let verdict = Results::default().settle(|results| Assessment::of(&question, &attempt, results));
         assert_eq!(verdict.reacting.grade, None);
-        assert!(markdown(&question, &sitting, &verdict, "").contains("> Weil Größe zählt"));
-        let address = sitting.address().expect("it fits");
-        assert_eq!(InterviewState::decode(address.rsplit('/').next().expect("a link")), Ok(sitting));
+        assert!(markdown(&question, &attempt, &verdict, "").contains("> Weil Größe zählt"));
+        let address = attempt.address().expect("it fits");
+        assert_eq!(InterviewState::decode(address.rsplit('/').next().expect("a link")), Ok(attempt));
     }
 }
 
@@ -294,44 +294,44 @@ fn a_rate_is_read_as_candidates_write_it() {
 #[test]
 fn a_sensible_question_costs_no_minute() {
     let question = question("rate-limiter");
-    let (hearing, mut sitting) = (TopicMatcher::new(&question), InterviewState::new(&question, true, 0));
+    let (hearing, mut attempt) = (TopicMatcher::new(&question), InterviewState::new(&question, true, 0));
     for typed in ["Can I use a token bucket in Redis?", "Webhooks or polling?"] {
-        sitting.ask(&hearing, typed);
+        attempt.ask(&hearing, typed);
     }
-    assert!(sitting.exchanges.iter().all(|exchange| !exchange.topics.is_empty()), "{:?}", sitting.exchanges);
-    assert_eq!(sitting.spent(), 0);
-    sitting.ask(&hearing, "which programming language?");
-    assert_eq!(sitting.spent(), 60);
+    assert!(attempt.exchanges.iter().all(|exchange| !exchange.topics.is_empty()), "{:?}", attempt.exchanges);
+    assert_eq!(attempt.spent(), 0);
+    attempt.ask(&hearing, "which programming language?");
+    assert_eq!(attempt.spent(), 60);
 }
 
 #[test]
 fn in_a_former_edition_few_ticked_points_lower_the_rating() {
     let (question, mut results) =
         (super::verdicts::with_only("former/url-shortener-3", &["kept"]), Results::default());
-    let mut sitting = Candidate::Strong.sit(&question, 0, &mut results);
-    sitting.ticks.clear();
-    let mut defending = |sitting: &InterviewState| {
-        results.settle(|results| Assessment::of(&question, sitting, results)).defending
+    let mut attempt = Candidate::Strong.sit(&question, 0, &mut results);
+    attempt.ticks.clear();
+    let mut defending = |attempt: &InterviewState| {
+        results.settle(|results| Assessment::of(&question, attempt, results)).defending
     };
-    assert_eq!(defending(&sitting).grade, Some(Grade::Right));
-    sitting.tick(&question.decisions[0].name, 0);
-    assert_eq!(defending(&sitting).grade, Some(Grade::Defensible));
+    assert_eq!(defending(&attempt).grade, Some(Grade::Right));
+    attempt.tick(&question.decisions[0].name, 0);
+    assert_eq!(defending(&attempt).grade, Some(Grade::Defensible));
 }
 
 #[test]
 #[ignore = "cargo xtask test --long content"]
 fn all_content_lost_payments_outweigh_a_near_miss_and_their_repair_is_named() {
     let (question, mut results) = (question("former/payment-3"), Results::default());
-    let mut sitting = Candidate::Strong.sit(&question, 0, &mut results);
+    let mut attempt = Candidate::Strong.sit(&question, 0, &mut results);
     let goes_on_alone = json!({"parts": {"db": {"database": {"failover": null}}}});
-    sitting.drawn = Some(merged(&question.candidates.strong, &goes_on_alone));
+    attempt.drawn = Some(merged(&question.candidates.strong, &goes_on_alone));
     let mut verdict = |interval_ms: u32| {
         let check = json!({"interval_ms": interval_ms, "timeout_ms": 150, "threshold": 3});
-        sitting.redrawn = Some(merged(
+        attempt.redrawn = Some(merged(
             &question.candidates.strong,
             &json!({"parts": {"db": {"database": {"health_check": check}}}}),
         ));
-        results.settle(|results| Assessment::of(&question, &sitting, results))
+        results.settle(|results| Assessment::of(&question, &attempt, results))
     };
     let near = verdict(400);
     assert!(
@@ -351,9 +351,9 @@ fn all_content_lost_payments_outweigh_a_near_miss_and_their_repair_is_named() {
 #[test]
 fn every_interviewer_knows_the_daily_users_and_the_one_of_payments_an_outage_of_the_provider() {
     let answer = |question: &Question, typed: &str| {
-        let (hearing, mut sitting) = (TopicMatcher::new(question), InterviewState::new(question, true, 0));
-        sitting.ask(&hearing, typed);
-        sitting.exchanges[0].answer(&hearing, &Brief::new(question, None)).to_lowercase()
+        let (hearing, mut attempt) = (TopicMatcher::new(question), InterviewState::new(question, true, 0));
+        attempt.ask(&hearing, typed);
+        attempt.exchanges[0].answer(&hearing, &Brief::new(question, None)).to_lowercase()
     };
     for question in super::model::all() {
         let said = answer(&question, "How many DAU do we have?");

@@ -93,17 +93,17 @@ fn a_choice_is_judged_by_what_it_costs_the_candidates_own_design() {
     let is_one_value = |world: &Value| world["workload"]["shard_key"]["values"] == 1;
     let by_date =
         choice.options.iter().find(|option| option.world.as_ref().is_some_and(is_one_value)).unwrap();
-    let mut sitting = Candidate::Strong.sit(&question, 0, &mut results);
-    let mut judged = |sitting: &InterviewState| {
-        let verdict = results.settle(|results| Assessment::of(&question, sitting, results));
+    let mut attempt = Candidate::Strong.sit(&question, 0, &mut results);
+    let mut judged = |attempt: &InterviewState| {
+        let verdict = results.settle(|results| Assessment::of(&question, attempt, results));
         verdict.designing.points.into_iter().find(|point| point.title == choice.ask).unwrap()
     };
-    assert_eq!(judged(&sitting).grade, Grade::Right);
+    assert_eq!(judged(&attempt).grade, Grade::Right);
     // One shard has all rows, whatever the key is.
-    sitting.drawn = Some(with_option(&sitting.first_drawing(), "key", &by_date.name));
-    assert_eq!(judged(&sitting).grade, Grade::Defensible);
-    sitting.redrawn = Some(with_option(&sitting.last_drawing(), "key", &by_date.name));
-    let point = judged(&sitting);
+    attempt.drawn = Some(with_option(&attempt.first_drawing(), "key", &by_date.name));
+    assert_eq!(judged(&attempt).grade, Grade::Defensible);
+    attempt.redrawn = Some(with_option(&attempt.last_drawing(), "key", &by_date.name));
+    let point = judged(&attempt);
     assert!(point.grade == Grade::Wrong && point.said.contains("the same design keeps"), "{point:?}");
     assert!(point.address.is_some());
 }
@@ -111,19 +111,19 @@ fn a_choice_is_judged_by_what_it_costs_the_candidates_own_design() {
 #[test]
 fn the_model_shares_the_time_of_the_board_and_its_choices_outlast_every_drawing() {
     let question = question("url-shortener");
-    let (choice, mut sitting) = (&question.choices[0], InterviewState::new(&question, false, 0));
-    while sitting.phase < Phase::Model {
-        sitting.go_on();
+    let (choice, mut attempt) = (&question.choices[0], InterviewState::new(&question, false, 0));
+    while attempt.phase < Phase::Model {
+        attempt.go_on();
     }
-    sitting.spend(30);
-    sitting.choose(&choice.name, &choice.options[1].name);
-    sitting.go_on();
-    sitting.choose(&choice.name, &choice.options[0].name);
-    sitting.go_on();
-    sitting.spend(5);
-    assert_eq!((sitting.phase, sitting.seconds), (Phase::Draw, [0, 0, 35, 0, 0, 0]));
-    sitting.keep_board(json!(Brief::new(&question, None).board(&question.candidates.strong).unwrap()));
-    assert_eq!(sitting.option(choice), Some(choice.options[1].name.as_str()));
+    attempt.spend(30);
+    attempt.choose(&choice.name, &choice.options[1].name);
+    attempt.go_on();
+    attempt.choose(&choice.name, &choice.options[0].name);
+    attempt.go_on();
+    attempt.spend(5);
+    assert_eq!((attempt.phase, attempt.seconds), (Phase::Draw, [0, 0, 35, 0, 0, 0]));
+    attempt.keep_board(json!(Brief::new(&question, None).board(&question.candidates.strong).unwrap()));
+    assert_eq!(attempt.option(choice), Some(choice.options[1].name.as_str()));
 }
 
 #[test]

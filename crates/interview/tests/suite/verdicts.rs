@@ -60,11 +60,11 @@ fn the_interviewer_says_which_share_of_the_system_is_drawn() {
         ("former/chat-2", "You draw 1/10"),
     ] {
         let question = question(name);
-        let (hearing, mut sitting) = (TopicMatcher::new(&question), InterviewState::new(&question, false, 0));
+        let (hearing, mut attempt) = (TopicMatcher::new(&question), InterviewState::new(&question, false, 0));
         ["What is a cell?", "do I draw the whole system?"]
             .into_iter()
-            .for_each(|typed| sitting.ask(&hearing, typed));
-        for exchange in &sitting.exchanges {
+            .for_each(|typed| attempt.ask(&hearing, typed));
+        for exchange in &attempt.exchanges {
             let answer = exchange.answer(&hearing, &Brief::new(&question, None));
             assert!(answer.contains(said), "{name}, {}: {answer}", exchange.typed);
         }
@@ -154,13 +154,13 @@ fn a_few_minutes_say_nothing_about_the_use_of_time_in_either_mode() {
     for (is_mock, seconds, grade) in
         [(true, 107, None), (false, 240, None), (true, 2_000, Some(Grade::Right))]
     {
-        let sitting = InterviewState {
+        let attempt = InterviewState {
             seconds: [seconds / 6; 6],
             phase: Phase::Verdict,
             ..InterviewState::new(&question, is_mock, 0)
         };
         assert_eq!(
-            Results::default().settle(|results| Assessment::of(&question, &sitting, results)).time.grade,
+            Results::default().settle(|results| Assessment::of(&question, &attempt, results)).time.grade,
             grade
         );
     }
