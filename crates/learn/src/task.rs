@@ -148,8 +148,8 @@ impl Task {
     /// Runs the task's fault search, and returns whether the design survives it. Returns `true` if the task
     /// has no search.
     pub fn is_survived(&self, scenario: &Scenario) -> Result<bool, SearchError> {
-        let Some(quest) = self.quest(scenario) else { return Ok(true) };
-        Ok(find(SearchRequest { shrinks: false, ..quest })?.has_held())
+        let Some(request) = self.quest(scenario) else { return Ok(true) };
+        Ok(find(SearchRequest { shrinks: false, ..request })?.has_held())
     }
 
     /// Returns the task's success condition and its required guarantee under faults as text, for messages to

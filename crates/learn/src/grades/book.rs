@@ -120,11 +120,11 @@ impl Book {
 /// Returns notes on signs of copying in one submission: an identical file, another student's seed, identical
 /// command timing, or an identical free-text answer.
 fn copies(place: usize, sheets: &[Sheet]) -> Vec<Note> {
-    let Some(own) = &sheets[place].traits else { return Vec::new() };
+    let Some(own) = &sheets[place].fingerprints else { return Vec::new() };
     let own_id = &sheets[place].student_id;
     let others = sheets[..place].iter().chain(&sheets[place + 1..]);
-    let mut found = others.filter_map(|Sheet { file, student, student_id, traits, .. }| {
-        let other = traits.as_ref()?;
+    let mut found = others.filter_map(|Sheet { file, student, student_id, fingerprints, .. }| {
+        let other = fingerprints.as_ref()?;
         let is_another = match own_id.is_empty() || student_id.is_empty() {
             true => own.seed_of_name != other.seed_of_name,
             false => !own_id.eq_ignore_ascii_case(student_id),
@@ -150,7 +150,7 @@ fn copies(place: usize, sheets: &[Sheet]) -> Vec<Note> {
 /// Warns if a submission's copy of the study plan differs from that in most other submissions, since a
 /// student can edit the plan.
 fn other_plan(sheet: &Sheet, sheets: &[Sheet]) -> Option<Note> {
-    let asks = |sheet: &Sheet| sheet.traits.as_ref()?.plan_asks;
+    let asks = |sheet: &Sheet| sheet.fingerprints.as_ref()?.plan_asks;
     let own = asks(sheet)?;
     let all: Vec<u64> = sheets.iter().filter(|other| other.lesson == sheet.lesson).filter_map(asks).collect();
     let alike = all.iter().filter(|other| **other == own).count();

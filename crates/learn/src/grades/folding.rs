@@ -74,7 +74,7 @@ impl Plans {
 
     /// Returns each plan that contains the lesson of a graded single submission, with its name for the lesson.
     pub fn containing<'a>(&'a self, sheet: &'a Sheet) -> impl Iterator<Item = (&'a Sheet, &'a String)> {
-        let names = sheet.traits.as_ref().map_or(&[][..], |traits| &traits.lesson_names);
+        let names = sheet.fingerprints.as_ref().map_or(&[][..], |fingerprints| &fingerprints.lesson_names);
         self.0.iter().filter_map(move |plan| {
             let lessons = &plan.outline()?.lessons;
             Some((plan, names.iter().find(|name| lessons.contains(name))?))
@@ -105,7 +105,10 @@ impl Plans {
                 let parts = with_lesson(&plan.parts, lesson, &single);
                 let sheet = &mut sheets[place];
                 sheet.lesson.clone_from(&plan.lesson);
-                sheet.traits.iter_mut().for_each(|traits| traits.outline = plan.outline().cloned());
+                sheet
+                    .fingerprints
+                    .iter_mut()
+                    .for_each(|fingerprints| fingerprints.outline = plan.outline().cloned());
                 sheet.set_parts(parts);
                 sheet.add_notes([Note::InsteadOfPlan { lesson: lesson.clone(), plan: plan.lesson.clone() }]);
                 continue;
@@ -149,7 +152,7 @@ impl Sheet {
     }
 
     fn outline(&self) -> Option<&Outline> {
-        self.traits.as_ref()?.outline.as_ref()
+        self.fingerprints.as_ref()?.outline.as_ref()
     }
 
     fn set_parts(&mut self, parts: Vec<Part>) {

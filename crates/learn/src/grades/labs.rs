@@ -18,12 +18,12 @@ const OWN_BYTES_MIN: usize = 400;
 
 pub(super) fn add(
     sheet: &mut Sheet,
-    traits: &mut Fingerprints,
+    fingerprints: &mut Fingerprints,
     name: &str,
     programs: &Programs,
-    shelf: &Catalog,
+    catalog: &Catalog,
 ) {
-    let lab = match shelf.lab(name, programs) {
+    let lab = match catalog.lab(name, programs) {
         Some(Ok(lab)) => lab,
         Some(Err(mistake)) => {
             return sheet.set_problem(Some(Note::english(format_args!("lab {name}: {mistake}"))));
@@ -44,12 +44,12 @@ pub(super) fn add(
         let source = programs.get(&step.program).filter(|own| **own != step.check.source);
         let mut answer = None;
         match source.map(|source| step.check.with_source(source)) {
-            Some(Ok(check)) => traits.lab_checks.push((id.clone(), check)),
+            Some(Ok(check)) => fingerprints.lab_checks.push((id.clone(), check)),
             Some(Err(why)) => answer = Some(Given::Text(why)),
             None => {}
         }
         let own = source.filter(|source| source.len() >= step.check.source.len() + OWN_BYTES_MIN);
-        traits.written.extend(own.map(|source| seed_of(source)));
+        fingerprints.written.extend(own.map(|source| seed_of(source)));
         sheet.parts.push(Part {
             id,
             kind: PartKind::Task,
@@ -75,21 +75,23 @@ impl Sheet {
     /// Returns a check that has to be run before the sheet is graded.
     #[doc(hidden)]
     pub fn next_lab_check(&self) -> Option<&Lab> {
-        self.traits.as_ref()?.lab_checks.first().map(|(_, check)| check)
+        self.fingerprints.as_ref()?.lab_checks.first().map(|(_, check)| check)
     }
 
     /// Enters the result of [`Sheet::next_lab_check`].
     #[doc(hidden)]
     pub fn enter_lab_result(&mut self, report: &Report) {
-        let Some(traits) = self.traits.as_mut().filter(|traits| !traits.lab_checks.is_empty()) else {
+        let Some(fingerprints) =
+            self.fingerprints.as_mut().filter(|fingerprints| !fingerprints.lab_checks.is_empty())
+        else {
             return;
         };
-        let (id, _) = traits.lab_checks.remove(0);
+        let (id, _) = fingerprints.lab_checks.remove(0);
         if let Some(part) = self.parts.iter_mut().find(|part| part.id == id) {
             part.is_right = Some(report.verdict == Verdict::Held);
             part.answer = Some(Given::Text(printable(&report.sentence)));
         }
-        let was_last = traits.lab_checks.is_empty();
+        let was_last = fingerprints.lab_checks.is_empty();
         if report.verdict == Verdict::Undecided {
             self.is_proven = false;
             let note = format!("{id} is undecided, and has earned nothing; look at the program yourself");

@@ -19,11 +19,11 @@ const NAMES_MAX: usize = 5;
 
 /// Grades a plan submission against the teacher's copy of the plan, or else against the copy inside the
 /// submission.
-pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> Sheet {
-    let given = shelf.plan(&submission.plan);
+pub(super) fn grade(file: &str, submission: &Submission, catalog: &Catalog) -> Sheet {
+    let given = catalog.plan(&submission.plan);
     let plan = given.map_or(&submission.plan, |(_, plan)| plan);
     let seed_of_name = seed_of(&submission.student);
-    let mut traits = Fingerprints {
+    let mut fingerprints = Fingerprints {
         checksum: submission.checksum(),
         seed: if plan.is_homework { submission.seed } else { seed_of_name },
         seed_of_name,
@@ -43,22 +43,22 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
     let own_plan = Note::OwnPlan { plan: plan.name.clone() };
     sheet.graded_by = given.map_or_else(|| own_plan.to_string(), |(file, _)| file.to_string());
     sheet.remarks.graded_by = given.is_none().then_some(own_plan);
-    if traits.seed != seed_of_name {
+    if fingerprints.seed != seed_of_name {
         sheet.set_problem(Some(Note::ForgedSeed));
     }
     for name in plan.lessons() {
         if sheet.is_graded() {
-            add_lesson(&mut sheet, &mut traits, name, lesson_sheet(name, submission, shelf));
+            add_lesson(&mut sheet, &mut fingerprints, name, lesson_sheet(name, submission, catalog));
         }
     }
     for name in plan.labs() {
         if sheet.is_graded() {
             labs::add(
                 &mut sheet,
-                &mut traits,
+                &mut fingerprints,
                 name,
                 submission.labs.get(name).unwrap_or(&Programs::new()),
-                shelf,
+                catalog,
             );
         }
     }
@@ -66,18 +66,18 @@ pub(super) fn grade(file: &str, submission: &Submission, shelf: &Catalog) -> She
         let assigned = plan.exercises(submission.seed);
         for one in &assigned {
             let (part, points) = exercise_part(one, submission.exercises.get(&one.id));
-            traits
+            fingerprints
                 .part_marks
                 .extend((part.is_right == Some(false) && points > 0.0).then(|| (part.id.clone(), points)));
             sheet.parts.push(part);
         }
-        traits.outline = Some(outline(plan, &assigned));
+        fingerprints.outline = Some(outline(plan, &assigned));
         sheet.add_notes(notes(submission, plan));
     } else {
         sheet.parts.clear();
-        traits.lab_checks.clear();
+        fingerprints.lab_checks.clear();
     }
-    sheet.traits = Some(Box::new(traits));
+    sheet.fingerprints = Some(Box::new(fingerprints));
     sheet.total_sections();
     sheet.waiting_for_labs()
 }
@@ -122,8 +122,8 @@ fn outline(plan: &Plan, assigned: &[Assigned]) -> Outline {
 
 /// Grades one lesson of a plan submission. A lesson that is missing from the submission is graded as
 /// unanswered.
-fn lesson_sheet(name: &str, submission: &Submission, shelf: &Catalog) -> Sheet {
-    let hand_in = match (submission.lesson(name), shelf.latest(name)) {
+fn lesson_sheet(name: &str, submission: &Submission, catalog: &Catalog) -> Sheet {
+    let hand_in = match (submission.lesson(name), catalog.latest(name)) {
         (Some(Ok(hand_in)), _) => hand_in,
         (Some(Err(error)), _) => return Sheet::with_problem(error.into()),
         (None, Some(lesson)) => HandIn::new(name, lesson, &submission.student),
@@ -141,8 +141,8 @@ fn lesson_sheet(name: &str, submission: &Submission, shelf: &Catalog) -> Sheet {
         )));
     }
     // Otherwise a short lesson could stand in for a long one.
-    let has_other_tasks = !shelf.asks_as(name, &hand_in);
-    match Sheet::of_hand_in("", &hand_in, shelf) {
+    let has_other_tasks = !catalog.asks_as(name, &hand_in);
+    match Sheet::of_hand_in("", &hand_in, catalog) {
         sheet if sheet.is_graded() && has_other_tasks => Sheet {
             lacks_lesson: true,
             ..Sheet::with_problem(Refusal::OtherLesson(hand_in.lesson_hash).into())
@@ -151,7 +151,7 @@ fn lesson_sheet(name: &str, submission: &Submission, shelf: &Catalog) -> Sheet {
     }
 }
 
-fn add_lesson(sheet: &mut Sheet, traits: &mut Fingerprints, name: &str, lesson: Sheet) {
+fn add_lesson(sheet: &mut Sheet, fingerprints: &mut Fingerprints, name: &str, lesson: Sheet) {
     let Remarks { problem, notes, .. } = *lesson.remarks;
     sheet.set_problem(problem.map(|note| Note::LessonRefused { lesson: printable(name), note: note.into() }));
     sheet.lacks_lesson = lesson.lacks_lesson;
@@ -160,9 +160,9 @@ fn add_lesson(sheet: &mut Sheet, traits: &mut Fingerprints, name: &str, lesson: 
         notes.into_iter().map(|note| Note::OfLesson { lesson: printable(name), note: note.into() }),
     );
     sheet.parts.extend(in_plan(name, &lesson.parts));
-    if let Some(of_lesson) = lesson.traits {
-        traits.moves.extend(of_lesson.moves);
-        traits.written.extend(of_lesson.written);
+    if let Some(of_lesson) = lesson.fingerprints {
+        fingerprints.moves.extend(of_lesson.moves);
+        fingerprints.written.extend(of_lesson.written);
     }
 }
 

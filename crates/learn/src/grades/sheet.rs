@@ -41,7 +41,7 @@ pub struct Sheet {
     pub is_proven: bool,
     /// The teacher's points for free-text answers, keyed by question ID.
     pub marks: BTreeMap<String, f64>,
-    pub(super) traits: Option<Box<Fingerprints>>,
+    pub(super) fingerprints: Option<Box<Fingerprints>>,
     pub(super) remarks: Box<Remarks>,
 }
 
@@ -82,21 +82,21 @@ pub(super) struct Fingerprints {
 
 impl Sheet {
     /// Parses and grades a submitted file, replaying all its runs.
-    pub fn of(file: &str, text: &str, shelf: &Catalog) -> Sheet {
+    pub fn of(file: &str, text: &str, catalog: &Catalog) -> Sheet {
         let sheet = match is_submission(text) {
-            true => Submission::parse(text).map(|submission| plan_sheet::grade(file, &submission, shelf)),
-            false => HandIn::parse(text).map(|hand_in| Sheet::of_hand_in(file, &hand_in, shelf)),
+            true => Submission::parse(text).map(|submission| plan_sheet::grade(file, &submission, catalog)),
+            false => HandIn::parse(text).map(|hand_in| Sheet::of_hand_in(file, &hand_in, catalog)),
         };
         sheet.unwrap_or_else(|error| Sheet::refused_for(file, text, error.into()))
     }
 
-    pub(super) fn of_hand_in(file: &str, hand_in: &HandIn, shelf: &Catalog) -> Sheet {
+    pub(super) fn of_hand_in(file: &str, hand_in: &HandIn, catalog: &Catalog) -> Sheet {
         let mut sheet = Sheet {
             file: printable(file),
             student: printable(&hand_in.student),
             student_id: printable(&hand_in.student_id),
             lesson: printable(&hand_in.lesson),
-            traits: Some(Box::new(Fingerprints::of(hand_in))),
+            fingerprints: Some(Box::new(Fingerprints::of(hand_in))),
             ..Sheet::default()
         };
         sheet.add_notes(hand_in.restarts.map(|count| Note::Attempt { number: u64::from(count) + 1 }));
@@ -105,7 +105,7 @@ impl Sheet {
                 student: format!("{:.STUDENT_CHARS_MAX$}", printable(name)),
             }),
         );
-        match shelf.grade(hand_in) {
+        match catalog.grade(hand_in) {
             Ok(Marked { grade, by, asks_the_same }) => {
                 sheet.is_proven = asks_the_same && grade.is_proven();
                 sheet.add_notes(grade.other_behaviour.map(Note::english));
@@ -116,10 +116,10 @@ impl Sheet {
                 }
                 // A teacher may supply a version under any file name. Otherwise the student's name for the
                 // lesson is not trusted, or a short lesson could stand in for a long one.
-                let is_named_truly = by.is_given || shelf.asks_as(&hand_in.lesson, hand_in);
+                let is_named_truly = by.is_given || catalog.asks_as(&hand_in.lesson, hand_in);
                 let names =
                     [by.name.clone()].into_iter().chain(is_named_truly.then(|| hand_in.lesson.clone()));
-                sheet.traits.get_or_insert_default().lesson_names = names.collect();
+                sheet.fingerprints.get_or_insert_default().lesson_names = names.collect();
                 (sheet.graded_by, sheet.parts) = (by.file.clone(), grade.parts);
             }
             Err(refusal) => {
@@ -143,14 +143,21 @@ impl Sheet {
         let lesson = if is_submission(text) { field_in(text, "name").unwrap_or_default() } else { lesson };
         // A file whose student name was edited still has the seed of its original author.
         let seed = parse_tree(text).ok().and_then(|tree| tree["hand_in"]["seed"].as_u64());
-        let traits = seed.map(|seed| Fingerprints {
+        let fingerprints = seed.map(|seed| Fingerprints {
             checksum: bytes_hash(text.as_bytes()).to_string(),
             seed,
             seed_of_name: seed_of(&student),
             ..Fingerprints::default()
         });
-        let traits = traits.map(Box::new);
-        Sheet { file: printable(file), student, student_id, lesson, traits, ..Sheet::with_problem(problem) }
+        let fingerprints = fingerprints.map(Box::new);
+        Sheet {
+            file: printable(file),
+            student,
+            student_id,
+            lesson,
+            fingerprints,
+            ..Sheet::with_problem(problem)
+        }
     }
 
     pub(super) fn with_problem(problem: Note) -> Sheet {
@@ -189,7 +196,7 @@ impl Sheet {
     /// Returns whether this is homework that was graded without the teacher's file of its plan.
     #[doc(hidden)]
     pub fn lacks_homework_file(&self) -> bool {
-        self.traits.as_ref().is_some_and(|traits| traits.lacks_homework_file)
+        self.fingerprints.as_ref().is_some_and(|fingerprints| fingerprints.lacks_homework_file)
     }
 
     pub fn is_graded(&self) -> bool {
@@ -204,7 +211,7 @@ impl Sheet {
     /// Returns the score of one of the sheet's parts. An exercise that is not right can have part marks.
     pub fn score_of(&self, part: &Part) -> Score {
         let score = Score::of_part(part.weight, part.is_right == Some(true));
-        let marks = self.traits.as_ref().and_then(|traits| traits.part_marks.get(&part.id));
+        let marks = self.fingerprints.as_ref().and_then(|fingerprints| fingerprints.part_marks.get(&part.id));
         Score { points: marks.copied().unwrap_or(score.points), ..score }
     }
 

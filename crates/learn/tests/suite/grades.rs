@@ -48,7 +48,7 @@ fn only_what_is_graded_makes_another_version() {
 #[test]
 fn a_student_has_one_row_over_all_lessons_and_namesakes_have_two() {
     let other = edited("within = 5", "within = 500");
-    let shelf = shelf(&[("weights", LESSON), ("other", &other)]);
+    let catalog = shelf(&[("weights", LESSON), ("other", &other)]);
     let called = |name: &str, hand_in| HandIn { lesson: name.to_string(), ..hand_in };
     let hand_ins = [
         with_task(hand_in(LESSON, "Émile Roy", "e@uni.example")),
@@ -58,7 +58,7 @@ fn a_student_has_one_row_over_all_lessons_and_namesakes_have_two() {
         hand_in(LESSON, "Li Wei", "2"),
         hand_in(LESSON, "Bob", "2"),
     ];
-    let book = Book::new(hand_ins.iter().map(|hand_in| sheet(hand_in, &shelf)).collect());
+    let book = Book::new(hand_ins.iter().map(|hand_in| sheet(hand_in, &catalog)).collect());
     assert_eq!(book.lessons, ["other", "weights"]);
     let rows: Vec<_> =
         book.students.iter().map(|row| (&*row.name, &*row.id, row.scores.total.points)).collect();
@@ -78,11 +78,11 @@ fn a_student_has_one_row_over_all_lessons_and_namesakes_have_two() {
 
 #[test]
 fn names_are_read_from_files_that_were_altered_or_cut_short() {
-    let (whole, shelf) = (text(&hand_in(LESSON, "李雷 \"Lei\"\u{1b}", "4711")), shelf(&[]));
+    let (whole, catalog) = (text(&hand_in(LESSON, "李雷 \"Lei\"\u{1b}", "4711")), shelf(&[]));
     for broken in
         [whole.replace("25.5", "300"), whole.replace("25.5", "25,5"), whole[..whole.len() - 60].to_string()]
     {
-        let sheet = Sheet::of("a.json", &broken, &shelf);
+        let sheet = Sheet::of("a.json", &broken, &catalog);
         assert_eq!((&*sheet.student, &*sheet.student_id, sheet.is_graded()), ("李雷 \"Lei\"", "4711", false));
     }
 }
@@ -159,17 +159,17 @@ fn a_prediction_that_the_page_calls_right_is_right_under_every_name() {
 
 #[test]
 fn a_long_answer_that_two_have_written_and_a_renamed_file_say_whose_they_are() {
-    let shelf = shelf(&[("weights", LESSON)]);
+    let catalog = shelf(&[("weights", LESSON)]);
     let writes = |student: &str, answer: &str| {
         let mut hand_in = hand_in(LESSON, student, "");
         hand_in
             .answers
             .insert(lesson(LESSON).questions().next().expect("one").id.clone(), answer.to_string());
-        sheet(&hand_in, &shelf)
+        sheet(&hand_in, &catalog)
     };
     let long = "Every read then meets at least one node that has seen the latest write.";
     let renamed =
-        Sheet::of("eve.json", &text(&hand_in(LESSON, "Cy", "")).replace("\"Cy\"", "\"Eve\""), &shelf);
+        Sheet::of("eve.json", &text(&hand_in(LESSON, "Cy", "")).replace("\"Cy\"", "\"Eve\""), &catalog);
     let book = Book::new(vec![
         writes("Ada", long),
         writes("Bo", long),

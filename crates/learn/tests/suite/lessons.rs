@@ -161,14 +161,14 @@ fn a_checklist_has_the_authors_sentences_and_a_row_can_hold_several_conditions()
 #[test]
 fn hand_ins_of_each_former_version_of_a_lesson_are_graded() {
     let name = "split-brain-and-fencing";
-    let shelf = Catalog::new(Vec::new());
+    let catalog = Catalog::new(Vec::new());
     for text in [
         include_str!("../../src/former/split-brain-and-fencing.md"),
         include_str!("../../src/former/split-brain-and-fencing-2.md"),
     ] {
         let former = Lesson::parse(text).expect("it can be read");
         let is_graded =
-            shelf.grade(&HandIn::new(name, &former, "Ada")).is_ok_and(|marked| marked.asks_the_same);
+            catalog.grade(&HandIn::new(name, &former, "Ada")).is_ok_and(|marked| marked.asks_the_same);
         assert!(is_graded, "no version grades the text with the hash {:016x}", former.hash);
     }
 }

@@ -56,6 +56,6 @@ pub fn text(hand_in: &HandIn) -> String {
     hand_in.to_text().expect("it is small")
 }
 
-pub fn sheet(hand_in: &HandIn, shelf: &Catalog) -> Sheet {
-    Sheet::of(&hand_in.file_name(), &text(hand_in), shelf)
+pub fn sheet(hand_in: &HandIn, catalog: &Catalog) -> Sheet {
+    Sheet::of(&hand_in.file_name(), &text(hand_in), catalog)
 }
