@@ -53,23 +53,24 @@ impl Survey {
         let placers: Vec<_> =
             (0..plan.nodes.len()).map(|part| authorities.placer(plan, seen, part)).collect();
         for node in seen.world.node_ids() {
-            let (role, seat) = (seen.role(node), plan.seats[node.index()]);
-            let is_member = placers[seat.part].is_none_or(|placer| placer.has_member(node));
-            let counts = is_member && authorities.counts(seat.part, role.shard(), node);
+            let (role, location) = (seen.role(node), plan.seats[node.index()]);
+            let is_member = placers[location.part].is_none_or(|placer| placer.has_member(node));
+            let counts = is_member && authorities.counts(location.part, role.shard(), node);
             role.pending(seen.medium(node), &mut |held| {
-                survey.note(held, if counts { seat.place } else { 0 }, wants);
+                survey.note(held, if counts { location.place } else { 0 }, wants);
             });
         }
         visit_unread(plan, authorities, seen, &|node| seen.medium(node), &mut |held, place| {
             survey.note(held, place, wants);
         });
         let mut read = |to: NodeId, message: &Message| {
-            let (role, seat) = (seen.role(to), plan.seats[to.index()]);
+            let (role, location) = (seen.role(to), plan.seats[to.index()]);
             role.visit_carried(message, &mut |held| {
                 // A leader has all that it sends to its followers, and takes nothing from a former leader.
                 let shard = held.partition.or(role.shard()).filter(|_| held.custody == Custody::Replicating);
-                let is_in_vain = shard.is_some_and(|shard| authorities.leader(seat.part, shard).is_some());
-                survey.note(held, if is_in_vain { 0 } else { seat.place }, wants);
+                let is_in_vain =
+                    shard.is_some_and(|shard| authorities.leader(location.part, shard).is_some());
+                survey.note(held, if is_in_vain { 0 } else { location.place }, wants);
             });
         };
         seen.held_back.iter().for_each(|(to, message)| read(*to, message));

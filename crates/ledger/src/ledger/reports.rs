@@ -37,12 +37,12 @@ impl WriteLedger {
     /// scanned during this event, so that several simultaneous crashes cause only one scan per store.
     #[inline]
     fn handle_report(&mut self, node: NodeId, report: Report, seen: Observed, examined: &mut HolderSet) {
-        let (now, seat) = (seen.world.now(), self.plan.seats[node.index()]);
+        let (now, location) = (seen.world.now(), self.plan.seats[node.index()]);
         let incident = |cause: LossCause| Incident { at: now, node, cause };
         let applied = |write: Write, shard: u16, version: u64| Applied {
             write,
             version,
-            store: seat.part,
+            store: location.part,
             shard,
             node,
             at: now,
@@ -62,19 +62,19 @@ impl WriteLedger {
                 for (book, home) in
                     Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, write.key)
                 {
-                    if home.stores.contains(&seat.part) {
+                    if home.stores.contains(&location.part) {
                         book.count(actor, applied(write, 0, count));
                     }
                 }
-                self.dual_write(seat.part, write, now);
+                self.dual_write(location.part, write, now);
             }
             Report::Buffered { shard, write, merges } => self.buffered(node, shard, write, merges, now),
             Report::Released { reading: Some((_, partition)), .. }
-                if !self.authorities.counts(seat.part, Some(partition), node) => {}
+                if !self.authorities.counts(location.part, Some(partition), node) => {}
             Report::Released { key, id, reading, why } => {
                 let places = match reading {
-                    Some((group, _)) => self.plan.feeds_from(seat.part, Some(group)),
-                    None => self.places_of(seat),
+                    Some((group, _)) => self.plan.feeds_from(location.part, Some(group)),
+                    None => self.places_of(location),
                 };
                 for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
                     if home.route & places != 0 {
@@ -99,7 +99,7 @@ impl WriteLedger {
             Report::Handles { request, write } => {
                 if let Some(deliveries) = &mut self.deliveries {
                     deliveries.handle(node, request, write.id & !DERIVED);
-                    self.passed(seat.part, seat.place, write, now);
+                    self.passed(location.part, location.place, write, now);
                 }
             }
             Report::Answered { request, is_refused } => {
@@ -115,41 +115,41 @@ impl WriteLedger {
                 let is_led = seen
                     .role(node)
                     .shard()
-                    .is_some_and(|shard| self.authorities.leader(seat.part, shard).is_some());
-                let has_rows = !is_led && *examined & seat.place == 0;
-                *examined |= if has_rows { seat.place } else { 0 };
-                self.changed(seat, has_rows, incident, seen);
+                    .is_some_and(|shard| self.authorities.leader(location.part, shard).is_some());
+                let has_rows = !is_led && *examined & location.place == 0;
+                *examined |= if has_rows { location.place } else { 0 };
+                self.changed(location, has_rows, incident, seen);
             }
             Report::Leads { shard, epoch, is_restore } => {
                 let has_upto =
                     seen.role(node).spans(seen.medium(node)).first().map_or(0, |span| span.position);
                 let cause = match is_restore {
                     true => LossCause::Restore,
-                    false if self.authorities.was_leader(seat.part, shard, (node, epoch)) => {
+                    false if self.authorities.was_leader(location.part, shard, (node, epoch)) => {
                         LossCause::Restart
                     }
                     false => LossCause::Failover,
                 };
-                let is_successor = !self.authorities.speaks_for(seat.part, shard, node);
-                if self.authorities.elect(seat.part, shard, (node, epoch), has_upto, now) {
-                    if is_successor && self.plan.has_indirect_writes(seat.part) {
+                let is_successor = !self.authorities.speaks_for(location.part, shard, node);
+                if self.authorities.elect(location.part, shard, (node, epoch), has_upto, now) {
+                    if is_successor && self.plan.has_indirect_writes(location.part) {
                         let survey = Survey::take(&self.plan, &self.authorities, seen, &|_| true);
-                        self.deposed.replace(seat.part, shard, &survey);
+                        self.deposed.replace(location.part, shard, &survey);
                     }
-                    self.changed(seat, true, incident(cause), seen);
+                    self.changed(location, true, incident(cause), seen);
                 }
             }
             Report::Resigns { shard } => self.authorities.depose(node, Some(shard)),
             Report::Placement { version } => {
-                if self.authorities.place(seat.part, version, node) {
-                    self.changed(seat, true, incident(LossCause::Moved), seen);
+                if self.authorities.place(location.part, version, node) {
+                    self.changed(location, true, incident(LossCause::Moved), seen);
                 }
             }
             Report::Discarded { key: None, why } => {
-                self.changed(seat, why == Release::Moved, incident(LossCause::of(why)), seen)
+                self.changed(location, why == Release::Moved, incident(LossCause::of(why)), seen)
             }
             Report::Discarded { key: Some(key), why } => {
-                self.row_changed(seat, key, incident(LossCause::of(why)), seen)
+                self.row_changed(location, key, incident(LossCause::of(why)), seen)
             }
             Report::Purged { key } => {
                 let keys: Vec<KeyId> = key.map_or_else(|| self.written_rows(), |key| vec![key]);
@@ -161,9 +161,10 @@ impl WriteLedger {
 
     /// Returns the places where a node holds writes: its own buffer, and the unread events of the log that it
     /// consumes. A consumer that releases an event has also moved past it in the log.
-    fn places_of(&self, seat: NodeLocation) -> HolderSet {
-        let reads = self.plan.feeds.iter().any(|feed| feed.reader == seat.part && feed.log != seat.part);
-        seat.place | if reads { place_of_feed(seat.part) } else { 0 }
+    fn places_of(&self, location: NodeLocation) -> HolderSet {
+        let reads =
+            self.plan.feeds.iter().any(|feed| feed.reader == location.part && feed.log != location.part);
+        location.place | if reads { place_of_feed(location.part) } else { 0 }
     }
 
     #[inline]
@@ -262,18 +263,20 @@ impl WriteLedger {
     }
 
     fn buffered(&mut self, node: NodeId, shard: u16, write: Write, merges: bool, now: SimTime) {
-        let (plan, seat) = (&*self.plan, self.plan.seats[node.index()]);
-        let feeds = plan.feeds.iter().filter(|feed| feed.log == seat.part && feed.group.is_some());
+        let (plan, location) = (&*self.plan, self.plan.seats[node.index()]);
+        let feeds = plan.feeds.iter().filter(|feed| feed.log == location.part && feed.group.is_some());
         let places = feeds.map(|feed| place_of_feed(feed.reader)).reduce(|all, feed| all | feed);
-        let is_leader = places.is_none() || self.authorities.speaks_for(seat.part, shard, node);
-        let (places, home) = (places.unwrap_or(seat.place), plan.home_of(write.key));
+        let is_leader = places.is_none() || self.authorities.speaks_for(location.part, shard, node);
+        let (places, home) = (places.unwrap_or(location.place), plan.home_of(write.key));
         if home.route & places != 0 && write.id & DERIVED == 0 {
             match is_leader {
                 true => self.sources.buffer(write, places, merges, now),
-                false => self.sources.stray(write, node, self.authorities.led_since(seat.part, shard), now),
+                false => {
+                    self.sources.stray(write, node, self.authorities.led_since(location.part, shard), now)
+                }
             }
         }
-        self.passed(seat.part, if is_leader { places } else { 0 }, write, now);
+        self.passed(location.part, if is_leader { places } else { 0 }, write, now);
     }
 
     /// Records that a write has reached a component, and so must reach the derived stores downstream of it.
@@ -303,12 +306,12 @@ impl WriteLedger {
 
     /// Handles an incident in which a node may have lost any buffered write and, with `has_rows`, any stored
     /// row.
-    fn changed(&mut self, seat: NodeLocation, has_rows: bool, incident: Incident, seen: Observed) {
-        let places = seat.place | self.plan.feeds_of(seat.part);
-        let has_rows = has_rows && seat.place == place_of_part(seat.part);
+    fn changed(&mut self, location: NodeLocation, has_rows: bool, incident: Incident, seen: Observed) {
+        let places = location.place | self.plan.feeds_of(location.part);
+        let has_rows = has_rows && location.place == place_of_part(location.part);
         for key in self.written_rows() {
             for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
-                if has_rows && home.stores.contains(&seat.part) {
+                if has_rows && home.stores.contains(&location.part) {
                     self.apart.examine(
                         (book, home),
                         (key, &[]),
@@ -323,11 +326,11 @@ impl WriteLedger {
         self.schedule.hurry();
     }
 
-    fn row_changed(&mut self, seat: NodeLocation, key: KeyId, incident: Incident, seen: Observed) {
+    fn row_changed(&mut self, location: NodeLocation, key: KeyId, incident: Incident, seen: Observed) {
         for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
-            if home.stores.contains(&seat.part) {
+            if home.stores.contains(&location.part) {
                 self.apart.examine((book, home), (key, &[]), (&self.plan, &self.authorities, seen), incident);
-                book.discard(home, key, seat.place, incident);
+                book.discard(home, key, location.place, incident);
             }
         }
     }
@@ -353,9 +356,9 @@ impl WriteLedger {
     }
 
     fn purged(&mut self, key: KeyId, incident: Incident, seen: Observed) {
-        let seat = self.plan.seats[incident.node.index()];
+        let location = self.plan.seats[incident.node.index()];
         for (book, home) in Self::books_of(&self.plan, &mut self.sources, &mut self.mirrors, key) {
-            if home.stores.contains(&seat.part) && book.has_delete(key) {
+            if home.stores.contains(&location.part) && book.has_delete(key) {
                 if !seen.has_row(incident.node, key, &|_| true) {
                     book.purge(key);
                 }
