@@ -135,7 +135,7 @@ impl DescribeMessage for Message {
                 .0
                 .iter()
                 .filter_map(|step| reading.request(step))
-                .find(|cargo| reading.is_watched(cargo)),
+                .find(|payload| reading.is_watched(payload)),
             Message::Response(response) => reading.response(from, response),
             Message::Stepped(stepped) if reading.questions.ending(from, stepped.id()).is_some() => {
                 reading.response(from, stepped.last())

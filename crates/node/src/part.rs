@@ -55,13 +55,13 @@ impl<'w> Part<'w> {
         let Some(map) = self.any_server().map(|server| &server.settings().first_map) else {
             return Vec::new();
         };
-        let standing = |node: NodeId| {
+        let liveness = |node: NodeId| {
             let server = self.world.process(node).as_mysql()?;
             Some((!self.world.body(node).is_down(), server.is_primary(), server.epoch(), server.executed()))
         };
         let leader = |shard: &ShardEntry| {
-            let best = shard.nodes.iter().filter_map(|node| Some((standing(*node)?, *node)));
-            best.max_by_key(|(standing, _)| *standing).map(|(_, node)| node)
+            let best = shard.nodes.iter().filter_map(|node| Some((liveness(*node)?, *node)));
+            best.max_by_key(|(liveness, _)| *liveness).map(|(_, node)| node)
         };
         map.shards.iter().map(leader).collect()
     }
