@@ -392,19 +392,19 @@ impl WithTraffic {
             FromWorker::RedesignRefused { field, problem } => {
                 self.change_design(Change::Refused { field, problem });
             }
-            FromWorker::Standing(standing) => {
-                self.reported = (standing.time_ns, standing.trace_hash);
+            FromWorker::Standing(status) => {
+                self.reported = (status.time_ns, status.trace_hash);
                 let scenario = self.design.running_text.to_string();
                 self.kept = (!scenario.is_empty()).then(|| SavedRun {
                     scenario,
-                    seed: standing.seed,
-                    commands: standing.commands.clone(),
-                    time_ns: standing.time_ns,
+                    seed: status.seed,
+                    commands: status.commands.clone(),
+                    time_ns: status.time_ns,
                 });
                 let changes = changes(&self.design, &props.figure);
-                self.measured = measured(&props.figure, &standing.report);
+                self.measured = measured(&props.figure, &status.report);
                 let outcome = Rc::new(FigureOutcome {
-                    standing: *standing,
+                    standing: *status,
                     scenario: self.design.running_text.to_string(),
                     changes,
                     steps: None,

@@ -127,7 +127,7 @@ impl First {
                 self.player.show(*frame);
                 self.advance();
             }
-            FromWorker::Standing(standing) => self.report = Some(standing.report),
+            FromWorker::Standing(status) => self.report = Some(status.report),
             FromWorker::Link(link) => {
                 route::go_to(&link);
             }

@@ -25,10 +25,10 @@ use yew::prelude::*;
 impl Room {
     /// Renders the questions about alternative designs, up to the first unanswered question. The verdict
     /// shows all of them.
-    pub fn alternatives(&self, sitting: &Attempt) -> Html {
+    pub fn alternatives(&self, attempt: &Attempt) -> Html {
         let all = &self.judging.compared;
         let is_open = |one: &Compared| {
-            sitting.phase == Phase::Defend && !sitting.reasons.contains_key(&one.alternative.key)
+            attempt.phase == Phase::Defend && !attempt.reasons.contains_key(&one.alternative.key)
         };
         let asked = all.iter().position(is_open).map_or(all.len(), |open| open + 1);
         let question = |one: &Compared| {
@@ -40,7 +40,7 @@ impl Room {
                     })
                 }
                 Some((own, other)) => comparison(own, other, &one.alternative.title),
-                None if sitting.is_mock && sitting.phase == Phase::Defend => {
+                None if attempt.is_mock && attempt.phase == Phase::Defend => {
                     html! { <p class="hint">{ text!("room.noted") }</p> }
                 }
                 None => {
@@ -50,7 +50,7 @@ impl Room {
             html! {
                 <div key={one.alternative.key.clone()} class="follow-up instead">
                     { says(one.alternative.ask.clone()) }
-                    if let Some(words) = sitting.reason(&one.alternative.key) { { said(words) } }
+                    if let Some(words) = attempt.reason(&one.alternative.key) { { said(words) } }
                     { answer }
                 </div>
             }
@@ -60,9 +60,9 @@ impl Room {
 
     /// Renders the candidate's first design beside the model answer under the same traffic, with what
     /// differs.
-    pub fn beside_model(&self, sitting: &Attempt, comparison: &Comparison) -> Html {
+    pub fn beside_model(&self, attempt: &Attempt, comparison: &Comparison) -> Html {
         let brief = Brief::new(&self.question, None);
-        let drawn = sitting.drawn.as_ref().map(|_| sitting.with_named());
+        let drawn = attempt.drawn.as_ref().map(|_| attempt.with_named());
         let own = drawn.iter().map(|drawing| (text!("room.own-design"), drawing));
         let designs: Vec<(&'static str, Scenario)> = own
             .chain([(text!("room.model-answer"), &self.question.candidates.strong)])

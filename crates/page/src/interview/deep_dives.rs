@@ -15,12 +15,12 @@ use yew::prelude::*;
 
 impl Room {
     /// Renders the deep dives that have begun.
-    pub fn deep_dives(&self, sitting: &Attempt) -> Html {
+    pub fn deep_dives(&self, attempt: &Attempt) -> Html {
         let begun = self.question.deep_dives.iter().zip(&self.judging.dives);
-        let is_over = sitting.phase == Phase::Verdict;
+        let is_over = attempt.phase == Phase::Verdict;
         let dive = |(dive, progress): (&DeepDive, &Option<DiveProgress>)| {
-            let exchange = match sitting.answers_to(dive) {
-                Some(answers) => self.exchange(sitting, dive, answers, progress.as_ref()),
+            let exchange = match attempt.answers_to(dive) {
+                Some(answers) => self.exchange(attempt, dive, answers, progress.as_ref()),
                 None if is_over => return None,
                 None => self.dive_form(dive, "ask"),
             };
@@ -44,13 +44,13 @@ impl Room {
 
     fn exchange(
         &self,
-        sitting: &Attempt,
+        attempt: &Attempt,
         dive: &DeepDive,
         answers: &DiveAnswers,
         progress: Option<&DiveProgress>,
     ) -> Html {
         let Some(progress) = progress else { return html! { <>{ said(&answers.answer) }{ running() }</> } };
-        let is_over = sitting.phase == Phase::Verdict;
+        let is_over = attempt.phase == Phase::Verdict;
         let run = |(place, exam): (usize, &Exam)| {
             let all =
                 Vec::from_iter(exam.all().iter().map(|one| Point { walkthrough: None, ..one.point.clone() }));
@@ -83,7 +83,7 @@ impl Room {
                 if !progress.runs.is_empty() { { says(progress.says.clone()) } }
                 <>{ for progress.runs.iter().enumerate().map(run) }</>
                 { next }
-                if is_over || progress.is_done && !sitting.is_mock {
+                if is_over || progress.is_done && !attempt.is_mock {
                     if let Some(address) = &progress.solved { <p><a href={address.clone()} target="_blank">{ text!("dive.solved") }</a></p> }
                     { self.levels(dive, answers) }
                 }

@@ -64,63 +64,63 @@ pub struct Judging {
 impl Judging {
     /// Grades the interview from the available results. `is_checking` is whether the candidate asked for a
     /// check of the board.
-    pub fn of(question: &QuestionFile, sitting: &Attempt, is_checking: bool, results: &Results) -> Judging {
+    pub fn of(question: &QuestionFile, attempt: &Attempt, is_checking: bool, results: &Results) -> Judging {
         let mut judging = Judging::default();
-        let (brief, first) = (Brief::new(question, None), sitting.first_drawing());
+        let (brief, first) = (Brief::new(question, None), attempt.first_drawing());
         let progress = |brief: &Brief, drawing| Progress::of(brief, drawing, results).unwrap_or_default();
-        match sitting.phase {
+        match attempt.phase {
             Phase::Draw | Phase::React if is_checking => {
-                let (mut told, drawing) = (sitting.told(question), sitting.last_drawing());
+                let (mut told, drawing) = (attempt.told(question), attempt.last_drawing());
                 // Skip fault tolerance: breaking the design is the interviewer's next question.
-                told.requirements.retain(|one| one.survives.is_none() || sitting.phase == Phase::React);
+                told.requirements.retain(|one| one.survives.is_none() || attempt.phase == Phase::React);
                 judging.wait_for(vec![progress(&told, &drawing)], true, || {
                     Ok(GradingState::Checked(Review::of(&told, &drawing, &Default::default(), results)?.exam))
                 });
             }
             // The interviewer runs the design while the candidate writes.
             Phase::Explain => judging.pending = progress(&brief, &first).pending,
-            Phase::Defend if !sitting.is_at_board() => {
+            Phase::Defend if !attempt.is_at_board() => {
                 judging.wait_for(vec![progress(&brief, &first)], false, || {
                     follow_ups_on(question, &Exam::of(&brief, &first, results)?, results)
                         .map(GradingState::FollowUps)
                 });
-                judging.defend(question, sitting, results);
+                judging.defend(question, attempt, results);
             }
-            Phase::Verdict => judging.conclude(question, sitting, results),
+            Phase::Verdict => judging.conclude(question, attempt, results),
             _ => {}
         }
-        if matches!(sitting.phase, Phase::Explain | Phase::Defend) {
+        if matches!(attempt.phase, Phase::Explain | Phase::Defend) {
             judging.parts =
                 brief.scenario(&first).map(|run| Names::of(&run).parts().collect()).unwrap_or_default();
         }
         if judging.is_defended || matches!(judging.judged, GradingState::Verdict(..)) {
-            judging.compare(&brief, sitting, results);
+            judging.compare(&brief, attempt, results);
         }
         // The fixes for the verdict are searched while nothing else has to run.
         let is_thinking =
-            sitting.phase == Phase::Explain || sitting.phase == Phase::Defend && !sitting.is_at_board();
+            attempt.phase == Phase::Explain || attempt.phase == Phase::Defend && !attempt.is_at_board();
         if is_thinking && judging.pending.is_empty() {
-            judging.pending.extend(sitting.review(question, false, results).err());
+            judging.pending.extend(attempt.review(question, false, results).err());
         }
         judging
     }
 
     /// Follows the defence after its predictions: the question for durations, and then the deep dives.
-    fn defend(&mut self, file: &QuestionFile, sitting: &Attempt, results: &Results) {
+    fn defend(&mut self, file: &QuestionFile, attempt: &Attempt, results: &Results) {
         let GradingState::FollowUps(all) = &self.judged else { return };
-        if all.iter().any(|one| !sitting.predictions.contains_key(&one.key)) {
+        if all.iter().any(|one| !attempt.predictions.contains_key(&one.key)) {
             return;
         }
-        let (brief, first) = sitting.submitted(file, false);
-        if admitted(&brief, &first).is_ok() && self.ask_numbers(file, sitting, false, results) {
+        let (brief, first) = attempt.submitted(file, false);
+        if admitted(&brief, &first).is_ok() && self.ask_numbers(file, attempt, false, results) {
             return self.is_running = self.awaits_numbers;
         }
         for dive in &file.deep_dives {
             let progress =
-                DiveProgress::of(file, dive, sitting, results).map_err(|work| self.pending.push(work)).ok();
+                DiveProgress::of(file, dive, attempt, results).map_err(|work| self.pending.push(work)).ok();
             // The case runs while the candidate writes their answer.
-            if let Some(case) = dive.case.as_ref().filter(|_| sitting.answers_to(dive).is_none()) {
-                self.pending.extend(case.run(file, &sitting.drawing_for(file, dive), results).err());
+            if let Some(case) = dive.case.as_ref().filter(|_| attempt.answers_to(dive).is_none()) {
+                self.pending.extend(case.run(file, &attempt.drawing_for(file, dive), results).err());
             }
             let is_done = progress.as_ref().is_some_and(|progress| progress.is_done);
             self.is_running = progress.is_none();
@@ -136,12 +136,12 @@ impl Judging {
     fn ask_numbers(
         &mut self,
         file: &QuestionFile,
-        sitting: &Attempt,
+        attempt: &Attempt,
         is_after_twist: bool,
         results: &Results,
     ) -> bool {
         let ((brief, drawing), named) =
-            (sitting.submitted(file, is_after_twist), sitting.named(is_after_twist));
+            (attempt.submitted(file, is_after_twist), attempt.named(is_after_twist));
         match Review::of(&brief, &drawing, &named.durations, results) {
             Ok(review) => self.numbers = Some(review).filter(|review| !review.numbers.is_empty()),
             Err(work) => {
@@ -152,16 +152,16 @@ impl Judging {
         self.awaits_numbers || self.numbers.is_some() && !named.is_closed
     }
 
-    fn conclude(&mut self, file: &QuestionFile, sitting: &Attempt, results: &Results) {
+    fn conclude(&mut self, file: &QuestionFile, attempt: &Attempt, results: &Results) {
         let progress = |is_after_twist: bool| {
-            let (brief, drawing) = sitting.submitted(file, is_after_twist);
+            let (brief, drawing) = attempt.submitted(file, is_after_twist);
             Progress::of(&brief, &drawing, results).unwrap_or_default()
         };
         let exams =
-            Vec::from_iter([progress(false)].into_iter().chain(sitting.twist(file).map(|_| progress(true))));
-        let named = sitting.named(true);
-        let may_ask = exams.len() > 1 && sitting.cut_off_in.is_none() && !named.is_closed;
-        if may_ask && exams[1].pending.is_empty() && self.ask_numbers(file, sitting, true, results) {
+            Vec::from_iter([progress(false)].into_iter().chain(attempt.twist(file).map(|_| progress(true))));
+        let named = attempt.named(true);
+        let may_ask = exams.len() > 1 && attempt.cut_off_in.is_none() && !named.is_closed;
+        if may_ask && exams[1].pending.is_empty() && self.ask_numbers(file, attempt, true, results) {
             // Before the first answer it is not known whether there is a question.
             if self.numbers.is_some() || !named.durations.is_empty() {
                 return self.judged = GradingState::LastNumbers;
@@ -172,12 +172,12 @@ impl Judging {
         self.wait_for(exams, true, || {
             let brief = Brief::new(file, None);
             if may_ask {
-                let (brief, last) = sitting.submitted(file, true);
+                let (brief, last) = attempt.submitted(file, true);
                 Review::of(&brief, &last, &named.durations, results)?;
             }
             let comparison =
-                Comparison::of(&brief, &sitting.with_named(), &sitting.review(file, false, results)?);
-            Ok(GradingState::Verdict(Box::new(Assessment::of_attempt(file, sitting, results)?), comparison))
+                Comparison::of(&brief, &attempt.with_named(), &attempt.review(file, false, results)?);
+            Ok(GradingState::Verdict(Box::new(Assessment::of_attempt(file, attempt, results)?), comparison))
         });
         if let GradingState::Waiting { findings, .. } = &mut self.judged {
             findings.retain(|point| shows_misses || point.grade == Grade::Right);
@@ -186,7 +186,7 @@ impl Judging {
             self.dives = file
                 .deep_dives
                 .iter()
-                .map(|dive| DiveProgress::of(file, dive, sitting, results).ok())
+                .map(|dive| DiveProgress::of(file, dive, attempt, results).ok())
                 .collect();
         }
     }
@@ -214,11 +214,11 @@ impl Judging {
 
     /// Compares the design with its alternatives. Each runs after the candidate has answered, or with the
     /// verdict in a mock interview.
-    fn compare(&mut self, brief: &Brief, sitting: &Attempt, results: &Results) {
-        let own = sitting.with_named();
+    fn compare(&mut self, brief: &Brief, attempt: &Attempt, results: &Results) {
+        let own = attempt.with_named();
         for alternative in alternatives(brief, &own) {
-            let is_due = sitting.phase == Phase::Verdict
-                || !sitting.is_mock && sitting.reasons.contains_key(&alternative.key);
+            let is_due = attempt.phase == Phase::Verdict
+                || !attempt.is_mock && attempt.reasons.contains_key(&alternative.key);
             let mut exams = None;
             if is_due {
                 self.pending

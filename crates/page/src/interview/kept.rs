@@ -36,39 +36,39 @@ fn stored(key: &str) -> Option<String> {
 pub fn read(question: &str) -> Option<Attempt> {
     let refused = REFUSED.with_borrow(|refused| refused.get(question).cloned());
     let json = refused.or_else(|| stored(&key(question)))?;
-    let mut sitting = Attempt::from_json(&json).ok()?;
+    let mut attempt = Attempt::from_json(&json).ok()?;
     let clock = stored(&clock_key(question)).unwrap_or_default();
     let ticked = clock.strip_prefix(&stamp(&json)).and_then(|seconds| seconds.parse().ok());
-    let phase = sitting.phase.slot();
-    if let (Some(spent), Some(ticked)) = (sitting.seconds.get_mut(phase), ticked) {
+    let phase = attempt.phase.slot();
+    if let (Some(spent), Some(ticked)) = (attempt.seconds.get_mut(phase), ticked) {
         *spent = ticked;
     }
-    Some(sitting)
+    Some(attempt)
 }
 
 /// Saves only the time spent in the current phase. Returns `false` if anything else has changed or storage
 /// refuses.
-fn keep_clock(sitting: &Attempt) -> bool {
-    let (phase, Some(json)) = (sitting.phase.slot(), stored(&key(&sitting.question))) else { return false };
-    let (Ok(mut kept), Some(spent)) = (Attempt::from_json(&json), sitting.seconds.get(phase)) else {
+fn keep_clock(attempt: &Attempt) -> bool {
+    let (phase, Some(json)) = (attempt.phase.slot(), stored(&key(&attempt.question))) else { return false };
+    let (Ok(mut kept), Some(spent)) = (Attempt::from_json(&json), attempt.seconds.get(phase)) else {
         return false;
     };
     kept.seconds[phase] = *spent;
     let clock = format!("{}{spent}", stamp(&json));
-    kept == *sitting
-        && storage().is_some_and(|storage| storage.set_item(&clock_key(&sitting.question), &clock).is_ok())
+    kept == *attempt
+        && storage().is_some_and(|storage| storage.set_item(&clock_key(&attempt.question), &clock).is_ok())
 }
 
 /// Saves an interview. Returns `false` if it is only in memory, and will be lost with this tab.
-pub fn keep(sitting: &Attempt) -> bool {
-    let json = sitting.to_json();
-    let is_kept = keep_clock(sitting)
-        || storage().is_some_and(|storage| storage.set_item(&key(&sitting.question), &json).is_ok());
+pub fn keep(attempt: &Attempt) -> bool {
+    let json = attempt.to_json();
+    let is_kept = keep_clock(attempt)
+        || storage().is_some_and(|storage| storage.set_item(&key(&attempt.question), &json).is_ok());
     REFUSED.with_borrow_mut(|refused| {
         if is_kept {
-            refused.remove(&sitting.question)
+            refused.remove(&attempt.question)
         } else {
-            refused.insert(sitting.question.clone(), json)
+            refused.insert(attempt.question.clone(), json)
         }
     });
     is_kept

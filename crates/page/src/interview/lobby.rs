@@ -132,16 +132,16 @@ async fn question(path: &str) -> Result<Loaded, String> {
     };
     let latest = parsed(&file, &text)?;
     let shared = (step == SHARED).then(|| with_readable_error(|| Attempt::decode(link))).transpose()?;
-    let begun_on = shared.clone().or_else(|| kept::read(name)).map(|sitting| sitting.edition());
+    let begun_on = shared.clone().or_else(|| kept::read(name)).map(|attempt| attempt.edition());
     let mut former = None;
     if let Some(edition) = begun_on.filter(|edition| *edition < latest.edition) {
         let file = format!("{FOLDER}/{}", former_file(name, edition));
         former = Some(parsed(&file, &site::read(&file).await?)?);
     }
-    let shared = shared.map(|mut sitting| {
-        sitting.phase = Phase::Verdict;
-        sitting.close_numbers();
-        Shared::new(sitting)
+    let shared = shared.map(|mut attempt| {
+        attempt.phase = Phase::Verdict;
+        attempt.close_numbers();
+        Shared::new(attempt)
     });
     let has_walkthrough = walkthrough::listed().await.iter().any(|entry| entry.name() == name);
     Ok(Loaded::Question { latest, former, shared, has_walkthrough })
@@ -160,7 +160,7 @@ async fn list(failure: Option<String>) -> Loaded {
 
 fn listed(entries: &[Entry], failure: &Option<String>) -> Html {
     let card = |entry: &Entry| {
-        let state = kept::read(&entry.name).map(|sitting| match sitting.phase {
+        let state = kept::read(&entry.name).map(|attempt| match attempt.phase {
             Phase::Verdict => text!("room.finished").to_string(),
             phase => text!("room.continue", phase = phase.title()),
         });

@@ -8,30 +8,30 @@ use faultline_texts::text;
 use yew::prelude::*;
 
 impl Room {
-    pub fn model(&self, sitting: &Attempt) -> Html {
+    pub fn model(&self, attempt: &Attempt) -> Html {
         html! {
             <>
-                { self.reasons(sitting) }
-                if sitting.withholds_options(&self.question) {
+                { self.reasons(attempt) }
+                if attempt.withholds_options(&self.question) {
                     <p class="hint">{ text!("room.options-follow") }</p>
                 } else if !self.question.choices.is_empty() {
-                    <div class="box">{ self.choices(sitting) }<p class="hint">{ text!("room.choices-act") }</p></div>
+                    <div class="box">{ self.choices(attempt) }<p class="hint">{ text!("room.choices-act") }</p></div>
                 }
-                <details><summary>{ text!("room.ask-more") }</summary>{ self.talk(sitting, 1) }</details>
+                <details><summary>{ text!("room.ask-more") }</summary>{ self.talk(attempt, 1) }</details>
             </>
         }
     }
 
-    pub fn choices(&self, sitting: &Attempt) -> Html {
-        let disabled = sitting.phase == Phase::Model && sitting.is_handed_in;
+    pub fn choices(&self, attempt: &Attempt) -> Html {
+        let disabled = attempt.phase == Phase::Model && attempt.is_handed_in;
         let choice = |choice: &Choice| {
             let option = |option: &ChoiceOption| {
-                let checked = sitting.option(choice) == Some(&option.name);
+                let checked = attempt.option(choice) == Some(&option.name);
                 let act = Act::Decide(choice.name.clone(), option.name.clone());
                 let onchange = self.act.reform(move |_| act.clone());
                 html! { <label class="check"><input type="radio" name={format!("choice-{}", choice.name)} {checked} {onchange} />{ option.label.clone() }</label> }
             };
-            html! { <fieldset class="choice" {disabled}><legend>{ choice.ask.clone() }</legend>{ for sitting.options_of(choice).into_iter().map(option) }</fieldset> }
+            html! { <fieldset class="choice" {disabled}><legend>{ choice.ask.clone() }</legend>{ for attempt.options_of(choice).into_iter().map(option) }</fieldset> }
         };
         self.question.choices.iter().map(choice).collect()
     }

@@ -13,12 +13,12 @@ use faultline_texts::text;
 use yew::prelude::*;
 
 impl Room {
-    pub fn numbers(&self, sitting: &Attempt) -> Html {
+    pub fn numbers(&self, attempt: &Attempt) -> Html {
         let Some(review) = &self.judging.numbers else {
             return html! { if self.judging.awaits_numbers { { running() } } };
         };
         let (named, is_running) =
-            (sitting.named(sitting.phase == Phase::Verdict), self.judging.awaits_numbers);
+            (attempt.named(attempt.phase == Phase::Verdict), self.judging.awaits_numbers);
         let is_open = !named.is_closed && (is_running || review.has_open_numbers());
         let field = |number: &Number| {
             let (id, setting) = (format!("duration-{}", number.setting), number.setting.clone());

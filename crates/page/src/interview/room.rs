@@ -53,9 +53,9 @@ pub struct Props {
 }
 
 impl Props {
-    fn question_of(&self, sitting: Option<&Attempt>) -> &Shared<QuestionFile> {
+    fn question_of(&self, attempt: Option<&Attempt>) -> &Shared<QuestionFile> {
         let is_begun_on = |former: &&Shared<QuestionFile>| {
-            sitting.is_some_and(|sitting| sitting.edition() == former.edition)
+            attempt.is_some_and(|attempt| attempt.edition() == former.edition)
         };
         self.former.as_ref().filter(is_begun_on).unwrap_or(&self.latest)
     }
@@ -133,8 +133,8 @@ impl Component for Room {
 
     fn create(context: &Context<Self>) -> Room {
         let Props { latest, shared, .. } = context.props();
-        let sitting = shared.as_deref().cloned().or_else(|| kept::read(&latest.name));
-        let question = context.props().question_of(sitting.as_ref());
+        let attempt = shared.as_deref().cloned().or_else(|| kept::read(&latest.name));
+        let question = context.props().question_of(attempt.as_ref());
         let act = context.link().callback(|act| act);
         let tick = act.clone();
         let mut room = Room {
@@ -142,7 +142,7 @@ impl Component for Room {
             question: question.clone(),
             hearing: TopicMatcher::new(question),
             prices: faultline_interview::facts::storage_prices(question),
-            sitting,
+            sitting: attempt,
             begins_anew: false,
             is_shared: shared.is_some(),
             is_kept: true,
@@ -168,15 +168,15 @@ impl Component for Room {
         let text = |props: &Props| props.board.as_ref().map(|board| board.kept.clone());
         let drawn = text(context.props()).filter(|new| Some(new) != text(old).as_ref());
         if let Some(scenario) = drawn.and_then(|text| parse_tree(&text).ok())
-            && let Some(sitting) = &mut self.sitting
+            && let Some(attempt) = &mut self.sitting
         {
-            let (before, unchanged) = (sitting.last_drawing(), sitting.clone());
-            sitting.keep_board(scenario);
+            let (before, unchanged) = (attempt.last_drawing(), attempt.clone());
+            attempt.keep_board(scenario);
             // Do not write back another tab's state, since that tab may have moved on.
-            if *sitting != unchanged {
-                self.is_kept = kept::keep(sitting);
+            if *attempt != unchanged {
+                self.is_kept = kept::keep(attempt);
             }
-            let is_another = sitting.last_drawing() != before;
+            let is_another = attempt.last_drawing() != before;
             // The board's first drawing is only the rejected design in expanded form, so keep the error.
             self.refusal.take_if(|_| text(old).is_some_and(|text| !text.is_empty()));
             if is_another {
@@ -191,7 +191,7 @@ impl Component for Room {
         let step = |room: &Room| {
             room.sitting
                 .as_ref()
-                .map(|sitting| (sitting.round, sitting.phase, sitting.is_handed_in, sitting.is_at_board()))
+                .map(|attempt| (attempt.round, attempt.phase, attempt.is_handed_in, attempt.is_at_board()))
         };
         let before = step(self);
         if !self.is_shared {
@@ -214,9 +214,9 @@ impl Component for Room {
         if step(self) == before {
             self.carry_out(act, context.props());
         }
-        if let Some(sitting) = self.sitting.as_ref().filter(|_| !self.is_shared && self.sitting != unchanged)
+        if let Some(attempt) = self.sitting.as_ref().filter(|_| !self.is_shared && self.sitting != unchanged)
         {
-            self.is_kept = kept::keep(sitting);
+            self.is_kept = kept::keep(attempt);
         }
         self.follow_edition(context.props());
         let has_moved = step(self) != before;
@@ -276,7 +276,7 @@ impl Room {
         else {
             return;
         };
-        let board = |sitting: &Attempt| sitting.on_board(&self.question).ok();
+        let board = |attempt: &Attempt| attempt.on_board(&self.question).ok();
         if props.board.is_some()
             && let Some(scenario) = board(&kept)
             && self.sitting.as_ref().and_then(board).as_ref() != Some(&scenario)
@@ -302,45 +302,45 @@ impl Room {
                 RESULTS.take();
             }
             (Act::Anew(begins_anew), _) => (self.begins_anew, self.has_moved) = (begins_anew, true),
-            (Act::Ask(typed), Some(sitting)) => {
-                change_traffic(sitting, &self.question, props, |sitting| sitting.ask(&self.hearing, &typed));
+            (Act::Ask(typed), Some(attempt)) => {
+                change_traffic(attempt, &self.question, props, |attempt| attempt.ask(&self.hearing, &typed));
                 self.has_asked = true;
             }
-            (Act::Decide(choice, option), Some(sitting)) => {
-                change_traffic(sitting, &self.question, props, |sitting| sitting.choose(&choice, &option));
+            (Act::Decide(choice, option), Some(attempt)) => {
+                change_traffic(attempt, &self.question, props, |attempt| attempt.choose(&choice, &option));
                 (self.refusal, self.is_checking) = (None, false);
             }
-            (Act::Help, Some(sitting)) => sitting.had_help = true,
-            (Act::Estimate(name, typed), Some(sitting)) => {
-                sitting.estimate(&name, typed.number());
+            (Act::Help, Some(attempt)) => attempt.had_help = true,
+            (Act::Estimate(name, typed), Some(attempt)) => {
+                attempt.estimate(&name, typed.number());
                 self.typed.insert(name, typed);
                 self.refusal = None;
             }
-            (Act::ShowOptions, Some(sitting)) => sitting.show_options(),
-            (Act::Explain(decision, words), Some(sitting)) => sitting.explain(&decision, &words),
+            (Act::ShowOptions, Some(attempt)) => attempt.show_options(),
+            (Act::Explain(decision, words), Some(attempt)) => attempt.explain(&decision, &words),
             (Act::Type(setting, typed), _) => {
                 self.typed.insert(setting, typed);
                 self.refusal = None;
             }
             (Act::Name, _) => self.refusal = self.name_durations().err(),
-            (Act::CloseNumbers, Some(sitting)) => {
-                sitting.close_numbers();
+            (Act::CloseNumbers, Some(attempt)) => {
+                attempt.close_numbers();
                 (self.refusal, self.typed) = (None, BTreeMap::new());
-                self.has_moved = sitting.phase == Phase::Verdict;
+                self.has_moved = attempt.phase == Phase::Verdict;
             }
-            (Act::Dive(name, step), Some(sitting)) => {
+            (Act::Dive(name, step), Some(attempt)) => {
                 self.has_asked = !matches!(step, DiveMove::Mark(_));
-                sitting.dive(&name, step);
+                attempt.dive(&name, step);
             }
-            (Act::Tick(decision, point), Some(sitting)) => sitting.tick(&decision, point),
+            (Act::Tick(decision, point), Some(attempt)) => attempt.tick(&decision, point),
             (Act::Choose(probe, option), _) => drop(self.chosen.insert(probe, option)),
-            (Act::Predict(key), Some(sitting)) => {
-                sitting.predict(&key, std::mem::take(&mut self.chosen).into_values().collect())
+            (Act::Predict(key), Some(attempt)) => {
+                attempt.predict(&key, std::mem::take(&mut self.chosen).into_values().collect())
             }
-            (Act::Justify(key, words), Some(sitting)) => sitting.justify(&key, &words),
+            (Act::Justify(key, words), Some(attempt)) => attempt.justify(&key, &words),
             (Act::Check, _) => self.is_checking = true,
             // The board is still loading: a double click must not submit an empty design.
-            (Act::GoOn, Some(sitting)) if sitting.is_at_board() && props.board.is_none() => {}
+            (Act::GoOn, Some(attempt)) if attempt.is_at_board() && props.board.is_none() => {}
             (Act::GoOn, _) => {
                 self.refusal = self.objection(props);
                 self.sitting.iter_mut().filter(|_| self.refusal.is_none()).for_each(Attempt::go_on);
@@ -362,49 +362,49 @@ impl Room {
 
     /// Gives the typed durations to the interviewer. Fails with a message if one is missing, or the design cannot run.
     fn name_durations(&mut self) -> Result<(), String> {
-        let Some((sitting, review)) = self.sitting.as_mut().zip(self.judging.numbers.as_ref()) else {
+        let Some((attempt, review)) = self.sitting.as_mut().zip(self.judging.numbers.as_ref()) else {
             return Ok(());
         };
-        let is_after_twist = sitting.phase == Phase::Verdict;
+        let is_after_twist = attempt.phase == Phase::Verdict;
         let mut durations = Durations::new();
         for number in review.asked() {
-            let before = sitting.named(is_after_twist).durations.get(&number.setting).copied();
+            let before = attempt.named(is_after_twist).durations.get(&number.setting).copied();
             let ms = self.typed.get(&number.setting).map_or(before, Typed::number);
             durations.insert(
                 number.setting.clone(),
                 ms.ok_or_else(|| text!("room.no-duration", label = number.label))?,
             );
         }
-        let (brief, drawing) = sitting.submitted(&self.question, is_after_twist);
+        let (brief, drawing) = attempt.submitted(&self.question, is_after_twist);
         admitted(&brief, &with_durations(&drawing, &durations))?;
-        sitting.name(durations);
+        attempt.name(durations);
         Ok(())
     }
 
     /// Returns the reason why the current phase cannot end yet, if any.
     fn objection(&self, props: &Props) -> Option<String> {
-        let sitting = self.sitting.as_ref()?;
+        let attempt = self.sitting.as_ref()?;
         match &props.board {
             Some(board) if board.refusal.is_some() => Some(text!("room.board-refused").to_string()),
             Some(_) => {
-                let drawing = sitting.last_drawing();
+                let drawing = attempt.last_drawing();
                 let steps = |requests: &Value| {
                     requests
                         .as_object()
                         .map(|all| all.values().map(|one| one["steps"].clone()).collect::<Vec<_>>())
                 };
-                match admitted(&sitting.brief(&self.question), &drawing) {
+                match admitted(&attempt.brief(&self.question), &drawing) {
                     Ok(judged) => (steps(&tree_of(&judged)["workload"]["requests"])
                         != steps(&drawing["requests"]))
                     .then(|| text!("room.other-steps").to_string()),
                     Err(why) => Some(why),
                 }
             }
-            None if sitting.phase == Phase::Model => {
-                let open = self.question.choices.iter().find(|choice| sitting.option(choice).is_none());
+            None if attempt.phase == Phase::Model => {
+                let open = self.question.choices.iter().find(|choice| attempt.option(choice).is_none());
                 open.map(|choice| text!("room.not-chosen", ask = choice.ask))
             }
-            None if sitting.phase != Phase::Estimate => None,
+            None if attempt.phase != Phase::Estimate => None,
             None => self
                 .typed
                 .values()
@@ -426,16 +426,16 @@ impl Room {
         self.sitting
             .iter_mut()
             .filter(|_| !stands)
-            .for_each(|sitting| sitting.spend(passed.min(TICK_SECONDS_MAX)));
+            .for_each(|attempt| attempt.spend(passed.min(TICK_SECONDS_MAX)));
     }
 
     /// Opens or closes the design editor, as the current interview phase requires.
     fn take_place(&mut self, props: &Props) {
-        match (self.sitting.as_ref().filter(|sitting| sitting.is_at_board()), &props.board) {
-            (Some(sitting), None) => {
-                let board = sitting.on_board(&self.question).or_else(|error| {
+        match (self.sitting.as_ref().filter(|attempt| attempt.is_at_board()), &props.board) {
+            (Some(attempt), None) => {
+                let board = attempt.on_board(&self.question).or_else(|error| {
                     props.send.emit(Message::Refuse(text!("room.board-emptied", error)));
-                    sitting.empty_board(&self.question)
+                    attempt.empty_board(&self.question)
                 });
                 match board {
                     Ok(scenario) => props.send.emit(Message::OpenInterviewBoard(json_of(&scenario))),
@@ -464,8 +464,8 @@ impl Room {
 
     /// Regrades with the available results. Rendering then starts any pending jobs.
     fn judge(&mut self) {
-        let judging = |sitting| {
-            RESULTS.with_borrow(|results| Judging::of(&self.question, sitting, self.is_checking, results))
+        let judging = |attempt| {
+            RESULTS.with_borrow(|results| Judging::of(&self.question, attempt, self.is_checking, results))
         };
         let asked = self.judging.numbers.take();
         self.judging = self.sitting.as_ref().map(judging).unwrap_or_default();
@@ -479,14 +479,14 @@ impl Room {
 /// Applies an interviewer's answer or a candidate's choice, and reruns the design if that changes the
 /// workload.
 fn change_traffic(
-    sitting: &mut Attempt,
+    attempt: &mut Attempt,
     question: &QuestionFile,
     props: &Props,
     change: impl FnOnce(&mut Attempt),
 ) {
-    let before = sitting.on_board(question);
-    change(sitting);
-    if let Ok(scenario) = sitting.on_board(question)
+    let before = attempt.on_board(question);
+    change(attempt);
+    if let Ok(scenario) = attempt.on_board(question)
         && props.board.is_some()
         && before.as_ref() != Ok(&scenario)
     {

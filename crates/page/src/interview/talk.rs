@@ -42,7 +42,7 @@ impl Room {
     }
 
     /// Renders the `last` most recent exchanges and the field for the next question.
-    pub fn talk(&self, sitting: &Attempt, last: usize) -> Html {
+    pub fn talk(&self, attempt: &Attempt, last: usize) -> Html {
         let (field, act) = (self.field.clone(), self.act.clone());
         let onsubmit = move |event: SubmitEvent| {
             event.prevent_default();
@@ -53,7 +53,7 @@ impl Room {
         };
         html! {
             <>
-                { self.exchanges(sitting, last) }
+                { self.exchanges(attempt, last) }
                 <form class="asking" {onsubmit}>
                     <input ref={self.field.clone()} type="text" autocomplete="off" maxlength={TYPED_CHARS_MAX.to_string()}
                         aria-label={text!("room.your-question")} placeholder={text!("room.type-here")} />
@@ -63,11 +63,11 @@ impl Room {
         }
     }
 
-    pub fn exchanges(&self, sitting: &Attempt, last: usize) -> Html {
+    pub fn exchanges(&self, attempt: &Attempt, last: usize) -> Html {
         let brief = Brief::new(&self.question, None);
         let exchange = |one: &Exchange| {
             let topics = one.topics.iter().filter_map(|name| self.hearing.topic(name));
-            let whys = topics.filter(|topic| !sitting.is_mock && !topic.why.is_empty());
+            let whys = topics.filter(|topic| !attempt.is_mock && !topic.why.is_empty());
             html! {
                 <>
                     { said(&one.typed) }
@@ -77,24 +77,24 @@ impl Room {
                 </>
             }
         };
-        html! { <div class="exchanges" role="log">{ for sitting.exchanges[sitting.exchanges.len().saturating_sub(last)..].iter().map(exchange) }</div> }
+        html! { <div class="exchanges" role="log">{ for attempt.exchanges[attempt.exchanges.len().saturating_sub(last)..].iter().map(exchange) }</div> }
     }
 
     /// Renders the suggested questions, which are available on request in practice mode.
-    pub fn help(&self, sitting: &Attempt) -> Html {
-        let open = self.question.useful_topics().filter(|topic| !sitting.has_asked(&topic.name));
+    pub fn help(&self, attempt: &Attempt) -> Html {
+        let open = self.question.useful_topics().filter(|topic| !attempt.has_asked(&topic.name));
         html! {
-            if sitting.had_help {
+            if attempt.had_help {
                 <div class="chips">{ for open.map(|topic| self.button(topic.ask.clone(), "", Act::Ask(topic.ask.clone()))) }</div>
-            } else if !sitting.is_mock {
+            } else if !attempt.is_mock {
                 <div>{ self.button(text!("room.help"), "more", Act::Help) }</div>
             }
         }
     }
 
     /// Renders the requirements that the interviewer has revealed.
-    pub fn notes(&self, sitting: &Attempt) -> Html {
-        let told = sitting.told(&self.question).requirements;
+    pub fn notes(&self, attempt: &Attempt) -> Html {
+        let told = attempt.told(&self.question).requirements;
         let note = |one: &Requirement| {
             let bound = one.bound().map(|bound| bound.written(one.unit));
             let value = bound.or_else(|| one.value.map(|value| one.unit.written(value)));
@@ -107,7 +107,7 @@ impl Room {
             }
         };
         let notes: Vec<Html> =
-            told.iter().filter(|one| sitting.knows(&self.question, &one.name)).map(note).collect();
+            told.iter().filter(|one| attempt.knows(&self.question, &one.name)).map(note).collect();
         html! { if notes.is_empty() { <p class="hint">{ text!("room.no-notes") }</p> } else { <ul class="told-notes">{ for notes }</ul> } }
     }
 }

@@ -57,9 +57,9 @@ fn skill(skill: &Skill, more: Html) -> Html {
 }
 
 impl Room {
-    pub fn verdict(&self, sitting: &Attempt, verdict: &Assessment, comparison: &Comparison) -> Html {
+    pub fn verdict(&self, attempt: &Attempt, verdict: &Assessment, comparison: &Comparison) -> Html {
         let question = &*self.question;
-        let twist = sitting.twist(question).map(|twist| {
+        let twist = attempt.twist(question).map(|twist| {
             let said = says(Brief::new(question, Some(twist)).say(&twist.says));
             html! { <>{ said }<p><b>{ text!("room.strong") }{ ": " }</b>{ twist.strong.clone() }</p></> }
         });
@@ -72,7 +72,7 @@ impl Room {
             .map(|(what, address)| html! { <li><a href={address.clone()}>{ what.clone() }</a></li> });
         let compared = |decision: &&Decision| {
             self.compared(
-                sitting,
+                attempt,
                 decision,
                 verdict.decisions.iter().find(|(name, _)| *name == decision.name).map(|(_, point)| point),
             )
@@ -80,29 +80,29 @@ impl Room {
         html! {
             <>
                 <section class="box decisive"><h2>{ text!("room.decisive") }</h2><p>{ verdict.decisive.clone() }</p></section>
-                <div>{ for skills }{ skill(&own_assessment(question, sitting), Html::default()) }</div>
+                <div>{ for skills }{ skill(&own_assessment(question, attempt), Html::default()) }</div>
                 <h2>{ text!("room.practise") }</h2>
                 <ul class="practise">{ for practise }</ul>
-                { self.export_buttons(sitting, verdict) }
-                { self.beside_model(sitting, comparison) }
-                if !self.judging.compared.is_empty() { <h2>{ text!("instead.title") }</h2>{ self.alternatives(sitting) } }
-                { self.deep_dives(sitting) }
+                { self.export_buttons(attempt, verdict) }
+                { self.beside_model(attempt, comparison) }
+                if !self.judging.compared.is_empty() { <h2>{ text!("instead.title") }</h2>{ self.alternatives(attempt) } }
+                { self.deep_dives(attempt) }
                 <h2>{ text!("room.reasons") }</h2>
-                { for sitting.decisions(question).iter().map(compared) }
-                <details><summary>{ text!("room.talk") }</summary>{ self.exchanges(sitting, usize::MAX) }</details>
+                { for attempt.decisions(question).iter().map(compared) }
+                <details><summary>{ text!("room.talk") }</summary>{ self.exchanges(attempt, usize::MAX) }</details>
             </>
         }
     }
 
-    fn export_buttons(&self, sitting: &Attempt, verdict: &Assessment) -> Html {
+    fn export_buttons(&self, attempt: &Attempt, verdict: &Assessment) -> Html {
         let site = route::address().split('#').next().unwrap_or_default().to_string();
-        let link = sitting.address().map(|address| format!("{site}{address}"));
-        let (question, sitting, verdict) = (self.question.clone(), sitting.clone(), verdict.clone());
+        let link = attempt.address().map(|address| format!("{site}{address}"));
+        let (question, attempt, verdict) = (self.question.clone(), attempt.clone(), verdict.clone());
         let save = move |_| {
             // The browser shows its own error if the download fails.
             let _ = download(
                 &format!("{}.md", question.name),
-                &attempt_as_markdown(&question, &sitting, &verdict, &site),
+                &attempt_as_markdown(&question, &attempt, &verdict, &site),
             );
         };
         html! {
@@ -117,10 +117,10 @@ impl Room {
     }
 
     /// Renders the candidate's reasoning beside a strong answer, with a self-assessment checklist.
-    pub fn compared(&self, sitting: &Attempt, decision: &Decision, judged: Option<&Point>) -> Html {
-        let own = sitting.reason(&decision.name);
+    pub fn compared(&self, attempt: &Attempt, decision: &Decision, judged: Option<&Point>) -> Html {
+        let own = attempt.reason(&decision.name);
         let tick = |(number, words): (u8, &String)| {
-            let (name, checked) = (decision.name.clone(), sitting.has_ticked(&decision.name, number));
+            let (name, checked) = (decision.name.clone(), attempt.has_ticked(&decision.name, number));
             let onchange = self.act.reform(move |_| Act::Tick(name.clone(), number));
             html! { <label class="check"><input type="checkbox" {checked} {onchange} disabled={self.is_shared || own.is_none()} />{ words.clone() }</label> }
         };

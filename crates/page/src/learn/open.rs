@@ -138,9 +138,9 @@ impl Open {
 
     /// Records a figure's run, and grades its predictions and tasks if the run is at its end.
     pub fn record_run(&mut self, figure: usize, outcome: &FigureOutcome) {
-        let FigureOutcome { standing, changes, .. } = outcome;
+        let FigureOutcome { standing: status, changes, .. } = outcome;
         let Some(live) = self.figures.get(figure) else { return };
-        let Ok(report) = parse_tree(&standing.report) else { return };
+        let Ok(report) = parse_tree(&status.report) else { return };
         // A script is judged at its own end, as in grading.
         let end_ns = live
             .figure
@@ -149,10 +149,10 @@ impl Open {
             .map(|ms| SimDuration::from_ms_f64(ms).0);
         let run = RunSoFar {
             report,
-            time_ms: standing.time_ns as f64 / 1e6,
-            is_at_end: is_at_end(standing, end_ns),
-            is_past_end: end_ns.is_some_and(|end_ns| standing.time_ns > end_ns),
-            is_untouched: changes.is_empty() && standing.commands.is_empty() && outcome.steps.is_none(),
+            time_ms: status.time_ns as f64 / 1e6,
+            is_at_end: is_at_end(status, end_ns),
+            is_past_end: end_ns.is_some_and(|end_ns| status.time_ns > end_ns),
+            is_untouched: changes.is_empty() && status.commands.is_empty() && outcome.steps.is_none(),
         };
         if run.is_at_end {
             let id = live.id.clone();
@@ -260,9 +260,9 @@ fn with_end(figure: &Figure) -> Figure {
 }
 
 /// Returns whether a run is exactly at its figure's end, which may be earlier than the scenario's end.
-fn is_at_end(standing: &RunStatus, end_ns: Option<u64>) -> bool {
+fn is_at_end(status: &RunStatus, end_ns: Option<u64>) -> bool {
     match end_ns {
-        Some(end_ns) if standing.time_ns >= end_ns => standing.time_ns == end_ns,
-        _ => standing.is_over,
+        Some(end_ns) if status.time_ns >= end_ns => status.time_ns == end_ns,
+        _ => status.is_over,
     }
 }

@@ -51,16 +51,16 @@ pub async fn hand_in_of(
         let trial =
             Trial::new(&live.figure, &scenario, Some(hand_in.seed), &how.changes, how.commands.clone())
                 .and_then(|trial| trial.with_steps(&live.figure, how.steps.as_deref()));
-        let standing = match trial {
+        let status = match trial {
             Ok(trial) => run_to_end(&trial).await?,
             // An attempt that is no longer valid for the lesson must not block saving the rest.
             Err(_) if tried.contains_key(&id) => continue,
             Err(error) => return Err(error.to_string()),
         };
-        if task.is_reached(&parse_tree(&standing.report).unwrap_or_default()) != Ok(true) {
+        if task.is_reached(&parse_tree(&status.report).unwrap_or_default()) != Ok(true) {
             missed.push(id.clone());
         }
-        let (at, trace_hash) = (SimTime(standing.time_ns), hash_digits(standing.trace_hash));
+        let (at, trace_hash) = (SimTime(status.time_ns), hash_digits(status.trace_hash));
         hand_in.tasks.insert(
             id,
             TaskRun { changes: how.changes, commands: how.commands, steps: how.steps, at, trace_hash },
@@ -72,8 +72,8 @@ pub async fn hand_in_of(
 /// Returns the report of a figure's run without any input from the reader.
 pub async fn unchanged_report(figure: &Figure) -> Result<Value, String> {
     let trial = Trial::new(figure, &read_base(figure).await?, None, &Default::default(), Vec::new());
-    let standing = run_to_end(&trial.map_err(|error| error.to_string())?).await?;
-    parse_tree(&standing.report).map_err(|error| error.to_string())
+    let status = run_to_end(&trial.map_err(|error| error.to_string())?).await?;
+    parse_tree(&status.report).map_err(|error| error.to_string())
 }
 
 /// Runs a trial to its end in a dedicated worker.
@@ -92,7 +92,7 @@ async fn run_to_end(trial: &Trial) -> Result<RunStatus, String> {
                 }
                 worker.send(ToWorker::Drawn);
             }
-            (FromWorker::Standing(standing), _) => finish.emit(Ok(*standing)),
+            (FromWorker::Standing(status), _) => finish.emit(Ok(*status)),
             (FromWorker::Refused(why), _) => finish.emit(Err(why)),
             _ => {}
         }

@@ -106,7 +106,9 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
             wasm_bindgen_futures::spawn_local(teach(job));
             return Ok(Reply::Now(None));
         }
-        Question::Work { quest, job } if quest.is_empty() => Answer::Worked(harden(&job)?),
+        Question::Work { quest: search_request, job } if search_request.is_empty() => {
+            Answer::Worked(harden(&job)?)
+        }
         Question::Work { quest: request, job } => Answer::Worked(work(request, &job)?),
         Question::Shrink { link, cluster, broken } => {
             let run = ShareLink::decode(&link).map_err(|error| error.to_string())?;
