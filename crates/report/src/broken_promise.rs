@@ -38,11 +38,11 @@ pub fn first_broken(session: &Session, only: Option<usize>) -> Option<BrokenProm
     clusters(session, only).find_map(|cluster| {
         let run = &session.clusters()[cluster];
         let fitting = promises.iter().filter(|promise| applies(**promise, &run.blueprint().design, scenario));
-        let mut standings =
+        let mut statuses =
             fitting.map(|promise| (*promise, PromiseStatus::of(*promise, run, session.script())));
-        let (promise, standing) = standings.find(|(_, standing)| standing.is_broken)?;
+        let (promise, status) = statuses.find(|(_, status)| status.is_broken)?;
         let mut said =
-            text!("explain.broken", design = run.name(), promise = promise.describe(), found = standing.said);
+            text!("explain.broken", design = run.name(), promise = promise.describe(), found = status.said);
         let blamed: Option<&Blamed> = match promise {
             Promise::P99Below { .. } => run.most_blamed().or(run.blamed().first()),
             _ => run.most_blamed().filter(|_| promise.is_about_answers()),

@@ -130,8 +130,8 @@ fn side(sides: &[String], number: Option<u8>) -> &str {
 }
 
 /// Returns the display text for what became of a write accepted during a network partition.
-pub fn words(fate: WriteOutcome) -> &'static str {
-    match fate {
+pub fn words(outcome: WriteOutcome) -> &'static str {
+    match outcome {
         WriteOutcome::Kept => text!("cut.kept"),
         WriteOutcome::Overwritten => text!("cut.overwritten"),
         WriteOutcome::Displaced => text!("cut.displaced"),
@@ -141,9 +141,9 @@ pub fn words(fate: WriteOutcome) -> &'static str {
 }
 
 /// Formats a count of writes with one outcome as a short label.
-pub fn in_short(fate: WriteOutcome, count: u64) -> String {
+pub fn in_short(outcome: WriteOutcome, count: u64) -> String {
     let count = whole(count);
-    match fate {
+    match outcome {
         WriteOutcome::Kept => text!("cut.short.kept", count),
         WriteOutcome::Overwritten => text!("cut.short.overwritten", count),
         WriteOutcome::Displaced => text!("cut.short.displaced", count),
@@ -158,8 +158,8 @@ impl CutLedger {
     pub fn table(&self) -> Vec<(&str, [u64; WriteOutcome::ALL.len()])> {
         let count = |number: usize| {
             let of_side = |write: &&Accepted| write.side.map_or(self.sides.len() - 1, usize::from) == number;
-            WriteOutcome::ALL.map(|fate| {
-                self.writes.iter().filter(of_side).filter(|write| write.fate == fate).count() as u64
+            WriteOutcome::ALL.map(|outcome| {
+                self.writes.iter().filter(of_side).filter(|write| write.fate == outcome).count() as u64
             })
         };
         let rows = self.sides.iter().enumerate().map(|(number, side)| (side.as_str(), count(number)));

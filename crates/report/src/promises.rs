@@ -235,11 +235,11 @@ impl PromiseStatus {
     /// Checks a guarantee against a run's current state. For [`Promise::Linearizable`], the run must have
     /// kept its history.
     pub fn of(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> PromiseStatus {
-        let standing = PromiseStatus::of_judged(promise, run, script);
-        if standing.is_broken {
-            return standing;
+        let status = PromiseStatus::of_judged(promise, run, script);
+        if status.is_broken {
+            return status;
         }
-        unjudged(promise, run, script).map_or(standing, undecided)
+        unjudged(promise, run, script).map_or(status, undecided)
     }
 
     pub fn verdict(&self) -> Verdict {

@@ -120,8 +120,8 @@ fn of_cut(ledger: &CutLedger) -> Picture {
     let mut head = vec![String::new()];
     head.extend(sides.iter().map(|(side, _)| side.to_string()));
     let mut table = vec![head];
-    for (at, fate) in WriteOutcome::ALL.into_iter().enumerate() {
-        let mut row = vec![cut_ledger::words(fate).to_string()];
+    for (at, outcome) in WriteOutcome::ALL.into_iter().enumerate() {
+        let mut row = vec![cut_ledger::words(outcome).to_string()];
         row.extend(sides.iter().map(|(_, counts)| whole(counts[at])));
         table.push(row);
     }
@@ -129,21 +129,21 @@ fn of_cut(ledger: &CutLedger) -> Picture {
     let mut lines: Vec<usize> = (0..ledger.lines.len()).collect();
     lines.sort_by_key(|at| (std::cmp::Reverse(ledger.writes[*at].fate), *at));
     let step = |at: &usize| {
-        let [time, side, row, value, fate] = &ledger.lines[*at];
-        (time.clone(), text!("cut.write", side, row, value, fate))
+        let [time, side, row, value, outcome] = &ledger.lines[*at];
+        (time.clone(), text!("cut.write", side, row, value, fate = outcome))
     };
     let count = ledger.writes.len() as u64 + ledger.left_out;
-    let of_fate = |at: usize| sides.iter().map(|(_, counts)| counts[at]).sum::<u64>();
+    let of_outcome = |at: usize| sides.iter().map(|(_, counts)| counts[at]).sum::<u64>();
     let parts = WriteOutcome::ALL
         .iter()
         .enumerate()
-        .map(|(at, fate)| (cut_ledger::in_short(*fate, of_fate(at)), of_fate(at)));
-    let gone = |fate: &WriteOutcome| matches!(fate, WriteOutcome::Displaced | WriteOutcome::Lost);
+        .map(|(at, outcome)| (cut_ledger::in_short(*outcome, of_outcome(at)), of_outcome(at)));
+    let gone = |outcome: &WriteOutcome| matches!(outcome, WriteOutcome::Displaced | WriteOutcome::Lost);
     let gone = WriteOutcome::ALL
         .iter()
         .enumerate()
-        .filter(|(_, fate)| gone(fate))
-        .map(|(at, _)| of_fate(at))
+        .filter(|(_, outcome)| gone(outcome))
+        .map(|(at, _)| of_outcome(at))
         .sum::<u64>();
     Picture {
         sentence: text!("cut.accepted", count = whole(count), fault = ledger.fault, gone = whole(gone)),

@@ -96,14 +96,9 @@ impl Check {
 
     /// Creates the result of a check that measured nothing, because it was inconclusive or applied to no
     /// operation.
-    fn unmeasured(
-        cluster: &ClusterReport,
-        check: &'static str,
-        limit: f64,
-        standing: PromiseStatus,
-    ) -> Check {
-        let check = Check::new(cluster, check, limit, standing.verdict());
-        Check { parts: standing.unjudged_parts, reason: Some(standing.said), ..check }
+    fn unmeasured(cluster: &ClusterReport, check: &'static str, limit: f64, status: PromiseStatus) -> Check {
+        let check = Check::new(cluster, check, limit, status.verdict());
+        Check { parts: status.unjudged_parts, reason: Some(status.said), ..check }
     }
 }
 
@@ -114,13 +109,13 @@ pub fn judge(session: &Session, clusters: &[ClusterReport]) -> Vec<Check> {
     for (cluster, run) in clusters.iter().zip(session.clusters()) {
         judged.extend(judge_limits(checks, cluster, run));
         for promise in checks.promised() {
-            let (standing, is_measured) = checked(promise, run, session.scenario(), session.script());
+            let (status, is_measured) = checked(promise, run, session.scenario(), session.script());
             let (name, limit) = (promise.name(), promise.limit().map_or(0.0, |(limit, _)| limit));
-            let said = Some((promise, standing.said.clone()));
-            let check = if is_measured && standing.is_decided {
-                Check { found: Some(standing.amount), ..Check::new(cluster, name, limit, standing.verdict()) }
+            let said = Some((promise, status.said.clone()));
+            let check = if is_measured && status.is_decided {
+                Check { found: Some(status.amount), ..Check::new(cluster, name, limit, status.verdict()) }
             } else {
-                Check::unmeasured(cluster, name, limit, standing)
+                Check::unmeasured(cluster, name, limit, status)
             };
             judged.push(Check { said, ..check });
         }

@@ -75,9 +75,9 @@ fn agreed(session: &Session) -> [u64; 3] {
     let all = lost + waiting + twice;
     for (promise, amount) in [(Promise::NoAcknowledgedWriteLost, lost), (Promise::EveryViewCountedOnce, all)]
     {
-        let standing = standing(session, promise);
+        let status = standing(session, promise);
         let verdict = if amount > 0 { Verdict::Broken } else { Verdict::Kept };
-        assert_eq!((standing.verdict(), standing.amount as u64), (verdict, amount), "{promise:?}");
+        assert_eq!((status.verdict(), status.amount as u64), (verdict, amount), "{promise:?}");
     }
     let sentence = &ending_of(session).designs[0].sentence;
     assert_eq!(sentence.contains("lost nothing"), all == 0, "the ending: {sentence}");
