@@ -160,12 +160,12 @@ impl Gossip {
     }
 
     /// Marks a peer as suspected or dead. Returns the new rumour, or `None` if nothing changed.
-    pub fn accuse(&mut self, node: u16, standing: Liveness) -> Option<Rumour> {
+    pub fn accuse(&mut self, node: u16, liveness: Liveness) -> Option<Rumour> {
         let known = &mut self.heard[usize::from(node)];
-        if known.is_none() || node == self.own || standing <= known.standing {
+        if known.is_none() || node == self.own || liveness <= known.standing {
             return None;
         }
-        *known = Rumour { standing, hops: 0, ..*known };
+        *known = Rumour { standing: liveness, hops: 0, ..*known };
         Some(*known)
     }
 }

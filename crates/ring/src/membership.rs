@@ -417,12 +417,12 @@ impl Membership {
     /// Adopts a new rumour: updates the belief about the peer and, under SWIM, queues the rumour for
     /// broadcast.
     fn adopt_rumour(&mut self, told: Broadcast, from: u16, now: SimTime, actions: &mut Vec<Action>) {
-        let (node, standing) = (told.rumour.node, told.rumour.standing);
+        let (node, liveness) = (told.rumour.node, told.rumour.standing);
         let heard_of = self.gossip.heard_of();
         let peer = &mut self.peers[usize::from(node)];
         let was_alive = peer.believed_alive;
         peer.heard_from = from;
-        peer.believed_alive = standing != Liveness::Dead;
+        peer.believed_alive = liveness != Liveness::Dead;
         match (was_alive, peer.believed_alive) {
             (true, true) => {
                 if let FailureDetection::PhiAccrual { window, .. } = self.settings.detection {
@@ -442,7 +442,7 @@ impl Membership {
         swim.broadcasts.add(told);
         // A suspicion of an older incarnation is void.
         swim.forget(node);
-        if standing == Liveness::Suspected {
+        if liveness == Liveness::Suspected {
             actions.push(Action::Report(Change::Suspected(node)));
             suspect(swim, told, heard_of, now, actions);
         }

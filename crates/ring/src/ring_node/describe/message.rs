@@ -70,17 +70,18 @@ impl DescribeMessage for RingMessage {
                 watched.flat_map(|(key, row)| values(Some(row)).into_iter().map(move |value| (key, value))),
             )
         };
-        let in_ballot =
-            |ballot: &u64, cargo: Option<RowPayload>| Some(RowPayload { ballot: Some(*ballot), ..cargo? });
+        let in_ballot = |ballot: &u64, payload: Option<RowPayload>| {
+            Some(RowPayload { ballot: Some(*ballot), ..payload? })
+        };
         let settings = ends.receiver?.settings();
         match self {
             RingMessage::Write { key, row, owner, .. } => {
                 let purpose = owner.map_or(Purpose::Replicate, |owner| {
                     Purpose::ReplicateFor(settings.nodes[usize::from(owner)])
                 });
-                let mut cargo = ask(purpose, *key, Some(row))?;
-                cargo.values.iter_mut().for_each(|value| value.is_share = matches!(row, Row::Counter(_)));
-                Some(cargo)
+                let mut payload = ask(purpose, *key, Some(row))?;
+                payload.values.iter_mut().for_each(|value| value.is_share = matches!(row, Row::Counter(_)));
+                Some(payload)
             }
             RingMessage::Read { key, .. } => ask(Purpose::ReadReplica, *key, None),
             RingMessage::ReadSlice { slice, .. } => {
