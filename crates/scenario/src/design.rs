@@ -205,8 +205,8 @@ impl Design {
     }
 
     /// Returns a node's name, such as `db-mysql-1-1`. Faults and scripts refer to nodes by this name.
-    pub fn node_name(&self, seat: NodeSlot) -> String {
-        format!("{}{}", self.parts[usize::from(seat.part)].prefix, seat.post.name())
+    pub fn node_name(&self, slot: NodeSlot) -> String {
+        format!("{}{}", self.parts[usize::from(slot.part)].prefix, slot.post.name())
     }
 
     /// Returns the settings of a part.
@@ -220,20 +220,20 @@ impl Design {
 
     /// Returns the machine that is billed for a node, and the node's disk if it has its own. `None` if no
     /// machine is billed.
-    pub fn machine_of(&self, seat: NodeSlot) -> Option<(&MachineSection, Option<&DiskSection>)> {
+    pub fn machine_of(&self, slot: NodeSlot) -> Option<(&MachineSection, Option<&DiskSection>)> {
         if matches!(
-            seat.post,
+            slot.post,
             NodeRole::Client(_) | NodeRole::BackupStore | NodeRole::ObjectStore | NodeRole::Autoscaler
         ) {
             return None;
         }
-        let host = self.section_of(usize::from(seat.part)).host_of(seat.post);
+        let host = self.section_of(usize::from(slot.part)).host_of(slot.post);
         Some((host.machine?, host.disk))
     }
 
     /// Returns the start-up time of a node's process.
-    pub fn start_ms_of(&self, seat: NodeSlot) -> f64 {
-        self.section_of(usize::from(seat.part)).host_of(seat.post).start_ms
+    pub fn start_ms_of(&self, slot: NodeSlot) -> f64 {
+        self.section_of(usize::from(slot.part)).host_of(slot.post).start_ms
     }
 
     /// Returns the outgoing wires of a part, in file order.

@@ -33,16 +33,16 @@ use super::schema::WorkloadSection;
 /// Returns every node of a cluster in build order, part by part. A database's order is: query proxies,
 /// configuration service, backup store, and then each shard's proxies and servers.
 pub fn seats(design: &Design, workload: &WorkloadSection) -> Vec<NodeSlot> {
-    let mut seats = Vec::new();
+    let mut slots = Vec::new();
     let mut clients = design.clients(workload).into_iter();
     for (part, content) in design.parts.iter().map(|part| &part.content).enumerate() {
-        let posts = match content {
+        let roles = match content {
             Content::Users(_) => clients.next().into_iter().flatten().map(NodeRole::Client).collect(),
-            _ => design.section_of(part).posts(wired(design, part)),
+            _ => design.section_of(part).roles(wired(design, part)),
         };
-        seats.extend(posts.into_iter().map(|post| NodeSlot { part: part as u8, post }));
+        slots.extend(roles.into_iter().map(|role| NodeSlot { part: part as u8, post: role }));
     }
-    seats
+    slots
 }
 
 fn wired(design: &Design, part: usize) -> Wired {
@@ -56,46 +56,46 @@ fn wired(design: &Design, part: usize) -> Wired {
 
 /// Returns the name and role of every node, in the order of [`seats`].
 pub fn node_names(design: &Design, workload: &WorkloadSection) -> Vec<(String, &'static str)> {
-    let seats = seats(design, workload).into_iter();
-    seats.map(|seat| (design.node_name(seat), seat.role())).collect()
+    let slots = seats(design, workload).into_iter();
+    slots.map(|slot| (design.node_name(slot), slot.role())).collect()
 }
 
 /// Returns a node's zone as an index into `zones`, which must not be empty. The cluster's `placement`
 /// decides, or else round-robin assignment.
-pub fn zone_of(design: &Design, seat: NodeSlot, zones: &[String]) -> u8 {
-    zone_among(design, seat, zones, None)
+pub fn zone_of(design: &Design, slot: NodeSlot, zones: &[String]) -> u8 {
+    zone_among(design, slot, zones, None)
 }
 
 /// Returns a node's zone index like [`zone_of`], but limits round-robin assignment to the zones of `region`,
 /// if given.
-pub(super) fn zone_among(design: &Design, mut seat: NodeSlot, zones: &[String], region: Option<&[u8]>) -> u8 {
+pub(super) fn zone_among(design: &Design, mut slot: NodeSlot, zones: &[String], region: Option<&[u8]>) -> u8 {
     // A tablet stands where its server stands.
-    if let NodeRole::ShardProxy { shard, member } = seat.post
-        && matches!(&design.parts[usize::from(seat.part)].content, Content::Database(sql) if sql.tablets)
+    if let NodeRole::ShardProxy { shard, member } = slot.post
+        && matches!(&design.parts[usize::from(slot.part)].content, Content::Database(sql) if sql.tablets)
     {
-        seat.post = NodeRole::Mysql { shard, member };
+        slot.post = NodeRole::Mysql { shard, member };
     }
-    let name = design.node_name(seat);
+    let name = design.node_name(slot);
     let placement = &design.placement;
     let placed = placement.iter().find(|place| place.nodes.contains(&name));
     let placed =
-        placed.or_else(|| placement.iter().find(|place| place.roles.iter().any(|role| role == seat.role())));
+        placed.or_else(|| placement.iter().find(|place| place.roles.iter().any(|role| role == slot.role())));
     let at = placed.and_then(|place| zones.iter().position(|zone| *zone == place.zone));
     let in_turn = || match region {
-        Some(region) => region[usize::from(round_robin_zone(design, seat, region.len()))],
-        None => round_robin_zone(design, seat, zones.len()),
+        Some(region) => region[usize::from(round_robin_zone(design, slot, region.len()))],
+        None => round_robin_zone(design, slot, zones.len()),
     };
     at.map_or_else(in_turn, |at| at as u8)
 }
 
-fn round_robin_zone(design: &Design, seat: NodeSlot, zone_count: usize) -> u8 {
+fn round_robin_zone(design: &Design, slot: NodeSlot, zone_count: usize) -> u8 {
     let zones = zone_count.max(1) as u64;
-    let (shard, number) = seat.post.numbers();
+    let (shard, number) = slot.post.numbers();
     let in_turn = (u64::from(shard.unwrap_or(1)) + u64::from(number) - 2) % zones;
-    let zone = match seat.post {
+    let zone = match slot.post {
         NodeRole::BackupStore | NodeRole::ObjectStore | NodeRole::ThirdParty => zones - 1,
         NodeRole::Config(_) => zones - 1 - in_turn,
-        NodeRole::RingNode(number) => match &design.parts[usize::from(seat.part)].content {
+        NodeRole::RingNode(number) => match &design.parts[usize::from(slot.part)].content {
             Content::Ring(ring) => match number.checked_sub(ring.nodes + 1) {
                 Some(spare) => u64::from(spare) % zones,
                 None => (u64::from(number) - 1) * zones / u64::from(ring.nodes.max(1)),

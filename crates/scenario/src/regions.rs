@@ -7,12 +7,12 @@ use crate::schema::{ClusterSection, RegionSection, Scenario};
 
 impl Scenario {
     /// Returns the index of a node's zone.
-    pub fn zone_of(&self, design: &Design, seat: NodeSlot) -> u8 {
-        zone_among(design, seat, &self.zones, self.zones_of_region(design, seat).as_deref())
+    pub fn zone_of(&self, design: &Design, slot: NodeSlot) -> u8 {
+        zone_among(design, slot, &self.zones, self.zones_of_region(design, slot).as_deref())
     }
 
-    pub fn region_of(&self, design: &Design, seat: NodeSlot) -> u8 {
-        self.region_of_zone(self.zone_of(design, seat))
+    pub fn region_of(&self, design: &Design, slot: NodeSlot) -> u8 {
+        self.region_of_zone(self.zone_of(design, slot))
     }
 
     /// Adds the regions that designs and user groups name but the scenario does not define. The first region
@@ -44,10 +44,10 @@ impl Scenario {
     /// Returns the zones over which a node is assigned round-robin, or `None` if no region applies to the
     /// node. In a design with regions, a part that no region names goes to the first region; users and CDN
     /// edges go to all regions.
-    fn zones_of_region(&self, design: &Design, seat: NodeSlot) -> Option<Vec<u8>> {
-        let part = usize::from(seat.part);
+    fn zones_of_region(&self, design: &Design, slot: NodeSlot) -> Option<Vec<u8>> {
+        let part = usize::from(slot.part);
         let group = self.workload.clients_of_groups().find(
-            |(.., clients)| matches!(seat.post, NodeRole::Client(number) if clients.contains(&(number - 1))),
+            |(.., clients)| matches!(slot.post, NodeRole::Client(number) if clients.contains(&(number - 1))),
         );
         let mut names: Vec<&String> =
             match group.map(|(_, group, _)| &group.region).filter(|name| !name.is_empty()) {
@@ -68,7 +68,7 @@ impl Scenario {
                 .map(|frame| &frame.name)
                 .collect();
         }
-        let number = seat.post.numbers().1 as usize - 1;
+        let number = slot.post.numbers().1 as usize - 1;
         let name = names.get(number % names.len().max(1))?;
         let region = self.regions.iter().find(|region| region.name == **name)?;
         let mut zones: Vec<u8> = region

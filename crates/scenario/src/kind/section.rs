@@ -21,7 +21,7 @@ pub(crate) trait Section {
     fn name(&self) -> &str;
 
     /// Returns the part's nodes in build order.
-    fn posts(&self, wired: Wired) -> Vec<NodeRole>;
+    fn roles(&self, wired: Wired) -> Vec<NodeRole>;
 
     /// Returns the host that the part's nodes run on. By default, nodes have no machine and start
     /// immediately.
@@ -30,7 +30,7 @@ pub(crate) trait Section {
     }
 
     /// Returns the host of one node, for parts whose nodes run on different machines.
-    fn host_of(&self, _post: NodeRole) -> Host<'_> {
+    fn host_of(&self, _role: NodeRole) -> Host<'_> {
         self.host()
     }
 
@@ -84,7 +84,7 @@ impl Section for UsersSection {
 
     /// Returns no nodes: clients come from the workload, and `seats` divides them
     /// among the users parts.
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         Vec::new()
     }
 }
@@ -94,7 +94,7 @@ impl Section for BalancerSection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::LoadBalancer).collect()
     }
 
@@ -108,7 +108,7 @@ impl Section for AppSection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         let most = self.autoscaling.as_ref().map_or(0, |scaling| scaling.nodes_max);
         // Machines that can replace dead ones while the greatest number runs.
         let spares = most.min(8);
@@ -128,7 +128,7 @@ impl Section for CachePartSection {
         &self.name
     }
 
-    fn posts(&self, wired: Wired) -> Vec<NodeRole> {
+    fn roles(&self, wired: Wired) -> Vec<NodeRole> {
         let copies = 1 + u32::from(self.replica && wired.is_store);
         (1..=self.nodes * copies).map(NodeRole::Cache).collect()
     }
@@ -147,24 +147,24 @@ impl Section for SqlSection {
         &self.name
     }
 
-    fn posts(&self, wired: Wired) -> Vec<NodeRole> {
-        let mut posts: Vec<NodeRole> = (1..=self.query_proxies).map(NodeRole::QueryProxy).collect();
-        posts.extend((1..=self.config_nodes_in_effect()).map(NodeRole::Config));
-        posts.extend(self.backups.iter().map(|_| NodeRole::BackupStore));
+    fn roles(&self, wired: Wired) -> Vec<NodeRole> {
+        let mut roles: Vec<NodeRole> = (1..=self.query_proxies).map(NodeRole::QueryProxy).collect();
+        roles.extend((1..=self.config_nodes_in_effect()).map(NodeRole::Config));
+        roles.extend(self.backups.iter().map(|_| NodeRole::BackupStore));
         for shard in 1..=self.shard_count_in_all() {
-            posts.extend((1..=self.proxies_per_shard()).map(|member| NodeRole::ShardProxy { shard, member }));
-            posts.extend((1..=self.replicas + 1).map(|member| NodeRole::Mysql { shard, member }));
+            roles.extend((1..=self.proxies_per_shard()).map(|member| NodeRole::ShardProxy { shard, member }));
+            roles.extend((1..=self.replicas + 1).map(|member| NodeRole::Mysql { shard, member }));
         }
-        posts.extend(wired.has_connector.then_some(NodeRole::Connector));
-        posts
+        roles.extend(wired.has_connector.then_some(NodeRole::Connector));
+        roles
     }
 
     fn host(&self) -> Host<'_> {
         Host::new(&self.mysql_machine, self.start_ms).with_disk(&self.disk)
     }
 
-    fn host_of(&self, post: NodeRole) -> Host<'_> {
-        match post {
+    fn host_of(&self, role: NodeRole) -> Host<'_> {
+        match role {
             NodeRole::Mysql { .. } => self.host(),
             _ => Host::new(&self.proxy_machine, self.proxy_start_ms).with_disk(&self.disk),
         }
@@ -180,7 +180,7 @@ impl Section for RingSection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes + self.spares).map(NodeRole::RingNode).collect()
     }
 
@@ -198,7 +198,7 @@ impl Section for CollectorsSection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::Collector).collect()
     }
 
@@ -212,7 +212,7 @@ impl Section for LogSection {
         &self.name
     }
 
-    fn posts(&self, wired: Wired) -> Vec<NodeRole> {
+    fn roles(&self, wired: Wired) -> Vec<NodeRole> {
         let proxies = if wired.has_ingest_proxies { INGEST_PROXIES } else { 0 };
         (1..=self.brokers).map(NodeRole::Broker).chain((1..=proxies).map(NodeRole::Service)).collect()
     }
@@ -227,7 +227,7 @@ impl Section for WorkersSection {
         &self.name
     }
 
-    fn posts(&self, wired: Wired) -> Vec<NodeRole> {
+    fn roles(&self, wired: Wired) -> Vec<NodeRole> {
         // Checkpoints need a place, also if none is drawn.
         let store = wired.needs_checkpoint_store.then_some(NodeRole::ObjectStore);
         (1..=self.nodes + self.spares).map(NodeRole::Worker).chain(store).collect()
@@ -243,7 +243,7 @@ impl Section for ReadersSection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::Reader).collect()
     }
 
@@ -257,7 +257,7 @@ impl Section for ObjectStoreSection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         vec![NodeRole::ObjectStore]
     }
 }
@@ -267,7 +267,7 @@ impl Section for CdnSection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::Edge).collect()
     }
 
@@ -285,7 +285,7 @@ impl Section for QueueSection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         vec![NodeRole::Queue]
     }
 
@@ -299,7 +299,7 @@ impl Section for SearchIndexSection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         (1..=self.nodes).map(NodeRole::IndexNode).collect()
     }
 
@@ -317,7 +317,7 @@ impl Section for ThirdPartySection {
         &self.name
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         vec![NodeRole::ThirdParty]
     }
 }
@@ -328,7 +328,7 @@ impl Section for String {
         self
     }
 
-    fn posts(&self, _: Wired) -> Vec<NodeRole> {
+    fn roles(&self, _: Wired) -> Vec<NodeRole> {
         Vec::new()
     }
 }

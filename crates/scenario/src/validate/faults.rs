@@ -151,15 +151,15 @@ impl FaultTargets<'_> {
         let designs: Vec<Design> = scenario.clusters.iter().map(Design::of).collect();
         for design in &designs {
             let mut cluster = Vec::new();
-            for seat in names::seats(design, &scenario.workload) {
-                let name = design.node_name(seat);
-                if !found_roles.contains(&seat.role()) {
-                    found_roles.push(seat.role());
+            for slot in names::seats(design, &scenario.workload) {
+                let name = design.node_name(slot);
+                if !found_roles.contains(&slot.role()) {
+                    found_roles.push(slot.role());
                 }
                 if !nodes.contains(&name) {
                     nodes.push(name.clone());
                 }
-                cluster.push((name, seat, scenario.zone_of(design, seat)));
+                cluster.push((name, slot, scenario.zone_of(design, slot)));
             }
             clusters.push(cluster);
         }
@@ -246,7 +246,7 @@ impl FaultTargets<'_> {
     fn check_same_ring(&self, path: &str, node: &str, by: &str) -> Checked {
         let are_apart = |cluster: &Vec<(String, NodeSlot, u8)>| {
             let part =
-                |wanted: &str| cluster.iter().find(|(name, ..)| name == wanted).map(|(_, seat, _)| seat.part);
+                |wanted: &str| cluster.iter().find(|(name, ..)| name == wanted).map(|(_, slot, _)| slot.part);
             part(node).zip(part(by)).is_some_and(|(one, other)| one != other)
         };
         if self.clusters.iter().any(are_apart) {
@@ -291,16 +291,16 @@ impl FaultTargets<'_> {
         node: &str,
         objection: fn(&SqlSection) -> Option<&'static str>,
     ) -> Checked {
-        let is_server = |seat: &NodeSlot| matches!(seat.post, NodeRole::Mysql { .. });
+        let is_server = |slot: &NodeSlot| matches!(slot.post, NodeRole::Mysql { .. });
         let clusters = || self.designs.iter().zip(&self.clusters);
         let mut named = clusters().filter_map(|(design, cluster)| {
-            let (_, seat, _) = cluster.iter().find(|(name, seat, _)| name == node && is_server(seat))?;
-            Some(&design.parts[usize::from(seat.part)].content)
+            let (_, slot, _) = cluster.iter().find(|(name, slot, _)| name == node && is_server(slot))?;
+            Some(&design.parts[usize::from(slot.part)].content)
         });
         match named.next() {
             None if self.may_be_gone(node) => Ok(()),
             None => {
-                let servers = self.clusters.iter().flatten().filter(|(_, seat, _)| is_server(seat));
+                let servers = self.clusters.iter().flatten().filter(|(_, slot, _)| is_server(slot));
                 let mut possible: Vec<String> = servers.map(|(name, ..)| name.clone()).collect();
                 possible.dedup();
                 Err(ScenarioError::unknown(path, "MySQL server", node, possible))
@@ -314,9 +314,9 @@ impl FaultTargets<'_> {
 
     /// Checks that `node` belongs to a ring that supports membership changes.
     fn check_ring_node(&self, path: &str, node: &str) -> Checked {
-        let is_node = |seat: NodeSlot| matches!(seat.post, NodeRole::RingNode(_));
+        let is_node = |slot: NodeSlot| matches!(slot.post, NodeRole::RingNode(_));
         let named = |cluster: &[(String, NodeSlot, u8)]| {
-            cluster.iter().any(|(name, seat, _)| name == node && is_node(*seat))
+            cluster.iter().any(|(name, slot, _)| name == node && is_node(*slot))
         };
         let mut rings =
             self.designs.iter().zip(&self.clusters).filter(|(_, cluster)| named(cluster)).peekable();
@@ -325,16 +325,16 @@ impl FaultTargets<'_> {
         }
         if rings.peek().is_none() {
             let mut possible: Vec<String> = Vec::new();
-            for (name, seat, _) in self.clusters.iter().flatten() {
-                if is_node(*seat) && !possible.contains(name) {
+            for (name, slot, _) in self.clusters.iter().flatten() {
+                if is_node(*slot) && !possible.contains(name) {
                     possible.push(name.clone());
                 }
             }
             return Err(ScenarioError::unknown(path, "ring node", node, possible));
         }
         for (design, cluster) in rings {
-            let seat = cluster.iter().find(|(name, ..)| name == node).map(|(_, seat, _)| *seat);
-            let part = seat.map(|seat| &design.parts[usize::from(seat.part)].content);
+            let slot = cluster.iter().find(|(name, ..)| name == node).map(|(_, slot, _)| *slot);
+            let part = slot.map(|slot| &design.parts[usize::from(slot.part)].content);
             let Some(Content::Ring(ring)) = part else { continue };
             let problem = if ring.partitioning == PartitioningMode::EqualShares {
                 text!("refusal.ring-fixed")
@@ -363,10 +363,10 @@ impl FaultTargets<'_> {
         };
         let nodes = self.designs.iter().zip(&self.clusters);
         let nodes = nodes.flat_map(|(design, cluster)| cluster.iter().map(move |node| (design, node)));
-        for (design, (name, seat, zone)) in nodes {
-            let part = &design.parts[usize::from(seat.part)].key;
+        for (design, (name, slot, zone)) in nodes {
+            let part = &design.parts[usize::from(slot.part)].key;
             let selects =
-                |group: &Selector| group.parts.contains(part) || self.selects(group, name, *seat, *zone);
+                |group: &Selector| group.parts.contains(part) || self.selects(group, name, *slot, *zone);
             let mut of = groups.iter().enumerate().filter(|(_, group)| selects(group));
             if let (Some((first, _)), Some((second, _))) = (of.next(), of.next()) {
                 let problem = text!("refusal.two-groups", name, path, first);
@@ -376,10 +376,10 @@ impl FaultTargets<'_> {
         Ok(())
     }
 
-    fn selects(&self, selector: &Selector, name: &str, seat: NodeSlot, zone: u8) -> bool {
+    fn selects(&self, selector: &Selector, name: &str, slot: NodeSlot, zone: u8) -> bool {
         selector.all
             || selector.nodes.iter().any(|node| node == name)
-            || selector.roles.iter().any(|role| role == seat.role())
+            || selector.roles.iter().any(|role| role == slot.role())
             || self.zones.get(usize::from(zone)).is_some_and(|zone| {
                 let mut named = self.regions.iter().filter(|region| selector.regions.contains(&region.name));
                 selector.zones.contains(zone) || named.any(|region| region.zones.contains(zone))

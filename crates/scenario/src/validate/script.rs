@@ -143,13 +143,13 @@ impl ScriptChecker<'_> {
         let (mut nodes, mut endpoints) = (Vec::new(), Vec::new());
         let designs: Vec<Design> = scenario.clusters.iter().map(Design::of).collect();
         for design in &designs {
-            for seat in seats(design, &scenario.workload) {
-                let (name, part) = (design.node_name(seat), usize::from(seat.part));
+            for slot in seats(design, &scenario.workload) {
+                let (name, part) = (design.node_name(slot), usize::from(slot.part));
                 let is_called = design
                     .callers_of(part)
                     .any(|caller| matches!(design.parts[caller].content, Content::Users(_)));
                 if is_called
-                    && is_entrance(&design.parts[part].content, seat.post)
+                    && is_entrance(&design.parts[part].content, slot.post)
                     && !endpoints.contains(&name)
                 {
                     endpoints.push(name.clone());
@@ -326,9 +326,9 @@ impl ScriptChecker<'_> {
 }
 
 /// Returns whether a part's callers send their requests to the node with this role.
-fn is_entrance(content: &Content, post: NodeRole) -> bool {
+fn is_entrance(content: &Content, role: NodeRole) -> bool {
     let Content::Database(sql) = content else { return true };
-    match post {
+    match role {
         NodeRole::QueryProxy(_) => true,
         NodeRole::ShardProxy { .. } => sql.query_proxies == 0,
         NodeRole::Mysql { .. } => sql.query_proxies == 0 && sql.proxies_per_shard() == 0,
