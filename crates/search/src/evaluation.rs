@@ -98,8 +98,8 @@ pub(super) fn weigh_pair(
     let (_, obstacle) = evaluate(request, first);
     let against_obstacle = |second: Remedy| {
         let session = finished(second.scenario.clone(), 0).expect(VALID);
-        let standing = PromiseStatus::of(request.promise, &session.clusters()[0], session.script());
-        (harm(request.promise, standing.amount), second)
+        let status = PromiseStatus::of(request.promise, &session.clusters()[0], session.script());
+        (harm(request.promise, status.amount), second)
     };
     let seconds = remedies(&changed, &obstacle?).into_iter().skip(1).map(against_obstacle);
     let (_, second) = seconds.min_by(|one, other| one.0.total_cmp(&other.0))?;
@@ -148,9 +148,9 @@ fn evaluate(
 ) -> (Weighed, Option<Schedule>) {
     let session = finished(scenario.clone(), 0).expect(VALID);
     let run = &session.clusters()[0];
-    let standing = PromiseStatus::of(request.promise, run, session.script());
+    let status = PromiseStatus::of(request.promise, run, session.script());
     let calm = measure(Scenario { faults: Vec::new(), ..scenario.clone() }, scenario.seed, 0).expect(VALID);
-    let holds = standing.is_decided && !standing.is_broken;
+    let holds = status.is_decided && !status.is_broken;
     let further = SearchRequest {
         scenario: scenario.clone(),
         cluster: 0,
@@ -165,7 +165,7 @@ fn evaluate(
     let (holds_further, verdict, obstacle) = match holds.then(|| SerialSearch::new(further.clone())) {
         None => {
             let verdict =
-                text!("search.remedy.breaks", harm = standing.said) + &failure_cause(request.promise, run);
+                text!("search.remedy.breaks", harm = status.said) + &failure_cause(request.promise, run);
             let operations = SearchSetup::new(&further).map_or(0, |setup| setup.scenario.faults.len());
             (false, verdict, Some(scenario.faults.iter().skip(operations).cloned().collect()))
         }
@@ -201,7 +201,7 @@ fn evaluate(
         change,
         holds_further,
         verdict,
-        amount: standing.amount,
+        amount: status.amount,
         answered_percent: answered_percent(run),
         lost_writes: PromiseStatus::of(Promise::NoAcknowledgedWriteLost, run, session.script()).amount as u64,
         stale_percent: (summary.read.count > 0)

@@ -166,10 +166,10 @@ impl Break {
         let mut session = Session::open(scenario.clone(), None, Vec::new(), None)
             .expect("the search setup allows these faults");
         let since = broken_since(setup.promise, &mut session);
-        let standing = PromiseStatus::of(setup.promise, &session.clusters()[0], session.script());
-        assert!(standing.is_broken, "a copied world and a fresh run disagree, with seed {}", scenario.seed);
+        let status = PromiseStatus::of(setup.promise, &session.clusters()[0], session.script());
+        assert!(status.is_broken, "a copied world and a fresh run disagree, with seed {}", scenario.seed);
         let trace_hash = hash_digits(session.trace_hash());
-        let since = standing.at.unwrap_or(since);
+        let since = status.at.unwrap_or(since);
         let mark = mark_near(setup.promise, &session, since);
         let evidence = mark.and_then(|at_ns| {
             Some(Evidence {
@@ -190,7 +190,7 @@ impl Break {
         let mut story: Vec<(f64, String)> =
             told.map(|line| (line.at_ns as f64 / 1e6, line.text.clone())).collect();
         story.drain(..story.len().saturating_sub(STORY_MAX));
-        let harm = standing.said;
+        let harm = status.said;
         let sentence = match faults.len() {
             0 => text!("search.broken.calm", harm),
             count => text!("search.broken", count, harm, steps = steps(setup, faults)),
@@ -199,7 +199,7 @@ impl Break {
         scenario.question = shortened(&sentence);
         session.seek(at);
         let address = address(scenario.clone(), Some((at, session.trace_hash())));
-        let (faults, amount, at_ms) = (faults.clone(), standing.amount, at.as_ms_f64());
+        let (faults, amount, at_ms) = (faults.clone(), status.amount, at.as_ms_f64());
         Break {
             sentence,
             faults,

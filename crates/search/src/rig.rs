@@ -148,14 +148,20 @@ impl Rig {
             let until = SimTime((state.now.0 + 1).next_multiple_of(STRIDE.0));
             self.run_and_fork(&mut state, &script, until.min(enough));
         }
-        let mut standing = PromiseStatus::of(promise, &state.clusters[0], &script);
+        let mut status = PromiseStatus::of(promise, &state.clusters[0], &script);
         // Only the whole run counts: what seems lost can still turn up.
-        if standing.is_broken && state.now < end && !is_whole {
+        if status.is_broken && state.now < end && !is_whole {
             state.run_until(end, &script);
-            standing = PromiseStatus::of(promise, &state.clusters[0], &script);
+            status = PromiseStatus::of(promise, &state.clusters[0], &script);
         }
-        let (closeness, strain) = closeness(promise, &standing, &state.clusters[0]);
-        Tried { standing, closeness, strain, simulated_ms: state.now.since(begin).as_ms_f64(), lineage }
+        let (closeness, strain) = closeness(promise, &status, &state.clusters[0]);
+        Tried {
+            standing: status,
+            closeness,
+            strain,
+            simulated_ms: state.now.since(begin).as_ms_f64(),
+            lineage,
+        }
     }
 
     /// Returns the simulation state just after a script's first fault has begun.
@@ -245,13 +251,13 @@ pub(super) fn moment(ms: f64) -> SimTime {
 
 /// Scores how close a run came to breaking a guarantee: by the measured value if the guarantee has a limit,
 /// and otherwise by symptoms such as stale reads.
-fn closeness(promise: Promise, standing: &PromiseStatus, run: &ClusterRun) -> (f64, String) {
+fn closeness(promise: Promise, status: &PromiseStatus, run: &ClusterRun) -> (f64, String) {
     match promise {
         Promise::Answered { .. } | Promise::Available { .. } => {
-            return (100.0 - standing.amount, standing.said.clone());
+            return (100.0 - status.amount, status.said.clone());
         }
         // Any measured amount outranks all symptoms.
-        _ if standing.amount > 0.0 => return (1_000.0 + standing.amount, standing.said.clone()),
+        _ if status.amount > 0.0 => return (1_000.0 + status.amount, status.said.clone()),
         _ => {}
     }
     let recorder = run.recorder();

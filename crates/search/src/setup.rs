@@ -294,8 +294,8 @@ fn not_spared(
     directory: &Directory,
 ) -> Result<Vec<NodeId>, SearchError> {
     let names_of = |node: usize| {
-        let seat = directory.seats[node];
-        [design.parts[usize::from(seat.part)].key.as_str(), seat.role(), directory.names[node].as_str()]
+        let slot = directory.seats[node];
+        [design.parts[usize::from(slot.part)].key.as_str(), slot.role(), directory.names[node].as_str()]
     };
     let all = 0..directory.seats.len();
     // A role may be missing: a challenge names roles before anybody has drawn a design.

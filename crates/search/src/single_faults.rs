@@ -137,9 +137,9 @@ fn strikes(setup: &SearchSetup, roles: &[Role], kind: Kind) -> Vec<Strike> {
 
 /// Returns whether a node can be the only holder of an acknowledged write.
 fn keeps_data(setup: &SearchSetup, node: NodeId) -> bool {
-    let post = setup.post(node);
+    let role = setup.post(node);
     matches!(
-        post,
+        role,
         NodeRole::Mysql { .. }
             | NodeRole::RingNode(_)
             | NodeRole::Broker(_)
@@ -170,10 +170,10 @@ fn variants(setup: &SearchSetup, kind: Kind, node: NodeId) -> Vec<FaultSpec> {
 /// still reach it. In the first, callers reach both sides. In the second, they reach only the primary and
 /// never learn of its successor.
 fn cuts_from_peers(setup: &SearchSetup, kind: Kind, &Role { node, duty, .. }: &Role) -> Vec<FaultSpec> {
-    let post = setup.post(node);
+    let role = setup.post(node);
     let is_peer = |other: &NodeId| {
         let its = setup.post(*other);
-        let is_replica = its.role() == post.role() && its.numbers().0 == post.numbers().0;
+        let is_replica = its.role() == role.role() && its.numbers().0 == role.numbers().0;
         *other != node
             && setup.part(*other) == setup.part(node)
             && (is_replica || matches!(its, NodeRole::Config(_)))
@@ -183,7 +183,7 @@ fn cuts_from_peers(setup: &SearchSetup, kind: Kind, &Role { node, duty, .. }: &R
         return Vec::new();
     }
     let mut cuts = vec![fault_between(kind, (setup.named(&[node]), setup.named(&peers)), STRONG)];
-    if duty == Duty::TakesWrites && matches!(post, NodeRole::Mysql { .. }) {
+    if duty == Duty::TakesWrites && matches!(role, NodeRole::Mysql { .. }) {
         cuts.push(fault_between(kind, (setup.named(&peers), Selector::all()), STRONG));
     }
     cuts

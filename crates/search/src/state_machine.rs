@@ -237,8 +237,8 @@ impl Search {
             self.undecided += u32::from(!tried.standing.is_decided);
         }
         if !tried.standing.is_decided && self.unjudged.is_none() {
-            let standing = tried.standing.clone();
-            self.unjudged = Some(Unjudged::new(standing.unjudged_parts, standing.said));
+            let status = tried.standing.clone();
+            self.unjudged = Some(Unjudged::new(status.unjudged_parts, status.said));
         }
         if !is_broken {
             self.phase = Phase::Looking;

@@ -141,9 +141,9 @@ impl Survey<'_> {
     }
 
     fn group(&self, node: NodeId) -> Group {
-        let post = self.setup.post(node);
+        let role = self.setup.post(node);
         // It makes no difference which users sent a request.
-        (if matches!(post, NodeRole::Client(_)) { u8::MAX } else { self.setup.part(node) }, post.role())
+        (if matches!(role, NodeRole::Client(_)) { u8::MAX } else { self.setup.part(node) }, role.role())
     }
 
     /// Analyses the messages recorded in the next time slice of the run.
@@ -271,14 +271,14 @@ impl Survey<'_> {
     }
 }
 
-fn calls_stores(post: NodeRole) -> bool {
-    matches!(post, NodeRole::Service(_) | NodeRole::Worker(_) | NodeRole::Connector | NodeRole::Collector(_))
+fn calls_stores(role: NodeRole) -> bool {
+    matches!(role, NodeRole::Service(_) | NodeRole::Worker(_) | NodeRole::Connector | NodeRole::Collector(_))
 }
 
 /// Returns one injection time in each interval between the messages that a node sends about a write. `steps`
 /// lists those messages in order.
 fn critical_moments(
-    post: NodeRole,
+    role: NodeRole,
     node: NodeId,
     passage: &Passage,
     steps: &[Sent],
@@ -294,14 +294,14 @@ fn critical_moments(
     let mut moments = vec![Moment { follows_acknowledgement: true, ..after(&pivot) }];
     let mut struck_after = vec![pivot.sent_ms];
     // A node that calls stores has done nothing before its first call, and part of its work once that call has left.
-    let calls_stores = calls_stores(post);
+    let calls_stores = calls_stores(role);
     if let Some(first) = passage.sends.first().filter(|first| calls_stores && first.sent_ms != pivot.sent_ms)
     {
         moments.push(after(first));
         struck_after.push(first.sent_ms);
     }
     let relays = matches!(
-        post,
+        role,
         NodeRole::LoadBalancer(_) | NodeRole::Edge(_) | NodeRole::QueryProxy(_) | NodeRole::ShardProxy { .. }
     );
     for (place, step) in steps.iter().enumerate().skip(steps.len().saturating_sub(STEPS_MAX)) {

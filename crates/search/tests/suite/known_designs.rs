@@ -11,7 +11,7 @@ pub const BREAKABLE: &str = include_str!("../../../../tests/search/breakable.jso
 /// describes the design.
 pub fn quests(file: &str, seed: u64) -> Vec<SearchRequest> {
     let designs: Vec<Value> = serde_json::from_str(file).expect("it is JSON");
-    let quest = |design: &Value| {
+    let request = |design: &Value| {
         let tree = json!({
             "version": 1, "name": "known", "title": design["title"], "seed": seed, "duration_ms": 20_000,
             "workload": design["workload"], "clusters": [design["cluster"]],
@@ -20,12 +20,12 @@ pub fn quests(file: &str, seed: u64) -> Vec<SearchRequest> {
         let attack: Attack = serde_json::from_value(design["attack"].clone()).expect("it is an attack");
         Attack { single_faults: false, ..attack }.on(scenario, 0)
     };
-    designs.iter().map(quest).collect()
+    designs.iter().map(request).collect()
 }
 
 pub const GOOD: &str = include_str!("../../../../tests/search/good.json");
 
 pub fn known(title: &str) -> SearchRequest {
     let mut all = quests(BREAKABLE, 1).into_iter().chain(quests(GOOD, 1));
-    all.find(|quest| quest.scenario.title.starts_with(title)).expect(title)
+    all.find(|request| request.scenario.title.starts_with(title)).expect(title)
 }

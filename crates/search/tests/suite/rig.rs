@@ -26,8 +26,8 @@ fn crashes(each: &[(u8, u64, u64)]) -> Schedule {
 
 #[test]
 fn a_trial_goes_on_from_an_earlier_one_as_far_as_they_are_alike() {
-    let quest = known("Synchronous replication with");
-    let mut rig = Rig::new(&quest).expect("it runs");
+    let request = known("Synchronous replication with");
+    let mut rig = Rig::new(&request).expect("it runs");
     let cases = [
         (crashes(&[(1, 2_000, 4_000), (2, 20_000, 1_000)]), None, 0),
         // Another second fault, a longer first one, and a look that lies before every fork.
@@ -43,7 +43,7 @@ fn a_trial_goes_on_from_an_earlier_one_as_far_as_they_are_alike() {
     ];
     for (faults, look_ms, shared_ms) in cases {
         let before = rig.shared();
-        let alone = tried(&mut Rig::new(&quest).expect("it runs"), &faults, look_ms, false);
+        let alone = tried(&mut Rig::new(&request).expect("it runs"), &faults, look_ms, false);
         assert_eq!(tried(&mut rig, &faults, look_ms, false), alone, "{faults:?}");
         assert_eq!(rig.shared(), SimDuration(before.0 + SimDuration::from_ms(shared_ms).0.saturating_sub(1)));
     }
@@ -51,12 +51,12 @@ fn a_trial_goes_on_from_an_earlier_one_as_far_as_they_are_alike() {
 
 #[test]
 fn a_trial_for_a_verdict_ends_when_writes_are_lost_and_the_whole_run_agrees() {
-    let quest = SearchRequest { schedules: 10, ..known("Asynchronous replication and a crash") };
-    let found = find(quest.clone()).expect("it can be searched");
+    let request = SearchRequest { schedules: 10, ..known("Asynchronous replication and a crash") };
+    let found = find(request.clone()).expect("it can be searched");
     let scenario: Scenario = found.broken.expect("it breaks").scenario;
-    let mut rig = Rig::new(&quest).expect("it runs");
+    let mut rig = Rig::new(&request).expect("it runs");
     let first = tried(&mut rig, &scenario.faults, None, true);
-    assert!(first.standing.is_broken && judge(&scenario, 0, &quest.promise).expect("it runs").is_broken);
+    assert!(first.standing.is_broken && judge(&scenario, 0, &request.promise).expect("it runs").is_broken);
     assert!(first.simulated_ms < (found.run_ms - scenario.faults[0].at_ms) / 2.0, "{first:?}");
     assert_eq!(tried(&mut rig, &scenario.faults, None, true), first, "with the forks of the first");
 }

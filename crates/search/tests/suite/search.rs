@@ -16,14 +16,14 @@ use serde_json::{Value, json};
 
 /// Returns whether the search breaks a design. If so, asserts that the resulting scenario reproduces the
 /// break and needs every fault.
-fn breaks_truly(quest: SearchRequest) -> bool {
-    let (promise, about) = (quest.promise, format!("{}, seed {}", quest.scenario.title, quest.seed));
-    let Some(broken) = find(quest).expect("it can be searched").broken else { return false };
+fn breaks_truly(request: SearchRequest) -> bool {
+    let (promise, about) = (request.promise, format!("{}, seed {}", request.scenario.title, request.seed));
+    let Some(broken) = find(request).expect("it can be searched").broken else { return false };
     let scenario = parse(&json!(broken.scenario).to_string()).expect("the answer is a scenario");
-    let standing = judge(&scenario, 0, &promise).expect("it runs");
+    let status = judge(&scenario, 0, &promise).expect("it runs");
     assert!(
-        standing.is_broken && standing.amount == broken.amount,
-        "{about}: {} is now {standing:?}",
+        status.is_broken && status.amount == broken.amount,
+        "{about}: {} is now {status:?}",
         broken.sentence
     );
     assert!(broken.is_smallest, "{about}: {} was not made smallest", broken.sentence);
@@ -43,17 +43,17 @@ fn breaks_truly(quest: SearchRequest) -> bool {
 fn every_breakable_design_is_broken_by_one_of_the_first_guesses() {
     let all = quests(BREAKABLE, 1);
     assert!(all.len() >= 12);
-    for quest in all {
-        let title = quest.scenario.title.clone();
-        assert!(breaks_truly(SearchRequest { schedules: 10, ..quest }), "{title} held");
+    for request in all {
+        let title = request.scenario.title.clone();
+        assert!(breaks_truly(SearchRequest { schedules: 10, ..request }), "{title} held");
     }
 }
 
 fn good_designs_hold(pass: Pass, guesses: u32) {
-    for quest in quests(GOOD, 1) {
-        let title = quest.scenario.title.clone();
+    for request in quests(GOOD, 1) {
+        let title = request.scenario.title.clone();
         let mut search =
-            Search::new(SearchRequest { schedules: guesses, pass, ..quest }).expect("it can be searched");
+            Search::new(SearchRequest { schedules: guesses, pass, ..request }).expect("it can be searched");
         threads::finish(&mut search, std::thread::available_parallelism().map_or(1, usize::from), &mut ());
         let finding = search.finding();
         let schedules = guesses + finding.single_faults.as_ref().map_or(0, |pass| pass.planned);
@@ -116,11 +116,11 @@ proptest! {
     #[ignore = "cargo xtask test --long seeds"]
     fn every_schedule_keeps_to_the_model(seed in 1..1_000_u64, model in any_model()) {
         let model = FaultModel { spare: vec!["db-mysql-1-2".to_string()], ..model };
-        let quest = SearchRequest { faults: model.clone(), seed, schedules: 80, ..known("Synchronous replication with") };
-        let mut search = Search::new(quest.clone()).expect("it can be searched");
+        let request = SearchRequest { faults: model.clone(), seed, schedules: 80, ..known("Synchronous replication with") };
+        let mut search = Search::new(request.clone()).expect("it can be searched");
         let (ticket, calm) = search.take().expect("a run without faults");
         // Every schedule gets the result of that run, so that the search goes on and on.
-        let done = Rig::new(&quest).expect("it runs").work(&calm);
+        let done = Rig::new(&request).expect("it runs").work(&calm);
         search.hear(ticket, done.clone());
         let directory = search.stage().directory.clone();
         let spared = directory.find("db-mysql-1-2").expect("a replica").0;
@@ -142,10 +142,10 @@ proptest! {
 #[test]
 fn the_answer_is_the_same_in_any_order_of_results_and_after_stops() {
     for title in ["Semi-sync", "One server"] {
-        let quest = SearchRequest { schedules: 40, ..known(title) };
-        let mut rig = Rig::new(&quest).expect("it runs");
+        let request = SearchRequest { schedules: 40, ..known(title) };
+        let mut rig = Rig::new(&request).expect("it runs");
         let mut search =
-            Search::new(SearchRequest { schedules: 7, ..quest.clone() }).expect("it can be searched");
+            Search::new(SearchRequest { schedules: 7, ..request.clone() }).expect("it can be searched");
         for more in [0, 33] {
             search.allow_more(more);
             while !search.is_over() {
@@ -156,7 +156,7 @@ fn the_answer_is_the_same_in_any_order_of_results_and_after_stops() {
                 jobs.iter().rev().for_each(|(ticket, job)| search.hear(*ticket, rig.work(job)));
             }
         }
-        assert_eq!(search.finding(), find(quest).expect("it can be searched"), "{title}");
+        assert_eq!(search.finding(), find(request).expect("it can be searched"), "{title}");
     }
 }
 
@@ -179,12 +179,12 @@ fn a_promise_that_breaks_by_itself_needs_no_fault() {
 
 #[test]
 fn a_remedy_that_holds_is_told_from_one_that_does_not() {
-    let quest = known("Semi-sync");
-    let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
-    let all = remedies(&SearchSetup::new(&quest).expect("it is valid"), &faults);
+    let request = known("Semi-sync");
+    let faults = find(request.clone()).expect("it can be searched").broken.expect("it breaks").faults;
+    let all = remedies(&SearchSetup::new(&request).expect("it is valid"), &faults);
     let weighed = |label: &str| {
         let number = all.iter().position(|remedy| remedy.label.contains(label)).expect(label);
-        match Rig::new(&quest).expect("it runs").work(&Job::Remedy { faults: faults.clone(), number }) {
+        match Rig::new(&request).expect("it runs").work(&Job::Remedy { faults: faults.clone(), number }) {
             Done::Weighed(weighed) => weighed,
             other => panic!("{other:?}"),
         }
@@ -201,31 +201,31 @@ fn a_remedy_that_holds_is_told_from_one_that_does_not() {
 fn the_remedies_of_a_store_in_memory_concern_only_that_store_and_begin_with_persistence() {
     let scenario =
         faultline_test_runs::scenario(&faultline_test_runs::sketches::drawn("people>app app>cache"));
-    let quest = SearchRequest::new(
+    let request = SearchRequest::new(
         scenario,
         0,
         Promise::NoAcknowledgedWriteLost,
         FaultModel::named("one-crash").unwrap(),
     );
-    let faults = find(quest.clone()).unwrap().broken.unwrap().faults;
-    let all = remedies(&SearchSetup::new(&quest).unwrap(), &faults);
+    let faults = find(request.clone()).unwrap().broken.unwrap().faults;
+    let all = remedies(&SearchSetup::new(&request).unwrap(), &faults);
     assert!(
         all[1..]
             .iter()
             .all(|remedy| remedy.label.starts_with("Cache: ") && remedy.change.starts_with("cache: "))
     );
     assert!(all[1].label.ends_with("(persistence)"), "{}", all[1].label);
-    assert!(!judge(&all[1].scenario, 0, &quest.promise).unwrap().is_broken);
+    assert!(!judge(&all[1].scenario, 0, &request.promise).unwrap().is_broken);
 }
 
 #[test]
 fn a_crashed_queue_is_offered_a_log_and_its_crash_then_strikes_a_broker() {
     let file = faultline_test_runs::sketches::drawn("people>app app>db app>queue queue>workers workers>db");
     let promise = Promise::Answered { percent: 80.0 };
-    let quest = SearchRequest::new(faultline_test_runs::scenario(&file), 0, promise, FaultModel::default());
+    let request = SearchRequest::new(faultline_test_runs::scenario(&file), 0, promise, FaultModel::default());
     let crash =
         json!([{"at_ms": 2000, "for_ms": 5000, "do": {"crash": {"nodes": {"nodes": ["queue-queue"]}}}}]);
-    let all = remedies(&SearchSetup::new(&quest).unwrap(), &serde_json::from_value(crash).unwrap());
+    let all = remedies(&SearchSetup::new(&request).unwrap(), &serde_json::from_value(crash).unwrap());
     assert!(all[1].label.ends_with("(a replicated log)"), "{}", all[1].label);
     assert!(json!(all[1].scenario.faults).to_string().contains("queue-broker-1"));
     assert_eq!(
@@ -257,11 +257,11 @@ fn promises_with_a_limit_measure_what_a_known_outage_did() {
 
 #[test]
 fn an_answer_that_a_cut_delays_is_no_second_primary() {
-    let quest = known("A lease, and");
+    let request = known("A lease, and");
     let cut = json!([{"at_ms": 3000, "for_ms": 5000, "do": {"one_way_cut": {"from": {"nodes": ["db-mysql-1-1"]}, "to": {"all": true}}}}]);
     let session = faultline_test_runs::run(Scenario {
         faults: serde_json::from_value(cut).expect("faults"),
-        ..quest.scenario
+        ..request.scenario
     });
     let run = &session.clusters()[0];
     assert!(run.recorder().counts.split_brain_writes > 0, "no answer came after the promotion");
@@ -285,10 +285,10 @@ fn a_write_that_a_ring_loses_is_told_and_shown() {
 
 #[test]
 fn a_crashed_service_is_offered_a_load_balancer_and_no_replica() {
-    let quest =
+    let request =
         SearchRequest { promise: Promise::Answered { percent: 95.0 }, ..known("A write to two stores") };
-    let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
-    let labels: String = remedies(&SearchSetup::new(&quest).expect("it is valid"), &faults)
+    let faults = find(request.clone()).expect("it can be searched").broken.expect("it breaks").faults;
+    let labels: String = remedies(&SearchSetup::new(&request).expect("it is valid"), &faults)
         .into_iter()
         .map(|remedy| remedy.label)
         .collect();
@@ -298,11 +298,12 @@ fn a_crashed_service_is_offered_a_load_balancer_and_no_replica() {
 #[test]
 fn transactions_are_mended_by_two_phases_by_locks_and_by_the_isolation_level() {
     let holding = |title: &str| {
-        let quest = known(title);
-        let faults = find(quest.clone()).expect("it can be searched").broken.expect("it breaks").faults;
+        let request = known(title);
+        let faults = find(request.clone()).expect("it can be searched").broken.expect("it breaks").faults;
         assert!(!faults.is_empty(), "{title} breaks by itself");
-        let holds = |remedy: &Remedy| !judge(&remedy.scenario, 0, &quest.promise).expect("it runs").is_broken;
-        let all = remedies(&SearchSetup::new(&quest).expect("it is valid"), &faults);
+        let holds =
+            |remedy: &Remedy| !judge(&remedy.scenario, 0, &request.promise).expect("it runs").is_broken;
+        let all = remedies(&SearchSetup::new(&request).expect("it is valid"), &faults);
         all.into_iter().filter(holds).map(|remedy| remedy.label).collect::<Vec<_>>().join("; ")
     };
     let (torn, lost) = (holding("A transfer that commits on one"), holding("A read and a write"));

@@ -61,13 +61,13 @@ fn cases() -> Vec<(Value, &'static str)> {
 }
 
 /// Returns the titles of the planted mistakes that the pass misses, or that show without any fault.
-fn missed(quests: impl Iterator<Item = SearchRequest>) -> Vec<String> {
-    let is_found = |quest: &SearchRequest| {
-        let mut alone = SerialSearch::new(quest.clone()).expect("it can be searched");
+fn missed(requests: impl Iterator<Item = SearchRequest>) -> Vec<String> {
+    let is_found = |request: &SearchRequest| {
+        let mut alone = SerialSearch::new(request.clone()).expect("it can be searched");
         while !alone.search.has_found() && alone.step() {}
         alone.search.has_found() && alone.search.schedules() > 0
     };
-    quests.filter(|quest| !is_found(quest)).map(|quest| quest.scenario.title).collect()
+    requests.filter(|request| !is_found(request)).map(|request| request.scenario.title).collect()
 }
 
 #[test]
@@ -80,16 +80,17 @@ fn asynchronous_replication_is_found_behind_every_front() {
 #[ignore = "cargo xtask test --long seeds"]
 fn every_planted_mistake_is_found_within_the_pass_with_every_seed() {
     let all = cases();
-    let quests = (1..=5).flat_map(|seed| all.iter().map(move |(case, front)| quest(case, front, true, seed)));
-    assert_eq!(missed(quests), [""; 0]);
+    let requests =
+        (1..=5).flat_map(|seed| all.iter().map(move |(case, front)| quest(case, front, true, seed)));
+    assert_eq!(missed(requests), [""; 0]);
 }
 
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn without_its_mistake_every_planted_design_holds() {
     let held = |(case, front): &(Value, &str)| {
-        let quest = quest(case, front, false, 1);
-        (quest.scenario.title.clone(), find(quest).expect("it can be searched"))
+        let request = quest(case, front, false, 1);
+        (request.scenario.title.clone(), find(request).expect("it can be searched"))
     };
     let others = cases().iter().map(held).filter(|(_, finding)| !finding.has_held()).collect::<Vec<_>>();
     let others: Vec<String> =
@@ -98,10 +99,10 @@ fn without_its_mistake_every_planted_design_holds() {
 }
 
 /// Returns the jobs of the single-fault pass, without running them.
-fn planned(quest: &SearchRequest) -> Vec<Job> {
-    let mut search = Search::new(quest.clone()).expect("it can be searched");
+fn planned(request: &SearchRequest) -> Vec<Job> {
+    let mut search = Search::new(request.clone()).expect("it can be searched");
     let (ticket, calm) = search.take().expect("a run without faults");
-    search.hear(ticket, Rig::new(quest).expect("it runs").work(&calm));
+    search.hear(ticket, Rig::new(request).expect("it runs").work(&calm));
     std::iter::from_fn(|| search.take()).map(|(_, job)| job).collect()
 }
 
