@@ -104,8 +104,8 @@ impl Collector {
     }
 }
 
-fn answer<P: ServiceHost>(event: &Request, viewer: NodeId, fate: DeliveryOutcome, ctx: &mut Context<P>) {
-    let response = match fate {
+fn answer<P: ServiceHost>(event: &Request, viewer: NodeId, outcome: DeliveryOutcome, ctx: &mut Context<P>) {
+    let response = match outcome {
         DeliveryOutcome::Written(offset) => written(event, Some(offset)),
         DeliveryOutcome::NeverSent(cause) => Response::failed(event.id, cause),
         DeliveryOutcome::Unknown(cause) => Response::unknown(event.id, cause),
