@@ -354,7 +354,7 @@ fn prices(session: &Session, run: &ClusterRun) -> Vec<PriceLine> {
     let sheet = session.prices();
     let own = &session.scenario().price_overrides;
     let mut lines: Vec<PriceLine> = Vec::new();
-    let machines = blueprint.directory.seats.iter().filter_map(|seat| blueprint.machine(*seat));
+    let machines = blueprint.directory.seats.iter().filter_map(|slot| blueprint.machine(*slot));
     let mut types: Vec<&str> = Vec::new();
     for machine in machines {
         if types.contains(&machine.machine_type.as_str()) {

@@ -173,9 +173,9 @@ impl<'a> Conditions<'a> {
 
     fn is_all_away(&self, part: usize) -> bool {
         // Workers can have a node for their checkpoints, which does none of their work.
-        let seats = &self.run.blueprint().directory.seats;
+        let slots = &self.run.blueprint().directory.seats;
         let assists =
-            |node: NodeId| self.is(part, Kind::Workers) && seats[node.index()].post == NodeRole::ObjectStore;
+            |node: NodeId| self.is(part, Kind::Workers) && slots[node.index()].post == NodeRole::ObjectStore;
         self.nodes_of(part).all(|node| assists(node) || self.run.outage_of(node).is_some())
     }
 

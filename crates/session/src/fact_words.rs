@@ -242,13 +242,13 @@ fn term(count: Count) -> &'static str {
 
 /// Formats a ring node's belief about a peer, such as `alive, φ 0.4, heartbeat 17 from ring-2 by 3 hops`.
 fn belief_words(run: &ClusterRun, belief: PeerBelief) -> String {
-    let standing = match belief {
+    let status = match belief {
         PeerBelief { is_alive: false, .. } => text!("inspector.belief.dead"),
         PeerBelief { is_suspected: true, .. } => text!("inspector.belief.suspected"),
         PeerBelief { rumour: None, .. } => text!("inspector.belief.unknown"),
         PeerBelief { .. } => text!("inspector.belief.alive"),
     };
-    let mut words = standing.to_string();
+    let mut words = status.to_string();
     if let Some(phi) = belief.phi.filter(|_| belief.is_alive) {
         words += &format!(", φ {phi:.1}");
     }

@@ -173,27 +173,27 @@ impl ClusterLayout {
 
 fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout {
     let blueprint = run.blueprint();
-    let seat = blueprint.directory.seats[node.index()];
-    let (shard, number) = seat.post.numbers();
-    let machine = blueprint.machine(seat);
-    let ring = match seat.post {
-        NodeRole::RingNode(number) => run.token_ring(seat.part.into()).zip(Some(number as u16 - 1)),
+    let slot = blueprint.directory.seats[node.index()];
+    let (shard, number) = slot.post.numbers();
+    let machine = blueprint.machine(slot);
+    let ring = match slot.post {
+        NodeRole::RingNode(number) => run.token_ring(slot.part.into()).zip(Some(number as u16 - 1)),
         _ => None,
     };
     let arcs = ring.map_or_else(Vec::new, |(ring, own)| arcs(ring, own));
     NodeLayout {
-        faults: effective_faults(&blueprint.design, &session.scenario().workload, seat)
+        faults: effective_faults(&blueprint.design, &session.scenario().workload, slot)
             .into_iter()
             .map(String::from)
             .collect(),
-        adds_up: matches!(seat.post, NodeRole::Worker(_)) && blueprint.design.counts_in(seat.part.into()),
+        adds_up: matches!(slot.post, NodeRole::Worker(_)) && blueprint.design.counts_in(slot.part.into()),
         has_raft: blueprint.directory.is_raft_server(node),
         name: blueprint.directory.names[node.index()].clone(),
         title: blueprint.directory.names[node.index()].clone(),
         caption: String::new(),
-        leads: matches!(seat.post, NodeRole::Mysql { member: 1, .. }),
-        role: seat.role().to_string(),
-        label: label(shard.and_then(|_| run.shard_map(seat.part.into())), seat),
+        leads: matches!(slot.post, NodeRole::Mysql { member: 1, .. }),
+        role: slot.role().to_string(),
+        label: label(shard.and_then(|_| run.shard_map(slot.part.into())), slot),
         zone: blueprint.directory.zones_of[node.index()],
         shard: shard.map(|shard| (shard - 1) as u8),
         ordinal: (number - 1) as u16,
@@ -231,7 +231,7 @@ fn of_ring_nodes<T>(run: &ClusterRun, list: impl Fn(&View, u16) -> Vec<T>) -> Ve
     let Blueprint { design, directory, .. } = run.blueprint();
     let views: BTreeMap<usize, &View> =
         design.rings().filter_map(|(part, _)| Some((part, run.membership_of(part)?))).collect();
-    let of = |seat: &NodeSlot| match (seat.post, views.get(&seat.part.into())) {
+    let of = |slot: &NodeSlot| match (slot.post, views.get(&slot.part.into())) {
         (NodeRole::RingNode(number), Some(view)) => list(view, number as u16 - 1),
         _ => Vec::new(),
     };
@@ -257,14 +257,14 @@ pub(super) fn shard_labels(run: &ClusterRun) -> Vec<String> {
     let Blueprint { design, directory, .. } = run.blueprint();
     let maps: BTreeMap<usize, &ShardMap> =
         design.databases().filter_map(|(part, _)| Some((part, run.shard_map(part)?))).collect();
-    let seats = directory.seats.iter().filter(|_| !maps.is_empty());
-    seats.map(|seat| label(maps.get(&seat.part.into()).copied(), *seat)).collect()
+    let slots = directory.seats.iter().filter(|_| !maps.is_empty());
+    slots.map(|slot| label(maps.get(&slot.part.into()).copied(), *slot)).collect()
 }
 
 /// Returns a node's shard label: a key range such as `A–M`, or `spare` for a shard without a range. Empty for
 /// a node outside a shard.
-fn label(map: Option<&ShardMap>, seat: NodeSlot) -> String {
-    match seat.post {
+fn label(map: Option<&ShardMap>, slot: NodeSlot) -> String {
+    match slot.post {
         NodeRole::ShardProxy { shard, .. } | NodeRole::Mysql { shard, .. } => {
             let range = map.and_then(|map| map.label(shard as usize - 1));
             range.unwrap_or_else(|| text!("said.state.spare").to_string())
@@ -279,17 +279,17 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
     let callers =
         Vec::from_iter(callers.iter().map(|caller| faultline_texts::name(design.parts[*caller].name())))
             .join(separator());
-    let (seats, board) = (&run.blueprint().directory.seats, design.board());
-    let assists = |seat: &NodeSlot| {
+    let (slots, board) = (&run.blueprint().directory.seats, design.board());
+    let assists = |slot: &NodeSlot| {
         matches!(
-            (design.kind_of(seat.part.into()), seat.post),
+            (design.kind_of(slot.part.into()), slot.post),
             (Kind::Workers, NodeRole::ObjectStore)
                 | (Kind::EventLog, NodeRole::Service(_))
                 | (Kind::Database, NodeRole::Connector)
         )
     };
     let of_part = |part: usize| {
-        let nodes = seats.iter().enumerate().filter(move |(_, seat)| usize::from(seat.part) == part);
+        let nodes = slots.iter().enumerate().filter(move |(_, slot)| usize::from(slot.part) == part);
         nodes.map(|(node, _)| node as u16).collect()
     };
     let parts = design.parts.iter().enumerate().map(|(place, part)| PartLayout {
@@ -299,7 +299,7 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
         nodes: of_part(place),
         place: board.places.get(&part.key).map(|[x, y]| (*x as f32, *y as f32)),
         is_open: board.open.contains(&part.key),
-        assistants: seats.iter().filter(|seat| usize::from(seat.part) == place && assists(seat)).count(),
+        assistants: slots.iter().filter(|slot| usize::from(slot.part) == place && assists(slot)).count(),
         why_idle: if idle.contains(&place) { text!("part.passed-by", callers) } else { String::new() },
     });
     parts.collect()
@@ -386,18 +386,18 @@ fn summary(design: &Design) -> String {
 
 fn links(run: &ClusterRun) -> Vec<LinkLayout> {
     let blueprint = run.blueprint();
-    let seats = &blueprint.directory.seats;
+    let slots = &blueprint.directory.seats;
     let nodes = |wanted: fn(&NodeRole) -> bool| {
-        seats.iter().enumerate().filter(move |(_, seat)| wanted(&seat.post)).map(|(at, _)| at as u16)
+        slots.iter().enumerate().filter(move |(_, slot)| wanted(&slot.post)).map(|(at, _)| at as u16)
     };
     let of_part = |part: usize, wanted: fn(&NodeRole) -> bool| {
-        nodes(wanted).filter(move |node| usize::from(seats[usize::from(*node)].part) == part)
+        nodes(wanted).filter(move |node| usize::from(slots[usize::from(*node)].part) == part)
     };
     let mut links = Vec::new();
     let mut link = |from: u16, to: u16, use_for: LinkUse| links.push(LinkLayout { from, to, use_for });
     let maps = blueprint.maps.iter().enumerate();
     for (part, map) in maps.filter_map(|(part, map)| Some((part, map.as_ref()?))) {
-        for proxy in of_part(part, |post| matches!(post, NodeRole::QueryProxy(_))) {
+        for proxy in of_part(part, |role| matches!(role, NodeRole::QueryProxy(_))) {
             let shard_proxies = map.shards.iter().flat_map(|shard| &shard.proxies);
             shard_proxies.for_each(|shard_proxy| link(proxy, shard_proxy.0, LinkUse::Query));
         }
@@ -410,16 +410,16 @@ fn links(run: &ClusterRun) -> Vec<LinkLayout> {
             }
             let replicas = shard.nodes.iter().filter(|node| **node != shard.primary);
             replicas.for_each(|node| link(shard.primary.0, node.0, LinkUse::Replication));
-            for store in of_part(part, |post| matches!(post, NodeRole::BackupStore)) {
+            for store in of_part(part, |role| matches!(role, NodeRole::BackupStore)) {
                 shard.nodes.iter().for_each(|node| link(store, node.0, LinkUse::HealthCheck));
             }
-            for config in of_part(part, |post| matches!(post, NodeRole::Config(_))) {
+            for config in of_part(part, |role| matches!(role, NodeRole::Config(_))) {
                 shard.nodes.iter().for_each(|node| link(config, node.0, LinkUse::HealthCheck));
             }
         }
     }
     for (part, settings) in blueprint.design.rings() {
-        let ring: Vec<u16> = of_part(part, |post| matches!(post, NodeRole::RingNode(_))).collect();
+        let ring: Vec<u16> = of_part(part, |role| matches!(role, NodeRole::RingNode(_))).collect();
         let nodes = run.neighbours_of(part).len() as u16;
         let all: Vec<u16> = (0..if nodes <= ALL_LINKED_MAX { nodes } else { 0 }).collect();
         for (at, neighbours) in run.neighbours_of(part).iter().enumerate() {

@@ -76,7 +76,7 @@ pub(super) fn caption(node: Place, all: &[Place]) -> String {
     let has_shards = all.iter().any(|other| other.shard.is_some_and(|shard| shard > 0));
     let shard =
         node.shard.filter(|_| has_shards).map(|shard| text!("title.shard", number = u16::from(shard) + 1));
-    let post = match node.role {
+    let role = match node.role {
         names::QUERY_PROXY => Some(text!("title.query-proxy")),
         names::SHARD_PROXY => Some(text!("title.shard-proxy")),
         names::CONFIG => Some(text!("title.config")),
@@ -94,7 +94,7 @@ pub(super) fn caption(node: Place, all: &[Place]) -> String {
         names::BROKER => Some(text!("title.broker")),
         _ => Some(text!("title.node")),
     };
-    let pieces = [shard, post.map(|post| format!("{post}{number}"))];
+    let pieces = [shard, role.map(|role| format!("{role}{number}"))];
     pieces.into_iter().flatten().collect::<Vec<_>>().join(title_separator())
 }
 

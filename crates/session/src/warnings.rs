@@ -23,7 +23,7 @@ pub fn warnings(session: &Session) -> Vec<String> {
     let known: BTreeSet<&String> = directories().flat_map(|directory| &directory.names).collect();
     let nodes = directories().flat_map(|directory| directory.seats.iter().zip(&directory.names));
     let servers: BTreeSet<&String> =
-        nodes.filter(|(seat, _)| !matches!(seat.post, NodeRole::Client(_))).map(|(_, name)| name).collect();
+        nodes.filter(|(slot, _)| !matches!(slot.post, NodeRole::Client(_))).map(|(_, name)| name).collect();
     let mut warnings = Vec::new();
     let steps = session.scenario().script.iter().flat_map(|script| &script.steps);
     let scripted = steps

@@ -61,9 +61,9 @@ impl<'a> Names<'a> {
     }
 
     fn place(&self, node: NodeId) -> Place<'static> {
-        let seat = self.run.blueprint().directory.seats[node.index()];
-        let (shard, number) = seat.post.numbers();
-        Place { role: seat.role(), shard: shard.map(|shard| (shard - 1) as u8), ordinal: (number - 1) as u16 }
+        let slot = self.run.blueprint().directory.seats[node.index()];
+        let (shard, number) = slot.post.numbers();
+        Place { role: slot.role(), shard: shard.map(|shard| (shard - 1) as u8), ordinal: (number - 1) as u16 }
     }
 
     fn nodes_of(&self, part: usize) -> impl Iterator<Item = NodeId> {

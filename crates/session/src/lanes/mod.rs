@@ -53,7 +53,7 @@ pub struct Leader {
     cores: usize,
     round: Option<Round>,
     run: LaneState,
-    posts: Vec<Outgoing>,
+    outbox: Vec<Outgoing>,
 }
 
 /// The coordinator's record of the open run: what it has sent to the parallel workers, and what they have
@@ -93,7 +93,7 @@ struct Round {
 impl Leader {
     /// Creates a coordinator that uses up to `cores` parallel workers. Its driver must have no open run yet.
     pub fn new(cores: usize) -> Leader {
-        Leader { cores: cores.max(1), round: None, run: LaneState::default(), posts: Vec::new() }
+        Leader { cores: cores.max(1), round: None, run: LaneState::default(), outbox: Vec::new() }
     }
 
     /// Returns the number of parallel workers that simulate the run. `None` if no run is open, or the page
@@ -110,7 +110,7 @@ impl Leader {
 
     /// Takes the outgoing messages, in the order in which they must be sent.
     pub fn take_posts(&mut self) -> Vec<Outgoing> {
-        std::mem::take(&mut self.posts)
+        std::mem::take(&mut self.outbox)
     }
 
     /// Handles a message from the page. Returns the message if the driver should handle it.
@@ -130,14 +130,14 @@ impl Leader {
                 self.run.is_saved = true;
                 driver.session_mut();
                 self.begin_round(driver, None, None, clock);
-                self.posts.push(Outgoing::Lane(0, message));
+                self.outbox.push(Outgoing::Lane(0, message));
             }
             _ if trace_view::is_preparation(&message) => {
-                self.posts
+                self.outbox
                     .extend((0..self.run.lanes).map(|lane| Outgoing::Lane(lane, trace_view::prepare())));
             }
             ToWorker::Ask(question) if let Some(question) = TraceQuestion::from_bytes(question) => {
-                self.posts.push(Outgoing::Lane(lane_of(question.cluster, self.run.lanes), message));
+                self.outbox.push(Outgoing::Lane(lane_of(question.cluster, self.run.lanes), message));
             }
             ToWorker::Ask(question) => {
                 let Ok(Question::Look(mut sight)) = postcard::from_bytes(question) else {
@@ -147,7 +147,7 @@ impl Leader {
                     *line = self.run.merger.line_in_lane(*line).unwrap_or(u32::MAX);
                 }
                 let question = ToWorker::Ask(Question::Look(sight).to_bytes());
-                self.posts.push(Outgoing::Lane(lane_of(sight.cluster(), self.run.lanes), question));
+                self.outbox.push(Outgoing::Lane(lane_of(sight.cluster(), self.run.lanes), question));
             }
             _ => return Some(message),
         }
@@ -173,7 +173,7 @@ impl Leader {
                 FromWorker::Redrawn(_) => self.run.is_redrawn = true,
                 _ => {}
             }
-            self.posts.push(Outgoing::Page(answer));
+            self.outbox.push(Outgoing::Page(answer));
         }
         if self.round.is_none() {
             if let Some(from) = self.start_of_long_replay(driver) {
@@ -189,7 +189,7 @@ impl Leader {
     #[must_use]
     pub fn hear_lane(&mut self, driver: &mut Driver, lane: usize, said: FromWorker, clock: Clock) -> bool {
         let FromWorker::Followed(progress) = said else {
-            self.posts.push(Outgoing::Page(said));
+            self.outbox.push(Outgoing::Page(said));
             return true;
         };
         let (Ok(progress), Some(round)) = (postcard::from_bytes(&progress), &mut self.round) else {
@@ -269,7 +269,7 @@ impl Leader {
             };
             order.place.by_event_of = by_event_of;
             let order = postcard::to_allocvec(&order).expect("every order can be encoded");
-            self.posts.push(Outgoing::Lane(lane, ToWorker::Follow(order)));
+            self.outbox.push(Outgoing::Lane(lane, ToWorker::Follow(order)));
         }
         self.round = Some(Round {
             began_ms: clock(),
@@ -299,10 +299,10 @@ impl Leader {
                     answers.iter_mut().flat_map(|lane| std::mem::take(&mut lane.explanations)),
                 );
                 all.sort_by_key(|explanation| explanation.cluster);
-                self.posts.push(Outgoing::Page(FromWorker::Told(crate::explanation::to_bytes(&all))));
+                self.outbox.push(Outgoing::Page(FromWorker::Told(crate::explanation::to_bytes(&all))));
             }
             self.run.merger.fill(&mut frame, driver.session()?, answers);
-            self.posts.push(Outgoing::Page(FromWorker::Frame(frame)));
+            self.outbox.push(Outgoing::Page(FromWorker::Frame(frame)));
         }
         // A short round says little about what a long one takes.
         let aim_ms = if driver.is_fast_forwarding() { HURRIED_ROUND_MS } else { ROUND_MS };

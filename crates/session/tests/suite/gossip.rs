@@ -315,7 +315,8 @@ fn views_converge_whenever_the_overlay_is_connected() {
 #[test]
 fn a_node_that_hears_of_itself_what_it_has_not_said_overtakes_it() {
     let mut gossip = Gossip::new(3, 5, 1_000);
-    let said = |generation, version, standing| Rumour { generation, version, standing, ..Rumour::none(3) };
+    let said =
+        |generation, version, status| Rumour { generation, version, standing: status, ..Rumour::none(3) };
     assert_eq!(gossip.hear(said(900, 77, Liveness::Dead)), Heard::Nothing, "of an earlier start");
     // Its clock was ahead at the last start.
     assert_eq!(gossip.hear(said(5_000, 12, Liveness::Alive)), Heard::Overtaken);

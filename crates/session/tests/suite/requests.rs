@@ -57,9 +57,9 @@ fn two_who_saw_the_same_free_seat_book_it_both_unless_it_is_written_if_unchanged
     assert_eq!(lost(&careful), 0);
     let refused = |operation: &Operation| operation.outcome == Outcome::Failed(Cause::ConditionFailed);
     assert!(careful.clusters()[0].history().any(|operation| refused(&operation)), "nobody comes too late");
-    let (seats, payments) = written(&careful);
-    assert_eq!(seats, payments, "who got no seat pays nothing");
-    assert!(seats > 500, "{seats} seats");
+    let (slots, payments) = written(&careful);
+    assert_eq!(slots, payments, "who got no seat pays nothing");
+    assert!(slots > 500, "{slots} seats");
 }
 
 #[test]
@@ -75,8 +75,8 @@ fn a_request_counts_once_whatever_its_steps() {
 fn what_was_done_before_a_step_failed_stays_done() {
     let cut = json!([{"at_ms": 4_000, "for_ms": 4_000, "do": {"partition": {"groups": [{"parts": ["payments"]}, {"parts": ["app"]}]}}}]);
     let session = run(scenario(&booking(json!(["write seats", "append payments"]), cut)));
-    let (seats, payments) = written(&session);
-    assert!(seats > payments + 100, "{seats} seats are taken, and {payments} of them paid for");
+    let (slots, payments) = written(&session);
+    assert!(slots > payments + 100, "{slots} seats are taken, and {payments} of them paid for");
     assert_eq!(session.clusters()[0].recorder().counts.stale_reads, 0);
 }
 
