@@ -27,15 +27,15 @@ fn main() {
         (numbers[numbers.len() / 2] + numbers[(numbers.len() - 1) / 2]) / 2.0
     };
     let schedules = |design: usize, pass: Pass, is_guided: bool| {
-        let count = |quests: &Vec<SearchRequest>| {
-            let quest = SearchRequest {
+        let count = |requests: &Vec<SearchRequest>| {
+            let request = SearchRequest {
                 pass,
                 is_guided,
                 shrinks: false,
                 schedules: SCHEDULES,
-                ..quests[design].clone()
+                ..requests[design].clone()
             };
-            let mut search = Search::new(quest).expect("it can be searched");
+            let mut search = Search::new(request).expect("it can be searched");
             threads::finish(&mut search, cores, &mut ());
             f64::from(search.schedules())
         };
@@ -48,9 +48,9 @@ fn main() {
     println!("{:<56}{:>10}{:>10}{:>10}", "", "with pass", "guesses", "chance");
     let ways = [(Pass::WithinLimit, true), (Pass::Skipped, true), (Pass::Skipped, false)];
     let mut rows: Vec<[f64; 3]> = Vec::new();
-    for (design, quest) in by_seed[0].iter().enumerate() {
+    for (design, request) in by_seed[0].iter().enumerate() {
         rows.push(ways.map(|(pass, is_guided)| schedules(design, pass, is_guided)));
-        line(&quest.scenario.title, rows[design]);
+        line(&request.scenario.title, rows[design]);
     }
     let columns = [0, 1, 2].map(|way| rows.iter().map(|row| row[way]).collect::<Vec<f64>>());
     let mean = |numbers: Vec<f64>| {

@@ -108,15 +108,15 @@ fn a_draft_that_no_board_can_show_is_refused_with_its_place() {
 fn an_interview_keeps_its_draft_and_a_design_that_has_become_impossible() {
     let question =
         Question::parse(include_str!("../../static/interviews/former/url-shortener-1.json")).expect("valid");
-    let mut sitting =
+    let mut attempt =
         InterviewState::from_json(include_str!("../released/3/interview-with-draft.json")).expect("it opens");
-    let board = sitting.on_board(&question).expect("a board");
+    let board = attempt.on_board(&question).expect("a board");
     assert_eq!(marks(board.clone()), ["db", "people!", "ring"]);
-    sitting.keep_board(json!(board));
+    attempt.keep_board(json!(board));
     let again =
-        InterviewState::decode(sitting.address().expect("a link").rsplit('/').next().expect("its end"));
+        InterviewState::decode(attempt.address().expect("a link").rsplit('/').next().expect("its end"));
     assert_eq!(again.expect("it opens").on_board(&question), Ok(board));
 
-    (sitting.board, sitting.drawn) = (None, Some(json!({"name": "Mine", "parts": {"app": {"service": {}}}})));
-    assert_eq!(marks(sitting.on_board(&question).expect("a board")), ["app!"]);
+    (attempt.board, attempt.drawn) = (None, Some(json!({"name": "Mine", "parts": {"app": {"service": {}}}})));
+    assert_eq!(marks(attempt.on_board(&question).expect("a board")), ["app!"]);
 }

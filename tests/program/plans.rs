@@ -51,10 +51,10 @@ fn graded(submission: &Submission, given: &[Plan]) -> Sheet {
         ..Source::default()
     };
     let plans = given.iter().map(|plan| source("plan.json", "", plan.to_text()));
-    let shelf = Catalog::new(
+    let catalog = Catalog::new(
         [source("weights.md", "weights", LESSON.to_string())].into_iter().chain(plans).collect(),
     );
-    Sheet::of(&submission.file_name(), &submission.to_text().expect("it can be written"), &shelf)
+    Sheet::of(&submission.file_name(), &submission.to_text().expect("it can be written"), &catalog)
 }
 
 fn points(sheet: &Sheet) -> (f64, f64) {

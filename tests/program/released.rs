@@ -115,14 +115,14 @@ fn scenarios_lessons_and_interviews_of_release_1_can_be_read() {
 fn hand_ins_of_the_lessons_of_release_1_are_for_the_lessons_as_they_are() {
     let hashes: BTreeMap<String, String> =
         serde_json::from_str(&text(&own("lessons.json"))).expect("hashes by lesson");
-    let shelf = Catalog::new(Vec::new());
+    let catalog = Catalog::new(Vec::new());
     for (name, hash) in hashes {
         let lesson = lessons::find(&name).expect("it is still there").lesson().expect("it can be read");
         let mut hand_in = HandIn::new(&name, &lesson, "Ada");
         hand_in.lesson_hash.clone_from(&hash);
         hand_in.lesson_asks = None;
         assert!(
-            shelf.grade(&hand_in).is_ok_and(|marked| marked.asks_the_same),
+            catalog.grade(&hand_in).is_ok_and(|marked| marked.asks_the_same),
             "Hand-ins name the lesson {name} as it was in release 1, by {hash}. If it still asks the same, add this hash \
              to it in crates/learn/src/lessons.rs. If not, take it out of tests/released/1/lessons.json, and say why."
         );

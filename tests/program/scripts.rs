@@ -77,8 +77,8 @@ fn a_puzzle_is_graded_by_its_steps_and_a_step_that_was_not_offered_is_refused() 
         };
         hand_in.tasks.insert(task.id.clone(), run);
         let hand_in = HandIn::parse(&hand_in.to_text().expect("it can be written")).expect("it can be read");
-        let shelf = Catalog::new(Vec::new());
-        let marked = shelf.grade(&hand_in).map_err(|refusal| refusal.to_string())?;
+        let catalog = Catalog::new(Vec::new());
+        let marked = catalog.grade(&hand_in).map_err(|refusal| refusal.to_string())?;
         Ok::<_, String>(
             marked.grade.parts.iter().find(|part| part.id == task.id).and_then(|part| part.is_right),
         )

@@ -173,8 +173,8 @@ fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, 
     let (mut searches, mut misfits) = (Vec::new(), Vec::new());
     for cluster in clusters {
         let promise = options.promise.unwrap_or_else(|| likely_promise(scenario, cluster));
-        let quest = SearchRequest::new(scenario.clone(), cluster, promise, model.clone());
-        match Search::new(limited(quest, options.schedules, SCHEDULES)) {
+        let request = SearchRequest::new(scenario.clone(), cluster, promise, model.clone());
+        match Search::new(limited(request, options.schedules, SCHEDULES)) {
             Ok(search) => searches.push(search),
             Err(misfit @ SearchError::Misfit { .. }) => misfits.push(misfit),
             Err(error) => return Err(error.into()),
@@ -189,10 +189,10 @@ fn searches(scenario: &Scenario, options: &BreakOptions) -> Result<Vec<Search>, 
 
 /// Sets how many fault schedules a search may try. An explicit `limit` caps the total. Without one, every
 /// single fault is tried, and then `guesses` further schedules.
-pub fn limited(quest: SearchRequest, limit: Option<u32>, guesses: u32) -> SearchRequest {
+pub fn limited(request: SearchRequest, limit: Option<u32>, guesses: u32) -> SearchRequest {
     match limit {
-        Some(schedules) => SearchRequest { schedules, pass: Pass::WithinLimit, ..quest },
-        None => SearchRequest { schedules: guesses, pass: Pass::Whole, ..quest },
+        Some(schedules) => SearchRequest { schedules, pass: Pass::WithinLimit, ..request },
+        None => SearchRequest { schedules: guesses, pass: Pass::Whole, ..request },
     }
 }
 
@@ -232,10 +232,10 @@ fn model(options: &BreakOptions) -> Result<FaultModel, CommandError> {
 /// Tries each design change that might prevent a violation, then pairs of changes if none works, and passes
 /// each result to `take` in order.
 pub fn weigh(search: &Search, broken: &Break, jobs: usize, mut take: impl FnMut(Weighed)) {
-    let (quest, faults) = (search.quest(), &broken.faults);
+    let (request, faults) = (search.quest(), &broken.faults);
     let mut run = |all: Vec<Job>| {
         let work =
-            |place: u64| Rig::new(quest).expect("the search has checked it").work(&all[place as usize]);
+            |place: u64| Rig::new(request).expect("the search has checked it").work(&all[place as usize]);
         let mut results: Vec<Weighed> = Vec::new();
         in_order(jobs, all.len(), 0..all.len() as u64, work, |_, done| {
             // The same pair can be found from either of its remedies.
@@ -251,7 +251,7 @@ pub fn weigh(search: &Search, broken: &Break, jobs: usize, mut take: impl FnMut(
     };
     let singles = 0..remedies(search.stage(), faults).len();
     let singles = run(singles.map(|number| Job::Remedy { faults: faults.clone(), number }).collect());
-    let firsts = worth_a_second(quest.promise, &Vec::from_iter(&singles));
+    let firsts = worth_a_second(request.promise, &Vec::from_iter(&singles));
     run(firsts.into_iter().map(|number| Job::Pair { faults: faults.clone(), number }).collect());
 }
 

@@ -97,14 +97,14 @@ pub fn grade(options: &GradeOptions) -> Result<ExitCode, CommandError> {
             if path.is_file() { path.display().to_string() } else { format!("your plan {}", plan.name) };
         sources.push(Source { file, text: plan.to_text(), is_given: true, ..Source::default() });
     }
-    let shelf = Catalog::new(sources);
+    let catalog = Catalog::new(sources);
     let (files, left_out) = hand_ins(&options.files)?;
     let (jobs, mut sheets) = (options.jobs.unwrap_or_else(jobs), Vec::new());
     in_order(
         jobs,
         FILES_MAX,
         0..files.len() as u64,
-        |number| sheet(&files[number as usize], &shelf),
+        |number| sheet(&files[number as usize], &catalog),
         |_, sheet| {
             sheets.push(sheet);
             true
@@ -253,12 +253,12 @@ fn read(path: &Path) -> io::Result<Opened> {
     Ok(recognise(bytes))
 }
 
-fn sheet(path: &Path, shelf: &Catalog) -> Sheet {
+fn sheet(path: &Path, catalog: &Catalog) -> Sheet {
     let file = path.to_string_lossy();
     let opened = read(path);
     let is_of_plan = opened.as_ref().is_ok_and(|opened| is_submission(&opened.text));
     let mut sheet = match opened {
-        Ok(opened) if is_hand_in(&opened.text) => Sheet::of(&file, &opened.text, shelf),
+        Ok(opened) if is_hand_in(&opened.text) => Sheet::of(&file, &opened.text, catalog),
         Ok(other) => Sheet::refused(&file, &other.text, no_hand_in(&other.kind)),
         Err(error) => Sheet::refused(&file, "", &format!("cannot read {file}: {error}")),
     };

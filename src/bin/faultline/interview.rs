@@ -125,13 +125,13 @@ fn show(file: &Path, name: &str, json: bool) -> Result<bool, CommandError> {
     let (_, candidate) =
         Candidate::ALL.into_iter().find(|(own, _)| *own == name).expect("clap has checked it");
     let mut results = Results::with_threads(super::sweep::jobs());
-    let sitting = candidate.attempt(&question, 0, &mut results);
-    let verdict = results.settle(|results| Assessment::of_attempt(&question, &sitting, results));
+    let attempt = candidate.attempt(&question, 0, &mut results);
+    let verdict = results.settle(|results| Assessment::of_attempt(&question, &attempt, results));
     if json {
-        let answer = json!({"candidate": name, "verdict": verdict, "sitting": sitting, "address": sitting.address().ok()});
+        let answer = json!({"candidate": name, "verdict": verdict, "sitting": attempt, "address": attempt.address().ok()});
         return print_json(&answer).map(|()| true);
     }
-    print(&attempt_as_markdown(&question, &sitting, &verdict, "")).map(|()| true)
+    print(&attempt_as_markdown(&question, &attempt, &verdict, "")).map(|()| true)
 }
 
 fn ask(question: &Question, questions: &[String], mut answers: Answers) -> Result<bool, CommandError> {

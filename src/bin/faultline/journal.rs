@@ -61,13 +61,13 @@ impl Journal {
         Ok(())
     }
 
-    pub fn begin(&mut self, quest: &SearchRequest) {
+    pub fn begin(&mut self, request: &SearchRequest) {
         self.quest = fingerprint(&(
             BEHAVIOUR,
             env!("CARGO_PKG_VERSION"),
-            SearchRequest { schedules: 0, pass: Pass::Whole, ..quest.clone() },
+            SearchRequest { schedules: 0, pass: Pass::Whole, ..request.clone() },
         ));
-        self.bar = progress(&(0..u64::from(quest.schedules)));
+        self.bar = progress(&(0..u64::from(request.schedules)));
     }
 
     pub fn end(&self) {

@@ -46,7 +46,7 @@ pub fn ledger(options: &LedgerOptions) -> Result<ExitCode, CommandError> {
 }
 
 fn as_json(cluster: &str, ledger: &CutLedger) -> Value {
-    let names = WriteOutcome::ALL.map(|fate| match fate {
+    let names = WriteOutcome::ALL.map(|outcome| match outcome {
         WriteOutcome::Kept => "kept",
         WriteOutcome::Overwritten => "overwritten",
         WriteOutcome::Displaced => "displaced",
@@ -65,14 +65,17 @@ fn as_json(cluster: &str, ledger: &CutLedger) -> Value {
 fn table(out: &mut String, cluster: &str, ledger: &CutLedger) {
     let _ = writeln!(out, "{cluster}, {}: {} writes were accepted", ledger.fault, ledger.writes.len());
     let rows = ledger.table();
-    let width =
-        WriteOutcome::ALL.iter().map(|fate| cut_ledger::words(*fate).chars().count()).max().unwrap_or(0);
+    let width = WriteOutcome::ALL
+        .iter()
+        .map(|outcome| cut_ledger::words(*outcome).chars().count())
+        .max()
+        .unwrap_or(0);
     let _ = write!(out, "  {:width$}", "");
     for (side, _) in &rows {
         let _ = write!(out, "  {side:>14}");
     }
-    for (at, fate) in WriteOutcome::ALL.into_iter().enumerate() {
-        let _ = write!(out, "\n  {:width$}", cut_ledger::words(fate));
+    for (at, outcome) in WriteOutcome::ALL.into_iter().enumerate() {
+        let _ = write!(out, "\n  {:width$}", cut_ledger::words(outcome));
         for (side, counts) in &rows {
             let _ = write!(out, "  {:>1$}", counts[at], side.chars().count().max(14));
         }

@@ -117,7 +117,7 @@ pub fn notes_on_cores(session: &Session) -> Vec<String> {
     let usual = MachineSection::default().cores;
     let blueprints = session.clusters().iter().map(|run| run.blueprint());
     let machines = blueprints
-        .flat_map(|blueprint| blueprint.directory.seats.iter().filter_map(|seat| blueprint.machine(*seat)));
+        .flat_map(|blueprint| blueprint.directory.seats.iter().filter_map(|slot| blueprint.machine(*slot)));
     let idle = machines.filter(|machine| machine.cores == usual && machine.machine_type.ends_with("xlarge"));
     let names: std::collections::BTreeSet<_> = idle.map(|machine| &machine.machine_type).collect();
     let note = |name| {
