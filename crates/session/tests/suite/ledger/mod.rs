@@ -3,17 +3,30 @@
 mod bookmarks;
 mod drawn;
 mod oracle;
+mod regressions;
 
 use drawn::{open, run};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_ledger::loss::LossCause;
 use faultline_session::Session;
+use faultline_session::lookback::{Lookback, Stretch, Wanted};
 use faultline_test_worlds::seeds::seeds_asked_for;
 use oracle::Oracle;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 fn lost(session: &Session) -> u64 {
     session.clusters()[0].lost_acknowledged_writes()
+}
+
+/// Replays a run while the ledger lists writes, and returns the ids of those that it calls lost.
+fn listed_as_lost(whole: &Session) -> BTreeSet<u64> {
+    let stretch = Stretch { cluster: 0, from: SimTime::ZERO, to: whole.end(), wanted: Wanted::Writes };
+    let mut replay = Lookback::new(whole, stretch);
+    while !replay.run_until(SimTime::MAX) {}
+    let lost =
+        whole.clusters()[0].history().filter(|write| replay.cluster().loss_of(write.key, write.id).is_some());
+    lost.map(|write| write.id.0).collect()
 }
 
 /// Compares the ledger with the oracle, and returns how many writes were lost.
@@ -48,6 +61,11 @@ fn compare(tree: Value) -> Result<u64, String> {
     assert_eq!(cluster.losses().iter().map(|loss| loss.writes).sum::<u64>(), balance.lost, "seed {seed}");
     let is_visible_counted = oracle.missed_by_reads() as u64 <= balance.lost + balance.waiting;
     if balance.lost == expected.len() as u64 && is_visible_counted {
+        let named = BTreeSet::from_iter(expected.iter().map(|write| write.id.0));
+        assert!(
+            balance.lost == 0 || listed_as_lost(&whole) == named,
+            "seed {seed}: the ledger names other writes"
+        );
         return Ok(balance.lost);
     }
     let expected: Vec<_> =
@@ -80,51 +98,6 @@ fn agree_in(runs: impl Iterator<Item = Value>) {
 #[test]
 fn the_ledger_counts_what_the_oracle_counts() {
     agree_with_the_oracle(1..25);
-}
-
-#[test]
-fn a_log_that_drops_events_without_a_leader_or_just_before_a_crash_is_counted_right() {
-    agree_with_the_oracle([40, 122]);
-}
-
-#[test]
-fn a_loss_at_the_very_end_is_counted_also_step_by_step() {
-    agree_with_the_oracle([916]);
-}
-
-#[test]
-fn a_write_that_is_sent_after_a_loss_does_not_take_it_back() {
-    agree_with_the_oracle([479]);
-}
-
-#[test]
-fn a_write_that_is_delivered_again_still_supersedes_what_it_superseded_the_first_time() {
-    agree_with_the_oracle([705, 866]);
-}
-
-#[test]
-fn writes_that_a_paused_ring_takes_all_at_once_are_counted_right() {
-    agree_with_the_oracle([1243, 1459, 2172]);
-}
-
-#[test]
-fn a_merged_write_that_arrives_after_a_later_one_brings_those_that_it_includes() {
-    agree_with_the_oracle([2506]);
-}
-
-#[test]
-fn a_write_that_returns_with_a_former_primary_stays_lost() {
-    agree_with_the_oracle([824, 2014]);
-}
-
-#[test]
-fn a_hint_whose_timestamp_has_lost_keeps_no_write_alive() {
-    agree_with_the_oracle([43, 49]);
-}
-
-#[test]
-fn a_write_that_is_overtaken_is_lost_only_if_no_worker_has_it_until_the_next_write() {
-    agree_with_the_oracle([89, 103]);
 }
 
 #[test]
@@ -228,9 +201,9 @@ fn lost_updates_of_a_ring_are_what_its_counter_lacks() {
 
 /// Asserts that a counter includes exactly the additions that are not lost, and perhaps some with an unknown
 /// outcome.
-fn lost_updates_are_what_the_counter_lacks(seeds: impl IntoIterator<Item = u64>) {
-    for seed in seeds {
-        let session = run(&drawn::counting_ring(seed));
+fn lost_updates_are_what_the_counter_lacks(runs: impl IntoIterator<Item = Value>) {
+    for tree in runs {
+        let (seed, session) = (&tree["seed"], run(&tree));
         let run = &session.clusters()[0];
         let (balance, counted) =
             (run.balance().unwrap(), run.row_left(0).unwrap().shown().content.number.unwrap() as u64);
@@ -248,14 +221,9 @@ fn lost_updates_are_what_the_counter_lacks(seeds: impl IntoIterator<Item = u64>)
 }
 
 #[test]
-fn a_value_that_a_client_has_read_keeps_all_updates_that_it_includes() {
-    lost_updates_are_what_the_counter_lacks([7, 40]);
-}
-
-#[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn lost_updates_are_what_the_counter_lacks_many() {
-    lost_updates_are_what_the_counter_lacks(seeds_asked_for());
+    lost_updates_are_what_the_counter_lacks(seeds_asked_for().map(drawn::counting_ring));
 }
 
 #[test]
