@@ -103,9 +103,9 @@ fn every_role_of_a_cluster_has_its_line_and_pays_for_its_own_ends_of_the_traffic
     let session = preset("two-regions", json!({"duration_ms": 3_000.0, "faults": []}));
     for run in session.clusters() {
         let mut roles: Vec<&str> = Vec::new();
-        for seat in &run.blueprint().directory.seats {
-            if !roles.contains(&seat.role()) {
-                roles.push(seat.role());
+        for slot in &run.blueprint().directory.seats {
+            if !roles.contains(&slot.role()) {
+                roles.push(slot.role());
             }
         }
         let split = run.split(session.now());
@@ -125,11 +125,14 @@ fn every_role_of_a_cluster_has_its_line_and_pays_for_its_own_ends_of_the_traffic
 
 #[test]
 fn backups_cost_what_the_store_holds_row_by_row_and_transaction_by_transaction() {
-    let kept = |payload: u32| {
+    // Returns the bytes in the backup store, and the number of acknowledged writes.
+    let kept = |backups: Value, payload: u32| {
+        // Nothing is written in the last seconds, so the store has caught up at the end.
+        let quiet = json!({"partition": {"groups": [{"roles": ["client"]}, {"roles": ["query-proxy"]}]}});
         let session = one(
-            json!({"sharded_sql": {"backups": {"snapshot_every_ms": 4_000, "binlog_every_ms": 500}}}),
-            json!({"rate_per_s": 200, "reads": 0, "keys": 300, "payload_bytes": payload}),
-            json!({}),
+            json!({"sharded_sql": {"backups": backups}}),
+            json!({"rate_per_s": 200, "reads": 0, "keys": 30, "zipf_theta": 0, "payload_bytes": payload}),
+            json!({"faults": [{"at_ms": 3_000, "do": quiet}]}),
         );
         let run = &session.clusters()[0];
         let split = run.split(session.now());
@@ -138,18 +141,21 @@ fn backups_cost_what_the_store_holds_row_by_row_and_transaction_by_transaction()
         assert_eq!(store.usd_per_hour.backups, usd, "nobody else pays for backups");
         let bytes = run.backup_bytes();
         assert!(close(usd * HOURS_PER_MONTH, bytes as f64 / 1e9 * 0.023, 1e-9), "{usd} for {bytes} bytes");
-        bytes
+        (bytes, run.recorder().acknowledged_writes())
     };
-    // Every row and every transaction that is kept has its payload once more.
-    let (bare, with_payload) = (kept(0), kept(1_000));
-    let kept = (with_payload - bare) / 1_000;
-    assert_eq!((with_payload - bare) % 1_000, 0);
-    // A row has 24 bytes beside its payload, a transaction 40.
-    let transactions = (bare - 24 * kept) / 16;
-    let rows = kept - transactions;
-    assert_eq!(24 * rows + 40 * transactions, bare);
-    assert!((1..=2 * 3 * 300).contains(&rows), "{rows} rows in two snapshots of each shard at most");
-    assert!((1..=2_100).contains(&transactions), "{transactions} transactions of two thousand");
+    for payload in [0, 1_000] {
+        // Without a later snapshot, every write is kept as a transaction: 40 bytes and its payload.
+        let (bytes, writes) = kept(json!({"snapshot_every_ms": 60_000, "binlog_every_ms": 500}), payload);
+        let each = 40 + u64::from(payload);
+        // The cut leaves the last few commits unacknowledged.
+        assert!(
+            writes > 500 && (writes * each..=(writes + 3) * each).contains(&bytes),
+            "{bytes} for {writes}"
+        );
+        // Two snapshots after the last write need no transaction. A row has 24 bytes and its payload.
+        let (bytes, _) = kept(json!({"snapshot_every_ms": 2_000, "binlog_every_ms": 500}), payload);
+        assert_eq!(bytes, 2 * 30 * (24 + u64::from(payload)));
+    }
 }
 
 #[test]
