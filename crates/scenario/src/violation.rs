@@ -44,10 +44,10 @@ pub(crate) fn number(value: f64, whole: bool, Numbers { least, most, ends }: Num
             text!("refusal.range", value, or_zero = ends == Ends::OrZero, whole, least, most)
         }
         Ends::LeastExcluded => text!("refusal.range-above", value, whole, least, most),
-        Ends::Only(EVEN_NODES) => {
-            text!("refusal.range-only", value, least, most, because = text!("refusal.even-nodes"))
+        Ends::Only(because) => {
+            let because = if because == EVEN_NODES { text!("refusal.even-nodes") } else { because };
+            text!("refusal.range-only", value, least, most, because)
         }
-        Ends::Only(because) => text!("refusal.range-only", value, least, most, because),
     }
 }
 

@@ -11,7 +11,7 @@ fn scenario(has_traffic: bool, value: u32) -> Scenario {
     let script = json!({"start_ms": 100, "traffic": has_traffic, "rows": [["price", 10]], "clients": ["ada"], "steps": steps});
     faultline_test_runs::scenario(&json!({
         "version": 1, "name": "busy", "title": "Busy", "duration_ms": 5_000, "script": script,
-        "workload": {"rate_per_s": 3_000, "keys": 10_000}, "clusters": [{"design": ring(json!({}))}],
+        "workload": {"rate_per_s": 8_000, "keys": 10_000}, "clusters": [{"design": ring(json!({}))}],
     }))
 }
 

@@ -260,3 +260,20 @@ fn a_miss_by_empty_caches_alone_is_defensible_and_says_so() {
     let point = &review.exam.find("accept_ms").unwrap().point;
     assert!(point.grade == Grade::Defensible && point.said.contains("cache warming"), "{}", point.said);
 }
+
+#[test]
+fn threads_change_no_result() {
+    let mut question = question("url-shortener");
+    question.world["duration_ms"] = 6_000.into();
+    // One requirement needs the run at full load, and one a search.
+    let mut kinds = std::collections::BTreeSet::new();
+    question.requirements.retain(|one| !one.is_judged() || kinds.insert(one.survives.is_some()));
+    let (brief, drawing) = (Brief::new(&question, None), &question.candidates.strong);
+    let (mut alone, mut beside) = (Results::default(), Results::with_threads(3));
+    beside.execute_all(&faultline_interview::exam::Progress::of(&brief, drawing, &beside).unwrap().pending);
+    let exam = alone.settle(|results| Exam::of(&brief, drawing, results));
+    assert_eq!(exam.all().len(), 2);
+    let points =
+        |exam: &Exam| Vec::from_iter(exam.all().iter().map(|one| (one.point.clone(), one.search.clone())));
+    assert_eq!(points(&Exam::of(&brief, drawing, &beside).expect("no work is left")), points(&exam));
+}
