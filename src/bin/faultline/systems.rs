@@ -14,6 +14,15 @@ use std::fmt::Write;
 const HEAD: &str = "\
 # Real systems
 
+This page compares each kind of part with the real systems that it stands for. \"Here\" means the simulator.
+
+| row | says |
+|---|---|
+| modelled | what both do |
+| differs | where the simulator behaves differently |
+| missing | what the real system does, and the simulator does not |
+| defaults | the settings that give a part the real system's defaults |
+
 Faultline's own defaults have short time-outs, so that a run of a minute shows a whole failure. To give a part the defaults of a real
 system, select it on the board and open *Real systems of this kind*, or run `faultline run FILE --defaults-of \"Kafka 4\"`.
 The defaults replace what the part had, also what you wrote yourself; the command line lists it.
