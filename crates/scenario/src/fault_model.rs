@@ -16,7 +16,6 @@
 //! - Disks that are full, return wrong data, or only pretend to have written.
 //! - Clocks that run too fast or too slowly, unless the design has Raft shards. There they run up to 20 times too fast or
 //!   too slowly. Elsewhere a wrong clock is off by a fixed time.
-//! - Faults during planned work, such as a split of a shard or a node that joins.
 //! - Crashes of the users' own machines and of the object store.
 //! - People who help. Nobody promotes a replica by hand.
 
