@@ -4,6 +4,7 @@
 use super::{Session, bucket_for};
 use crate::schedule::FaultSchedule;
 use crate::state::State;
+use faultline_cluster::run::ClusterRun;
 use faultline_cluster::script::Runner;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_scenario::error::ScenarioError;
@@ -15,6 +16,10 @@ use std::rc::Rc;
 /// Interval at which a scripted run checks whether its script has settled. The run ends at a multiple of this
 /// interval.
 const STRIDE: SimDuration = SimDuration::from_ms(100);
+/// Interval at which a script under other traffic can be interrupted. A hot row gives thousands of snapshots in a stride.
+const SHORT_STRIDE: SimDuration = SimDuration::from_ms(1);
+/// About how many events take as long as storing and drawing one snapshot.
+const SNAPSHOT_EVENTS: u64 = 1_000;
 /// The expected and the maximum duration of a script, in addition to its start time and its waits.
 const EXPECTED: SimDuration = SimDuration::from_ms(20_000);
 const LONGEST: SimDuration = SimDuration::from_ms(600_000);
@@ -46,20 +51,28 @@ pub(super) fn expected_end(scenario: &Scenario) -> SimTime {
 pub(super) fn run_until_settled(state: &mut State, scenario: &Scenario, schedule: &FaultSchedule) {
     state.run_until(time(scenario.duration_ms).max(state.now), schedule);
     while !is_over(state, scenario) {
-        run_stride(state, scenario, schedule);
+        state.run_until(next_possible_end(state, scenario), schedule);
     }
 }
 
 fn is_over(state: &State, scenario: &Scenario) -> bool {
     let is_settled = state.clusters.iter().all(|run| run.runner().and_then(Runner::settled_at).is_some());
-    state.now >= time(scenario.duration_ms) && is_settled || state.now >= latest_end(scenario)
+    let duration = time(scenario.duration_ms);
+    let can_end = state.now == duration || state.now > duration && state.now.0.is_multiple_of(STRIDE.0);
+    can_end && is_settled || state.now >= latest_end(scenario)
 }
 
-/// Runs until the next time at which the run can end.
-fn run_stride(state: &mut State, scenario: &Scenario, schedule: &FaultSchedule) {
+/// Returns the next time at which the run can end.
+fn next_possible_end(state: &State, scenario: &Scenario) -> SimTime {
     let duration = time(scenario.duration_ms);
     let limit = if state.now < duration { duration } else { latest_end(scenario) };
-    state.run_until(SimTime((state.now.0 / STRIDE.0 + 1) * STRIDE.0).min(limit), schedule);
+    SimTime((state.now.0 / STRIDE.0 + 1) * STRIDE.0).min(limit)
+}
+
+/// Estimates the work that a run has taken, in events.
+fn work(state: &State) -> u64 {
+    let snapshots = |run: &ClusterRun| run.runner().map_or(0, |runner| runner.moments().len() as u64);
+    state.clusters.iter().map(|run| run.events() + SNAPSHOT_EVENTS * snapshots(run)).sum()
 }
 
 /// Plays successive versions of a script. The run up to the first step is reused as long as only the steps
@@ -109,19 +122,22 @@ impl ScriptPlayer {
         Ok(())
     }
 
-    /// Runs until every step has its result, and on until the run is over or has taken about `events` events in all.
+    /// Runs until every step has its result, and on until the run is over or has done the work of about `events` events.
     /// Returns the run so far, and whether it is over. Returns `None` if no run has begun.
     #[doc(hidden)]
     pub fn advance(&mut self, events: u64) -> Option<(&Session, bool)> {
         let (session, _) = self.last.as_mut()?;
-        let enough = session.events().saturating_add(events);
+        let Session { state, scenario, futures, .. } = &mut *session;
+        // Without other traffic a script is soon over.
+        let is_busy = scenario.script.as_ref().is_some_and(|script| script.traffic) && events < u64::MAX;
+        let enough = work(state).saturating_add(events);
         let only_settles = |state: &State| {
             state.clusters.iter().all(|run| run.runner().is_some_and(Runner::has_done_all_steps))
         };
-        while !(is_over(&session.state, &session.scenario)
-            || session.events() >= enough && only_settles(&session.state))
-        {
-            run_stride(&mut session.state, &session.scenario, &session.futures[0].script);
+        while !(is_over(state, scenario) || is_busy && work(state) >= enough && only_settles(state)) {
+            let end = next_possible_end(state, scenario);
+            state
+                .run_until(if is_busy { end.min(state.now + SHORT_STRIDE) } else { end }, &futures[0].script);
         }
         (session.end, session.futures[0].frontier) = (session.state.now, session.state.now);
         Some((session, is_over(&session.state, &session.scenario)))
