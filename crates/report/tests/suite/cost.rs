@@ -124,37 +124,47 @@ fn every_role_of_a_cluster_has_its_line_and_pays_for_its_own_ends_of_the_traffic
 }
 
 #[test]
-fn backups_cost_what_the_store_holds_row_by_row_and_transaction_by_transaction() {
+fn backups_cost_what_the_store_holds() {
+    let backups = json!({"snapshot_every_ms": 4_000, "binlog_every_ms": 500});
+    let session = one(
+        json!({"sharded_sql": {"backups": backups}}),
+        json!({"rate_per_s": 200, "reads": 0, "keys": 300}),
+        json!({}),
+    );
+    let run = &session.clusters()[0];
+    let split = run.split(session.now());
+    let usd: f64 = split.iter().map(|cost| cost.usd_per_hour.backups).sum();
+    let store = split.iter().find(|cost| cost.role == BACKUP_STORE).expect("it has a line");
+    assert_eq!(store.usd_per_hour.backups, usd, "nobody else pays for backups");
+    let bytes = run.backup_bytes();
+    assert!(
+        bytes > 0 && close(usd * HOURS_PER_MONTH, bytes as f64 / 1e9 * 0.023, 1e-9),
+        "{usd} for {bytes} bytes"
+    );
+}
+
+#[test]
+fn backups_hold_each_row_of_a_snapshot_and_each_later_transaction() {
     // Returns the bytes in the backup store, and the number of acknowledged writes.
-    let kept = |backups: Value, payload: u32| {
+    let kept = |snapshot_every_ms: u32, payload: u64| {
         // Nothing is written in the last seconds, so the store has caught up at the end.
         let quiet = json!({"partition": {"groups": [{"roles": ["client"]}, {"roles": ["query-proxy"]}]}});
         let session = one(
-            json!({"sharded_sql": {"backups": backups}}),
+            json!({"sharded_sql": {"backups": {"snapshot_every_ms": snapshot_every_ms, "binlog_every_ms": 500}}}),
             json!({"rate_per_s": 200, "reads": 0, "keys": 30, "zipf_theta": 0, "payload_bytes": payload}),
             json!({"faults": [{"at_ms": 3_000, "do": quiet}]}),
         );
         let run = &session.clusters()[0];
-        let split = run.split(session.now());
-        let usd: f64 = split.iter().map(|cost| cost.usd_per_hour.backups).sum();
-        let store = split.iter().find(|cost| cost.role == BACKUP_STORE).expect("it has a line");
-        assert_eq!(store.usd_per_hour.backups, usd, "nobody else pays for backups");
-        let bytes = run.backup_bytes();
-        assert!(close(usd * HOURS_PER_MONTH, bytes as f64 / 1e9 * 0.023, 1e-9), "{usd} for {bytes} bytes");
-        (bytes, run.recorder().acknowledged_writes())
+        (run.backup_bytes(), run.recorder().acknowledged_writes())
     };
     for payload in [0, 1_000] {
-        // Without a later snapshot, every write is kept as a transaction: 40 bytes and its payload.
-        let (bytes, writes) = kept(json!({"snapshot_every_ms": 60_000, "binlog_every_ms": 500}), payload);
-        let each = 40 + u64::from(payload);
-        // The cut leaves the last few commits unacknowledged.
-        assert!(
-            writes > 500 && (writes * each..=(writes + 3) * each).contains(&bytes),
-            "{bytes} for {writes}"
-        );
-        // Two snapshots after the last write need no transaction. A row has 24 bytes and its payload.
-        let (bytes, _) = kept(json!({"snapshot_every_ms": 2_000, "binlog_every_ms": 500}), payload);
-        assert_eq!(bytes, 2 * 30 * (24 + u64::from(payload)));
+        let (snapshot, transaction) = (30 * (24 + payload), 40 + payload);
+        // Both kept snapshots are from after the last write, so no transaction is needed.
+        assert_eq!(kept(2_000, payload).0, 2 * snapshot);
+        // The only snapshot is taken after 500 ms, or about 100 writes. All later ones are kept as transactions.
+        let (bytes, writes) = kept(60_000, payload);
+        let expected = (writes - 140) * transaction..=(writes - 60) * transaction + snapshot;
+        assert!(expected.contains(&bytes), "{bytes} bytes for {writes} writes");
     }
 }
 
