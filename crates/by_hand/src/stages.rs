@@ -5,7 +5,7 @@ use crate::scenes::playback_of;
 use faultline_session::run::ScriptPlayer;
 use serde::{Deserialize, Serialize};
 
-/// The work of one stage, in events. They take a browser about a twentieth of a second.
+/// The work of one stage, in events. The worker takes up a new step only between stages.
 const EVENTS: u64 = 100_000;
 
 /// What is known after one stage of a script's run.

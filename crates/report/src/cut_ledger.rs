@@ -92,7 +92,7 @@ pub fn of(session: &Session, number: u32, cluster: usize) -> Option<CutLedger> {
     let mut writes = judge(writes, &store);
     for write in &mut writes {
         write.fate = match (loss(&write.operation), write.fate) {
-            // This says why it is lost.
+            // A write that the other side replaced unseen keeps that outcome, which also gives the reason for its loss.
             (Some(_), WriteOutcome::Displaced) => WriteOutcome::Displaced,
             (Some(_), _) => WriteOutcome::Lost,
             (None, _) if run.blueprint().has_counters(write.operation.key) => WriteOutcome::Kept,

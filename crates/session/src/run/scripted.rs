@@ -18,7 +18,7 @@ use std::rc::Rc;
 const STRIDE: SimDuration = SimDuration::from_ms(100);
 /// Interval at which a script under other traffic can be interrupted. A hot row gives thousands of snapshots in a stride.
 const SHORT_STRIDE: SimDuration = SimDuration::from_ms(1);
-/// About how many events take as long as storing and drawing one snapshot.
+/// The work, in events, that storing and drawing one snapshot counts as. It only decides when the page gets its first scenes.
 const SNAPSHOT_EVENTS: u64 = 1_000;
 /// The expected and the maximum duration of a script, in addition to its start time and its waits.
 const EXPECTED: SimDuration = SimDuration::from_ms(20_000);
@@ -122,7 +122,8 @@ impl ScriptPlayer {
         Ok(())
     }
 
-    /// Runs until every step has its result, and on until the run is over or has done the work of about `events` events.
+    /// Runs to the end. Under other traffic it stops earlier: once every step has its result, and this call has done the work of
+    /// about `events` events.
     /// Returns the run so far, and whether it is over. Returns `None` if no run has begun.
     #[doc(hidden)]
     pub fn advance(&mut self, events: u64) -> Option<(&Session, bool)> {
