@@ -149,9 +149,18 @@ test("edits and faults have one history, which survives a reload", async () => {
   const state = async () => [await page.locator(".fault-list li").count(), (await partNames(page)).length];
   await partIn(page, "Database").press("Enter");
   await press(page, "Crash its machine");
-  await partIn(page, "Service").click();
+    await partIn(page, "Service").click();
+  // The worst moment for a reload: the board has just been stored, and nothing is stored after it.
+  await page.evaluate(() => {
+    const { setItem } = Storage.prototype;
+    Storage.prototype.setItem = function (key, text) {
+      if (!window.isClosing) setItem.call(this, key, text);
+      window.isClosing ||= key === "faultline-board" && Object.keys(JSON.parse(text).clusters[0].design.parts).length === 4;
+    };
+  });
   await addParts(page, "Cache");
-  await page.waitForFunction(() => Object.keys(JSON.parse(localStorage["faultline-board"]).clusters[0].design.parts).length === 4);
+  await page.waitForFunction(() => window.isClosing);
+
   await page.reload();
   await comesTo(state, [1, 4]);
   for (const [key, expected] of [["Control+z", [1, 3]], ["Control+z", [0, 3]], ["Control+z", [0, 2]], ["Control+y", [0, 3]], ["Control+y", [1, 3]]]) {

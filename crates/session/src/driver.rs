@@ -177,7 +177,10 @@ impl Driver {
         );
         match self.carry_out(message, clock) {
             Ok(mut answers) => {
-                answers.extend(is_step.then(|| self.record_step()).flatten());
+                if is_step {
+                    self.record_step(&mut answers);
+                }
+
                 answers.extend(self.frame_if_wanted());
                 answers
             }

@@ -144,7 +144,7 @@ pub enum Resumption {
     /// The run adopts the undo history only if it equals the history's current state.
     IfSame,
     /// The opened run is a saved drawing without the user's commands. If its scenario matches the undo
-    /// history's, the run adopts that history and its commands.
+    /// history's, or is one step from it, the run adopts that history and its commands.
     Board,
     /// The run is appended to the undo history as its next step.
     Next,

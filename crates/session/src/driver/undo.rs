@@ -12,10 +12,30 @@ use crate::redraw::runs_alike;
 use faultline_board::History;
 use faultline_scenario::Scenario;
 
+/// A move in the history: it takes the present state, and returns the new one.
+type Step = fn(&mut History, String) -> Option<String>;
+
 /// Returns a share link to the start of a run. `None` if the run is too large for a link.
 fn link_of(session: &Session, scenario: Scenario) -> Option<String> {
     let commands = session.commands().to_vec();
     ShareLink { scenario, seed: session.seed(), commands, trace_hash: None, at: None }.encode().ok()
+}
+
+/// Adds the history to `answers`, before the scenario. The page stores each when it arrives, and can be closed
+/// in between. A history that is a step ahead of the stored board can be resumed; one that is behind cannot.
+fn send_steps(steps: &Steps, answers: &mut Vec<FromWorker>) {
+    let scenario = answers.iter().position(|answer| matches!(answer, FromWorker::Scenario { .. }));
+    answers.insert(scenario.unwrap_or(answers.len()), FromWorker::Steps(steps.clone()));
+}
+
+/// Returns the run of `scenario` and its history, if that run is at most one step from the history's present.
+fn find_nearby(steps: &Steps, scenario: &Scenario) -> Option<(ShareLink, History)> {
+    let moves: [Step; 3] = [|_, now| Some(now), History::undo, History::redo];
+    moves.into_iter().find_map(|step| {
+        let mut history = steps.history.clone();
+        let run = ShareLink::decode(&step(&mut history, steps.now.clone())?).ok()?;
+        (run.scenario == *scenario).then_some((run, history))
+    })
 }
 
 impl Driver {
@@ -25,18 +45,15 @@ impl Driver {
     }
 
     /// Adds an undo step if the run has changed since the last step.
-    pub(super) fn record_step(&mut self) -> Option<FromWorker> {
-        let now = self.steps.as_ref().and_then(|_| self.link())?;
-        let steps = self.steps.as_mut().filter(|steps| steps.now != now)?;
+    pub(super) fn record_step(&mut self, answers: &mut Vec<FromWorker>) {
+        let Some(now) = self.steps.as_ref().and_then(|_| self.link()) else { return };
+        let Some(steps) = self.steps.as_mut().filter(|steps| steps.now != now) else { return };
         steps.history.keep(std::mem::replace(&mut steps.now, now));
-        Some(FromWorker::Steps(steps.clone()))
+        send_steps(steps, answers);
     }
 
     /// Performs one undo or redo step.
-    pub(super) fn travel(
-        &mut self,
-        step: fn(&mut History, String) -> Option<String>,
-    ) -> Result<Vec<FromWorker>, String> {
+    pub(super) fn travel(&mut self, step: Step) -> Result<Vec<FromWorker>, String> {
         let Some(mut steps) = self.steps.clone() else { return Ok(Vec::new()) };
         let Some(link) = step(&mut steps.history, steps.now) else { return Ok(Vec::new()) };
         let answers = self.restore(ShareLink::decode(&link).map_err(|error| error.to_string())?)?;
@@ -54,9 +71,12 @@ impl Driver {
         let (mut history, mut answers) = (History::default(), Vec::new());
         match (earlier, how) {
             (Some((run, steps)), _) if run.encode().is_ok_and(|link| link == now) => history = steps.history,
-            (Some((run, steps)), Resumption::Board) if run.scenario == *session.scenario() => {
-                (history, answers) = (steps.history, self.restore(run)?);
+            (Some((_, steps)), Resumption::Board) => {
+                if let Some((run, found)) = find_nearby(&steps, session.scenario()) {
+                    (history, answers) = (found, self.restore(run)?);
+                }
             }
+
             (Some((_, steps)), Resumption::Next) => {
                 history = steps.history;
                 history.keep(steps.now);
@@ -77,7 +97,10 @@ impl Driver {
 
     fn go_on_with(&mut self, history: History, mut answers: Vec<FromWorker>) -> Vec<FromWorker> {
         self.steps = self.link().map(|now| Steps { now, history });
-        answers.extend(self.steps.clone().map(FromWorker::Steps));
+        if let Some(steps) = &self.steps {
+            send_steps(steps, &mut answers);
+        }
+
         answers
     }
 

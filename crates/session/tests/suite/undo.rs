@@ -101,6 +101,26 @@ fn a_board_that_is_opened_again_has_its_faults_and_its_history() {
 }
 
 #[test]
+fn a_page_that_is_closed_between_two_answers_keeps_its_faults_and_its_history() {
+    for change in [ToWorker::Redraw { scenario: shop(4) }, ToWorker::Undo] {
+        let mut page = Page::edited_and_broken();
+        page.say(ToWorker::Redraw { scenario: shop(3) });
+        let (mut board, mut steps) = (shop(3), page.steps.clone());
+        for answer in page.driver.handle(change, &mut || 0.0) {
+            match answer {
+                FromWorker::Scenario { kept, .. } => board = kept.scenario,
+                FromWorker::Steps(sent) => steps = Some(sent),
+                _ => continue,
+            }
+            let opened = Page::open(board.clone(), steps.clone(), Resumption::Board);
+            assert_eq!(opened.state().1, 1, "the fault is still there");
+            assert!(opened.steps.unwrap().history.can_undo());
+        }
+        assert_ne!(board, shop(3));
+    }
+}
+
+#[test]
 fn another_run_takes_a_history_only_as_its_next_step() {
     let earlier = Page::edited_and_broken().steps;
     for how in [Resumption::IfSame, Resumption::Board] {
