@@ -39,37 +39,53 @@ pub struct ShareLink {
 
 /// The reason why a share link cannot be made or opened. No state has changed.
 #[derive(Clone, Debug, PartialEq, Error)]
+#[error("{}", self.about("the link"))]
 pub enum LinkError {
-    #[error(
-        "the run is too large for a link: {chars} characters, and at most {LINK_CHARS_MAX} are allowed; share it as a scenario file"
-    )]
     RunTooLarge { chars: usize },
-    #[error("the link has {chars} characters; at most {LINK_CHARS_MAX} are allowed")]
     TooLong { chars: usize },
-    #[error("this is no share link: it must begin with `{VERSION}.`")]
     NotALink,
-    #[error(
-        "the link is of version {0}; this program reads version {VERSION}: open it with the program that made it, or a newer one"
-    )]
     Version(String),
-    #[error("{}", text!("link.damaged", why = quote_english(.0)))]
     Damaged(&'static str),
-    #[error(
-        "the link unpacks to more than {UNPACKED_BYTES_MAX} bytes, which no run needs; it was not opened"
-    )]
     UnpacksTooLarge,
-    #[error("the link holds no run: {0}")]
     NotARun(String),
-    #[error("the link holds no interview: {0}")]
     NotAWalk(String),
-    #[error("the link's scenario cannot be used: {0}")]
     Scenario(#[from] ScenarioError),
-    #[error("the link holds {0} commands; at most {COMMANDS_MAX} are allowed")]
     TooManyCommands(usize),
-    #[error("command {number} of the link {problem}")]
     Command { number: usize, problem: String },
-    #[error("the link points to {at}, after the end of its run at {end}")]
     After { at: SimTime, end: SimTime },
+}
+
+impl LinkError {
+    /// Describes the error, and calls what was opened `subject`, such as "the saved run".
+    pub fn about(&self, subject: &str) -> String {
+        match self {
+            LinkError::RunTooLarge { chars } => format!(
+                "the run is too large for a link: {chars} characters, and at most {LINK_CHARS_MAX} are allowed; share it as a scenario file"
+            ),
+            LinkError::TooLong { chars } => {
+                format!("{subject} has {chars} characters; at most {LINK_CHARS_MAX} are allowed")
+            }
+            LinkError::NotALink => format!("this is no share link: it must begin with `{VERSION}.`"),
+            LinkError::Version(version) => format!(
+                "{subject} is of version {version}; this program reads version {VERSION}: open it with the program that made it, or a newer one"
+            ),
+            // Only a link has an encoding that can be damaged, also inside a saved report.
+            LinkError::Damaged(why) => text!("link.damaged", why = quote_english(why)),
+            LinkError::UnpacksTooLarge => format!(
+                "{subject} unpacks to more than {UNPACKED_BYTES_MAX} bytes, which no run needs; it was not opened"
+            ),
+            LinkError::NotARun(why) => format!("{subject} holds no run: {why}"),
+            LinkError::NotAWalk(why) => format!("{subject} holds no interview: {why}"),
+            LinkError::Scenario(error) => format!("{subject}'s scenario cannot be used: {error}"),
+            LinkError::TooManyCommands(count) => {
+                format!("{subject} holds {count} commands; at most {COMMANDS_MAX} are allowed")
+            }
+            LinkError::Command { number, problem } => format!("command {number} of {subject} {problem}"),
+            LinkError::After { at, end } => {
+                format!("{subject} points to {at}, after the end of its run at {end}")
+            }
+        }
+    }
 }
 
 /// The fields of a share link other than its scenario.

@@ -40,7 +40,7 @@ pub enum CommandError {
     NothingRuns { why: String },
     #[error("{error}")]
     Link { error: LinkError },
-    #[error("{}: {}", path.display(), error.to_string().replace("the link", "the saved run"))]
+    #[error("{}: {}", path.display(), error.about("the saved run"))]
     Saved { path: PathBuf, error: LinkError },
     #[error("{0}")]
     Search(#[from] faultline::search::SearchError),
