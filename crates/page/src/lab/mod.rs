@@ -10,6 +10,8 @@
 //! [`runner`] has the workers with the interpreter. A run is shown by [`replay`], with a [`diagram`].
 
 mod diagram;
+pub mod editor;
+
 mod replay;
 pub mod runner;
 mod state;

@@ -1,5 +1,6 @@
 //! Renders a step's page: the editor with its buttons, and the verdict beside it.
 
+use super::editor;
 use super::state::{Judgement, Message, Notice, StepPage, Tab};
 use super::work::fingerprint;
 use crate::clipboard::ToCopy;
@@ -10,7 +11,7 @@ use faultline_lab_model::Verdict;
 use faultline_learn::lab::Step;
 use faultline_learn::plan::{Plan, Work};
 use faultline_texts::text;
-use js_sys::{Function, Reflect};
+
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
@@ -72,11 +73,8 @@ impl StepPage {
                 </div>
             };
         }
-        let undo = |_| {
-            _ = element("lab-editor").and_then(|editor| {
-                Reflect::get(&editor, &"undo".into()).ok()?.dyn_into::<Function>().ok()?.call0(&editor).ok()
-            })
-        };
+        let undo = |_| _ = element("lab-editor").map(editor::undo);
+
         let choose =
             |_| _ = element(".lab-tools input").map(|input| input.unchecked_into::<HtmlElement>().click());
         let send = self.send.clone();
@@ -104,11 +102,7 @@ impl StepPage {
 
     /// Renders the element of `static/lab-editor.js`. Its text area serves until that has loaded, and where it cannot.
     fn editor(&self) -> Html {
-        let edit = self.send.reform(|event: Event| {
-            let value =
-                event.target().and_then(|target| Reflect::get(&target, &"value".into()).ok()?.as_string());
-            Message::Edit(value.unwrap_or_default())
-        });
+        let edit = self.send.reform(|event: Event| Message::Edit(editor::source_of(&event)));
         let finding = self.replay.as_ref().map(|replay| &replay.finding).filter(|_| !self.is_outdated());
         let problem =
             finding.and_then(|finding| Some(format!("{} {}", finding.line?, finding.problem.as_ref()?)));

@@ -1,15 +1,15 @@
 //! A lesson's figure that runs a program. The reader steps through its runs, loses or delays messages, and edits the source.
 
 use crate::icon::icon;
-use crate::lab::WORK;
 use crate::lab::runner::{Heard, News, Runner};
+use crate::lab::{WORK, editor};
 use crate::view::View;
 use crate::{instance, site, storage};
 use faultline_lab_model::figure::{Fault, Run, Setup};
 use faultline_lab_model::{Fate, Outcome, SOURCE_BYTES_MAX};
 use faultline_learn::program::{Case, ProgramFigure, html as markup};
 use faultline_texts::{language, stamp, text};
-use js_sys::Reflect;
+
 use std::rc::Rc;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
@@ -328,11 +328,7 @@ impl Player {
 
     /// Renders the element of `static/lab-editor.js`, which is fetched only when the reader opens the source.
     fn editor(&self, send: &Callback<Act>) -> Html {
-        let edit = send.reform(|event: Event| {
-            let value =
-                event.target().and_then(|target| Reflect::get(&target, &"value".into()).ok()?.as_string());
-            Act::Edit(value.unwrap_or_default())
-        });
+        let edit = send.reform(|event: Event| Act::Edit(editor::source_of(&event)));
         let run = self.runs.iter().flatten().flatten().nth(self.case).filter(|_| self.ran == self.source);
         let problem = run.and_then(|run| Some(format!("{} {}", run.line?, run.problem.as_ref()?)));
         let (source, label, is_own) =
