@@ -54,7 +54,9 @@ async function start() {
     page.catch(() => {});
     // A figure begins its own when somebody sees it.
     if (document.documentElement.dataset.page !== "embed") {
-      beginWorker();
+            // The name tells a worker how many others it may start: see crates/page/src/worker/lane_pool.rs.
+      beginWorker(`playground, cores: ${navigator.hardwareConcurrency || 1}`);
+
       askForFirstScenario().catch(() => {});
     }
     const { compile } = await import(siteUrl("web-assembly.js"));
@@ -76,14 +78,13 @@ async function start() {
 }
 
 /**
- * Begins the worker that the page will run its simulation in: so its files come while the WebAssembly does. If it fails, the
- * page begins another one, and hears why that fails. Its name tells it how many workers it may start: see crates/page/src/worker/lane_pool.rs.
+ * Begins a worker that the page will run a simulation in: so its files come while the WebAssembly does. The page takes them in
+ * this order. If one fails, the page begins others, and hears why those fail.
  */
-function beginWorker() {
-  const name = `playground, cores: ${navigator.hardwareConcurrency || 1}`;
+function beginWorker(name) {
   const worker = new Worker(siteUrl("worker-boot.js"), { type: "module", name });
-  worker.onerror = () => delete globalThis.faultline_worker;
-  globalThis.faultline_worker = worker;
+  worker.onerror = () => delete globalThis.faultline_workers;
+  (globalThis.faultline_workers ??= []).push(worker);
 }
 
 /** Asks for what the page will read first, by name: see crates/page/src/site.rs, which asks again where this fails. */
@@ -95,6 +96,9 @@ async function askForFirstScenario() {
   // plain.js has removed the front page if this visit does not begin with the first minute.
   const plain = document.getElementById("plain");
   if (plain?.dataset.root === "./") {
+    // The first minute has a run of its own, beside the playground's.
+    beginWorker("");
+
     const { scenario } = await (await ask("static/first-minute.json")).clone().json();
     return ask(`static/scenarios/${scenario}.json`);
   }

@@ -2,12 +2,12 @@
 
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
-use js_sys::Reflect;
+use js_sys::{Array, Reflect};
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
 use wasm_bindgen::closure::Closure;
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::JsCast;
 use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
 
@@ -109,10 +109,8 @@ impl WorkerLink {
     }
 }
 
-/// Takes the worker that `boot.js` started during page load, if any. Only the first caller gets it.
+/// Takes the next of the workers that `boot.js` started during page load, if one is left.
 fn begun() -> Option<Worker> {
-    let (global, name) = (js_sys::global(), JsValue::from("faultline_worker"));
-    let worker = Reflect::get(&global, &name).ok()?.dyn_into().ok()?;
-    Reflect::delete_property(&global, &name).ok()?;
-    Some(worker)
+    let workers: Array = Reflect::get(&js_sys::global(), &"faultline_workers".into()).ok()?.dyn_into().ok()?;
+    workers.shift().dyn_into().ok()
 }
