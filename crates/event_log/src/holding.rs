@@ -66,9 +66,8 @@ impl Holder for Broker {
         let key = at.key;
         for partition in 0..self.settings().partitions {
             for (offset, event) in waiting_events(self, partition).filter(|(_, event)| event.key == key) {
-                let keeping =
-                    StorageState::Logged { is_committed: offset < self.committed_offset(partition) };
-                Value::of_request(&event, at.is_tally).into_iter().for_each(|value| at.push(value, keeping));
+                let state = StorageState::Logged { is_committed: offset < self.committed_offset(partition) };
+                Value::of_request(&event, at.is_tally).into_iter().for_each(|value| at.push(value, state));
             }
         }
         false
