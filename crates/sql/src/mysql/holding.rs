@@ -194,17 +194,17 @@ fn show_row(server: &MySql, row: KeyId, at: &mut Inspection) {
         _ => None,
     };
     let pending = server.pending().chain(unapplied_on_disk.into_iter().flatten()).flat_map(|entry| {
-        let keeping = if is_committed(entry) { StorageState::Unapplied } else { StorageState::Uncommitted };
-        entry.rows().map(move |row| (row, keeping))
+        let state = if is_committed(entry) { StorageState::Unapplied } else { StorageState::Uncommitted };
+        entry.rows().map(move |row| (row, state))
     });
     let open = manager
         .and_then(|manager| manager.uncommitted(row))
         .map(|(_, cell)| ((row, cell), StorageState::Uncommitted));
     let mut listed = Vec::new();
-    for ((_, cell), keeping) in prepared.chain(pending).chain(open).filter(|((key, _), _)| *key == row) {
+    for ((_, cell), state) in prepared.chain(pending).chain(open).filter(|((key, _), _)| *key == row) {
         if !listed.contains(&cell.content.value) {
             listed.push(cell.content.value);
-            at.content(&cell.content, keeping);
+            at.content(&cell.content, state);
         }
     }
 }
