@@ -20,7 +20,7 @@ pub const KIND: Kind = Kind {
 };
 
 #[derive(Clone, Copy, PartialEq)]
-enum Fate {
+enum Delivery {
     RequestLost,
     ReplyLost,
     /// The server executes the request, and restarts before it replies.
@@ -33,7 +33,7 @@ enum Fate {
 #[derive(Clone, Copy)]
 struct Attempt {
     is_add: bool,
-    fate: Fate,
+    fate: Delivery,
 }
 
 /// Where a server keeps the ids of the calls that it has executed.
@@ -55,8 +55,8 @@ impl Case {
     /// Returns the final value, and the numbers of the attempts that were executed, in order.
     fn serve(&self, table: Table) -> (usize, Vec<usize>) {
         let mut arrivals =
-            Vec::from_iter((1..).zip(&self.attempts).filter(|(_, one)| one.fate != Fate::RequestLost));
-        arrivals.sort_by_key(|(_, one)| one.fate == Fate::Late);
+            Vec::from_iter((1..).zip(&self.attempts).filter(|(_, one)| one.fate != Delivery::RequestLost));
+        arrivals.sort_by_key(|(_, one)| one.fate == Delivery::Late);
         let (mut value, mut executed, mut seen) = (self.initial, Vec::new(), Vec::new());
         for (number, attempt) in arrivals {
             if table == Table::None || !seen.contains(&attempt.is_add) {
@@ -64,7 +64,7 @@ impl Case {
                 executed.push(number);
                 seen.push(attempt.is_add);
             }
-            if attempt.fate == Fate::Crash && table == Table::Memory {
+            if attempt.fate == Delivery::Crash && table == Table::Memory {
                 seen.clear();
             }
         }
@@ -81,17 +81,28 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
     let case = dice.search(|dice| {
         let mut fates = Vec::new();
         if level == Level::Hard {
-            let first = dice.pick(&[Fate::Late, Fate::Late, Fate::ReplyLost, Fate::RequestLost, Fate::Crash]);
-            fates.extend([first, Fate::Answered].map(|fate| Attempt { is_add: false, fate }));
+            let first = dice.pick(&[
+                Delivery::Late,
+                Delivery::Late,
+                Delivery::ReplyLost,
+                Delivery::RequestLost,
+                Delivery::Crash,
+            ]);
+            fates.extend([first, Delivery::Answered].map(|fate| Attempt { is_add: false, fate }));
         }
-        let failures = &[Fate::RequestLost, Fate::ReplyLost, Fate::Crash][..level.select([2, 3, 3])];
+        let failures =
+            &[Delivery::RequestLost, Delivery::ReplyLost, Delivery::Crash][..level.select([2, 3, 3])];
         let count = dice.between(2, level.select([5, 5, 4]));
         fates.extend((0..count).map(|_| Attempt { is_add: true, fate: dice.pick(failures) }));
-        if level == Level::Hard && fates[0].fate != Fate::Late {
-            fates[2 + dice.below(count - 1)].fate = Fate::Late;
+        if level == Level::Hard && fates[0].fate != Delivery::Late {
+            fates[2 + dice.below(count - 1)].fate = Delivery::Late;
         }
-        fates.last_mut().filter(|_| dice.percent(50)).into_iter().for_each(|last| last.fate = Fate::Answered);
-        let is_hidden = |one: &Attempt| [Fate::ReplyLost, Fate::Crash].contains(&one.fate);
+        fates
+            .last_mut()
+            .filter(|_| dice.percent(50))
+            .into_iter()
+            .for_each(|last| last.fate = Delivery::Answered);
+        let is_hidden = |one: &Attempt| [Delivery::ReplyLost, Delivery::Crash].contains(&one.fate);
         let case = Case {
             initial: 10 * dice.between(1, 20),
             assigned: 10 * dice.between(30, 50),
@@ -121,7 +132,7 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
         explanation.push(step);
     }
     let adds = Vec::from_iter(case.attempts.iter().filter(|one| one.is_add));
-    let (least, most) = (adds.iter().filter(|one| one.fate == Fate::Answered).count(), adds.len());
+    let (least, most) = (adds.iter().filter(|one| one.fate == Delivery::Answered).count(), adds.len());
     fields.push(Field::many(
         "possible",
         text!("exercise.calls.possible"),
@@ -129,7 +140,7 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
         least..=most,
     ));
     explanation.push(text!("exercise.calls.why-possible", is_answered = least == 1, least, most));
-    let name = |fate: Fate| ["request_lost", "reply_lost", "crash", "late", "answered"][fate as usize];
+    let name = |fate: Delivery| ["request_lost", "reply_lost", "crash", "late", "answered"][fate as usize];
     let attempts = Vec::from_iter(
         case.attempts
             .iter()
@@ -162,18 +173,18 @@ fn draw(case: &Case) -> Diagram {
         let (y, middle) = (34.0 + 46.0 * row as f32, (CLIENT + SERVER) / 2.0);
         let call = format!("{}. {}", row + 1, case.call(attempt));
         let (fate, reply_x) = match attempt.fate {
-            Fate::RequestLost => (text!("exercise.calls.request-lost"), None),
-            Fate::ReplyLost => (text!("exercise.calls.reply-lost"), Some(middle)),
-            Fate::Crash => (text!("exercise.calls.crash"), None),
-            Fate::Late => (text!("exercise.calls.late"), None),
-            Fate::Answered => (text!("exercise.calls.answered"), Some(CLIENT)),
+            Delivery::RequestLost => (text!("exercise.calls.request-lost"), None),
+            Delivery::ReplyLost => (text!("exercise.calls.reply-lost"), Some(middle)),
+            Delivery::Crash => (text!("exercise.calls.crash"), None),
+            Delivery::Late => (text!("exercise.calls.late"), None),
+            Delivery::Answered => (text!("exercise.calls.answered"), Some(CLIENT)),
         };
-        let tone = if attempt.fate == Fate::Answered { Tone::Good } else { Tone::Bad };
-        let arrives = ![Fate::RequestLost, Fate::Late].contains(&attempt.fate);
+        let tone = if attempt.fate == Delivery::Answered { Tone::Good } else { Tone::Bad };
+        let arrives = ![Delivery::RequestLost, Delivery::Late].contains(&attempt.fate);
         diagram.aligned((2.0, y), &call, Anchor::Start, Tone::Plain);
         diagram
             .arrow((CLIENT, y), (if arrives { SERVER } else { middle }, y), Tone::Plain)
-            .dashed(attempt.fate == Fate::Late);
+            .dashed(attempt.fate == Delivery::Late);
         diagram.label((middle, y + 12.0), fate, tone);
         reply_x.into_iter().for_each(|x| _ = diagram.arrow((SERVER, y + 24.0), (x, y + 24.0), tone));
         diagram.text.push(format!("{call}: {fate}"));
