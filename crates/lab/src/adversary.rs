@@ -5,7 +5,7 @@ use crate::simulation::Agenda;
 use crate::tactics::{self, NodeFault, Span, Tactic, pick};
 use crate::{Job, Lab, MS};
 use faultline_engine::{Purpose, Stream};
-use faultline_lab_model::{Action, Fate, Move};
+use faultline_lab_model::{Action, MessageFault, Move};
 use faultline_lab_model::{KEYS_MAX, Request, Workload};
 use faultline_lab_runtime::Role;
 use std::collections::BTreeMap;
@@ -337,7 +337,7 @@ impl<'l> Adversary<'l> {
         link: (u16, u16),
         kind: &str,
         agenda: &mut Agenda,
-    ) -> Option<(Fate, u64)> {
+    ) -> Option<(MessageFault, u64)> {
         if at_ns <= self.from_ns || at_ns >= self.until_ns {
             return None;
         }
@@ -353,7 +353,7 @@ impl<'l> Adversary<'l> {
             let for_ns = self.draw(Span(500.0, 1_800.0)).min(self.until_ns - at_ns);
             self.strike(strike, link.1, (at_ns + JUST_AFTER_NS, for_ns), agenda)?;
             self.rests_until_ns = at_ns + for_ns + self.draw(Span(50.0, 500.0));
-            return Some((Fate::Held, for_ns + self.draw(Span(0.01, 20.0))));
+            return Some((MessageFault::Held, for_ns + self.draw(Span(0.01, 20.0))));
         }
         let (fate, delay) = self.tactics.iter().find_map(|tactic| match tactic {
             Tactic::MessageFault { aim, fate, delay } if aim.hits(link, kind, &mut self.dice) => {
@@ -361,8 +361,8 @@ impl<'l> Adversary<'l> {
             }
             _ => None,
         })?;
-        let delay_ns = if fate == Fate::Lost { 0 } else { self.draw(delay) };
-        if fate != Fate::Lost {
+        let delay_ns = if fate == MessageFault::Lost { 0 } else { self.draw(delay) };
+        if fate != MessageFault::Lost {
             self.swap(at_ns, (link.1, link.0), at_ns + delay_ns, agenda);
         }
         Some((fate, delay_ns))

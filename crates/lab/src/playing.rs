@@ -3,7 +3,7 @@
 use crate::figure::{Event, Fault, MESSAGES_MAX, Message, Run, STEPS_MAX, Setup, Step};
 use crate::node::{self, Happening, Node, Packet, PacketId};
 use crate::simulation::RunLimit;
-use crate::{Fate, MS, words};
+use crate::{MS, MessageFault, words};
 use faultline_engine::world::InFlight;
 use faultline_engine::{FaultId, FaultKind, NodeId, NodeSet, SimTime, World};
 use faultline_lab_runtime::ProgramError;
@@ -21,7 +21,7 @@ struct Player<'s> {
     world: World<Node>,
     run: Run,
     /// Each message's place in the run, and what a fault does to it.
-    sent: BTreeMap<PacketId, (usize, Option<(Fate, u32)>)>,
+    sent: BTreeMap<PacketId, (usize, Option<(MessageFault, u32)>)>,
     /// How many messages each fault has matched.
     matches: Vec<u32>,
     /// The crashes and cuts that are in effect, by their places among the faults.
@@ -116,9 +116,9 @@ impl Player<'_> {
         let Some((place, fate)) = self.sent.get(&packet.id).copied() else { return false };
         let (id, late) = (packet.id, Packet { is_late: true, ..packet.clone() });
         let fate = fate.filter(|_| !packet.is_late);
-        if let Some((Fate::Held, _)) = fate {
+        if let Some((MessageFault::Held, _)) = fate {
             self.world.intercept(|_, other| other.id == id);
-        } else if matches!(fate, Some((Fate::Lost, _))) || !self.is_reachable(way.from, way.to) {
+        } else if matches!(fate, Some((MessageFault::Lost, _))) || !self.is_reachable(way.from, way.to) {
             self.world.intercept(|_, other| other.id == id);
             self.add(self.step(way.arrives.0, way.to.0, Event::Lose(place)));
             return true;
@@ -127,7 +127,7 @@ impl Player<'_> {
             let arrives = SimTime(way.arrives.0 + u64::from(by_ms.max(1)) * MS);
             self.world.deliver(InFlight { arrives, ..way }, late);
         }
-        matches!(fate, Some((Fate::Held, _)))
+        matches!(fate, Some((MessageFault::Held, _)))
     }
 
     fn is_reachable(&self, from: NodeId, to: NodeId) -> bool {

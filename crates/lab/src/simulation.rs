@@ -13,7 +13,7 @@ use faultline_engine::fault::GROUP_NONE;
 use faultline_engine::world::InFlight;
 use faultline_engine::{FaultId, FaultKind, NodeId, NodeSet, SimTime, World};
 use faultline_lab_model::Request;
-use faultline_lab_model::{Action, Fate, Move, Schedule};
+use faultline_lab_model::{Action, MessageFault, Move, Schedule};
 use faultline_lab_runtime::{Envelope, ProgramError, Role};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -303,16 +303,16 @@ impl<'l> Simulation<'l> {
             return false;
         }
         let (id, late) = (packet.id, Packet { is_late: true, ..packet.clone() });
-        if *fate != Fate::Duplicated {
+        if *fate != MessageFault::Duplicated {
             self.world.intercept(|_, other| other.id == id);
         }
         match fate {
-            Fate::Lost => self.world.discard(way.to, &late),
-            Fate::Held | Fate::Duplicated => {
+            MessageFault::Lost => self.world.discard(way.to, &late),
+            MessageFault::Held | MessageFault::Duplicated => {
                 self.world.deliver(InFlight { arrives: SimTime(at_ns + for_ns.max(&1)), ..way }, late)
             }
         }
-        *fate != Fate::Duplicated
+        *fate != MessageFault::Duplicated
     }
 
     fn begin(&mut self, place: usize) {

@@ -6,7 +6,7 @@
 
 use crate::{Kinds, Lab, MS};
 use faultline_engine::Stream;
-use faultline_lab_model::{Fate, FaultKind};
+use faultline_lab_model::{FaultKind, MessageFault};
 
 /// A range of durations in ms. Each order of magnitude in it is equally likely.
 #[derive(Clone, Copy, Debug)]
@@ -76,7 +76,7 @@ pub(crate) enum Tactic {
     /// Loses, holds or duplicates messages.
     MessageFault {
         aim: Aim,
-        fate: Fate,
+        fate: MessageFault,
         delay: Span,
     },
     /// Keeps one node out, so that the rest may be a bare majority. When a node has crashed after a message, or has got a late
@@ -134,9 +134,9 @@ pub(crate) fn draw(lab: &Lab, kinds: &Kinds, dice: &mut Stream) -> Vec<Tactic> {
     }
     let mut tactics = Vec::from_iter((0..ATTEMPTS).filter_map(|_| draw.tactic()).take(count));
     let crashes = tactics.iter().any(|tactic| matches!(tactic, Tactic::CrashAfterSend { .. }));
-    let delays = tactics
-        .iter()
-        .any(|tactic| matches!(tactic, Tactic::MessageFault { fate: Fate::Held | Fate::Duplicated, .. }));
+    let delays = tactics.iter().any(|tactic| {
+        matches!(tactic, Tactic::MessageFault { fate: MessageFault::Held | MessageFault::Duplicated, .. })
+    });
     let cuts = tactics.iter().any(|tactic| {
         matches!(
             tactic,
@@ -218,8 +218,10 @@ impl Draw<'_> {
 
     /// An old message arrives, and its sender is taken out at once.
     fn stale_message(&mut self) -> Option<Vec<Tactic>> {
-        let (fate, fault) =
-            self.pick(&[(Fate::Held, FaultKind::Reorder), (Fate::Duplicated, FaultKind::Duplicate)]);
+        let (fate, fault) = self.pick(&[
+            (MessageFault::Held, FaultKind::Reorder),
+            (MessageFault::Duplicated, FaultKind::Duplicate),
+        ]);
         self.allowed(fault)?;
         let kind = if self.dice.chance(0.6) { self.busiest_kind() } else { self.any_kind() };
         let aim = Aim { kind, from: None, to: None, chance: self.pick(&[0.15, 0.4]) };
@@ -257,10 +259,10 @@ impl Draw<'_> {
             }
             11..=15 => {
                 let (fate, kind) = self.pick(&[
-                    (Fate::Lost, FaultKind::Loss),
-                    (Fate::Held, FaultKind::Reorder),
-                    (Fate::Held, FaultKind::Reorder),
-                    (Fate::Duplicated, FaultKind::Duplicate),
+                    (MessageFault::Lost, FaultKind::Loss),
+                    (MessageFault::Held, FaultKind::Reorder),
+                    (MessageFault::Held, FaultKind::Reorder),
+                    (MessageFault::Duplicated, FaultKind::Duplicate),
                 ]);
                 self.allowed(kind)?;
                 let mut aim = self.aim(&[0.9, 0.5, 0.3, 0.1]);

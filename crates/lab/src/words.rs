@@ -6,7 +6,7 @@ use crate::journal::Sent;
 use crate::simulation::{Problem, RunLimit, Simulation};
 use crate::{Figure, Lab, MS};
 use faultline_lab_model::Request;
-use faultline_lab_model::{Action, Fate, Move};
+use faultline_lab_model::{Action, MessageFault, Move};
 use faultline_lab_runtime::{Limit, ProgramError};
 use faultline_quantity::Unit;
 use faultline_texts::{separator, text};
@@ -262,9 +262,9 @@ pub(crate) fn fault(lab: &Lab, one: &Move, (lost, kept): (usize, usize)) -> Stri
         Action::Message { from, to, kind, fate, .. } => {
             let (from, to, kind, by) = (lab.name(*from), lab.name(*to), quoted(kind), duration(one.for_ns));
             match fate {
-                Fate::Lost => text!("lab.fault.lost", kind, from, to),
-                Fate::Held => text!("lab.fault.held", kind, from, to, by),
-                Fate::Duplicated => text!("lab.fault.duplicated", kind, from, to, by),
+                MessageFault::Lost => text!("lab.fault.lost", kind, from, to),
+                MessageFault::Held => text!("lab.fault.held", kind, from, to, by),
+                MessageFault::Duplicated => text!("lab.fault.duplicated", kind, from, to, by),
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use crate::MS;
 use crate::finding::{Finding, Message};
-use crate::schedule::{Action, Fate, Move, Schedule};
+use crate::schedule::{Action, MessageFault, Move, Schedule};
 use crate::workload::Request;
 
 /// A change comes this long after the step at which it is made.
@@ -31,13 +31,13 @@ impl Finding {
     }
 
     /// Returns the messages between nodes that have been sent and have not arrived, each with what a fault does to it.
-    pub fn under_way(&self, now_ns: u64) -> impl Iterator<Item = (usize, Option<Fate>)> {
+    pub fn under_way(&self, now_ns: u64) -> impl Iterator<Item = (usize, Option<MessageFault>)> {
         let sent = self.messages.iter().enumerate().filter(move |(_, message)| message.sent_ns <= now_ns);
         sent.filter_map(move |(place, message)| {
             let (due_ns, _) = message.due?;
             let (fate, late_ns) = match self.move_on(message).map(|place| &self.schedule.moves[place]) {
                 Some(Move { action: Action::Message { fate, .. }, for_ns, .. }) => {
-                    (Some(*fate), if *fate == Fate::Held { *for_ns } else { 0 })
+                    (Some(*fate), if *fate == MessageFault::Held { *for_ns } else { 0 })
                 }
                 _ => (None, 0),
             };
@@ -64,9 +64,9 @@ impl Finding {
         self.move_on(message).into_iter().for_each(|former| drop(schedule.moves.remove(former)));
         let (fate, for_ns, shown_ns) = match intervention {
             Intervention::Deliver(_) if due_ns > now_ns => return (schedule, due_ns),
-            Intervention::Deliver(_) => (Fate::Held, next_ns - due_ns, next_ns),
-            Intervention::Hold(_) => (Fate::Held, now_ns.saturating_sub(due_ns) + HELD_NS, now_ns),
-            _ => (Fate::Lost, 0, now_ns),
+            Intervention::Deliver(_) => (MessageFault::Held, next_ns - due_ns, next_ns),
+            Intervention::Hold(_) => (MessageFault::Held, now_ns.saturating_sub(due_ns) + HELD_NS, now_ns),
+            _ => (MessageFault::Lost, 0, now_ns),
         };
         let action = Action::Message { from: message.from, to, kind: message.kind.clone(), nth, fate };
         schedule.moves.push(Move::new(due_ns, for_ns, action));

@@ -1,6 +1,6 @@
 //! One short run of a program on named nodes, for a figure in a lesson. It has no clients and no checker.
 
-use crate::Fate;
+use crate::MessageFault;
 use serde::{Deserialize, Serialize};
 
 /// The limits on a figure's nodes, on the steps and the messages of one run, and on its simulated time.
@@ -33,7 +33,7 @@ pub enum Fault {
         from: Option<u16>,
         to: Option<u16>,
         nth: Option<u32>,
-        fate: Fate,
+        fate: MessageFault,
         by_ms: u32,
     },
     Crash {
@@ -129,7 +129,7 @@ impl Run {
 
 impl Message {
     /// Returns the fault that acts on this message alone.
-    pub fn fault(&self, fate: Fate, by_ms: u32) -> Fault {
+    pub fn fault(&self, fate: MessageFault, by_ms: u32) -> Fault {
         let (from, to, nth) = (Some(self.from), Some(self.to), Some(self.nth));
         Fault::Message { kind: self.kind.clone(), from, to, nth, fate, by_ms }
     }

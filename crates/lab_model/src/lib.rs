@@ -15,7 +15,7 @@ mod workload;
 pub use by_hand::Intervention;
 pub use check::{Check, Order, Outcome, Report, TASK_SECONDS_MAX, Task, Verdict};
 pub use finding::{Finding, Line, Message, NodeState, Operation, Subject};
-pub use schedule::{Action, Fate, FaultKind, Load, Move, Schedule};
+pub use schedule::{Action, FaultKind, Load, MessageFault, Move, Schedule};
 pub use search::{Done, Job, KINDS_MAX, Kinds};
 pub use workload::{KEYS_MAX, Request, Workload};
 

@@ -69,13 +69,13 @@ pub enum Action {
         to: u16,
         kind: String,
         nth: u32,
-        fate: Fate,
+        fate: MessageFault,
     },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Fate {
+pub enum MessageFault {
     Lost,
     Held,
     /// It arrives, and again later.

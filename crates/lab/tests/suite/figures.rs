@@ -1,7 +1,7 @@
 //! The runs of a lesson's figure: times, faults and limits.
 
 use faultline_lab::figure::{Event, Fault, Run, Setup};
-use faultline_lab::{Fate, MS, play};
+use faultline_lab::{MS, MessageFault, play};
 
 /// A sends the numbers 1 and 2 to B, which keeps them in the order of their arrival.
 const TWO_MESSAGES: &str = r#"
@@ -27,7 +27,7 @@ fn events(run: &Run) -> Vec<(u64, Event)> {
     run.steps.iter().map(|step| (step.at_ns / MS, step.event.clone())).collect()
 }
 
-fn on_first(fate: Fate) -> Fault {
+fn on_first(fate: MessageFault) -> Fault {
     Fault::Message { kind: "m".into(), from: None, to: Some(1), nth: Some(1), fate, by_ms: 5 }
 }
 
@@ -36,15 +36,15 @@ fn each_fault_has_its_effect_and_its_step() {
     use Event::{Crash, Cut, Heal, Lose, Receive, Restart, Start};
     for (faults, expected, got) in [
         (vec![], vec![(10, Receive(0)), (10, Receive(1))], Some("[1,2]")),
-        (vec![on_first(Fate::Lost)], vec![(10, Lose(0)), (10, Receive(1))], Some("[2]")),
-        (vec![on_first(Fate::Held)], vec![(10, Receive(1)), (15, Receive(0))], Some("[2,1]")),
+        (vec![on_first(MessageFault::Lost)], vec![(10, Lose(0)), (10, Receive(1))], Some("[2]")),
+        (vec![on_first(MessageFault::Held)], vec![(10, Receive(1)), (15, Receive(0))], Some("[2,1]")),
         (
-            vec![on_first(Fate::Duplicated)],
+            vec![on_first(MessageFault::Duplicated)],
             vec![(10, Receive(0)), (10, Receive(1)), (15, Receive(0))],
             Some("[1,2,1]"),
         ),
         (
-            vec![on_first(Fate::Lost), on_first(Fate::Held)],
+            vec![on_first(MessageFault::Lost), on_first(MessageFault::Held)],
             vec![(10, Receive(1)), (15, Receive(0))],
             Some("[2,1]"),
         ),
@@ -59,12 +59,12 @@ fn each_fault_has_its_effect_and_its_step() {
             Some("[1,2]"),
         ),
         (
-            vec![on_first(Fate::Held), Fault::Crash { node: 1, at_ms: 10, for_ms: Some(2) }],
+            vec![on_first(MessageFault::Held), Fault::Crash { node: 1, at_ms: 10, for_ms: Some(2) }],
             vec![(10, Receive(1)), (10, Crash), (12, Restart), (15, Receive(0))],
             Some("[1]"),
         ),
         (
-            vec![on_first(Fate::Held), Fault::Cut { nodes: vec![0], at_ms: 5, for_ms: Some(7) }],
+            vec![on_first(MessageFault::Held), Fault::Cut { nodes: vec![0], at_ms: 5, for_ms: Some(7) }],
             vec![(5, Cut(vec![0])), (10, Lose(1)), (12, Heal(vec![0])), (15, Receive(0))],
             Some("[1]"),
         ),

@@ -3,7 +3,7 @@
 use super::{Case, ProgramFigure};
 use crate::fields::Fields;
 use crate::mistake::{Mistake, Problem};
-use faultline_lab_model::Fate;
+use faultline_lab_model::MessageFault;
 use faultline_lab_model::figure::{Fault, MS_MAX, NODES_MAX, Setup};
 use faultline_scenario::document::Step;
 use serde::Deserialize;
@@ -175,7 +175,8 @@ fn set_clocks(setup: &mut Setup, clocks_ms: &BTreeMap<String, i32>) -> Result<()
 
 fn fault(setup: &Setup, fields: FaultFields) -> Result<Fault, Problem> {
     let FaultFields { lose, delay, duplicate, crash, cut, from, to, nth, by_ms, at_ms, for_ms } = fields;
-    let on_messages = [(lose, Fate::Lost), (delay, Fate::Held), (duplicate, Fate::Duplicated)];
+    let on_messages =
+        [(lose, MessageFault::Lost), (delay, MessageFault::Held), (duplicate, MessageFault::Duplicated)];
     let on_messages = Vec::from_iter(on_messages.into_iter().filter_map(|(kind, fate)| Some((kind?, fate))));
     let (has_times, has_filter) =
         (at_ms.or(for_ms).is_some(), from.is_some() || to.is_some() || nth.or(by_ms).is_some());
@@ -183,7 +184,7 @@ fn fault(setup: &Setup, fields: FaultFields) -> Result<Fault, Problem> {
     let named = |name: Option<String>| name.map(|name| node(setup, &name)).transpose();
     match (&on_messages[..], crash, cut) {
         ([(kind, fate)], None, None)
-            if !has_times && nth != Some(0) && by_ms.is_some() == (*fate != Fate::Lost) =>
+            if !has_times && nth != Some(0) && by_ms.is_some() == (*fate != MessageFault::Lost) =>
         {
             let by_ms = time("by_ms", by_ms.unwrap_or(1))?;
             Ok(Fault::Message {

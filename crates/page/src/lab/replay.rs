@@ -4,7 +4,7 @@ use super::diagram;
 use super::state::Message;
 use super::view::line_link;
 use crate::icon::icon;
-use faultline_lab_model::{Fate, Finding, Intervention, Lab, Line, NodeState, Schedule, Subject};
+use faultline_lab_model::{Finding, Intervention, Lab, Line, MessageFault, NodeState, Schedule, Subject};
 use faultline_report::space_time::svg::seconds;
 use faultline_texts::{localised, text};
 use web_sys::{Element, HtmlInputElement};
@@ -159,11 +159,11 @@ impl Replay {
 
     fn under_way(&self, lab: &Lab, send: &Callback<Message>) -> Html {
         let all = Vec::from_iter(self.finding.under_way(self.now_ns));
-        let row = |&(place, fate): &(usize, Option<Fate>)| {
+        let row = |&(place, fate): &(usize, Option<MessageFault>)| {
             let state = match fate {
-                Some(Fate::Held) => text!("labs.is-held"),
-                Some(Fate::Lost) => text!("labs.is-dropped"),
-                Some(Fate::Duplicated) | None => "",
+                Some(MessageFault::Held) => text!("labs.is-held"),
+                Some(MessageFault::Lost) => text!("labs.is-dropped"),
+                Some(MessageFault::Duplicated) | None => "",
             };
             html! {
                 <li class="lab-row">

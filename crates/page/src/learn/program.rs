@@ -6,7 +6,7 @@ use crate::lab::{WORK, editor};
 use crate::view::View;
 use crate::{instance, site, storage};
 use faultline_lab_model::figure::{Fault, Run, Setup};
-use faultline_lab_model::{Fate, Outcome, SOURCE_BYTES_MAX};
+use faultline_lab_model::{MessageFault, Outcome, SOURCE_BYTES_MAX};
 use faultline_learn::program::{Case, ProgramFigure, html as markup};
 use faultline_texts::{language, stamp, text};
 
@@ -303,17 +303,19 @@ impl Player {
             let message = &run.messages[*place];
             let (from, to) = (usize::from(message.from), usize::from(message.to));
             let by_ms = LATE_BY * self.figure.cases[self.case].setup.delays_ms[from][to];
-            let act = |fate: Fate, label: String| {
+            let act = |fate: MessageFault, label: String| {
                 let fault = message.fault(fate, by_ms);
                 let is_on = self.injected.iter().rfind(|other| {
-                    [Fate::Lost, Fate::Held].iter().any(|fate| **other == message.fault(*fate, by_ms))
+                    [MessageFault::Lost, MessageFault::Held]
+                        .iter()
+                        .any(|fate| **other == message.fault(*fate, by_ms))
                 }) == Some(&fault);
                 html! { <button aria-pressed={is_on.to_string()} disabled={is_on} onclick={send.reform(move |_| Act::Inject(fault.clone()))}>{ label }</button> }
             };
             html! {
                 <li>
                     <span>{ format!("{} → {} ", nodes[from], nodes[to]) }<code>{ markup::label(message) }</code></span>
-                    { act(Fate::Lost, text!("program.lose").to_string()) }{ act(Fate::Held, text!("program.delay", by_ms)) }
+                    { act(MessageFault::Lost, text!("program.lose").to_string()) }{ act(MessageFault::Held, text!("program.delay", by_ms)) }
                 </li>
             }
         };
