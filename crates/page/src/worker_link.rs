@@ -6,8 +6,8 @@ use js_sys::{Array, Reflect};
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
-use wasm_bindgen::closure::Closure;
 use wasm_bindgen::JsCast;
+use wasm_bindgen::closure::Closure;
 use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
 
@@ -111,6 +111,7 @@ impl WorkerLink {
 
 /// Takes the next of the workers that `boot.js` started during page load, if one is left.
 fn begun() -> Option<Worker> {
-    let workers: Array = Reflect::get(&js_sys::global(), &"faultline_workers".into()).ok()?.dyn_into().ok()?;
+    let workers: Array =
+        Reflect::get(&js_sys::global(), &"faultline_workers".into()).ok()?.dyn_into().ok()?;
     workers.shift().dyn_into().ok()
 }
