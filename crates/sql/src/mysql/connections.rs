@@ -33,10 +33,9 @@ pub struct Connections {
 /// Whether a direct caller's query can get a connection.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Availability {
-    Connection,
-    /// A new connection must be opened first.
-    New,
-    Nothing,
+    Idle,
+    MustOpen,
+    Refused,
 }
 
 impl Connections {
@@ -58,25 +57,25 @@ impl Connections {
     fn offer(&self, caller: NodeId, most: u32) -> Availability {
         let own = self.callers.get(caller.0.into()).copied().unwrap_or_default();
         match () {
-            () if own.busy < own.open => Availability::Connection,
-            () if self.open < most => Availability::New,
-            () => Availability::Nothing,
+            () if own.busy < own.open => Availability::Idle,
+            () if self.open < most => Availability::MustOpen,
+            () => Availability::Refused,
         }
     }
 
     fn take(&mut self, caller: NodeId, now: SimTime, settings: &Settings) -> Availability {
-        if self.offer(caller, settings.max) == Availability::Nothing {
+        if self.offer(caller, settings.max) == Availability::Refused {
             self.close_idle(now, settings.idle);
         }
         let got = self.offer(caller, settings.max);
-        if got == Availability::Nothing {
+        if got == Availability::Refused {
             self.refused += 1;
             return got;
         }
         let own = self.callers.entry(caller.0.into(), Caller::default);
         own.busy += 1;
         own.used = now;
-        if got == Availability::New {
+        if got == Availability::MustOpen {
             own.open += 1;
             self.open += 1;
         }
@@ -109,8 +108,8 @@ impl MySql {
     /// none is available.
     pub fn direct_service_time(&self, from: NodeId, request: &Request, stream: &mut Stream) -> SimDuration {
         match self.connections.offer(from, self.settings.connections.max) {
-            Availability::Connection => self.query_time(request, stream),
-            Availability::New | Availability::Nothing => super::CONTROL_SERVICE,
+            Availability::Idle => self.query_time(request, stream),
+            Availability::MustOpen | Availability::Refused => super::CONTROL_SERVICE,
         }
     }
 
@@ -126,8 +125,8 @@ impl MySql {
     pub fn on_request<P: SqlHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         match self.connections.take(from, now, &self.settings.connections) {
-            Availability::Connection => self.on_direct(from, request, ctx),
-            Availability::New => {
+            Availability::Idle => self.on_direct(from, request, ctx),
+            Availability::MustOpen => {
                 self.make_room_for_connections();
                 match self.logins.insert(now, (from, request)) {
                     Ok(ticket) => {
@@ -139,7 +138,7 @@ impl MySql {
                     Err(_) => self.refuse_connection(from, &request, ctx),
                 }
             }
-            Availability::Nothing => ctx.send(from, Response::failed(request.id, Cause::TooManyConnections)),
+            Availability::Refused => ctx.send(from, Response::failed(request.id, Cause::TooManyConnections)),
         }
     }
 
