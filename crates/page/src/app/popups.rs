@@ -46,7 +46,7 @@ impl App {
     fn popup_of_run(&self, run: &Run, popup: &Popup, anchor: Anchor) -> Html {
         let send = self.send.clone();
         let layout = run.layout.clone();
-        let has_service = run.clusters.iter().any(|cluster| !cluster.partitions.is_empty());
+        let counts_views = run.clusters.iter().any(|cluster| !cluster.partitions.is_empty());
         match popup {
             Popup::Menu | Popup::Shortcuts | Popup::Languages | Popup::ByHand(..) | Popup::Designs => {
                 Html::default()
@@ -130,7 +130,7 @@ impl App {
                 later!(breaking, BreakPanel { running: self.running.clone(), layout, cluster, send })
             }
             Popup::Traffic => later!(panels, TrafficForm { key_parts: self.key_parts, anchor, send }),
-            Popup::Files => later!(panels, FileMenu { counts_views: has_service, anchor, send }),
+            Popup::Files => later!(panels, FileMenu { counts_views, anchor, send }),
             Popup::Recorded { taken, skipped, first_skipped, notes } => {
                 let (first_skipped, notes) = (first_skipped.clone(), notes.clone());
                 later!(

@@ -103,7 +103,7 @@ impl Baseline {
     }
 
     /// Scales the expected operation count after the request rate changed by `factor`.
-    pub fn expect(&mut self, factor: f64) {
+    pub fn scale_load(&mut self, factor: f64) {
         self.asked = (self.asked as f64 * factor * 0.9) as u64;
     }
 

@@ -328,7 +328,7 @@ impl Editor {
                 let rate = |scenario: &Value| scenario["workload"]["rate_per_s"].as_f64().unwrap_or(1.0);
                 let factor = rate(&draft) / rate(&self.design.draft);
                 self.apply(props, draft, what.to_string());
-                self.before.iter_mut().for_each(|before| before.expect(factor));
+                self.before.iter_mut().for_each(|before| before.scale_load(factor));
             }
             Err(why) => self.refuse(props.cluster, "", why),
         }

@@ -22,7 +22,7 @@ pub struct Card {
     /// The kind of each cluster, in order.
     pub kinds: Vec<String>,
     /// Whether any cluster has a counting service in front of it.
-    pub has_service: bool,
+    pub counts_views: bool,
     /// The first cluster's parts and wires, if it is a drawn design.
     pub drawn: Option<Drawn>,
 }
@@ -92,7 +92,7 @@ impl Card {
                 .filter_map(|fault| only_key(&get(&fault, "do")))
                 .collect(),
             duration_ms: get(&scenario, "duration_ms").as_f64().unwrap_or(0.0),
-            has_service: list(&scenario, "clusters").iter().any(|cluster| {
+            counts_views: list(&scenario, "clusters").iter().any(|cluster| {
                 let section = only_key(&cluster).map(|kind| get(&cluster, &kind));
                 section.is_some_and(|section| get(&section, "service").is_object())
             }),

@@ -39,7 +39,7 @@ pub fn sketch(card: &Card) -> Html {
     html! {
         <svg class="sketch" viewBox="0 0 250 88" aria-hidden="true">
             if let Some(drawn) = &card.drawn { { design_sketch(drawn, fault) } }
-            else if card.has_service { { path(card, fault) } } else {
+            else if card.counts_views { { path(card, fault) } } else {
             if has("sharded_sql") {
                 { for TREE_LINKS.iter().map(|(from, to)| {
                     let ((x1, y1), (x2, y2)) = (TREE[*from], TREE[*to]);

@@ -1,7 +1,7 @@
 //! The state of the open lesson: its figures, their runs and the reader's work.
 
 use super::hand_in::HandingIn;
-use super::progress::{Answered, PredictionGrade, Progress, Reached, fits};
+use super::progress::{Answered, PredictionGrade, Progress, RecordedSolution, fits};
 use super::state::Message;
 use crate::figure::FigureOutcome;
 use crate::gallery::Card;
@@ -45,7 +45,7 @@ pub struct Open {
 pub struct TaskSearch {
     pub request: Rc<SearchRequest>,
     /// The solution to record if the design survives the search.
-    reached: Reached,
+    reached: RecordedSolution,
     /// The search result, or `None` while the search is running.
     pub found: Option<Result<Finding, String>>,
 }
@@ -203,7 +203,7 @@ impl Open {
                 continue;
             }
             let (changes, commands) = (outcome.changes.clone(), outcome.standing.commands.clone());
-            let reached = Reached {
+            let reached = RecordedSolution {
                 changes,
                 commands,
                 steps: outcome.steps.clone(),

@@ -34,9 +34,9 @@ pub struct Progress {
     /// The submitted predictions, by id.
     pub predictions: BTreeMap<String, Answered>,
     /// The latest solution of each solved task, by task id.
-    pub tasks: BTreeMap<String, Reached>,
+    pub tasks: BTreeMap<String, RecordedSolution>,
     /// The latest solution of each solved practice task, by task id. Practice tasks are not graded.
-    pub practice: BTreeMap<String, Reached>,
+    pub practice: BTreeMap<String, RecordedSolution>,
     /// The reader's latest attempt in each step-by-step figure, successful or not.
     pub attempts: Attempts,
     /// Free-text answers, by question id.
@@ -96,7 +96,7 @@ pub struct PredictionGrade {
 /// The settings, commands and steps with which a task was solved.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Reached {
+pub struct RecordedSolution {
     pub changes: BTreeMap<String, Value>,
     pub commands: Vec<LoggedCommand>,
     pub steps: Option<Vec<Step>>,
@@ -105,7 +105,7 @@ pub struct Reached {
     pub told: BTreeMap<String, String>,
 }
 
-impl Reached {
+impl RecordedSolution {
     /// Converts a task's recorded solution to the inputs of a step-by-step figure.
     fn by_hand(&self) -> Attempt {
         Attempt { changes: self.changes.clone(), faults: Vec::new(), steps: self.steps.clone() }
@@ -163,11 +163,11 @@ impl Progress {
     }
 
     /// Returns the reader's solution to a task, if it is solved.
-    pub fn reached(&self, task: &Task) -> Option<&Reached> {
+    pub fn reached(&self, task: &Task) -> Option<&RecordedSolution> {
         if task.is_practice { &self.practice } else { &self.tasks }.get(&task.id)
     }
 
-    pub fn reach(&mut self, task: &Task, reached: Reached) {
+    pub fn reach(&mut self, task: &Task, reached: RecordedSolution) {
         if task.is_practice { &mut self.practice } else { &mut self.tasks }.insert(task.id.clone(), reached);
     }
 
@@ -176,7 +176,7 @@ impl Progress {
     pub fn show_solutions(&mut self, lesson: &Lesson) {
         for task in lesson.all_tasks().filter(|task| lesson.is_puzzle(task)) {
             if self.attempts.last(&task.figure).is_none()
-                && let Some(solution) = self.reached(task).map(Reached::by_hand)
+                && let Some(solution) = self.reached(task).map(RecordedSolution::by_hand)
             {
                 self.attempts.note(&task.figure, solution);
             }
@@ -185,14 +185,17 @@ impl Progress {
 
     /// Returns the last attempt at each graded step-by-step task that is still unsolved, by task id. The
     /// solution of another task in the same figure does not count.
-    pub fn tried(&self, lesson: &Lesson) -> BTreeMap<String, Reached> {
+    pub fn tried(&self, lesson: &Lesson) -> BTreeMap<String, RecordedSolution> {
         let mut tried = BTreeMap::new();
         for task in lesson.tasks().filter(|task| lesson.is_puzzle(task) && self.reached(task).is_none()) {
             let Some(attempt) = self.attempts.last(&task.figure) else { continue };
             let of_figure = lesson.all_tasks().filter(|other| other.figure == task.figure);
             if of_figure.filter_map(|other| self.reached(other)).all(|solved| solved.by_hand() != *attempt) {
                 let Attempt { changes, steps, .. } = attempt.clone();
-                tried.insert(task.id.clone(), Reached { changes, steps, ..Reached::default() });
+                tried.insert(
+                    task.id.clone(),
+                    RecordedSolution { changes, steps, ..RecordedSolution::default() },
+                );
             }
         }
         tried

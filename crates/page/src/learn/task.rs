@@ -1,7 +1,7 @@
 //! A lesson task: the goal for a figure, and which of its conditions the run meets so far.
 
 use super::open::{Open, RunSoFar, TaskSearch};
-use super::progress::Reached;
+use super::progress::RecordedSolution;
 use super::state::Message;
 use super::words::{line, measured};
 use crate::breaking::Attacked;
@@ -91,7 +91,7 @@ fn searched(task: &Task, search: &TaskSearch, send: &Callback<Message>) -> Html 
 }
 
 /// Returns a solved task's feedback text, with the numbers from the reader's own run.
-fn of_reader(task: &Task, reached: &Reached) -> Vec<Inline> {
+fn of_reader(task: &Task, reached: &RecordedSolution) -> Vec<Inline> {
     let mut done = task.done.clone();
     change_claims(&mut done, &mut |claim| {
         if claim.of == task.id
