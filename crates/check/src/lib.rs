@@ -6,7 +6,7 @@
 //! - [`sessions`] checks session guarantees and causal consistency.
 //! - [`views`] finds views that a counting service missed or counted twice.
 //! - [`writes_behind`] orders writes that a cache or log accepted before the store did.
-//! - [`ledger`] classifies acknowledged writes by outcome, and [`split`] does so for writes accepted during a
+//! - [`ledger`] holds the counts of acknowledged writes by outcome, and [`split`] classifies those accepted during a
 //!   network partition.
 //! - [`violation`] holds a violation and the operations that prove it.
 //!

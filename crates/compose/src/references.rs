@@ -27,9 +27,10 @@ const ADDRESS_WORDS: [&str; 16] = [
 /// Words in a variable's name that indicate that it lists callers rather than call targets.
 const CALLER_WORDS: [&str; 5] = ["allowed", "cors", "origin", "no_proxy", "trusted"];
 
-/// Maximum number of address variables without a host that are kept for a service. Also the maximum length of
-/// their names.
+/// How many of a service's variables are kept that should hold an address, but name no host.
 const UNSET_MAX: usize = 64;
+/// The length to which the name of such a variable is cut.
+const NAME_CHARS_MAX: usize = 64;
 
 /// A reference from one Compose service to another.
 pub struct Reference {
@@ -115,7 +116,8 @@ pub fn unset_addresses(service: &Node) -> Vec<String> {
         |value: &str| value.is_empty() || ["@:", "@/", "//:/"].iter().any(|gap| value.contains(gap));
     let unset =
         service.get("environment").entries().iter().filter(|(_, value)| value.text().is_none_or(lacks_host));
-    let names = unset.map(|(name, _)| name.chars().take(UNSET_MAX).collect::<String>().to_ascii_lowercase());
+    let names =
+        unset.map(|(name, _)| name.chars().take(NAME_CHARS_MAX).collect::<String>().to_ascii_lowercase());
     names
         .filter(|name| has_any(name, &ADDRESS_WORDS) && !has_any(name, &CALLER_WORDS))
         .take(UNSET_MAX)

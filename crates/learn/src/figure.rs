@@ -176,7 +176,7 @@ pub enum Control {
     Speed,
     /// Restarts the run with another seed.
     Seed,
-    /// Runs to the end at full speed.
+    /// A button that runs to the end at full speed.
     End,
 }
 

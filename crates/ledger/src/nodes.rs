@@ -138,7 +138,7 @@ impl Authorities {
             .map(|leader| leader.node)
     }
 
-    /// Returns when a shard's latest leader was elected.
+    /// Returns when a shard's latest leader was elected, or time zero if none is known.
     pub fn led_since(&self, part: usize, shard: u16) -> SimTime {
         self.leaders.get(&(part, shard)).map_or(SimTime::ZERO, |leader| leader.since)
     }

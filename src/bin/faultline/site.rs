@@ -149,7 +149,7 @@ pub fn write(
     Ok(ExitCode::from(u8::from(!generated.problems.is_empty())))
 }
 
-/// Names the lesson files that got neither a page nor an error.
+/// Prints a note with the lesson files that got neither a page nor an error.
 fn note_unlisted_lessons(site: &Files, generated: &Generated) {
     let is_skipped = |name: &&str| {
         let page = format!("learn/{name}.html");

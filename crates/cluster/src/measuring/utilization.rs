@@ -11,7 +11,7 @@ pub(crate) struct PoolSamples {
     pub samples: u32,
     /// The sum, over all samples, of the share of the pool that was in use.
     pub shares: f32,
-    /// For a consumer of a log: in how many samples it was working on each partition.
+    /// For a consumer of a log: an estimate of the samples that its busiest partition took.
     pub partitions: Heaviest,
 }
 

@@ -154,8 +154,8 @@ fn draw(case: &Case, is_solved: bool) -> Diagram {
     diagram
 }
 
-/// Returns a scenario that replays the writes. An extra server coordinates none of them and receives all, so
-/// that it ends up with the sibling versions.
+/// Returns a scenario that replays the writes. One extra server only receives them, so it ends up holding
+/// the siblings.
 fn run(case: &Case) -> Value {
     let (mut script, collector) = (RingScript::new(case.servers + 1), case.servers);
     for version in &case.versions {

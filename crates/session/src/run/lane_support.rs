@@ -31,8 +31,8 @@ pub struct SessionPosition {
     /// The session's count of jumps in time, such as rewinds. Two positions have the same count if one
     /// continues the other.
     pub leaps: u64,
-    /// After a single step, the index of the cluster that takes it: to reach this position, process just that
-    /// cluster's next event, not every event up to `now`. `None` for any other position.
+    /// The index of the cluster whose next event alone leads to this position, if a single step reached it. Any
+    /// other position is reached by processing every event up to `now`.
     pub by_event_of: Option<usize>,
 }
 
