@@ -436,6 +436,7 @@ impl Process for Role {
         }
     }
 
+    #[inline]
     fn service_time(
         &self,
         from: NodeId,

@@ -112,6 +112,8 @@ impl Watcher {
         }
     }
 
+    // Kept apart, so that the test above is inlined into the event loop.
+    #[inline(never)]
     fn observe_reports(&mut self, world: &mut World<Role>, held_back: &[(NodeId, Message)]) {
         self.reports.clear();
         world.take_reports(&mut self.reports);
