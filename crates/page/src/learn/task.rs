@@ -23,6 +23,7 @@ pub fn task(open: &Open, task: &Task, is_apart: bool, send: &Callback<Message>) 
     let run = live.and_then(|live| live.run.as_ref());
     let is_by_hand = live.is_some_and(|live| live.figure.script.is_some());
     let reached = open.progress.reached(task);
+    let misses_now = run.is_some_and(|run| task.checklist_of(&run.report).iter().any(|row| !row.holds));
     let search = open.searches.get(&task.id);
     let goal = format!("{}-goal", task.id);
     html! {
@@ -38,6 +39,8 @@ pub fn task(open: &Open, task: &Task, is_apart: bool, send: &Callback<Message>) 
             <div class="outcome" role="status">
                 if let Some(reached) = reached {
                     <p class="verdict right">{ icon("ok") }<b>{ text!("learn.reached") }</b></p>
+                    if misses_now && !task.done.is_empty() { <p class="hint">{ text!("learn.reached-earlier") }</p> }
+
                     if !task.done.is_empty() { <p>{ line(&of_reader(task, reached), send) }</p> }
                 } else if is_by_hand { <p>{ text!("learn.by_hand") }</p> }
                 else if search.is_none_or(|search| search.found.is_some()) { <p>{ status(run) }</p> }
