@@ -103,6 +103,14 @@ fn a_lesson_written_in_german_has_german_labels_and_links() {
 }
 
 #[test]
+fn a_figure_whose_caption_points_to_the_primary_shows_its_crown() {
+    let read = |name: &str| fs::read(root().join(name)).ok();
+    let page = Site::new(&read).generate_file("learn/failover-and-lost-writes.html").unwrap();
+    let html = String::from_utf8(page).unwrap();
+    assert!(html.contains("The crown marks the primary") && html.contains("class=\"crown\""), "{html}");
+}
+
+#[test]
 fn a_wrong_address_or_folder_is_refused() {
     let (site, empty) = (teachers_site("plain-refused"), Scratch::new("plain-empty"));
     refused(&["site", &site.path(""), "--refresh", "--address", "example.org"], &["--address", "https://"]);

@@ -1,7 +1,8 @@
-//! A figure before its run begins.
+//! A figure at the beginning of its run.
 
 use crate::site::Site;
 use crate::svg;
+use faultline_engine::SimTime;
 use faultline_learn::figure::Figure;
 use faultline_scenario::Scenario;
 use faultline_scenario::kind::Kind;
@@ -17,6 +18,9 @@ const NARROW: (f32, f32) = (358.0, 270.0);
 /// The gap between two designs that stand side by side.
 const GAP: f32 = 20.0;
 
+/// The moment that is drawn. At time zero, no copy of a database knows yet that it is the primary.
+const STARTED: SimTime = SimTime(20_000_000);
+
 /// Returns the scenario that a figure runs.
 pub fn scenario_of(site: &Site, figure: &Figure) -> Result<Scenario, String> {
     let find = |name: &str| {
@@ -25,7 +29,7 @@ pub fn scenario_of(site: &Site, figure: &Figure) -> Result<Scenario, String> {
     figure.applied_to(&figure.base(find)?).map_err(|error| error.to_string())
 }
 
-/// The designs of a figure at time zero.
+/// The designs of a figure, just after their nodes have started.
 #[derive(Clone)]
 pub struct Still {
     pub layout: Layout,
@@ -36,8 +40,12 @@ pub struct Still {
 impl Still {
     pub fn of(site: &Site, figure: &Figure) -> Result<Still, String> {
         let scenario = scenario_of(site, figure)?;
-        let session =
+        let mut session =
             Session::open(scenario, figure.seed, Vec::new(), None).map_err(|error| error.to_string())?;
+        if figure.script.is_none() {
+            session.run_until(STARTED);
+        }
+
         let mut layout = layout(&session);
         // A script is about single nodes, so its lesson names them.
         for part in layout
