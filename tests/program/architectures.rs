@@ -75,7 +75,7 @@ fn the_example_of_the_manual_mails_twice_unless_the_provider_has_idempotency_key
 fn a_part_without_a_meaning_is_refused_unless_it_may_idle() {
     let scratch = Scratch::new("idle");
     let text = example().replace("false", "true");
-    let with_idle = text.replace(r#""parts": {"people""#, r#""parts": {"spare": {"workers": {}}, "people""#);
+    let with_idle = text.replace(r#""people": {"#, r#""spare": {"workers": {}}, "people": {"#);
     let (whole, file) = (scratch.file("whole.json", text), scratch.file("idle.json", with_idle));
     let refused = faultline(&["run", &file]);
     assert!(
