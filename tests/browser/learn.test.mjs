@@ -105,6 +105,14 @@ test("a lesson is found, walked, reached and handed in by keyboard and accessibi
   const graded = await runCommandLine("grade", "--lesson", LESSON, await saved.path());
   assert.match(graded, /Ada Lovelace +two-answers +3 of 3/);
 
+    // What was said of the solution is not said of a later run that fails.
+  await role("spinbutton", { name: "W, write quorum" }).fill("1");
+  await page.keyboard.press("Tab");
+  await task.getByText("Every read meets a copy").waitFor({ state: "hidden", timeout: 60_000 });
+  await task.getByText("That was in an earlier run").click();
+  await task.getByText("Every read meets a copy").waitFor();
+  await opened.takeScreenshot("task-solved-earlier");
+
   // The way is walked: the map says so, also after a reload, and forgets it when asked to.
   await page.goto(`${settings.url}#/learn`);
   await page.reload();

@@ -39,9 +39,8 @@ pub fn task(open: &Open, task: &Task, is_apart: bool, send: &Callback<Message>) 
             <div class="outcome" role="status">
                 if let Some(reached) = reached {
                     <p class="verdict right">{ icon("ok") }<b>{ text!("learn.reached") }</b></p>
-                    if misses_now && !task.done.is_empty() { <p class="hint">{ text!("learn.reached-earlier") }</p> }
+                                        if !task.done.is_empty() { { feedback(&of_reader(task, reached), misses_now, send) } }
 
-                    if !task.done.is_empty() { <p>{ line(&of_reader(task, reached), send) }</p> }
                 } else if is_by_hand { <p>{ text!("learn.by_hand") }</p> }
                 else if search.is_none_or(|search| search.found.is_some()) { <p>{ status(run) }</p> }
             </div>
@@ -91,6 +90,15 @@ fn searched(task: &Task, search: &TaskSearch, send: &Callback<Message>) -> Html 
             </p>
         },
     }
+}
+
+/// Renders a solved task's feedback. It is folded away while the figure shows a run of which it is not true.
+fn feedback(words: &[Inline], misses_now: bool, send: &Callback<Message>) -> Html {
+    let words = html! { <p>{ line(words, send) }</p> };
+    if !misses_now {
+        return words;
+    }
+    html! { <details><summary>{ text!("learn.reached-earlier") }</summary>{ words }</details> }
 }
 
 /// Returns a solved task's feedback text, with the numbers from the reader's own run.
