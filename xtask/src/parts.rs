@@ -28,8 +28,8 @@ const SMALL_BYTES_MAX: u64 = 12 << 10;
 const SMALL: &str = "small";
 
 /// Splits the linked module into `site`, and generates the JavaScript bindings. Returns the small modules to
-/// bundle with [`pack`].
-pub fn cut(linked: &Path, site: &Path) -> Result<BTreeSet<String>> {
+/// bundle with [`pack`]. The main module keeps its function names only `with_names`.
+pub fn cut(linked: &Path, site: &Path, with_names: bool) -> Result<BTreeSet<String>> {
     let module = fs::read(linked).with_context(|| format!("reading {}", linked.display()))?;
     let folder = checkout::target().join("parts");
     let first = folder.join(format!("{}.wasm", compile::PROGRAM));
@@ -43,7 +43,7 @@ pub fn cut(linked: &Path, site: &Path) -> Result<BTreeSet<String>> {
     // Lazy parts need the main module's function table, which the linker has exported.
     bindgen.web(true)?.typescript(false).keep_lld_exports(true);
     // Function names are a quarter of a development build, which every browser test would have to decompress.
-    bindgen.remove_name_section(!keeps_names());
+    bindgen.remove_name_section(!with_names);
     bindgen.input_path(&first).out_name(compile::PROGRAM).generate(site).context("binding the first part")?;
     for part in &parts.split_modules {
         let name = part.file_name().context("a part without a name")?;

@@ -45,8 +45,10 @@ pub fn build_with(compiler: &PageCompiler, has_interpreter: bool) -> Result<()> 
     let module = compiler.run()?;
     let site = checkout::dist();
     assets::lay_out(&site)?;
-    let small = parts::cut(&module, &site)?;
-    if compiler.purpose == Purpose::Hosts && !parts::keeps_names() {
+    // wasm-opt sorts the functions by name, so that they compress better, and then drops the names.
+    let is_for_hosts = compiler.purpose == Purpose::Hosts;
+    let small = parts::cut(&module, &site, is_for_hosts || parts::keeps_names())?;
+    if is_for_hosts && !parts::keeps_names() {
         wasm_opt::run(&files_of(&site, &["wasm"])?)?;
     }
     parts::pack(&small, &site)?;
