@@ -65,23 +65,56 @@ for (const [name, heading] of [["", "People write comments"], ["learn/quorums.ht
   });
 }
 
+/**
+ * Runs in the page at every frame. Returns the ms since navigation once the design is drawn and the button would take a press.
+ * Playwright's own waits look only every 500 ms by then, and add that to the page's time.
+ */
+function timeWhenPressable(name) {
+  const button = [...document.querySelectorAll("#app button:enabled")].find((button) => button.textContent.includes(name));
+  const part = document.querySelector("#app .picture :is(.node, .part)");
+  if (!button || !part?.checkVisibility({ visibilityProperty: true, opacityProperty: true })) return false;
+  const { x, y, width, height } = button.getBoundingClientRect();
+  return button.contains(document.elementFromPoint(x + width / 2, y + height / 2)) && performance.now();
+}
+
 for (const [where, hash, isNewcomer, press] of [
   ["the first minute", "", true, "Pull the plug on the database"],
   ["the playground", "", false, "Crash a node"],
   ["a scenario's address", "#/s/with-a-cache", false, "Crash a node"],
 ]) {
   test(`on a slow connection a fault can be pressed within 10 s in ${where}`, long, async (context) => {
+        let ms;
     const canBreak = async (page) => {
+      ms = await (await page.waitForFunction(timeWhenPressable, press)).jsonValue();
       await page.getByRole("button", { name: press }).click({ trial: true });
-      await page.locator(".picture :is(.node, .part)").first().waitFor();
     };
-    const { opened, ms } = await timed(hash, canBreak, { isNewcomer, keepsFiles: true });
+    const { opened, ms: confirmedMs } = await timed(hash, canBreak, { isNewcomer, keepsFiles: true });
+
     const bytes = (await opened.transfers()).reduce((sum, { gzipBytes }) => sum + gzipBytes, 0);
-    context.diagnostic(`${where}: after ${Math.round(ms)} ms and ${bytes} bytes`);
+    context.diagnostic(`${where}: after ${Math.round(ms)} ms (${Math.round(confirmedMs)} ms for Playwright) and ${bytes} bytes`);
     assert.ok(ms <= BREAKABLE_MS_MAX, `${ms} ms`);
     await opened.close();
   });
 }
+
+test("the first minute runs in a worker that was started before the module arrived", async () => {
+  const prepare = (page) =>
+    page.addInitScript(() => {
+      const { compile } = WebAssembly;
+      WebAssembly.compile = (bytes) => ((window.lateWorkers ??= 0), compile(bytes));
+      window.Worker = class extends Worker {
+        constructor(...given) {
+          super(...given);
+          if ("lateWorkers" in window) window.lateWorkers += 1;
+        }
+      };
+    });
+  const opened = await openPage(browser, { prepare, isNewcomer: true });
+  await opened.page.waitForFunction(timeWhenPressable, "Pull the plug on the database");
+  assert.equal(await opened.page.evaluate(() => window.lateWorkers), 0);
+  opened.assertNoProblems();
+  await opened.close();
+});
 
 test("without JavaScript the page says what it needs, and the gallery can be read", async () => {
   const context = await browser.newContext({ javaScriptEnabled: false });
