@@ -108,7 +108,9 @@ test("a lesson is found, walked, reached and handed in by keyboard and accessibi
     // What was said of the solution is not said of a later run that fails.
   await role("spinbutton", { name: "W, write quorum" }).fill("1");
   await page.keyboard.press("Tab");
-  await task.getByText("Every read meets a copy").waitFor({ state: "hidden", timeout: 60_000 });
+    await task.locator("li.missing", { hasText: "No read returns old data" }).waitFor({ timeout: 60_000 });
+  await task.getByText("Every read meets a copy").waitFor({ state: "hidden" });
+
   await task.getByText("That was in an earlier run").click();
   await task.getByText("Every read meets a copy").waitFor();
   await opened.takeScreenshot("task-solved-earlier");
