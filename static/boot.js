@@ -54,7 +54,7 @@ async function start() {
     page.catch(() => {});
     // A figure begins its own when somebody sees it.
     if (document.documentElement.dataset.page !== "embed") {
-            // The name tells a worker how many others it may start: see crates/page/src/worker/lane_pool.rs.
+      // The name tells a worker how many others it may start: see crates/page/src/worker/lane_pool.rs.
       beginWorker(`playground, cores: ${navigator.hardwareConcurrency || 1}`);
 
       askForFirstScenario().catch(() => {});

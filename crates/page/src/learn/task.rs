@@ -39,7 +39,7 @@ pub fn task(open: &Open, task: &Task, is_apart: bool, send: &Callback<Message>) 
             <div class="outcome" role="status">
                 if let Some(reached) = reached {
                     <p class="verdict right">{ icon("ok") }<b>{ text!("learn.reached") }</b></p>
-                                        if !task.done.is_empty() { { feedback(&of_reader(task, reached), misses_now, send) } }
+                    if !task.done.is_empty() { { feedback(&of_reader(task, reached), misses_now, send) } }
 
                 } else if is_by_hand { <p>{ text!("learn.by_hand") }</p> }
                 else if search.is_none_or(|search| search.found.is_some()) { <p>{ status(run) }</p> }
