@@ -112,7 +112,7 @@ impl Watcher {
         }
     }
 
-    // Kept apart, so that the test above is inlined into the event loop.
+    // Not inlined, so that `follow_writes` stays small enough to be inlined into the event loop.
     #[inline(never)]
     fn observe_reports(&mut self, world: &mut World<Role>, held_back: &[(NodeId, Message)]) {
         self.reports.clear();

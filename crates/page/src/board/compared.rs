@@ -102,8 +102,8 @@ impl Baseline {
         self.asked >= ASKED_MIN
     }
 
-    /// Scales the expected operation count after the request rate changed by `factor`. It expects a tenth
-    /// less, because arrivals are random.
+    /// Scales the expected operation count after the request rate changed by `factor`, less a margin
+    /// of a tenth.
     pub fn scale_load(&mut self, factor: f64) {
         self.asked = (self.asked as f64 * factor * 0.9) as u64;
     }

@@ -21,8 +21,8 @@ fn link_of(session: &Session, scenario: Scenario) -> Option<String> {
     ShareLink { scenario, seed: session.seed(), commands, trace_hash: None, at: None }.encode().ok()
 }
 
-/// Adds the history to `answers`, before the scenario. The page stores each when it arrives, and can be closed
-/// in between. A history that is a step ahead of the stored board can be resumed; one that is behind cannot.
+/// Adds the undo history to `answers`, before the scenario. The page stores each when it arrives, and can be
+/// closed in between. In this order, the stored history always contains the stored board: see [`find_nearby`].
 fn send_steps(steps: &Steps, answers: &mut Vec<FromWorker>) {
     let scenario = answers.iter().position(|answer| matches!(answer, FromWorker::Scenario { .. }));
     answers.insert(scenario.unwrap_or(answers.len()), FromWorker::Steps(steps.clone()));
