@@ -27,12 +27,16 @@ pub mod hand_in;
 pub mod lab;
 pub mod lesson;
 pub mod lessons;
+#[doc(hidden)]
+pub mod listing;
 mod markdown;
 #[doc(hidden)]
 pub mod markup;
 mod markup_lints;
 pub mod mistake;
 pub mod notation;
+#[doc(hidden)]
+pub mod outline;
 #[doc(hidden)]
 pub mod plan;
 #[doc(hidden)]

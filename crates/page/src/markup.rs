@@ -9,6 +9,11 @@ pub fn render(node: impl Into<Node>) -> Html {
     render_with(node.into(), &|slot| match slot {})
 }
 
+/// Renders a description whose slots hold finished HTML.
+pub fn render_around(node: impl Into<Node<Html>>) -> Html {
+    render_with(node.into(), &|html| html)
+}
+
 /// Renders a description, with `fill` for its slots.
 pub fn render_with<S>(node: Node<S>, fill: &dyn Fn(S) -> Html) -> Html {
     match node {

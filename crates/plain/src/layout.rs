@@ -132,7 +132,7 @@ fn header(page: &Page, all: &[Page]) -> Markup {
 
 fn footer(site: &Site, page: &Page, all: &[Page], translations: &[&Page]) -> Markup {
     let languages = site.index("texts");
-    let name = |tag: &str| match languages.iter().find(|entry| entry.name == tag) {
+    let name = |tag: &str| match languages.iter().find(|entry| entry.name() == tag) {
         Some(entry) if tag != ENGLISH => entry.heading(),
         _ => "English",
     };

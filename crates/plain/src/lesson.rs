@@ -4,13 +4,14 @@
 //! `without-scripts`, so that it is shown only where the live lesson will never come.
 
 use crate::figure::Still;
+use crate::markup;
 use crate::page::{Content, Page, Subject};
 use crate::prose::Prose;
 use crate::scene::Scenes;
-use crate::site::{Entry, Site};
+use crate::site::Site;
 use faultline_exercise::Kind;
 use faultline_learn::lesson::{Block, Example, Lesson, LiveFigure};
-use faultline_learn::plan::duration;
+use faultline_learn::outline;
 use faultline_learn::prediction::Ask;
 use faultline_learn::text::Inline;
 use faultline_texts::text;
@@ -31,39 +32,21 @@ pub fn render(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Cont
     };
     let scenes = lesson.figures().map(scenes).collect::<Result<Vec<Option<Scenes>>, String>>()?;
     let entries = site.index("lessons");
-    let index = entries.iter().position(|entry| entry.name == name);
-    let link = |name: &str| page.link(all, Subject::Lesson(name.to_string()));
-    let heading = |name: &String| entries.iter().find(|entry| entry.name == *name).map(Entry::heading);
-    let neighbour = |class: &str, words: &str, index: Option<usize>| {
-        html! {
-            @if let Some(entry) = index.and_then(|index| entries.get(index)) {
-                a class=(class) href=(link(&entry.name)) { small { (words) } b { (entry.heading()) } span { (entry.about) } }
-            }
-        }
-    };
+    let entry = entries.iter().find(|entry| entry.name() == name);
+    let address_of = |name: &str| page.link(all, Subject::Lesson(name.to_string()));
+    let (all_lessons, worksheet) =
+        (page.link(all, Subject::Lessons), page.live(&format!("#/learn/{name}/worksheet")));
     let main = html! {
         main.lesson {
             div.lesson-head {
-                p.where {
-                    a href=(page.link(all, Subject::Lessons)) { (text!("learn.all")) }
-                    @if let Some(entry) = index.map(|index| &entries[index]).filter(|entry| !entry.chapter.is_empty()) { span { (entry.chapter) } }
-                    span { (duration(lesson.minutes)) }
-                    span.with-scripts { a href=(page.live(&format!("#/learn/{name}/worksheet"))) { (text!("print.as_worksheet")) } }
-                }
+                (markup::render(outline::breadcrumbs(&lesson, entry, &all_lessons, &worksheet)))
                 h1 { (lesson.heading()) }
-                p.about { @if !lesson.topic.is_empty() { b { (lesson.title) } } (lesson.about) }
-                @if !lesson.builds_on.is_empty() {
-                    p.builds-on {
-                        (text!("learn.builds-on"))
-                        @for name in &lesson.builds_on { a href=(link(name)) { (heading(name).unwrap_or(name)) } }
-                    }
-                }
+                (markup::render(outline::introduction(&lesson, &entries, &address_of)))
                 @if !page.is_original() { p.translated { (text!("language.translated", is_by_model = site.is_translated_by_model(name))) } }
             }
             (blocks(&lesson, &stills, &scenes, &prose))
             nav.neighbours.wide aria-label=(text!("learn.lessons")) {
-                (neighbour("before", text!("learn.before"), index.and_then(|index| index.checked_sub(1))))
-                (neighbour("after", text!("learn.after"), index.map(|index| index + 1)))
+                @for link in outline::neighbours(name, &entries, &address_of).into_iter().flatten() { (markup::render(link)) }
             }
         }
     };

@@ -3,11 +3,12 @@
 use crate::figure::Still;
 use crate::markup::render;
 use crate::page::{Content, Page, Subject};
-use crate::site::{Entry, Site};
+use crate::site::Site;
 use faultline_exercise::Kind;
 use faultline_learn::glossary::Glossary;
-use faultline_learn::markup;
+use faultline_learn::listing::{Entry, chapters};
 use faultline_learn::plan::{Item, Plan, Work, duration};
+use faultline_learn::{markup, outline};
 use faultline_texts::text;
 use maud::{Markup, html};
 
@@ -31,26 +32,20 @@ fn content(title: &str, description: &str, back: Option<(&str, String)>, body: M
     }
 }
 
-fn row(href: &str, title: &str, second_line: &str, minutes: Option<u32>) -> Markup {
-    html! {
-        li.stop {
-            span.mark {}
-            h3 { a href=(href) { (title) } }
-            p { (second_line) }
-            span.state { (minutes.map(duration).unwrap_or_default()) }
-        }
-    }
+fn stated_minutes(entry: &Entry) -> Option<u32> {
+    Some(entry.minutes).filter(|minutes| *minutes > 0)
 }
 
 /// Lists the lessons by chapter. It also links to all plans and walkthroughs, so that a crawler finds every page.
 pub fn lessons(site: &Site, page: &Page, all: &[Page]) -> Content {
     let entries = site.index("lessons");
     let links = |folder: &str, subject: fn(String) -> Subject| {
-        html! { ul.ways-out { @for entry in site.index(folder) { li { a href=(page.link(all, subject(entry.name.clone()))) { (entry.title) } } } } }
+        html! { ul.ways-out { @for entry in site.index(folder) { li { a href=(page.link(all, subject(entry.name().to_string()))) { (entry.title) } } } } }
     };
-    let lesson = |entry: &Entry| {
-        let second_line = if entry.topic.is_empty() { &entry.about } else { &entry.title };
-        row(&page.link(all, Subject::Lesson(entry.name.clone())), entry.heading(), second_line, entry.minutes)
+    let address_of = |name: &str| page.link(all, Subject::Lesson(name.to_string()));
+    let row = |entry: &Entry| {
+        let minutes = stated_minutes(entry).map(duration).unwrap_or_default();
+        outline::lesson_row(entry, &address_of, outline::mark(), &minutes)
     };
     let body = html! {
         div.way {
@@ -58,11 +53,8 @@ pub fn lessons(site: &Site, page: &Page, all: &[Page]) -> Content {
                 h2 { (text!("plan.came-for")) } (links("plans", Subject::Plan))
             }
             div.chapters {
-                @for (index, chapter) in entries.chunk_by(|one, next| one.chapter == next.chapter).enumerate() {
-                    section.chapter {
-                        h2 { span { (index + 1) } (chapter[0].chapter) }
-                        ol.stops { @for entry in chapter { (lesson(entry)) } }
-                    }
+                @for (index, (title, lessons)) in chapters(&entries).into_iter().enumerate() {
+                    (render(outline::chapter(index, title, lessons.into_iter().map(row).collect())))
                 }
             }
         }
@@ -89,9 +81,9 @@ pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Conten
         .map(|folder| (folder, site.index(folder)));
     let entry = |work: &Work| {
         let (folder, name) = work.file()?;
-        listed.iter().find(|(own, _)| *own == folder)?.1.iter().find(|entry| entry.name == name)
+        listed.iter().find(|(own, _)| *own == folder)?.1.iter().find(|entry| entry.name() == name)
     };
-    let minutes = |item: &Item| item.minutes(entry(&item.work).and_then(|entry| entry.minutes));
+    let minutes = |item: &Item| item.minutes(entry(&item.work).and_then(stated_minutes));
     let item = |item: &Item| {
         let href = match &item.work {
             Work::Lesson(name) => page.link(all, Subject::Lesson(name.clone())),
@@ -107,19 +99,19 @@ pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Conten
             Work::MockExam(_) => Some(text!("plan.exam")),
             work => entry(work).map(Entry::heading).or(work.file().map(|(_, name)| name)),
         };
-        row(&href, title.unwrap_or_default(), &item.work.label(), Some(minutes(item)))
+        outline::row(
+            outline::mark(),
+            outline::link(&href, title.unwrap_or_default()),
+            item.work.label(),
+            &duration(minutes(item)),
+        )
     };
     let body = html! {
         div.way {
             aside.walked.with-scripts { p.hint { (text!("plain.loading")) } }
             div.plan-sections {
                 @for section in plan.sections.iter().filter(|section| !section.items.is_empty()) {
-                    section.chapter {
-                        @if !section.heading.is_empty() {
-                            h2 { bdi { (section.heading) } small { (duration(section.items.iter().map(minutes).sum())) } }
-                        }
-                        ol.stops { @for one in &section.items { (item(one)) } }
-                    }
+                    (render(outline::plan_section(&section.heading, section.items.iter().map(minutes).sum(), section.items.iter().map(item).collect())))
                 }
             }
         }

@@ -3,11 +3,11 @@
 use crate::manual;
 use crate::page::{ENGLISH, Page, Subject};
 use faultline_learn::lesson::Lesson;
+use faultline_learn::listing::Entry;
 use faultline_learn::translation::{self, FOLDER, lesson_file, localise};
 use faultline_scenario::document::parse_tree;
 use faultline_texts::{Translation, text};
-use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
@@ -22,25 +22,6 @@ pub struct Site<'a> {
     read: &'a dyn Fn(&str) -> Option<Vec<u8>>,
     /// The public address, ending in a slash.
     address: Option<String>,
-}
-
-/// One entry of a folder's `index.json`.
-#[derive(Default, Deserialize)]
-#[serde(default)]
-pub(crate) struct Entry {
-    pub name: String,
-    file: String,
-    pub title: String,
-    pub topic: String,
-    pub chapter: String,
-    pub about: String,
-    pub minutes: Option<u32>,
-}
-
-impl Entry {
-    pub fn heading(&self) -> &str {
-        [&self.topic, &self.title].into_iter().find(|text| !text.is_empty()).unwrap_or(&self.name)
-    }
 }
 
 /// Whether `name` is safe as one segment of a path and of a URL.
@@ -91,14 +72,19 @@ impl<'a> Site<'a> {
         let text = self.text(&format!("static/{folder}/index.json")).unwrap_or_default();
         let Ok(Value::Array(entries)) = parse_tree(&text) else { return Vec::new() };
         let entry = |value: Value| {
-            let mut entry = match value {
-                Value::String(name) => Entry { name, ..Entry::default() },
-                fields => serde_json::from_value(fields).ok()?,
+            let mut fields = match value {
+                Value::String(name) => Map::from_iter([("name".to_string(), name.into())]),
+                Value::Object(fields) => fields,
+                _ => return None,
             };
-            if !entry.file.is_empty() {
-                entry.name = entry.file.trim_end_matches(".md").trim_end_matches(".json").to_string();
+            // Some indexes have both `file` and `name`, and others only a name.
+            if fields.contains_key("file") {
+                fields.remove("name");
             }
-            is_file_name(&entry.name).then_some(entry)
+            for text in ["title", "about"] {
+                fields.entry(text).or_insert_with(|| "".into());
+            }
+            serde_json::from_value(fields.into()).ok().filter(|entry: &Entry| is_file_name(entry.name()))
         };
         entries.into_iter().filter_map(entry).take(ENTRIES_MAX).collect()
     }
@@ -132,7 +118,8 @@ impl<'a> Site<'a> {
             _ => None,
         };
         let listed = |tag: String| {
-            let names: Vec<String> = self.index("texts").into_iter().map(|entry| entry.name).collect();
+            let names: Vec<String> =
+                self.index("texts").into_iter().map(|entry| entry.name().to_string()).collect();
             [tag.as_str(), tag.split('-').next()?]
                 .into_iter()
                 .find(|tag| names.iter().any(|name| name == tag))
@@ -162,7 +149,7 @@ impl<'a> Site<'a> {
         if !self.text("index.html").is_ok_and(|html| crate::layout::is_template(&html)) {
             return Vec::new();
         }
-        let names = |folder: &str| self.index(folder).into_iter().map(|entry| entry.name);
+        let names = |folder: &str| self.index(folder).into_iter().map(|entry| entry.name().to_string());
         let others = names("texts").filter(|tag| tag != ENGLISH);
         let mut pages = Vec::new();
         for language in [ENGLISH.to_string()].into_iter().chain(others) {

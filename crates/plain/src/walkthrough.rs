@@ -1,11 +1,12 @@
 //! The page of a walkthrough. It has all steps. While the program loads, the style sheet shows one at a time, as the live page does.
 
 use crate::figure::Still;
+use crate::markup;
 use crate::page::{Content, Page};
 use crate::prose::Prose;
 use crate::site::Site;
 use faultline_learn::lesson::LiveFigure;
-use faultline_learn::text::Text;
+use faultline_learn::outline;
 use faultline_learn::walkthrough::{Step, steps};
 use faultline_session::answers::{dollars, milliseconds, percent};
 use faultline_texts::text;
@@ -21,15 +22,11 @@ pub fn render(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Cont
     let stills = steps.iter().map(still).collect::<Result<Vec<Option<Still>>, String>>()?;
     let section = |index: usize, step: &Step| {
         let shown = step.figures.last().zip(stills[index].as_ref());
-        let is_aside = |text: &&Text| shown.is_none() && matches!(text, Text::Table { .. } | Text::Code(_));
-        let (aside, reasoning): (Vec<&Text>, Vec<&Text>) = step.reasoning.iter().copied().partition(is_aside);
+        let (reasoning, aside) = outline::step_columns(step);
         html! {
             section.walk.text-only[shown.is_none() && aside.is_empty()] id=(step.id) {
                 div.walk-head {
-                    p.walk-where {
-                        a href=(page.live("#/walkthrough")) { (text!("walk.title")) }
-                        span { (text!("walk.place", title = lesson.title, number = (index + 1), steps = steps.len())) }
-                    }
+                    (markup::render(outline::step_breadcrumbs(&lesson, index, steps.len(), &page.live("#/walkthrough"))))
                     div.walk-steps.with-scripts { @for other in 0..steps.len() { a.done[other <= index] {} } }
                     h2 { (prose.line(step.title)) }
                     @if let Some(asks) = step.asks { blockquote.walk-asks { (prose.blocks(asks)) } }

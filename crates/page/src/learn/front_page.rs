@@ -1,11 +1,16 @@
 //! The front page of *Learn*: the chapters with their lessons, the reader's progress, and the next lesson.
 
+use super::lesson::address_of;
 use super::progress::{Progress, last_lesson};
-use super::state::{Entry, Learn, Message, TITLE, chapters};
+use super::state::{Learn, Message, TITLE};
 use crate::exercise;
 use crate::icon::icon;
+use crate::markup::render_around;
 use crate::progress_file::ProgressFile;
+use faultline_learn::listing::{Entry, chapters};
+use faultline_learn::outline;
 use faultline_learn::plan::duration;
+use faultline_markup::{Element, Node};
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -19,13 +24,11 @@ impl Learn {
             .find(|index| !walked[*index].is_done());
         let next = next.map(|index| &entries[index]);
         let chapter = |(index, (title, lessons)): (usize, (&str, Vec<&Entry>))| {
-            html! {
-                <section class="chapter">
-                    <h2><span>{ index + 1 }</span>{ title.to_string() }</h2>
-                    <ol class="stops">{ for lessons.iter().map(|entry| stop(entry, self.plan.is_none() && next == Some(entry))) }</ol>
-                    { crate::lab::links(self.labs.iter().filter(|lab| lessons.iter().any(|entry| entry.name() == lab.after))) }
-                </section>
-            }
+            let rows = lessons.iter().map(|entry| row(entry, self.plan.is_none() && next == Some(entry)));
+            let labs = self.labs.iter().filter(|lab| lessons.iter().any(|entry| entry.name() == lab.after));
+            render_around(
+                outline::chapter(index, title, rows.collect()).child(Node::Slot(crate::lab::links(labs))),
+            )
         };
         html! {
             <main class="gallery learn">
@@ -61,7 +64,7 @@ impl Learn {
                     <progress max={of} value={done.to_string()} aria-label={text!("learn.progress")}></progress>
                     if let Some(next) = next {
                         <p>{ text!("learn.left", time = duration(minutes)) }</p>
-                        <a class="button primary" href={format!("#/learn/{}", next.name())}>
+                        <a class="button primary" href={address_of(next.name())}>
                             { if is_begun || last_lesson().is_some() { text!("learn.go_on", lesson = next.heading()) } else { text!("learn.begin").to_string() } }
                         </a>
                     } else if !entries.is_empty() { <p>{ text!("learn.all_done") }</p> }
@@ -98,20 +101,15 @@ impl Learn {
     }
 }
 
-fn stop(entry: &Entry, is_next: bool) -> Html {
+fn row(entry: &Entry, is_next: bool) -> Element<Html> {
     let progress = Progress::of(entry.name());
     let state = match (progress.is_done(), progress.is_begun()) {
         (true, _) => text!("learn.done").to_string(),
         (false, true) => text!("learn.parts", done = progress.done(), parts = progress.parts),
-        (false, false) => text!("learn.minutes", minutes = entry.minutes),
+        (false, false) => duration(entry.minutes),
     };
-    let class = classes!("stop", progress.is_done().then_some("done"), is_next.then_some("next"));
-    html! {
-        <li key={entry.name().to_string()} {class}>
-            <span class="mark" aria-hidden="true">if progress.is_done() { { icon("ok") } }</span>
-            <h3><a href={format!("#/learn/{}", entry.name())}>{ entry.heading().to_string() }</a></h3>
-            <p>{ if entry.topic.is_empty() { entry.about.clone() } else { entry.title.clone() } }</p>
-            <span class="state">{ state }</span>
-        </li>
-    }
+    let mark = outline::mark().children(progress.is_done().then(|| Node::Slot(icon("ok"))));
+    outline::lesson_row(entry, &address_of, mark, &state)
+        .class_if(progress.is_done(), "done")
+        .class_if(is_next, "next")
 }

@@ -7,7 +7,7 @@ use super::open::{FigureState, Open};
 use super::prediction::prediction;
 use super::program::Shown;
 use super::sheet::{LessonSheet, Sheet};
-use super::state::{Entry, Explained, Learn, LearnRoute, Message, Reading, TITLE};
+use super::state::{Explained, Learn, LearnRoute, Message, Reading, TITLE};
 use super::task::{task, task_in_sight};
 use super::words::{line, part, program};
 use crate::dialog::Dialog;
@@ -16,13 +16,16 @@ use crate::figure::LiveFigure;
 use crate::gallery;
 use crate::icon::icon;
 use crate::later::later;
+use crate::markup::render;
 use crate::plan::OpenPlan;
 use crate::presenter;
 use crate::progress_file::ProgressFile;
 use faultline_exercise::Kind;
 use faultline_learn::claim::{Claim, ClaimResult};
 use faultline_learn::lesson::{Block, Example, Lesson, LiveFigure as Written};
+use faultline_learn::listing::Entry;
 use faultline_learn::mistake::Mistake;
+use faultline_learn::outline;
 use faultline_learn::plan::{Item, Work};
 use faultline_learn::text::words;
 use faultline_texts::{language, text};
@@ -64,7 +67,7 @@ impl Learn {
         if let Some(id) = &self.alone {
             return self.figure_alone(open, id);
         }
-        let place = entries.iter().position(|entry| entry.name() == open.name);
+        let entry = entries.iter().find(|entry| entry.name() == open.name);
         // Hide the text that explains a run until the reader has made a prediction.
         let mut waits = false;
         let mut folded = 0..0;
@@ -90,17 +93,9 @@ impl Learn {
         html! {
             <main class="lesson" lang={lesson.language.clone().unwrap_or("en".to_string())} key={format!("{} {}", open.name, self.round)}>
                 <div class="lesson-head">
-                    <p class="where" lang={language()}>
-                        <a href="#/learn">{ text!("learn.all") }</a>
-                        if let Some(entry) = place.map(|place| &entries[place]).filter(|entry| !entry.chapter.is_empty()) {
-                            <span>{ entry.chapter.clone() }</span>
-                        }
-                        <span>{ text!("learn.minutes", minutes = lesson.minutes) }</span>
-                        <span class="to-print"><a href={Sheet::Work.address(&open.name)}>{ text!("print.as_worksheet") }</a></span>
-                    </p>
+                    { render(outline::breadcrumbs(lesson, entry, "#/learn", &Sheet::Work.address(&open.name))) }
                     <h1 id={TITLE} tabindex="-1">{ lesson.heading().to_string() }</h1>
-                    <p class="about">if !lesson.topic.is_empty() { <b>{ lesson.title.clone() }</b> }{ lesson.about.clone() }</p>
-                    { builds_on(lesson, entries) }
+                    { render(outline::introduction(lesson, entries, &address_of)) }
                     if lesson.language.as_deref().is_none_or(|tag| tag.starts_with("en")) {
                         { crate::language::english_note() }
                     } else if let Some(is_by_model) = super::state::translated_by_model(&open.name) {
@@ -118,7 +113,7 @@ impl Learn {
                     <section class="lesson-exercises" lang={language()}>{ later!(study, LessonExercises { lesson: open.name.clone() }) }</section>
                 }
                 { self.end(open) }
-                { self.neighbours(open, entries, place) }
+                { self.neighbours(open, entries) }
             </main>
         }
     }
@@ -296,41 +291,25 @@ pub fn element_id(figure: &str) -> String {
 impl Learn {
     /// Renders links to the previous and next lesson. The next link follows the reader's plan, if the plan
     /// contains this lesson.
-    fn neighbours(&self, open: &Open, entries: &[Entry], place: Option<usize>) -> Html {
-        let before = place.and_then(|place| entries.get(place.checked_sub(1)?));
-        let after = place.and_then(|place| entries.get(place + 1));
-        let link = |class: &'static str, words: &'static str, entry: &Entry| {
-            html! {
-                <a {class} href={format!("#/learn/{}", entry.name())}>
-                    <small>{ words }</small><b>{ entry.heading().to_string() }</b><span>{ entry.about.clone() }</span>
-                </a>
-            }
-        };
+    fn neighbours(&self, open: &Open, entries: &[Entry]) -> Html {
+        let [before, after] = outline::neighbours(&open.name, entries, &address_of);
         let in_plan = self.plan.as_ref().and_then(|plan| {
             let is_this = |item: &Item| matches!(&item.work, Work::Lesson(name) if *name == open.name);
             Some(plan.nav_links(plan.plan.items().position(is_this)?))
         });
         html! {
             <nav class="neighbours wide" lang={language()} aria-label={text!("learn.lessons")}>
-                if let Some(entry) = before { { link("before", text!("learn.before"), entry) } }
+                { for before.map(render) }
                 if let Some(nav_links) = in_plan { { nav_links } }
-                else if let Some(entry) = after { { link("after", text!("learn.after"), entry) } }
+                else if let Some(after) = after { { render(after) } }
                 else { <a class="after" href="#/learn"><small>{ text!("learn.end") }</small><b>{ text!("learn.all") }</b></a> }
             </nav>
         }
     }
 }
 
-fn builds_on(lesson: &Lesson, entries: &[Entry]) -> Html {
-    let link = |name: &String| {
-        let title = entries.iter().find(|entry| entry.name() == name).map_or(name.as_str(), Entry::heading);
-        html! { <a href={format!("#/learn/{name}")}>{ title.to_string() }</a> }
-    };
-    html! {
-        if !lesson.builds_on.is_empty() {
-            <p class="builds-on" lang={language()}>{ text!("learn.builds-on") }{ for lesson.builds_on.iter().map(link) }</p>
-        }
-    }
+pub fn address_of(lesson: &str) -> String {
+    format!("#/learn/{lesson}")
 }
 
 /// Renders a generated exercise with its solution.

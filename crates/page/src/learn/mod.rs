@@ -32,9 +32,10 @@ use super::teach::{self, TeachPage};
 use super::view::View;
 use yew::prelude::*;
 
+pub use faultline_learn::listing::{Entry, chapters};
 pub use faultline_learn::plan::duration;
 pub use glossary::meaning;
-pub use state::{Entry, Explained, GLOSSARY, Message, chapters, read_entries, read_index, read_lesson};
+pub use state::{Explained, GLOSSARY, Message, read_entries, read_index, read_lesson};
 pub use submission_view::panel as hand_in_panel;
 pub use words::{line, measured, part};
 

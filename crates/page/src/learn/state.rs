@@ -15,13 +15,13 @@ use faultline_learn::glossary::Glossary;
 use faultline_learn::hand_in::seed_of;
 use faultline_learn::lab;
 use faultline_learn::lesson::Lesson;
+use faultline_learn::listing::Entry;
 use faultline_learn::mistake::Mistake;
 use faultline_learn::prediction::Predicted;
 use faultline_learn::task::Attempt;
 use faultline_learn::translation::{is_by_model, lesson_file};
 use faultline_scenario::document::{parse_tree, read};
 use faultline_texts::text;
-use serde::Deserialize;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
@@ -102,49 +102,6 @@ pub enum Message {
     /// Shows or hides the confirmation for deleting progress in one lesson or all lessons.
     AskToForget(bool),
     ForgetAll,
-}
-
-/// An entry in a content folder's `index.json`.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-pub struct Entry {
-    #[serde(alias = "name")]
-    file: String,
-    pub title: String,
-    pub about: String,
-    #[serde(default)]
-    pub minutes: u32,
-    #[serde(default)]
-    pub topic: String,
-    #[serde(default)]
-    pub chapter: String,
-    /// The lesson that a lab follows in the chapters.
-    #[serde(default)]
-    pub after: String,
-}
-
-impl Entry {
-    pub fn name(&self) -> &str {
-        self.file.trim_end_matches(".md").trim_end_matches(".json")
-    }
-
-    /// Returns the entry's heading: its topic, or else its title.
-    pub fn heading(&self) -> &str {
-        if self.topic.is_empty() { &self.title } else { &self.topic }
-    }
-}
-
-/// Groups lessons by chapter, in order of first appearance. Lessons without a chapter go into a default
-/// chapter.
-pub fn chapters(entries: &[Entry]) -> Vec<(&str, Vec<&Entry>)> {
-    let mut chapters: Vec<(&str, Vec<&Entry>)> = Vec::new();
-    for entry in entries {
-        let title = if entry.chapter.is_empty() { text!("learn.more-lessons") } else { &entry.chapter };
-        match chapters.iter_mut().find(|(known, _)| *known == title) {
-            Some((_, lessons)) => lessons.push(entry),
-            None => chapters.push((title, vec![entry])),
-        }
-    }
-    chapters
 }
 
 /// The subject of an explanation popup.

@@ -4,9 +4,12 @@ use super::progress::{ItemState, PlanProgress};
 use super::submit::Submit;
 use super::{FOLLOWING, OpenPlan, followed, own, to_plans};
 use crate::learn::{Entry, duration, read_index};
+use crate::markup::render_around;
 use crate::study::{Head, use_loaded, waiting};
 use crate::{exercise, storage};
+use faultline_learn::outline;
 use faultline_learn::plan::{Item, Section};
+use faultline_markup::{Element, Node};
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -65,18 +68,13 @@ pub fn Overview(Props { open }: &Props) -> Html {
     let mut states = progress.states(plan).into_iter().enumerate();
     let section = |section: &Section| {
         let minutes = section.items.iter().map(|item| open.catalogue.minutes(item)).sum();
-        let rows: Html = section
+        let rows = section
             .items
             .iter()
             .zip(&mut states)
             .map(|(item, (index, state))| row(open, index, item, state, &tick))
             .collect();
-        html! {
-            <section class="chapter">
-                if !section.heading.is_empty() { <h2><bdi>{ section.heading.clone() }</bdi><small>{ duration(minutes) }</small></h2> }
-                <ol class="stops">{ rows }</ol>
-            </section>
-        }
+        render_around(outline::plan_section(&section.heading, minutes, rows))
     };
     let has_exercises = !plan.exercises(0).is_empty();
     html! {
@@ -108,7 +106,13 @@ pub fn Overview(Props { open }: &Props) -> Html {
     }
 }
 
-fn row(open: &OpenPlan, index: usize, item: &Item, state: ItemState, tick: &Callback<String>) -> Html {
+fn row(
+    open: &OpenPlan,
+    index: usize,
+    item: &Item,
+    state: ItemState,
+    tick: &Callback<String>,
+) -> Element<Html> {
     let (title, key) = (open.catalogue.title(&item.work), state.key.clone());
     let said = match state.right_of {
         Some((right, tried)) if state.is_finished && right < tried => text!("plan.fully-right", right, tried),
@@ -116,13 +120,12 @@ fn row(open: &OpenPlan, index: usize, item: &Item, state: ItemState, tick: &Call
         Some((right, tried)) => text!("plan.unfinished", right, tried),
         None => duration(open.catalogue.minutes(item)),
     };
-    html! {
-        <li class={classes!("stop", state.is_done().then_some("done"))}>
-            <input type="checkbox" aria-label={text!("plan.tick", title, kind = item.work.label())} checked={state.is_done()} disabled={state.is_finished}
-                onchange={tick.reform(move |_| key.clone())} />
-            <h3><a href={open.address_of(index, item)} onclick={open.follow()}>{ title }</a></h3>
-            <p>{ item.work.label() }if open.catalogue.lacks(&item.work) { <b class="refusal">{ " · " }{ text!("plan.not-on-site") }</b> }</p>
-            <span class="state">{ said }</span>
-        </li>
-    }
+    let checkbox = html! {
+        <input type="checkbox" aria-label={text!("plan.tick", title, kind = item.work.label())} checked={state.is_done()} disabled={state.is_finished}
+            onchange={tick.reform(move |_| key.clone())} />
+    };
+    let link = html! { <a href={open.address_of(index, item)} onclick={open.follow()}>{ title }</a> };
+    let about = html! { <>{ item.work.label() }if open.catalogue.lacks(&item.work) { <b class="refusal">{ " · " }{ text!("plan.not-on-site") }</b> }</> };
+    outline::row(Node::Slot(checkbox), Node::Slot(link), Node::Slot(about), &said)
+        .class_if(state.is_done(), "done")
 }

@@ -4,8 +4,10 @@ use super::results::{four_answers, measures, table};
 use super::{Act, PRINT, Reader, address};
 use crate::figure::LiveFigure;
 use crate::learn::{line, part};
+use crate::markup::render;
 use faultline_learn::figure::{Control, Figure, Part};
 use faultline_learn::lesson::{Lesson, LiveFigure as Written};
+use faultline_learn::outline;
 use faultline_learn::text::{Text, words};
 use faultline_learn::walkthrough::Step;
 use faultline_scenario::Scenario;
@@ -28,8 +30,7 @@ impl StepView<'_> {
         let step = &self.steps[self.place];
         let chosen = step.figures.iter().find(|live| Some(&live.id) == self.reader.chosen.as_ref());
         let shown = chosen.or(step.figures.last()).copied();
-        let is_aside = |text: &&Text| shown.is_none() && matches!(text, Text::Table { .. } | Text::Code(_));
-        let (aside, reasoning): (Vec<&Text>, Vec<&Text>) = step.reasoning.iter().copied().partition(is_aside);
+        let (reasoning, aside) = outline::step_columns(step);
         let is_text_only = shown.is_none() && aside.is_empty();
         html! {
             <main class={classes!("walk", is_text_only.then_some("text-only"))}>
@@ -68,10 +69,7 @@ impl StepView<'_> {
         };
         html! {
             <>
-                <p class="walk-where">
-                    <a href="#/walkthrough">{ text!("walk.title") }</a>
-                    <span>{ text!("walk.place", title = self.lesson.title, number = (self.place + 1), steps = self.steps.len()) }</span>
-                </p>
+                { render(outline::step_breadcrumbs(self.lesson, self.place, self.steps.len(), "#/walkthrough")) }
                 <nav class="walk-steps" aria-label={text!("interview.steps")}>{ for self.steps.iter().enumerate().map(stop) }</nav>
             </>
         }
