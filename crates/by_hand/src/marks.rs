@@ -1,8 +1,8 @@
-//! Describes the nodes of a scene as SVG, with the classes of `static/by_hand.css`: a card for each server with its values
-//! and the locks on them, and a figure for each client.
+//! Describes a scene as SVG, with the classes of `static/by_hand.css`: a card for each server with its values and the locks
+//! on them, a figure for each client, and the links between them.
 
 use crate::fitting::{CHIP_GAP, LOCK_WIDTH, chip_width, text_width};
-use crate::geometry::{HEAD, PERSON, Point, ROW, Rect};
+use crate::geometry::{Curve, HEAD, PERSON, Point, ROW, Rect};
 use crate::playback::{Chip, Node, Played, Row, Shown};
 use faultline_markup::{self as markup, Element, element};
 use faultline_picture::marks::{ICON, part_icon, path, rounded, text_at};
@@ -18,6 +18,21 @@ pub fn hue(hue: Option<u8>) -> &'static str {
 
 fn narrow((x, y): Point) -> (f32, f32) {
     (x as f32, y as f32)
+}
+
+/// Returns the path data of a curve.
+pub fn curve_path(Curve { from, control, to }: &Curve) -> String {
+    format!("M{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}", from.0, from.1, control.0, control.1, to.0, to.1)
+}
+
+/// Draws the link between two nodes, with a cross if a partition cuts it.
+pub fn link(curve: &Curve, is_cut: bool) -> Element {
+    let cross = is_cut.then(|| path("cross", "M-7 -7L7 7M7 -7L-7 7").at(narrow(curve.at(0.5))));
+    element("g")
+        .class("hand-line")
+        .class_if(is_cut, "is-cut")
+        .child(path("", &curve_path(curve)))
+        .children(cross)
 }
 
 /// Draws a text. One that is wider than `room` is cut with an ellipsis, and gets a tooltip.

@@ -3,7 +3,7 @@
 
 use crate::{
     CROWN, Card, CardState, Form, LINE_HEIGHT, Label, Lane, PADLOCK, Rect, Ring, RingKey, RingRange,
-    TEXT_INSET, TITLE_BASELINE, TITLE_INSET, TRACK_WIDTH,
+    TEXT_INSET, TITLE_BASELINE, TITLE_INSET, TRACK_WIDTH, Wire, WireUse,
 };
 use faultline_markup::{Element, Node, element};
 use faultline_scenario::kind::Kind;
@@ -51,8 +51,45 @@ pub fn lane(lane: &Lane, class: &str) -> Element {
     element("g").class(class).attribute("aria-hidden", true).child(rounded(lane.rect, 10.0)).child(name)
 }
 
+/// Returns the path data of straight lines through the points.
+pub fn polyline(points: &[(f32, f32)]) -> String {
+    format!("M{}", Vec::from_iter(points.iter().map(|(x, y)| format!("{x:.1} {y:.1}"))).join("L"))
+}
+
+/// Draws a wire with its arrowhead and label. One that carries traffic has a band of `band_width` behind it, and a `rate`.
+pub fn wire(wire: &Wire, band_width: Option<f32>, rate: Option<&String>) -> Element {
+    let class = match wire.use_for {
+        WireUse::Drawn { is_later: true } => "wire later",
+        WireUse::Drawn { is_later: false } => "wire",
+        WireUse::Replication => "later",
+        WireUse::Gossip => "gossip",
+        WireUse::Calls => "",
+    };
+    let line = polyline(&wire.path);
+    element("g")
+        .class(class)
+        .children(band_width.map(|width| path("traffic", &line).attribute("stroke-width", width)))
+        .child(path("line", &line))
+        .children(arrow(wire).map(|corners| path("arrow", &(polyline(&corners) + "Z"))))
+        .children(wire.label.iter().map(|label| wire_label(label, rate)))
+}
+
+/// Returns the corners of a wire's arrowhead. Replication and gossip have none.
+pub fn arrow(wire: &Wire) -> Option<[(f32, f32); 3]> {
+    let size = match wire.use_for {
+        WireUse::Drawn { .. } => 9.0,
+        WireUse::Calls => 6.3,
+        WireUse::Replication | WireUse::Gossip => return None,
+    };
+    let tip = *wire.path.last()?;
+    let distance = |point: &(f32, f32)| libm::hypotf(tip.0 - point.0, tip.1 - point.1);
+    let from = wire.path.iter().rfind(|point| distance(point) >= 4.0)?;
+    let (x, y) = ((tip.0 - from.0) * size / distance(from), (tip.1 - from.1) * size / distance(from));
+    Some([tip, (tip.0 - x - y / 2.0, tip.1 - y + x / 2.0), (tip.0 - x + y / 2.0, tip.1 - y - x / 2.0)])
+}
+
 /// Draws the lines of a wire's label, followed by `rate` if the label has room for one.
-pub fn wire_label(label: &Label, rate: Option<&String>) -> Node {
+fn wire_label(label: &Label, rate: Option<&String>) -> Node {
     let lines = label.lines.iter().chain(rate.filter(|_| label.has_rate)).zip(0_u8..);
     let y = |row: u8| label.rect.y + Label::LINE_HEIGHT * (f32::from(row) + 0.8);
     lines.map(|(line, row)| text_at(line, (label.rect.centre().0, y(row)))).collect()

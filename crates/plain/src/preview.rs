@@ -1,8 +1,9 @@
 //! The picture that a chat shows for a link: the page's title above one of its figures. It is a PNG, because chats show no SVG.
 
 use crate::figure::Still;
-use crate::svg::{arrow, state};
+use crate::svg::state;
 use faultline_picture::lettering::{width_of, wrapped};
+use faultline_picture::marks::arrow;
 use faultline_picture::{Cards, Form, Rect, TEXT_INSET, TEXT_SIZE, TRACK_WIDTH};
 use skrifa::instance::{LocationRef, Size};
 use skrifa::outline::OutlinePen;

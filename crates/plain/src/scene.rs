@@ -5,8 +5,7 @@ use crate::figure::scenario_of;
 use crate::markup::render;
 use crate::site::Site;
 use faultline_by_hand::fitting::{Fitted, fit};
-use faultline_by_hand::geometry::Curve;
-use faultline_by_hand::marks::{person, server};
+use faultline_by_hand::marks::{link, person, server};
 use faultline_by_hand::playback::{Playback, Played};
 use faultline_learn::figure::Figure;
 use faultline_scenario::Scenario;
@@ -65,9 +64,7 @@ fn picture(class: &str, design: &Played, room: (f64, f64)) -> Markup {
         svg class=(class) role="img" aria-label=(text!("hand.picture", nodes = scene.sentence.replace("**", "")))
             width=(bounds.width.ceil()) height=(bounds.height.ceil())
             viewBox=(format!("{:.1} {:.1} {:.1} {:.1}", bounds.left(), bounds.top(), bounds.width, bounds.height)) {
-            @for Curve { from, control, to } in &geometry.links {
-                g.hand-line { path d=(format!("M{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}", from.0, from.1, control.0, control.1, to.0, to.1)) {} }
-            }
+            @for curve in &geometry.links { (render(link(curve, false))) }
             @for ((node, shown), rect) in design.nodes.iter().zip(&scene.nodes).zip(&geometry.nodes) {
                 @if node.hue.is_some() { (render(person(node, shown, *rect))) } @else {
                     g.hand-node.down[shown.is_down] transform=(format!("translate({:.1} {:.1})", rect.left(), rect.top())) {

@@ -1,7 +1,7 @@
 //! Draws the layout of [`faultline_picture`] as SVG, with the classes of `static/picture.css`.
 
 use crate::markup::render;
-use faultline_picture::{Card, CardState, Cards, Form, Wire, WireUse, marks};
+use faultline_picture::{Card, CardState, Cards, Form, marks};
 use faultline_session::frame::{ClusterFrame, ClusterLayout, Layout};
 use faultline_texts::text;
 use maud::{Markup, html};
@@ -26,7 +26,7 @@ pub fn picture(class: &str, layout: &Layout, index: usize, frame: &ClusterFrame,
             @for one in &cards.regions { (render(marks::lane(one, "region"))) }
             (layer(true))
             @for one in &cards.rings { (render(marks::ring(one, None))) }
-            g.wires { @for one in &cards.wires { (wire(one)) } }
+            g.wires { @for one in &cards.wires { (render(marks::wire(one, None, None))) } }
             (layer(false))
         }
     }
@@ -47,34 +47,4 @@ fn card(card: &Card, state: &CardState) -> Markup {
             (render(card.surface())) (render(card.face(state)))
         }
     }
-}
-
-fn wire(wire: &Wire) -> Markup {
-    let points: Vec<String> = wire.path.iter().map(|(x, y)| format!("{} {}", px(*x), px(*y))).collect();
-    let class = match wire.use_for {
-        WireUse::Drawn { is_later: true } | WireUse::Replication => Some("later"),
-        WireUse::Gossip => Some("gossip"),
-        WireUse::Drawn { .. } | WireUse::Calls => None,
-    };
-    html! {
-        g class=[class] {
-            path.line d={ "M" (points.join("L")) } {}
-            @if let Some(corners) = arrow(wire) { path.arrow d={ "M" @for (x, y) in corners { (px(x)) " " (px(y)) " " } "Z" } {} }
-            @if let Some(label) = &wire.label { (render(marks::wire_label(label, None))) }
-        }
-    }
-}
-
-/// Returns the corners of a wire's arrowhead. Replication and gossip have none.
-pub fn arrow(wire: &Wire) -> Option<[(f32, f32); 3]> {
-    let size = match wire.use_for {
-        WireUse::Drawn { .. } => 9.0,
-        WireUse::Calls => 6.3,
-        WireUse::Replication | WireUse::Gossip => return None,
-    };
-    let tip = *wire.path.last()?;
-    let distance = |point: &(f32, f32)| libm::hypotf(tip.0 - point.0, tip.1 - point.1);
-    let from = wire.path.iter().rfind(|point| distance(point) >= 4.0)?;
-    let (x, y) = ((tip.0 - from.0) * size / distance(from), (tip.1 - from.1) * size / distance(from));
-    Some([tip, (tip.0 - x - y / 2.0, tip.1 - y + x / 2.0), (tip.0 - x + y / 2.0, tip.1 - y - x / 2.0)])
 }

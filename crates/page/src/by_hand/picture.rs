@@ -4,7 +4,7 @@ use crate::markup::render;
 use faultline_by_hand::fitting::{Fitted, chip_width, text_width};
 use faultline_by_hand::geometry::{Curve, Point, Rect};
 pub use faultline_by_hand::marks::hue;
-use faultline_by_hand::marks::{chip, person, server};
+use faultline_by_hand::marks::{self, chip, curve_path, person, server};
 use faultline_by_hand::playback::{Message, MessageState, Node, Played, Scene, Shown, Wait};
 use faultline_texts::text;
 use yew::prelude::*;
@@ -50,7 +50,7 @@ pub fn picture(
     html! {
         <svg role="img" aria-label={in_words(design, scene)} width={px(bounds.width)} height={px(bounds.height)}
             viewBox={format!("{:.1} {:.1} {:.1} {:.1}", bounds.left(), bounds.top(), bounds.width, bounds.height)}>
-            <g>{ for links().map(|(index, (_, curve))| line(curve, scene.cuts.contains(&index))) }</g>
+            <g>{ for links().map(|(index, (_, curve))| render(marks::link(curve, scene.cuts.contains(&index)))) }</g>
             <g>{ for design.nodes.iter().enumerate().map(node) }</g>
             <g>{ for scene.waits.iter().map(|own| wait(own, &geometry.nodes)) }</g>
             <g>{ for links().flat_map(|(_, (link, curve))| messages(scene, *link, curve)) }</g>
@@ -75,19 +75,6 @@ fn in_words(design: &Played, scene: &Scene) -> String {
     text!("hand.picture", nodes = nodes.join(" "))
 }
 
-fn path(Curve { from, control, to }: &Curve) -> String {
-    format!("M{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}", from.0, from.1, control.0, control.1, to.0, to.1)
-}
-
-fn line(curve: &Curve, is_cut: bool) -> Html {
-    html! {
-        <g class={classes!("hand-line", is_cut.then_some("is-cut"))}>
-            <path d={path(curve)} />
-            if is_cut { <path class="cross" transform={at(curve.at(0.5))} d="M-7 -7L7 7M7 -7L-7 7" /> }
-        </g>
-    }
-}
-
 /// Renders an arrow from a waiting client to the lock's holder. Opposite arrows bend to different sides.
 fn wait(Wait { waiter, holder, key, is_deadlock, .. }: &Wait, nodes: &[Rect]) -> Html {
     let (one, other) = (nodes[*waiter], nodes[*holder]);
@@ -103,7 +90,7 @@ fn wait(Wait { waiter, holder, key, is_deadlock, .. }: &Wait, nodes: &[Rect]) ->
         Curve { from, control: ((from.0 + to.0) / 2.0 + aside.0, (from.1 + to.1) / 2.0 + aside.1), to };
     html! {
         <g class={classes!("hand-wait", hue(Some(*waiter as u8)), is_deadlock.then_some("deadlock"))}>
-            <path class="way" d={path(&curve)} />
+            <path class="way" d={curve_path(&curve)} />
             { head(&curve) }
             <text class="label" transform={at(curve.at(0.5))} y="4">{ key.clone() }</text>
         </g>
@@ -156,7 +143,7 @@ fn message(message: &Message, curve: Curve, offset: Point, index: u32) -> Html {
     let pill = text_width(&message.label) + 14.0;
     html! {
         <g key={format!("{} {} {} {index}", message.from, message.to, message.label)} class={classes!("hand-message", state, hue(message.hue))}>
-            <path class="way" d={path(&curve)} />
+            <path class="way" d={curve_path(&curve)} />
             { head(&curve) }
             // The style sheet animates along the x axis, so rotate that axis to the message's direction.
             <g transform={format!("{} rotate({heading:.1})", at((middle.0 + offset.0, middle.1 + offset.1)))}><g class="moves"><g transform={format!("rotate({:.1})", -heading)}>

@@ -76,8 +76,7 @@ impl Curve {
 
     /// Returns the curve as SVG path data.
     pub fn path(&self) -> String {
-        let points: Vec<String> = self.0.iter().map(|(x, y)| format!("{x:.1} {y:.1}")).collect();
-        format!("M{}", points.join("L"))
+        faultline_picture::marks::polyline(&self.0)
     }
 }
 
