@@ -26,6 +26,7 @@
 
 mod app;
 mod board;
+mod boot;
 mod breaking;
 mod by_hand;
 mod challenge;

@@ -8,8 +8,9 @@
 //! the browser's cached copy, and an unchanged file is not sent again. If the host is unreachable, the cached
 //! copy is used.
 
+use crate::boot;
 use faultline_texts::text;
-use js_sys::{Promise, Reflect};
+use js_sys::Promise;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{RequestCache, RequestInit, Response, Storage};
@@ -38,7 +39,7 @@ pub fn begin_to_read(name: &str) -> impl Future<Output = Result<String, String>>
     let overriding_text = overriding_text(name);
     let asked = match overriding_text {
         Some(_) => None,
-        None => asked_by_boot(name).or_else(|| ask(name, RequestCache::NoCache)),
+        None => boot::take_fetch(name).or_else(|| ask(name, RequestCache::NoCache)),
     };
     text_of(name.to_string(), overriding_text, asked)
 }
@@ -84,15 +85,6 @@ fn ask(name: &str, cache: RequestCache) -> Option<Promise> {
     Some(web_sys::window()?.fetch_with_str_and_init(&address(name), &options))
 }
 
-/// Takes the fetch that `boot.js` started for this file during page load, if any. Only the first caller gets
-/// it.
-fn asked_by_boot(name: &str) -> Option<Promise> {
-    let asked = Reflect::get(&js_sys::global(), &"faultline_asked".into()).ok()?;
-    let answer = Reflect::get(&asked, &name.into()).ok()?.dyn_into().ok()?;
-    Reflect::delete_property(&asked.into(), &name.into()).ok()?;
-    Some(answer)
-}
-
 async fn text_of(
     name: String,
     overriding_text: Option<String>,
@@ -113,20 +105,13 @@ async fn text_of(
         return Err(text!("page.file-refused", name, status = response.status()));
     }
     let text = JsFuture::from(response.text().map_err(failed)?).await.map_err(failed)?;
-    note(&name, &text);
+    boot::record_read(&name, &text);
     // The browser decodes as UTF-8, so a UTF-16 file has NUL characters.
     let text = text
         .as_string()
         .filter(|text| !text.contains('\0'))
         .ok_or_else(|| text!("page.file-no-text", name))?;
     Ok(super::language::in_language(&name, text))
-}
-
-/// Records a file's content at its first read, so that `changes.js` can detect later changes on the host.
-fn note(name: &str, text: &JsValue) -> Option<bool> {
-    let (read, name) = (Reflect::get(&js_sys::global(), &"faultline_read".into()).ok()?, name.into());
-    Reflect::get(&read, &name).ok().filter(JsValue::is_undefined)?;
-    Reflect::set(&read, &name, text).ok()
 }
 
 /// Overrides a site file with `text` until the tab is closed. Returns `None` if storage refuses.

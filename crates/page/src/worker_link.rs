@@ -2,7 +2,6 @@
 
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
-use js_sys::{Array, Reflect};
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -36,7 +35,7 @@ impl WorkerLink {
         on_message: Callback<FromWorker>,
         on_failure: Callback<String>,
     ) -> Result<WorkerLink, String> {
-        let worker = match begun() {
+        let worker = match crate::boot::take_worker() {
             Some(worker) => worker,
             None => {
                 let options = WorkerOptions::new();
@@ -107,11 +106,4 @@ impl WorkerLink {
             self.post(&message);
         }
     }
-}
-
-/// Takes the next of the workers that `boot.js` started during page load, if one is left.
-fn begun() -> Option<Worker> {
-    let workers: Array =
-        Reflect::get(&js_sys::global(), &"faultline_workers".into()).ok()?.dyn_into().ok()?;
-    workers.shift().dyn_into().ok()
 }

@@ -1,9 +1,9 @@
 //! The summary of a scenario file for the gallery.
 //!
-//! It is parsed with the browser's `JSON.parse`, since the page only displays it and the worker validates it.
+//! It is read from the JSON tree, since the page only displays it and the worker validates it.
 
-use js_sys::{Array, JSON, Object, Reflect};
-use wasm_bindgen::{JsCast, JsValue};
+use faultline_scenario::document::parse_tree;
+use serde_json::Value;
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Card {
@@ -43,27 +43,23 @@ pub struct DrawnPart {
 }
 
 impl Drawn {
-    fn parse(design: &JsValue) -> Option<Drawn> {
-        let parts = get(design, "parts");
-        let keys: Vec<String> =
-            Object::keys(parts.dyn_ref::<Object>()?).iter().filter_map(|key| key.as_string()).collect();
-        let part = |key: &String| {
-            let part = get(&parts, key);
-            let kind = only_key(&part)?;
-            let section = get(&part, &kind);
-            let is_many = |field: &str, more_than: f64| get(&section, field).as_f64() > Some(more_than);
+    fn parse(design: &Value) -> Option<Drawn> {
+        let parts = design["parts"].as_object()?;
+        let part = |part: &Value| {
+            let (kind, section) = variant(part)?;
+            let is_many = |field: &str, more_than: f64| section[field].as_f64() > Some(more_than);
             let has_copies = is_many("replicas", 0.0) || kind != "ring" && is_many("nodes", 1.0);
             Some(DrawnPart { kind, has_copies })
         };
-        let wire = |wire: JsValue| {
-            let ends = wire.dyn_ref::<Array>().map(|pair| (pair.get(0), pair.get(1)));
-            let (from, to) = ends.unwrap_or_else(|| (get(&wire, "from"), get(&wire, "to")));
-            let place = |end: JsValue| keys.iter().position(|key| Some(key) == end.as_string().as_ref());
+        let wire = |wire: &Value| {
+            let (from, to) =
+                if wire.is_array() { (&wire[0], &wire[1]) } else { (&wire["from"], &wire["to"]) };
+            let place = |end: &Value| parts.keys().position(|key| end == key);
             Some((place(from)?, place(to)?))
         };
         Some(Drawn {
-            parts: keys.iter().map(part).collect::<Option<_>>()?,
-            wires: list(design, "wires").iter().filter_map(wire).collect(),
+            parts: parts.values().map(part).collect::<Option<_>>()?,
+            wires: list(&design["wires"]).filter_map(wire).collect(),
         })
     }
 }
@@ -78,26 +74,21 @@ impl Card {
 
     /// Parses a scenario's gallery card. Returns `None` if the text is not a JSON object.
     pub fn parse(listed: &Listed, text: &str) -> Option<Card> {
-        let scenario = JSON::parse(text).ok().filter(JsValue::is_object)?;
-        let title = string(&scenario, "title");
+        let scenario = parse_tree(text).ok().filter(Value::is_object)?;
+        let (title, clusters) =
+            (string(&scenario["title"]), || list(&scenario["clusters"]).filter_map(variant));
         Some(Card {
             title: if title.is_empty() { listed.name.clone() } else { title },
             name: listed.name.clone(),
             group: listed.group.clone(),
             level: listed.level.clone(),
-            question: string(&scenario, "question"),
-            things_to_try: list(&scenario, "try").iter().filter_map(|entry| entry.as_string()).collect(),
-            faults: list(&scenario, "faults")
-                .iter()
-                .filter_map(|fault| only_key(&get(&fault, "do")))
-                .collect(),
-            duration_ms: get(&scenario, "duration_ms").as_f64().unwrap_or(0.0),
-            counts_views: list(&scenario, "clusters").iter().any(|cluster| {
-                let section = only_key(&cluster).map(|kind| get(&cluster, &kind));
-                section.is_some_and(|section| get(&section, "service").is_object())
-            }),
-            drawn: Drawn::parse(&get(&list(&scenario, "clusters").get(0), "design")),
-            kinds: list(&scenario, "clusters").iter().filter_map(|cluster| only_key(&cluster)).collect(),
+            question: string(&scenario["question"]),
+            things_to_try: list(&scenario["try"]).filter_map(Value::as_str).map(String::from).collect(),
+            faults: list(&scenario["faults"]).filter_map(|fault| Some(variant(&fault["do"])?.0)).collect(),
+            duration_ms: scenario["duration_ms"].as_f64().unwrap_or(0.0),
+            counts_views: clusters().any(|(_, section)| section["service"].is_object()),
+            drawn: Drawn::parse(&scenario["clusters"][0]["design"]),
+            kinds: clusters().map(|(kind, _)| kind).collect(),
         })
     }
 }
@@ -115,32 +106,26 @@ pub struct Listed {
 /// Parses `index.json`, whose entries look like `{"file": "name.json", "name": "name", "group": "When
 /// machines die", "level": "easy"}`. Group, level and `title` are optional.
 pub fn parse_index(text: &str) -> Vec<Listed> {
-    let list: Array = JSON::parse(text).ok().and_then(|value| value.dyn_into().ok()).unwrap_or_default();
-    let listed = |entry: JsValue| {
-        let name = string(&entry, "file").strip_suffix(".json")?.to_string();
+    let listed = |entry: &Value| {
         Some(Listed {
-            name,
-            title: string(&entry, "title"),
-            group: string(&entry, "group"),
-            level: string(&entry, "level"),
+            name: entry["file"].as_str()?.strip_suffix(".json")?.to_string(),
+            title: string(&entry["title"]),
+            group: string(&entry["group"]),
+            level: string(&entry["level"]),
         })
     };
-    list.iter().filter_map(listed).collect()
+    list(&parse_tree(text).unwrap_or_default()).filter_map(listed).collect()
 }
 
-fn get(object: &JsValue, key: &str) -> JsValue {
-    Reflect::get(object, &JsValue::from_str(key)).unwrap_or(JsValue::UNDEFINED)
+fn string(value: &Value) -> String {
+    value.as_str().unwrap_or_default().to_string()
 }
 
-fn string(object: &JsValue, key: &str) -> String {
-    get(object, key).as_string().unwrap_or_default()
+fn list(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
 }
 
-fn list(object: &JsValue, key: &str) -> Array {
-    get(object, key).dyn_into().unwrap_or_default()
-}
-
-/// Returns an object's first key, which is its enum tag: `crash` for `{"crash": {…}}`.
-fn only_key(object: &JsValue) -> Option<String> {
-    Object::keys(object.dyn_ref::<Object>()?).get(0).as_string()
+/// Returns the tag and the content of an enum's variant: `crash` and `{…}` for `{"crash": {…}}`.
+fn variant(value: &Value) -> Option<(String, &Value)> {
+    value.as_object()?.iter().next().map(|(tag, content)| (tag.clone(), content))
 }
