@@ -4,11 +4,13 @@ use super::explanations;
 use super::run_report::{ClusterReport, RunReport};
 use super::table::{self, fault_line, ran};
 use super::verdict::Verdict;
+use faultline_measure::cause::describe;
 use faultline_measure::written::{decimals, whole};
 use faultline_session::Session;
 use faultline_session::ending::{DesignResult, Ending};
 use faultline_session::frames::ending_beside_explanations;
 use faultline_texts::text;
+use faultline_workload::operation::Cause;
 
 /// Formats the short terminal summary of a run. `report` and `ending` must come from the same session.
 pub fn text(report: &RunReport, ending: &Ending) -> String {
@@ -59,7 +61,7 @@ fn footer(report: &RunReport) -> Vec<String> {
 fn answers(cluster: &ClusterReport, came: &DesignResult) -> [(&'static str, String); 4] {
     let [share, lost, old, usd] = &came.cells;
     let mut answered = text!("report.brief.answered", share, requests = whole(cluster.operations.invoked));
-    let failures = cluster.causes.iter().filter(|cause| cause.cause != text!("said.cause.condition_failed"));
+    let failures = cluster.causes.iter().filter(|cause| cause.cause != describe(Cause::ConditionFailed));
     let causes = failures.map(|cause| format!("{} {}", whole(cause.count), cause.cause));
     if let Some(causes) = causes.reduce(|all, next| format!("{all}, {next}")) {
         answered += &text!("report.brief.not_ok", causes);

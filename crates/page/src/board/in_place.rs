@@ -15,6 +15,8 @@ pub enum Typing {
     Name(String),
     /// The note with this index.
     Note(usize),
+    /// The note with this index, which has just been added and has only a placeholder.
+    NewNote(usize),
 }
 
 #[derive(Properties, PartialEq)]
@@ -25,6 +27,9 @@ pub struct Props {
     pub label: AttrValue,
     /// The field's initial text, which starts out selected.
     pub text: AttrValue,
+    /// Whether the initial text is a placeholder. If it is left as it is, the final text is empty.
+    #[prop_or_default]
+    pub is_placeholder: bool,
     pub chars_max: usize,
     /// Id of the element to focus when a key ends the editing.
     pub back_to: AttrValue,
@@ -61,6 +66,7 @@ pub fn InPlace(props: &Props) -> Html {
             );
         }
     };
+    let placeholder = props.is_placeholder.then(|| first.clone());
     let (back_to, is_kept) = (props.back_to.clone(), props.paused.is_some());
     let onkeydown = move |event: KeyboardEvent| {
         let field = event.target_unchecked_into::<HtmlInputElement>();
@@ -75,7 +81,12 @@ pub fn InPlace(props: &Props) -> Html {
     };
     let onblur = props.done.reform(move |event: FocusEvent| {
         pause.take();
-        event.target_unchecked_into::<HtmlInputElement>().value()
+        let typed = event.target_unchecked_into::<HtmlInputElement>().value();
+        if placeholder.as_deref().is_some_and(|placeholder| *placeholder == typed) {
+            String::new()
+        } else {
+            typed
+        }
     });
     html! {
         <input ref={field} class="board-in-place" aria-label={props.label.clone()} maxlength={props.chars_max.to_string()} autocomplete="off"

@@ -58,7 +58,9 @@ impl<'l> Layer<'l> {
             Typing::Name(key) => {
                 parts.iter().find(|(part, _)| part.key == *key).map(|(_, place)| self.name_field(key, place))
             }
-            Typing::Note(number) => notes.get(*number).map(|note| self.note_field(*number, note)),
+            Typing::Note(number) | Typing::NewNote(number) => {
+                notes.get(*number).map(|note| self.note_field(*number, note))
+            }
         });
         // A single design needs no highlight.
         let is_marked = self.is_touched && self.props.layout.clusters.len() > 1;

@@ -29,7 +29,7 @@ impl Editor {
             drawing.add_note(Note { at: place_seen(at, size), text: text!("board.new-note").to_string() })?;
             Ok(String::new())
         });
-        self.typing = (self.drawing(props).notes().len() > number).then_some(Typing::Note(number));
+        self.typing = (self.drawing(props).notes().len() > number).then_some(Typing::NewNote(number));
     }
 
     pub(super) fn change_note(&mut self, props: &BoardEditor, number: usize, change: impl FnOnce(&mut Note)) {
@@ -69,7 +69,8 @@ impl Layer<'_> {
             .map(|line| faultline_picture::lettering::width_of(line, LETTERS))
             .fold(24.0, f32::max);
         let line = |(row, line): (usize, &String)| html! { <text y={(LINE * row as f32).to_string()}>{ line.clone() }</text> };
-        let is_typed = self.typing() == Some(&Typing::Note(number));
+        let is_typed =
+            matches!(self.typing(), Some(Typing::Note(typed) | Typing::NewNote(typed)) if *typed == number);
         html! {
             <g id={self.note_id(number)} class={classes!("board-note", is_typed.then_some("typed"))} transform={format!("translate({:.1},{:.1})", x + across, y + down)}
                 tabindex="0" role="button" aria-label={text!("board.note-says", words = note.text)}
@@ -86,12 +87,10 @@ impl Layer<'_> {
     pub(super) fn note_field(&self, number: usize, note: &Note) -> Html {
         let (x, y) = seen(note.at, self.surface.size);
         let paused = self.act.reform(move |text| Act::ChangeNote(number, text));
-        // Discard a note that still has its placeholder text.
-        let done =
-            paused.reform(|text: String| if text == text!("board.new-note") { String::new() } else { text });
+        let is_placeholder = self.typing() == Some(&Typing::NewNote(number));
         html! {
             <InPlace key={number} at={((x - 7.0).min(self.surface.size.0 - WIDTH).max(0.0), y - LINE - 2.0)} width={WIDTH} label={text!("board.note", number = (number + 1))}
-                text={note.text.clone()} chars_max={NOTE_CHARS_MAX} back_to={self.note_id(number)} done={self.when_typed(done)} {paused} />
+                text={note.text.clone()} chars_max={NOTE_CHARS_MAX} back_to={self.note_id(number)} {is_placeholder} done={self.when_typed(paused.clone())} {paused} />
         }
     }
 }
