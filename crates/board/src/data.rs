@@ -147,12 +147,12 @@ fn set_on_wire(design: &mut Value, wire: (&str, &str), field: &str, value: Optio
     if !found.is_object() {
         *found = json!({"from": wire.0, "to": wire.1});
     }
-    let said = fields(found);
+    let wire_fields = fields(found);
     match value {
-        Some(value) => said.insert(field.to_string(), value),
-        None => said.remove(field),
+        Some(value) => wire_fields.insert(field.to_string(), value),
+        None => wire_fields.remove(field),
     };
-    if said.len() == 2 {
+    if wire_fields.len() == 2 {
         *found = json!([wire.0, wire.1]);
     }
 }

@@ -105,7 +105,7 @@ impl Pattern {
         let site = Site::of(&drawing, key).filter(|_| Pattern::offered(&drawing, key).contains(&self));
         let site = site.ok_or_else(|| text!("board.no-such-part").to_string())?;
         let store = site.store.clone().unwrap_or_default();
-        let said = match self {
+        let message = match self {
             Pattern::Cache => cache(&mut drawing, &site)?,
             Pattern::ReadReplicas => read_replicas(&mut drawing, &store),
             Pattern::QueueWithWorkers => queue_with_workers(&mut drawing, &site)?,
@@ -145,7 +145,7 @@ impl Pattern {
             }
         };
         scenario["clusters"][cluster]["design"] = drawing.design().clone();
-        Ok(said.to_string())
+        Ok(message.to_string())
     }
 }
 

@@ -68,17 +68,17 @@ pub fn with_choices(problem: &str, mut label: impl FnMut(&str) -> Option<String>
         return problem.to_string();
     }
     let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || "_`-".contains(letter);
-    let mut said = String::new();
+    let mut rewritten = String::new();
     for piece in problem.split_inclusive(|letter| !is_of_name(letter)) {
         let word = piece.trim_end_matches(|letter| !is_of_name(letter));
         let name = word.strip_prefix('`').and_then(|word| word.strip_suffix('`')).unwrap_or(word);
         let of_wire = || board_label(name).filter(|_| name.contains('_')).map(str::to_string);
         match label(name).or_else(of_wire) {
-            Some(label) => said.extend([&text!("refusal.choice", label), &piece[word.len()..]]),
-            None => said.push_str(piece),
+            Some(label) => rewritten.extend([&text!("refusal.choice", label), &piece[word.len()..]]),
+            None => rewritten.push_str(piece),
         }
     }
-    said
+    rewritten
 }
 
 fn with_names(text: &str, drawing: &Drawing) -> String {
