@@ -100,11 +100,11 @@ fn add_captions(scenes: &mut [Scene], subject: &Subject) {
     let (steps, mut sent) = (&subject.runner.script().steps, 0);
     for turn in scenes.chunk_by_mut(|one, next| one.place.steps_sent == next.place.steps_sent) {
         let sent_before = std::mem::replace(&mut sent, turn[0].place.steps_sent);
-        let said = subject.runner.order()[sent_before..sent].iter().map(|step| steps[*step].say.as_str());
+        let captions = subject.runner.order()[sent_before..sent].iter().map(|step| steps[*step].say.as_str());
         let is_last = sent == subject.runner.order().len()
             && !matches!(steps.last().map(|step| &step.action), Some(Action::Next(_)));
         let over = turn.iter().position(|scene| scene.is_turn && is_last).unwrap_or(turn.len() - 1);
-        turn[over].caption = said.filter(|said| !said.is_empty()).collect::<Vec<_>>().join(" ");
+        turn[over].caption = captions.filter(|caption| !caption.is_empty()).collect::<Vec<_>>().join(" ");
     }
 }
 

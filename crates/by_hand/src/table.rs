@@ -51,8 +51,8 @@ pub fn text(run: &ClusterRun, has_moments: bool) -> String {
             .position(|moment| moment.is_turn && sent == runner.order().len())
             .map_or(turn.len(), |over| over + 1);
         write_moments(&mut out, &subject, &turn[..over], has_moments);
-        for said in begun.iter().map(|index| &steps[*index].say).filter(|said| !said.is_empty()) {
-            let _ = writeln!(out, "       “{said}”");
+        for caption in begun.iter().map(|index| &steps[*index].say).filter(|caption| !caption.is_empty()) {
+            let _ = writeln!(out, "       “{caption}”");
         }
         if over < turn.len() {
             out.push_str("\n     afterwards\n");

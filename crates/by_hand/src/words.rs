@@ -24,7 +24,7 @@ impl Subject<'_> {
         if moment.happenings.is_empty() {
             return self.beginning(moment);
         }
-        let mut said: Vec<String> = Vec::new();
+        let mut sentences: Vec<String> = Vec::new();
         let sent: Vec<&UnderWay> =
             moment
                 .happenings
@@ -51,12 +51,12 @@ impl Subject<'_> {
                 } if moment.since_step == 0 => continue,
                 other => self.other(other, moment),
             };
-            if !sentence.is_empty() && !said.contains(&sentence) {
-                said.push(sentence);
+            if !sentence.is_empty() && !sentences.contains(&sentence) {
+                sentences.push(sentence);
             }
         }
-        said.truncate(SENTENCES_MAX);
-        said.join(" ")
+        sentences.truncate(SENTENCES_MAX);
+        sentences.join(" ")
     }
 
     fn named(&self, node: NodeId) -> String {
@@ -188,11 +188,11 @@ impl Subject<'_> {
             list(alike.iter().filter(|other| wanted(other.passage)).map(|other| self.named(other.to)))
         };
         let from = self.named(message.from);
-        let mut said = Vec::from_iter(self.kept_instead(message, moment));
+        let mut sentences = Vec::from_iter(self.kept_instead(message, moment));
         let heard =
             if matches!(message.cargo.purpose, Purpose::Response(_, Outcome::Ok)) { heard } else { &[] };
         if matches!(heard, [only] if only.from == message.from) {
-            said.push(text!("hand.said.own-copy", from));
+            sentences.push(text!("hand.said.own-copy", from));
         } else if !heard.is_empty() {
             let own = heard
                 .iter()
@@ -200,28 +200,29 @@ impl Subject<'_> {
                 .then(|| text!("hand.said.itself").to_string());
             let others =
                 heard.iter().filter(|reply| reply.from != message.from).map(|reply| self.named(reply.from));
-            said.push(text!(
+            sentences.push(text!(
                 "hand.said.heard",
                 from,
                 others = list(own.into_iter().chain(others)),
                 count = heard.len()
             ));
         }
-        said.push(self.cargo(&message.cargo, &from, &receivers(&|_| true)));
-        said.extend(
+        sentences.push(self.cargo(&message.cargo, &from, &receivers(&|_| true)));
+        sentences.extend(
             self.reported_ballot(message, moment).map(|ballot| text!("hand.said.reported-ballot", ballot)),
         );
-        said.extend(self.completes_majority(message, moment).then(|| text!("hand.said.chosen").to_string()));
+        sentences
+            .extend(self.completes_majority(message, moment).then(|| text!("hand.said.chosen").to_string()));
         for stopped in [Passage::Held, Passage::Queued, Passage::Cut, Passage::Lost] {
             let to = receivers(&|passage| passage == stopped);
-            said.extend((!to.is_empty()).then(|| match stopped {
+            sentences.extend((!to.is_empty()).then(|| match stopped {
                 Passage::Held => text!("hand.said.is-held", to),
                 Passage::Queued => text!("hand.said.is-queued", to),
                 Passage::Cut => text!("hand.said.is-cut", to),
                 _ => text!("hand.said.is-lost", to),
             }));
         }
-        said.join(" ")
+        sentences.join(" ")
     }
 
     /// Whether a message is the first reply after a majority of the row's replicas has accepted a Paxos
@@ -441,8 +442,10 @@ impl Subject<'_> {
             ScriptEvent::Undelivered(ref message) => {
                 text!("hand.said.undelivered", message = self.message(message))
             }
-            ScriptEvent::Holds { node, ref holding } if let Some(said) = self.logs(node, holding, moment) => {
-                said
+            ScriptEvent::Holds { node, ref holding }
+                if let Some(sentences) = self.logs(node, holding, moment) =>
+            {
+                sentences
             }
             ScriptEvent::Holds { node, ref holding } => {
                 self.holds(&self.named(node), holding, &moment.nodes[node.index()].holdings)
