@@ -86,7 +86,7 @@ impl Judged {
                     number,
                     said: text!("challenge.undecided", reason),
                 },
-                None => Measured { seed: run.seed, is_met, number, said: said(goal, number, is_met) },
+                None => Measured { seed: run.seed, is_met, number, said: summarise(goal, number, is_met) },
             });
         }
         Ok(Judged::by(goal, runs, None))
@@ -95,11 +95,11 @@ impl Judged {
     /// Judges a goal by the result of its fault search. The goal is missed if its guarantee does not apply to
     /// the design.
     pub(super) fn searched(goal: &Goal, seed: u64, found: Result<Finding, SearchError>) -> Judged {
-        let said = found.as_ref().map_or_else(ToString::to_string, Finding::sentence);
+        let summary = found.as_ref().map_or_else(ToString::to_string, Finding::sentence);
         let is_met = found.as_ref().is_ok_and(Finding::has_held);
         let broken = found.ok().and_then(|finding| finding.broken);
         let number = broken.as_ref().map(|broken| broken.amount);
-        let measured = Measured { seed, is_met, number, said: said.trim_end_matches('.').to_string() };
+        let measured = Measured { seed, is_met, number, said: summary.trim_end_matches('.').to_string() };
         Judged::by(goal, vec![measured], broken.and_then(|broken| broken.address))
     }
 
@@ -133,7 +133,7 @@ pub fn asked(goal: &Goal) -> String {
 
 /// Formats a measured value. A miss that rounds to the target is worded as "a little more" or "a little
 /// less", so that it does not look like a pass.
-fn said(goal: &Goal, number: Option<f64>, is_met: bool) -> String {
+fn summarise(goal: &Goal, number: Option<f64>, is_met: bool) -> String {
     let Some(number) = number else { return text!("challenge.nothing-measured").to_string() };
     let written = goal.unit.written(number);
     let is_the_same = |asked: Option<f64>| asked.is_some_and(|asked| goal.unit.written(asked) == written);
