@@ -294,8 +294,8 @@ fn blamed(error: &ScenarioError) -> Option<&str> {
 }
 
 fn sentence(error: &ScenarioError, drawing: &Drawing) -> String {
-    let said = error.to_string();
-    let problem = said.split_once(": ").map_or(&*said, |(_, problem)| problem);
+    let message = error.to_string();
+    let problem = message.split_once(": ").map_or(&*message, |(_, problem)| problem);
     // The advice is for somebody who draws.
     let problem =
         in_words(problem.split([';', ':', '；', '：']).next().unwrap_or(problem), drawing, |_| None);
