@@ -69,12 +69,12 @@ impl Controller {
         let is_new = std::mem::replace(&mut self.decided.starts[broker], heartbeat.start) != heartbeat.start;
         // A broker is ahead of the metadata only if most voters have lost their disks.
         self.decided.number = self.decided.number.max(heartbeat.knows);
-        for said in &heartbeat.replicas {
-            let partition = usize::from(said.partition);
+        for report in &heartbeat.replicas {
+            let partition = usize::from(report.partition);
             let own = self.places(partition, |other| other == broker);
             let state = &mut self.decided.partitions[partition];
-            if said.epoch > state.epoch {
-                state.epoch = said.epoch;
+            if report.epoch > state.epoch {
+                state.epoch = report.epoch;
                 state.lead_by(state.leader);
             }
             if is_new {
@@ -82,7 +82,7 @@ impl Controller {
                 // it is void too.
                 state.take_out(own);
                 state.version += 1;
-            } else if let Some(wish) = said.wish.filter(|_| said.version == state.version) {
+            } else if let Some(wish) = report.wish.filter(|_| report.version == state.version) {
                 state.in_sync = wish;
                 state.version += 1;
             }

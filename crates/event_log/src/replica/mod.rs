@@ -136,8 +136,8 @@ impl Replica {
     /// Returns a consumer group's committed offset, found by scanning the committed entries and the snapshot.
     pub fn done_offset(&self, group: u8) -> u64 {
         let kept = self.entries().range(0, self.committed()).map(|entry| &entry.stored.batch);
-        let said = kept.filter(|batch| batch.group == group).filter_map(|batch| batch.done).max();
-        said.unwrap_or(0).max(self.entries().dropped().done(group))
+        let latest = kept.filter(|batch| batch.group == group).filter_map(|batch| batch.done).max();
+        latest.unwrap_or(0).max(self.entries().dropped().done(group))
     }
 
     /// Returns a consumer group's committed offset as cached by the leader, or `None` on a follower. Used
