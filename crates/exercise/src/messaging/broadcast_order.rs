@@ -201,13 +201,13 @@ fn draw(run: &Run, early: &[(usize, usize, usize)]) -> Diagram {
         let y = 26.0 + 52.0 * process as f32;
         diagram.heading((2.0, y), SERVERS[process], Anchor::Start);
         diagram.arrow((18.0, y), (338.0, y), Tone::Faint);
-        let mut said = Vec::new();
+        let mut deeds = Vec::new();
         for (place, event) in events.iter().enumerate() {
             let at = (42.0 + 44.0 * place as f32, y);
             match *event {
                 Event::Broadcast(message) => {
                     diagram.cell(at, (38.0, 26.0), format!("↑{}", run.name(message)), Tone::Series(0));
-                    said.push(text!("exercise.broadcast.broadcasts", message = run.name(message)));
+                    deeds.push(text!("exercise.broadcast.broadcasts", message = run.name(message)));
                 }
                 Event::Deliver(message) => {
                     let is_early = early.iter().any(|pair| (pair.0, pair.1) == (process, message));
@@ -217,11 +217,11 @@ fn draw(run: &Run, early: &[(usize, usize, usize)]) -> Diagram {
                         run.name(message),
                         if is_early { Tone::Bad } else { Tone::Plain },
                     );
-                    said.push(text!("exercise.broadcast.delivers", message = run.name(message)));
+                    deeds.push(text!("exercise.broadcast.delivers", message = run.name(message)));
                 }
             }
         }
-        diagram.text.push(joined([SERVERS[process].to_string(), list(said)], ": "));
+        diagram.text.push(joined([SERVERS[process].to_string(), list(deeds)], ": "));
     }
     diagram
 }
