@@ -110,15 +110,15 @@ fn extreme(
 /// Returns the text of each conditional remark about a run whose condition holds for the run's first cluster.
 pub fn findings(findings: &[Finding], evidence: &Evidence) -> Result<Vec<String>, JudgeError> {
     let facts = evidence.facts(0);
-    let mut said = Vec::new();
+    let mut remarks = Vec::new();
     for finding in findings {
         let holds = match &finding.condition {
             Some(condition) => Expression::parse(condition)?.holds(facts)?,
             None => true,
         };
         if holds {
-            said.push(say(&finding.say, facts)?);
+            remarks.push(say(&finding.say, facts)?);
         }
     }
-    Ok(said)
+    Ok(remarks)
 }
