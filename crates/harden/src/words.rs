@@ -20,10 +20,10 @@ impl Trial {
     /// Says in short what the run did: how it broke promises or why they are undecided, or else what users suffered.
     pub fn outcome(&self) -> String {
         let worst = self.promises.iter().filter(|judged| judged.verdict == self.verdict());
-        let said = Vec::from_iter(worst.map(|judged| judged.said.as_str())).join(separator());
+        let summary = Vec::from_iter(worst.map(|judged| judged.said.as_str())).join(separator());
         match self.verdict() {
-            Verdict::Broken => text!("harden.row.broken", said),
-            Verdict::Undecided => text!("harden.row.undecided", said),
+            Verdict::Broken => text!("harden.row.broken", said = summary),
+            Verdict::Undecided => text!("harden.row.undecided", said = summary),
             Verdict::Kept if self.effect.is_empty() => text!("harden.row.calm").to_string(),
             Verdict::Kept => text!("harden.row.kept", effect = self.effect),
         }
@@ -126,7 +126,7 @@ impl Repair {
                 .map(|(now, before)| text!("harden.total.write", now, before)),
             both(Unit::Share, stale).map(|(now, before)| text!("harden.total.stale", now, before)),
         ];
-        let said = Vec::from_iter(sentences.into_iter().flatten()).join(" ");
-        (!said.is_empty()).then(|| text!("harden.total", said))
+        let summary = Vec::from_iter(sentences.into_iter().flatten()).join(" ");
+        (!summary.is_empty()).then(|| text!("harden.total", said = summary))
     }
 }
