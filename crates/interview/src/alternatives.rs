@@ -54,10 +54,10 @@ pub fn conclusion(own: &Exam, other: &Exam) -> String {
         Vec::from_iter(met.map(|one| format!("“{}”", one.point.title))).join(", ")
     };
     let (lost, gained) = (only_met_by(own, other), only_met_by(other, own));
-    let mut said = Vec::new();
-    said.extend((!lost.is_empty()).then(|| text!("instead.supports", lost)));
-    said.extend((!gained.is_empty()).then(|| text!("instead.gains", gained)));
-    if said.is_empty() { text!("instead.same").to_string() } else { said.join(" ") }
+    let mut sentences = Vec::new();
+    sentences.extend((!lost.is_empty()).then(|| text!("instead.supports", lost)));
+    sentences.extend((!gained.is_empty()).then(|| text!("instead.gains", gained)));
+    if sentences.is_empty() { text!("instead.same").to_string() } else { sentences.join(" ") }
 }
 
 /// The candidate's design, from which alternatives are derived.

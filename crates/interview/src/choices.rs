@@ -31,14 +31,14 @@ pub fn judged(stages: &[SubmittedDrawing], results: &Results) -> Result<Vec<Poin
             }
         }
         let (chosen, why, other) = (&own.label, &own.why, &strong.label);
-        let said = match &cost {
+        let feedback = match &cost {
             _ if own.sound => text!("choice.sound", chosen, why),
             Some(missed) => text!("choice.costs", chosen, why, other, label = missed.title),
             None => text!("choice.harmless", chosen, why, other),
         };
         let grade = Grade::of(own.sound, cost.is_none());
         let (address, walkthrough) = cost.map_or((None, None), |missed| (missed.address, missed.walkthrough));
-        points.push(Point { address, walkthrough, ..Point::new(grade, &choice.ask, said) });
+        points.push(Point { address, walkthrough, ..Point::new(grade, &choice.ask, feedback) });
     }
     Ok(points)
 }

@@ -81,16 +81,16 @@ impl DiveProgress {
         let run = self.runs.last().filter(|_| self.next.is_some())?;
         let worst = run.all().iter().min_by_key(|one| (!one.loses_data(), one.point.grade));
         let loses_data = worst.is_none_or(Examined::loses_data);
-        let said = match worst {
+        let feedback = match worst {
             Some(one) => format!("{}: {}", one.point.title, one.point.said),
             None => run.0.clone().err().unwrap_or_default(),
         };
-        let said = match self.copes() {
-            true => text!("dive.coped", is_changed = self.runs.len() > 1, said),
-            false => text!("dive.accepted", loses_data, said),
+        let feedback = match self.copes() {
+            true => text!("dive.coped", is_changed = self.runs.len() > 1, said = feedback),
+            false => text!("dive.accepted", loses_data, said = feedback),
         };
         let address = worst.and_then(|one| one.point.address.clone());
-        Some(Point { address, ..Point::new(Grade::of(self.copes(), !loses_data), &dive.title, said) })
+        Some(Point { address, ..Point::new(Grade::of(self.copes(), !loses_data), &dive.title, feedback) })
     }
 }
 

@@ -45,7 +45,7 @@ pub(crate) fn defending(
         }),
         (!cases.is_empty()).then(|| text!("skill.defending.cases", right = right(&cases), all = cases.len())),
     ];
-    let said = Vec::from_iter(sentences.into_iter().flatten()).join(" ");
+    let feedback = Vec::from_iter(sentences.into_iter().flatten()).join(" ");
     let points = [predictions, cases].concat();
     if points.is_empty() {
         return Ok(Skill { title, grade: None, said: text!("skill.defending.nothing").to_string(), points });
@@ -54,7 +54,12 @@ pub(crate) fn defending(
     let (ticked, to_tick) = ticks(file, attempt);
     let is_lowered = !file.is_architecture_first() && ticked > 0 && ticked * 2 < to_tick;
     let grade = Grade::together(&points).min(Grade::of(!is_lowered, true));
-    Ok(Skill { title, grade: Some(grade), said: text!("skill.defending.said", said, is_lowered), points })
+    Ok(Skill {
+        title,
+        grade: Some(grade),
+        said: text!("skill.defending.said", said = feedback, is_lowered),
+        points,
+    })
 }
 
 /// Returns how many points of the decisions' model answers the candidate has ticked, and how many there are.
@@ -76,7 +81,7 @@ pub fn own_assessment(file: &QuestionFile, attempt: &Attempt) -> Skill {
         dives.iter().fold((0, 0), |(marked, all), dive| (marked + dive[level].0, all + dive[level].1))
     });
     let of = |(marked, all): (usize, usize)| text!("own.of", marked, all);
-    let said = match ticked + mid.0 + senior.0 + staff.0 {
+    let feedback = match ticked + mid.0 + senior.0 + staff.0 {
         0 => text!("own.nothing").to_string(),
         _ if dives.is_empty() => text!("own.reasons", points = of((ticked, to_tick))),
         _ => {
@@ -84,5 +89,5 @@ pub fn own_assessment(file: &QuestionFile, attempt: &Attempt) -> Skill {
             text!("own.dives", reasons, mid = of(mid), senior = of(senior), staff = of(staff))
         }
     };
-    Skill { title: text!("own.title"), grade: None, said, points: Vec::new() }
+    Skill { title: text!("own.title"), grade: None, said: feedback, points: Vec::new() }
 }

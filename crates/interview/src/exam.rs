@@ -197,16 +197,16 @@ fn at_full_load(
     facts: &Value,
     advice: Advice,
 ) -> Examined {
-    let (grade, mut said) = measured(requirement, facts);
+    let (grade, mut feedback) = measured(requirement, facts);
     let figure = requirement.figure().unwrap_or_default();
     if let Some(cure) = cures(report, requirement).first().filter(|_| grade != Grade::Right) {
-        said += &text!("ending.cause", cause = cure.sentence);
+        feedback += &text!("ending.cause", cause = cure.sentence);
     }
     let advises = grade != Grade::Right && advice == Advice::Given;
     if advises && requirement.reads(&[Metric::Staleness]) {
-        said = with_remedy(said, report, &["stale"]);
+        feedback = with_remedy(feedback, report, &["stale"]);
     } else if advises && requirement.reads(Metric::DAMAGE) {
-        said = with_remedy(said, report, &["inconsistent", "lost"]);
+        feedback = with_remedy(feedback, report, &["inconsistent", "lost"]);
     }
     let number = Expression::parse(figure).and_then(|figure| figure.number(facts)).ok().flatten();
     let found = number.filter(|_| requirement.holds.is_none()).map(|number| requirement.unit.written(number));
@@ -216,7 +216,7 @@ fn at_full_load(
         ..Point::new(
             grade,
             &requirement.label,
-            with_weaker_form(said, requirement, grade == Grade::Defensible),
+            with_weaker_form(feedback, requirement, grade == Grade::Defensible),
         )
     };
     Examined { run: Some(scenario.clone()), ..examined(requirement, point, found.unwrap_or_default()) }
@@ -243,10 +243,10 @@ fn attacked(
     let search = match Search::new(request.clone()) {
         Ok(search) => search,
         Err(error) => {
-            let said = requirement.otherwise.clone().unwrap_or_else(|| error.to_string());
+            let feedback = requirement.otherwise.clone().unwrap_or_else(|| error.to_string());
             return Ok(examined(
                 requirement,
-                Point::new(Grade::Wrong, &requirement.label, said),
+                Point::new(Grade::Wrong, &requirement.label, feedback),
                 String::new(),
             ));
         }
@@ -275,57 +275,60 @@ fn attacked(
     };
     let grade = Grade::of(finding.has_held(), is_defensible || near.is_some());
     let zone = finding.broken.as_ref().and_then(|broken| zone_hit(search.stage(), &broken.faults));
-    let said = zone.iter().fold(finding.sentence(), |said, zone| format!("{said} {zone}"));
-    let said = near.iter().fold(said, |said, share| text!("exam.near-miss", said, share));
-    let mut said = with_weaker_form(said, requirement, is_defensible);
+    let feedback = zone.iter().fold(finding.sentence(), |feedback, zone| format!("{feedback} {zone}"));
+    let feedback =
+        near.iter().fold(feedback, |feedback, share| text!("exam.near-miss", said = feedback, share));
+    let mut feedback = with_weaker_form(feedback, requirement, is_defensible);
     let mut parts = Vec::new();
     if let Some(broken) = &finding.broken {
         let report = results.report(&broken.scenario)?;
         parts = culprits::of_break(attack.promise, search.stage(), &broken.faults, &report["clusters"][0]);
-        said = match attack.promise {
-            promise if promise.is_about_answers() => with_root_cause(said, report, advice),
-            _ if advice == Advice::Withheld => said,
-            Promise::NoAcknowledgedWriteLost => with_remedy(said, report, &["lost"]),
+        feedback = match attack.promise {
+            promise if promise.is_about_answers() => with_root_cause(feedback, report, advice),
+            _ if advice == Advice::Withheld => feedback,
+            Promise::NoAcknowledgedWriteLost => with_remedy(feedback, report, &["lost"]),
             Promise::Linearizable | Promise::NeverOlderThan { .. } => {
-                with_remedy(said, report, &["lost", "stale"])
+                with_remedy(feedback, report, &["lost", "stale"])
             }
-            _ => with_remedy(said, report, &["inconsistent", "lost"]),
+            _ => with_remedy(feedback, report, &["inconsistent", "lost"]),
         };
     }
     let rate = request.scenario.workload.rate_per_s;
     if rate < scenario.workload.rate_per_s {
-        said = text!("exam.lower-load", said, rate = Unit::Count.written(rate));
+        feedback = text!("exam.lower-load", said = feedback, rate = Unit::Count.written(rate));
     }
     let found = finding.broken.as_ref().map(|broken| broken.harm.clone()).unwrap_or_default();
-    let point = Point { address, parts, ..Point::new(grade, &requirement.label, said) };
+    let point = Point { address, parts, ..Point::new(grade, &requirement.label, feedback) };
     Ok(Examined { search: Some((request, finding.clone())), ..examined(requirement, point, found) })
 }
 
 /// Appends the main root cause of failed requests, and advice: a failure rate alone does not say which part
 /// to change.
-fn with_root_cause(said: String, report: &Value, advice: Advice) -> String {
+fn with_root_cause(feedback: String, report: &Value, advice: Advice) -> String {
     let causes = report["clusters"][0]["root_causes"].as_array().into_iter().flatten();
     let worst = causes.max_by_key(|cause| cause["failures"].as_u64());
     match worst.and_then(|cause| cause["sentence"].as_str().zip(cause["advice"].as_str())) {
-        Some((cause, _)) if advice == Advice::Withheld => format!("{said}{}", text!("ending.cause", cause)),
-        Some((cause, advice)) => format!("{said}{} {advice}", text!("ending.cause", cause)),
-        None => said,
+        Some((cause, _)) if advice == Advice::Withheld => {
+            format!("{feedback}{}", text!("ending.cause", cause))
+        }
+        Some((cause, advice)) => format!("{feedback}{} {advice}", text!("ending.cause", cause)),
+        None => feedback,
     }
 }
 
 /// Appends the report's advice for the first of these kinds of data error that occurred.
-fn with_remedy(said: String, report: &Value, kinds: &[&str]) -> String {
+fn with_remedy(feedback: String, report: &Value, kinds: &[&str]) -> String {
     match kinds.iter().find_map(|kind| report["remedies"][0][kind].as_str()) {
-        Some(advice) => format!("{said} {}", text!("advice.try", advice)),
-        None => said,
+        Some(advice) => format!("{feedback} {}", text!("advice.try", advice)),
+        None => feedback,
     }
 }
 
 /// Adds a note to the feedback if the design meets only the weaker form of a requirement.
-fn with_weaker_form(said: String, requirement: &Requirement, is_kept: bool) -> String {
+fn with_weaker_form(feedback: String, requirement: &Requirement, is_kept: bool) -> String {
     match requirement.defensible.as_ref().filter(|_| is_kept) {
-        Some(weaker) => text!("exam.defensible", said, condition = weaker.condition),
-        None => said,
+        Some(weaker) => text!("exam.defensible", said = feedback, condition = weaker.condition),
+        None => feedback,
     }
 }
 
@@ -344,10 +347,10 @@ fn nearly(attack: &Attack) -> Option<(Attack, f64)> {
 /// Grades a run's metric against a requirement. The grade is `Wrong` if it depends on operations that the
 /// consistency checkers could not judge.
 pub(crate) fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
-    let (grade, said) = graded(requirement, facts);
+    let (grade, feedback) = graded(requirement, facts);
     match why_undecided(facts, |worst| graded(requirement, worst).0 >= grade) {
         Some(reason) => (Grade::Wrong, text!("exam.undecided", reason)),
-        None => (grade, said),
+        None => (grade, feedback),
     }
 }
 
@@ -355,9 +358,9 @@ fn graded(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let figure = Expression::parse(requirement.figure().unwrap_or_default());
     let Some(bound) = requirement.bound().filter(|_| requirement.holds.is_none()) else {
         let holds = figure.and_then(|figure| figure.holds(facts)) == Ok(true);
-        let said = requirement.otherwise.clone().filter(|_| !holds);
-        let said = said.unwrap_or_else(|| text!("exam.holds", holds));
-        return (Grade::of(holds, requirement.defensible.is_some()), said);
+        let feedback = requirement.otherwise.clone().filter(|_| !holds);
+        let feedback = feedback.unwrap_or_else(|| text!("exam.holds", holds));
+        return (Grade::of(holds, requirement.defensible.is_some()), feedback);
     };
     let Ok(Some(found)) = figure.and_then(|figure| figure.number(facts)) else {
         return (Grade::Wrong, requirement.otherwise.as_deref().unwrap_or(text!("exam.nothing")).to_string());
@@ -370,30 +373,30 @@ fn graded(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let (own, asked) =
         if unit == Unit::Share && !is_most { (1.0 - found, 1.0 - limit) } else { (found, limit) };
     let margin = margin(is_met, own, asked);
-    let mut said =
+    let mut feedback =
         text!("exam.measured", margin, found = unit.written(found), is_most, limit = unit.written(limit));
     let it = &facts["it"];
     if requirement.reads(&[Metric::Cost]) {
         let kept_usd = number(&it["kept_usd_per_month"]);
         if kept_usd >= 1.0 {
-            said = text!("exam.kept", said, usd = Unit::Usd.written(kept_usd));
+            feedback = text!("exam.kept", said = feedback, usd = Unit::Usd.written(kept_usd));
         }
     } else if let Some(node) = it["forecast"]["first"]["node"].as_str()
         && (requirement.reads(&[Metric::Busiest])
             || !is_met && !requirement.reads(Metric::DAMAGE) && number(&it["busiest"]) > 0.9)
     {
-        said = text!("exam.busiest", said, node);
+        feedback = text!("exam.busiest", said = feedback, node);
         match it["forecast"]["first"]["resource"].as_str() {
-            Some("pool") => said += text!("exam.busiest.pool"),
-            Some("log_partition") => said += text!("exam.busiest.partition"),
+            Some("pool") => feedback += text!("exam.busiest.pool"),
+            Some("log_partition") => feedback += text!("exam.busiest.partition"),
             _ => {}
         }
         if it["cost"]["split"].as_array().is_some_and(|roles| roles.iter().any(|role| role["role"] == CACHE))
         {
-            said += text!("exam.cold");
+            feedback += text!("exam.cold");
         }
     }
-    (grade, said)
+    (grade, feedback)
 }
 
 /// Describes in words how far a measured value is from its limit.

@@ -26,12 +26,12 @@ pub fn attempt_as_markdown(
     site: &str,
 ) -> String {
     let question = &file.question;
-    let point = |Point { grade, title, said, address, walkthrough, .. }: &Point| {
+    let point = |Point { grade, title, said: feedback, address, walkthrough, .. }: &Point| {
         let links = [(text!("room.open-run"), address), (text!("room.open-step"), walkthrough)];
         let link = String::from_iter(
             links.iter().filter_map(|(words, to)| Some(format!(" [{words}]({site}{})", to.as_ref()?))),
         );
-        format!("- **{}** ({}) {}{link}", escape(title), grade.word(), escape(said))
+        format!("- **{}** ({}) {}{link}", escape(title), grade.word(), escape(feedback))
     };
     let mut parts = vec![format!("# {}", escape(&question.title))];
     // The page opens the first link in a file, so the interview's link comes first.

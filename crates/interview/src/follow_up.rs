@@ -47,7 +47,7 @@ pub struct Probe {
     pub options: Vec<(&'static str, f64)>,
     found: f64,
     /// A sentence that states the measured value.
-    said: String,
+    sentence: String,
 }
 
 /// Returns the follow-up questions for a design, starting with the faults that break it.
@@ -126,8 +126,9 @@ fn by_search(probe: Probe, finding: &Finding) -> Option<Probe> {
     match &finding.broken {
         Some(_) => Some(Probe { ask, found: probe.found.max(1.0), ..probe }),
         None => {
-            let said = text!("follow-up.never", count = Unit::Count.written(f64::from(finding.schedules)));
-            finding.has_held().then_some(Probe { ask, found: 0.0, said, ..probe })
+            let sentence =
+                text!("follow-up.never", count = Unit::Count.written(f64::from(finding.schedules)));
+            finding.has_held().then_some(Probe { ask, found: 0.0, sentence, ..probe })
         }
     }
 }
@@ -137,10 +138,10 @@ fn failing(scenario: &Scenario, report: &Value) -> Probe {
     // Detects that more requests failed than were sent while the faults lasted.
     let faults_ms: f64 = scenario.faults.iter().filter_map(|fault| fault.for_ms).sum();
     let is_late = faults_ms > 0.0 && found > 2.0 * faults_ms / scenario.duration_ms;
-    let mut said = text!("follow-up.failed", share = Unit::Share.written(found), is_late);
+    let mut sentence = text!("follow-up.failed", share = Unit::Share.written(found), is_late);
     let rejected = number(&report["clusters"][0]["operations"]["rejected"]);
     if rejected > 0.0 {
-        said += &text!("follow-up.rejected", count = Unit::Count.written(rejected));
+        sentence += &text!("follow-up.rejected", count = Unit::Count.written(rejected));
     }
     Probe {
         ask: text!("follow-up.failing", time = Unit::Ms.written(scenario.duration_ms)),
@@ -150,7 +151,7 @@ fn failing(scenario: &Scenario, report: &Value) -> Probe {
             (text!("follow-up.many"), f64::INFINITY),
         ],
         found,
-        said,
+        sentence,
     }
 }
 
@@ -159,19 +160,19 @@ fn failing(scenario: &Scenario, report: &Value) -> Probe {
 fn promised(promise: Promise, found: &Value) -> Option<Probe> {
     let found = number(found);
     let count = Unit::Count.written(found);
-    let whether = |ask: &str, said: String| Probe {
+    let whether = |ask: &str, sentence: String| Probe {
         ask: ask.to_string(),
         options: vec![(text!("follow-up.no"), 0.0), (text!("follow-up.yes"), f64::INFINITY)],
         found,
-        said: text!("follow-up.in-run", said),
+        sentence: text!("follow-up.in-run", said = sentence),
     };
-    let how_long = |ask: &str, said: String| Probe {
+    let how_long = |ask: &str, sentence: String| Probe {
         options: vec![
             (text!("follow-up.short"), 100.0),
             (text!("follow-up.middling"), 3_000.0),
             (text!("follow-up.long"), f64::INFINITY),
         ],
-        ..whether(ask, said)
+        ..whether(ask, sentence)
     };
     let time = Unit::Ms.written(found);
     Some(match promise {
@@ -220,13 +221,18 @@ impl FollowUp {
             let is_near =
                 [1.0 / NEAR, NEAR].iter().any(|factor| given == Some(probe.option_of(probe.found * factor)));
             let grade = Grade::of(given == Some(probe.right()), is_near);
-            let said = match given.and_then(|option| probe.options.get(option)) {
+            let sentence = match given.and_then(|option| probe.options.get(option)) {
                 Some((given, _)) => {
-                    text!("follow-up.judged", given, said = probe.said, is_near = grade == Grade::Defensible)
+                    text!(
+                        "follow-up.judged",
+                        given,
+                        said = probe.sentence,
+                        is_near = grade == Grade::Defensible
+                    )
                 }
-                None => text!("follow-up.not-predicted", said = probe.said),
+                None => text!("follow-up.not-predicted", said = probe.sentence),
             };
-            Point { address: self.address.clone(), ..Point::new(grade, &probe.ask, said) }
+            Point { address: self.address.clone(), ..Point::new(grade, &probe.ask, sentence) }
         };
         self.probes.iter().enumerate().map(point).collect()
     }

@@ -31,8 +31,15 @@ pub struct Point {
 
 impl Point {
     /// Creates a point of feedback without links or responsible parts.
-    pub fn new(grade: Grade, title: impl Into<String>, said: String) -> Point {
-        Point { grade, title: title.into(), said, address: None, parts: Vec::new(), walkthrough: None }
+    pub fn new(grade: Grade, title: impl Into<String>, feedback: String) -> Point {
+        Point {
+            grade,
+            title: title.into(),
+            said: feedback,
+            address: None,
+            parts: Vec::new(),
+            walkthrough: None,
+        }
     }
 }
 

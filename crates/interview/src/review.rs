@@ -61,14 +61,14 @@ impl Review {
                 }
                 continue;
             };
-            let said = text!(
+            let feedback = text!(
                 "review.numbers",
                 count = numbers.len(),
                 drawn = listed(numbers, |number| number.drawn_ms),
                 said = plain.point.said,
                 works = listed(numbers, |number| Some(number.works_ms))
             );
-            (one.point.grade, one.point.said) = (Grade::Defensible, said);
+            (one.point.grade, one.point.said) = (Grade::Defensible, feedback);
             one.point.parts = numbers
                 .iter()
                 .filter_map(|number| Some(number.setting.split_once('.')?.0.to_string()))
@@ -95,11 +95,11 @@ impl Review {
             let name = &one.requirement.name;
             let Some((numbers, now)) = self.numbers.get(name).zip(with_them.find(name)) else { continue };
             let given = listed(numbers, |number| named.get(&number.setting).copied().or(number.drawn_ms));
-            let said = text!("review.named", given, said = now.point.said);
-            self.tried.push(Point { said: said.clone(), walkthrough: None, ..now.point.clone() });
+            let feedback = text!("review.named", given, said = now.point.said);
+            self.tried.push(Point { said: feedback.clone(), walkthrough: None, ..now.point.clone() });
             match (now.point.grade, broken.first()) {
                 (Grade::Right, None) => {
-                    *one = Examined { point: Point { said, ..now.point.clone() }, ..now.clone() }
+                    *one = Examined { point: Point { said: feedback, ..now.point.clone() }, ..now.clone() }
                 }
                 (Grade::Right, Some(other)) => {
                     one.point.said += &text!("review.breaks", given, label = other.point.title)
@@ -125,18 +125,21 @@ impl Review {
                 continue;
             }
             let repair = Repair::of(tester, drawing, plain)?;
-            let mut said = if repair.fixes.is_empty() { &one.point.said } else { &plain.point.said }.clone();
+            let mut feedback =
+                if repair.fixes.is_empty() { &one.point.said } else { &plain.point.said }.clone();
             match &repair.pattern {
-                Some((_, sentence)) if repair.is_hidden => said = text!("review.also", said, sentence),
-                Some((_, sentence)) => said = format!("{sentence} {said}"),
+                Some((_, sentence)) if repair.is_hidden => {
+                    feedback = text!("review.also", said = feedback, sentence)
+                }
+                Some((_, sentence)) => feedback = format!("{sentence} {feedback}"),
                 None => {}
             }
             if !repair.fixes.is_empty() {
                 let titles = Vec::from_iter(repair.fixes.iter().map(|(_, title)| title.as_str()));
                 let fixes = titles.join(text!("number.separator"));
-                said = text!("review.fixes", said, count = titles.len(), fixes);
+                feedback = text!("review.fixes", said = feedback, count = titles.len(), fixes);
             }
-            one.point.said = said;
+            one.point.said = feedback;
             self.repairs.insert(one.requirement.name.clone(), repair);
         }
         Ok(self)

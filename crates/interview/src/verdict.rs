@@ -118,9 +118,9 @@ impl Assessment {
             let by_weight = [&self.reacting, &self.defending, &self.time, &self.asking, &self.estimating];
             if let Some(skill) = by_weight.iter().find(|skill| skill.grade == Some(grade)) {
                 let worst = skill.points.iter().find(|point| point.grade == grade);
-                let said =
+                let feedback =
                     worst.map_or(skill.said.clone(), |point| format!("“{}”. {}", point.title, point.said));
-                return format!("{}: {said}", skill.title);
+                return format!("{}: {feedback}", skill.title);
             }
         }
         text!("verdict.nothing").to_string()
@@ -171,14 +171,14 @@ fn asking(brief: &Brief, attempt: &InterviewState, exam: &Exam) -> Skill {
         // Another answer may have revealed some of these requirements.
         let is_in_part = untold.len() < topic.tells.len();
         if !is_in_part || did_harm {
-            let said = text!(
+            let feedback = text!(
                 "skill.asking.never",
                 answer = brief.say(&topic.answer),
                 why = topic.why,
                 is_in_part,
                 did_harm
             );
-            points.push(Point::new(Grade::of(false, !did_harm), &topic.ask, said));
+            points.push(Point::new(Grade::of(false, !did_harm), &topic.ask, feedback));
         }
     }
     let hearing = TopicMatcher::new(question);
@@ -186,14 +186,14 @@ fn asking(brief: &Brief, attempt: &InterviewState, exam: &Exam) -> Skill {
     let all = question.useful_topics().count();
     let asked = all - points.len();
     let is_right = asked * 4 >= all * 3 && count(&points, Grade::Wrong) == 0 && useless <= 1;
-    let mut said = text!("skill.asking.said", asked, all, had_help = attempt.had_help);
+    let mut feedback = text!("skill.asking.said", asked, all, had_help = attempt.had_help);
     if useless > 0 {
-        said = text!("skill.asking.useless", said, count = useless);
+        feedback = text!("skill.asking.useless", said = feedback, count = useless);
     }
     Skill {
         title: text!("skill.asking"),
         grade: Some(Grade::of(is_right, asked * 5 >= all * 2)),
-        said,
+        said: feedback,
         points,
     }
 }
@@ -204,8 +204,8 @@ fn estimating(brief: &Brief, attempt: &InterviewState) -> Skill {
     }
     let points: Vec<Point> =
         brief.question.estimates.iter().map(|estimate| estimated(brief, attempt, estimate)).collect();
-    let said = text!("skill.estimating.said", right = count(&points, Grade::Right), all = points.len());
-    Skill { title: text!("skill.estimating"), grade: Some(Grade::together(&points)), said, points }
+    let feedback = text!("skill.estimating.said", right = count(&points, Grade::Right), all = points.len());
+    Skill { title: text!("skill.estimating"), grade: Some(Grade::together(&points)), said: feedback, points }
 }
 
 /// Grades a numeric estimate: full credit within its tolerance factor, and partial credit within the square
@@ -217,13 +217,13 @@ pub fn estimated(brief: &Brief, attempt: &InterviewState, estimate: &Estimate) -
         given.filter(|given| *given > 0.0).map_or(f64::INFINITY, |given| (given / right).max(right / given));
     let grade = Grade::of(factor <= estimate.within, factor <= estimate.within * estimate.within);
     let (about, working) = (estimate.unit.written(right), brief.say(&estimate.working));
-    let said = match given.map(|given| estimate.unit.written(given)) {
+    let feedback = match given.map(|given| estimate.unit.written(given)) {
         None => text!("skill.estimating.none", about, working),
         Some(given) => {
             text!("skill.estimating.given", given, about, working, is_rough = grade == Grade::Defensible)
         }
     };
-    Point::new(grade, &estimate.label, said)
+    Point::new(grade, &estimate.label, feedback)
 }
 
 /// Returns whether showing an estimate's solution would reveal a requirement that the candidate has not asked
@@ -267,7 +267,7 @@ fn unbilled(question: &Question, attempt: &InterviewState) -> Option<String> {
 fn of_design(title: &'static str, exam: &Exam, mut points: Vec<Point>) -> Skill {
     points.sort_by_key(|point| point.grade);
     let (right, all) = (count(&points, Grade::Right), points.len());
-    let said = match (&exam.0, count(&points, Grade::Defensible)) {
+    let feedback = match (&exam.0, count(&points, Grade::Defensible)) {
         (Err(why), _) => why.clone(),
         (_, 0) => text!("skill.designing.said", right, all),
         (_, count) => text!("skill.designing.defensible", right, all, count),
@@ -275,13 +275,13 @@ fn of_design(title: &'static str, exam: &Exam, mut points: Vec<Point>) -> Skill 
     // Data loss fails the design outright, even if the candidate never asked about it. Otherwise not asking
     // would pay off.
     if let Some(lost) = exam.all().iter().find(|one| one.loses_data() && one.point.grade == Grade::Wrong) {
-        let said = text!("skill.designing.grave", said, label = lost.point.title);
-        return Skill { title, grade: Some(Grade::Wrong), said, points };
+        let feedback = text!("skill.designing.grave", said = feedback, label = lost.point.title);
+        return Skill { title, grade: Some(Grade::Wrong), said: feedback, points };
     }
     // A single miss among many requirements is still defensible.
     let grade =
         Grade::of(all > 0 && right == all, count(&points, Grade::Wrong) <= 1 && right * 2 >= all.max(1));
-    Skill { title, grade: Some(grade), said, points }
+    Skill { title, grade: Some(grade), said: feedback, points }
 }
 
 /// Returns whether the revised design meets a requirement that the first design missed, and that has not
@@ -329,18 +329,18 @@ fn time(question: &Question, attempt: &InterviewState) -> Skill {
     let mut points = Vec::new();
     for ((phase, minutes), seconds) in Phase::planned(question).into_iter().zip(attempt.seconds) {
         if f64::from(seconds) > f64::from(minutes * 60) * LONG {
-            let said = text!("skill.time.long", time = written(seconds), minutes);
-            points.push(Point::new(Grade::of(false, attempt.spent() < SECONDS), phase.title(), said));
+            let feedback = text!("skill.time.long", time = written(seconds), minutes);
+            points.push(Point::new(Grade::of(false, attempt.spent() < SECONDS), phase.title(), feedback));
         }
     }
-    let (grade, said) = match attempt.cut_off_in {
+    let (grade, feedback) = match attempt.cut_off_in {
         Some(phase) => {
             (Grade::of(false, phase == Phase::React), text!("skill.time.cut-off", phase = phase.title()))
         }
         // No real interview is so short, so it says nothing about the use of time.
         None if attempt.spent() < SECONDS / 3 => {
-            let said = text!("skill.time.short", time = written(attempt.spent()));
-            return Skill { title: text!("skill.time"), grade: None, said, points };
+            let feedback = text!("skill.time.short", time = written(attempt.spent()));
+            return Skill { title: text!("skill.time"), grade: None, said: feedback, points };
         }
         None => (
             Grade::of(
@@ -350,7 +350,7 @@ fn time(question: &Question, attempt: &InterviewState) -> Skill {
             text!("skill.time.said", time = written(attempt.spent())),
         ),
     };
-    Skill { title: text!("skill.time"), grade: Some(grade), said, points }
+    Skill { title: text!("skill.time"), grade: Some(grade), said: feedback, points }
 }
 
 #[doc(hidden)]
