@@ -73,10 +73,10 @@ impl GradedDiagnosis {
         if causes.len() != case.hidden.len() {
             return None;
         }
-        let judged = |(hidden, said): (&Hidden, &Cause)| Judged {
-            said: said.clone(),
-            is_place_right: hidden.places.contains(&said.place),
-            is_kind_right: hidden.kind == said.kind,
+        let judged = |(hidden, claimed): (&Hidden, &Cause)| Judged {
+            said: claimed.clone(),
+            is_place_right: hidden.places.contains(&claimed.place),
+            is_kind_right: hidden.kind == claimed.kind,
         };
         // There are at most two faults, so rotating the list gives every permutation.
         let orders = (0..causes.len()).map(|first| GradedDiagnosis {
