@@ -134,19 +134,19 @@ impl Component for NumberField {
                 Some(Act::Step(steps))
             })
         });
-        let said = format!("{}-said", props.id);
+        let status = format!("{}-said", props.id);
         let now = if let Reading::Number(number) = reading { Some(number.to_string()) } else { None };
         html! {
             <div class="typed">
                 <span class="control">
                     <input type="text" inputmode="decimal" autocomplete="off" ref={self.input.clone()} id={props.id.clone()}
                         role={props.step.map(|_| "spinbutton")} aria-valuenow={now.filter(|_| props.step.is_some())}
-                        aria-label={props.label.clone()} aria-describedby={format!("{} {said}", props.described_by).trim_start().to_string()}
+                        aria-label={props.label.clone()} aria-describedby={format!("{} {status}", props.described_by).trim_start().to_string()}
                         aria-invalid={(is_wrong || props.is_refused).then_some("true")} disabled={props.disabled}
                         value={self.text.clone()} {oninput} onchange={link.callback(|_: Event| Act::Leave)} {onkeydown} />
                     { props.unit.clone() }
                 </span>
-                <p id={said} role="status" class={matches!(reading, Reading::Wrong(_)).then_some("refusal")}>{ self.said(props, &reading) }</p>
+                <p id={status} role="status" class={matches!(reading, Reading::Wrong(_)).then_some("refusal")}>{ self.status_text(props, &reading) }</p>
                 if let Reading::Either(readings) = &reading {
                     if self.is_left || props.is_live {
                         <span class="chips">{ for readings.iter().map(|number| {
@@ -206,7 +206,7 @@ impl NumberField {
     }
 
     /// Returns the status line: how the text was parsed, or why it was rejected.
-    fn said(&self, props: &Props, reading: &Reading) -> String {
+    fn status_text(&self, props: &Props, reading: &Reading) -> String {
         let field = &props.field;
         let typed = self.text.trim();
         match reading {

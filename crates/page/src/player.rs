@@ -76,9 +76,9 @@ impl Player {
     }
 
     /// Sends a message to the worker, if there is one.
-    pub fn send_to_worker(&self, said: ToWorker) {
+    pub fn send_to_worker(&self, message: ToWorker) {
         if let Some(worker) = &self.worker {
-            worker.send(said);
+            worker.send(message);
         }
     }
 

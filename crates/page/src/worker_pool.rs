@@ -44,7 +44,7 @@ impl<T> WorkerPool<T> {
     /// Adds an idle worker. The error comes from the browser.
     pub fn start(&mut self, heard: &Callback<WorkerEvent>) -> Result<&WorkerLink, String> {
         let id = WorkerId(STARTED.replace(STARTED.get() + 1));
-        let on_message = heard.reform(move |said| WorkerEvent(id, Ok(said)));
+        let on_message = heard.reform(move |reply| WorkerEvent(id, Ok(reply)));
         let link = WorkerLink::start(on_message, heard.reform(move |why| WorkerEvent(id, Err(why))))?;
         self.0.push(Worker { id, link, task: None });
         Ok(&self.0[self.0.len() - 1].link)

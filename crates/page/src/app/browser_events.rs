@@ -136,8 +136,10 @@ impl App {
         self.history.is_sized = self.page == Page::Sizing;
         (self.shows_palette, self.order, self.shown) = (false, None, 0);
         (self.question, self.before_change) = Default::default();
-        if let Some(said) = self.said.take().filter(|said| !said.is_empty()) {
-            self.show_notice(said, false);
+        if let Some(arrival_notice) =
+            self.arrival_notice.take().filter(|arrival_notice| !arrival_notice.is_empty())
+        {
+            self.show_notice(arrival_notice, false);
         }
         self.section = match route {
             Route::Learn(_) | Route::First | Route::Anomalies => Section::Learn,

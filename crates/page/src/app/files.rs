@@ -59,7 +59,7 @@ impl App {
     /// before.
     pub(super) fn replay_if_due(&mut self) -> bool {
         let is_on_its_way = self.then.is_some()
-            || self.said.is_some()
+            || self.arrival_notice.is_some()
             || self.page == Page::Playground && self.opening.is_some();
         let Some(Replay { file_name, text, link }) = self.to_replay.take_if(|_| !is_on_its_way) else {
             return false;
@@ -109,8 +109,8 @@ impl App {
                 browser_events::signal_ready_to_reload();
                 return false;
             }
-            Deferred::GoTo { hash, said } => {
-                self.said = Some(said);
+            Deferred::GoTo { hash, arrival_notice } => {
+                self.arrival_notice = Some(arrival_notice);
                 self.files += 1;
                 hash
             }

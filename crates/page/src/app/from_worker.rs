@@ -11,8 +11,8 @@ use faultline_texts::text;
 use std::rc::Rc;
 
 impl App {
-    pub(super) fn receive(&mut self, said: FromWorker) -> bool {
-        match said {
+    pub(super) fn receive(&mut self, message: FromWorker) -> bool {
+        match message {
             // The playback worker is never asked for measurements or for reports on other runs.
             FromWorker::Ready
             | FromWorker::Followed(_)

@@ -99,10 +99,10 @@ pub enum Message {
     ChooseFiles,
     /// Detects the type of each file and opens it in the matching view.
     OpenFiles(Vec<File>),
-    /// Navigates to `hash` and shows `said` as a notice there.
+    /// Navigates to `hash` and shows `arrival_notice` there.
     GoTo {
         hash: String,
-        said: String,
+        arrival_notice: String,
     },
     /// Replays recorded traffic in place of the open run's generated workload.
     Replay(Replay),
@@ -294,7 +294,7 @@ enum Deferred {
     Speak(String),
     GoTo {
         hash: String,
-        said: String,
+        arrival_notice: String,
     },
     /// Replays recorded traffic. Holds the share link to use if no run is open.
     Replay(String),
@@ -321,7 +321,7 @@ pub struct App {
     opening: Option<String>,
     then: Option<Deferred>,
     /// A notice to show after the next navigation.
-    said: Option<String>,
+    arrival_notice: Option<String>,
     /// Count of opened files. A page that shows a file reloads it when the count changes.
     files: u32,
     running: Shared<Running>,
@@ -415,7 +415,7 @@ impl Component for App {
             first_scenario: None,
             opening: None,
             then: None,
-            said: None,
+            arrival_notice: None,
             files: 0,
             running: Shared::new(Running::default()),
             boards: Boards::default(),
@@ -464,7 +464,7 @@ impl Component for App {
 
     fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
         let has_changed = match message {
-            Message::WorkerEvent(said) => self.receive(said),
+            Message::WorkerEvent(reply) => self.receive(reply),
             Message::WorkerFailed(details) => self.worker_failed(&details),
             Message::Drawn => self.send_to_worker(ToWorker::Drawn),
             Message::RouteChanged => self.go(Route::current()),
@@ -478,7 +478,7 @@ impl Component for App {
 
             Message::OpenChallenge { name, scenario } => self.open_challenge(name, scenario),
             Message::OpenInterviewBoard(scenario) => self.open_interview_board(scenario),
-            Message::Send(said) => self.send_to_worker(said),
+            Message::Send(request) => self.send_to_worker(request),
             Message::PlayOrPause => self.play_or_pause(),
             Message::StepBack => self.step_back(),
             Message::StepEvent => self.step_event(),
@@ -493,7 +493,7 @@ impl Component for App {
 
             Message::ChooseFiles => self.choose_files(),
             Message::OpenFiles(files) => self.open_files(files),
-            Message::GoTo { hash, said } => self.leave_for(Deferred::GoTo { hash, said }),
+            Message::GoTo { hash, arrival_notice } => self.leave_for(Deferred::GoTo { hash, arrival_notice }),
             Message::Replay(replay) => {
                 self.to_replay = Some(replay);
                 false
@@ -556,20 +556,20 @@ impl Component for App {
 
 impl App {
     /// Sends a message to the worker. Returns `false`, since no redraw is needed.
-    fn send_to_worker(&mut self, said: ToWorker) -> bool {
+    fn send_to_worker(&mut self, request: ToWorker) -> bool {
         use ToWorker::{Act, Redesign, Redo, Redraw, Restart, SwitchBranch, Undo};
-        if matches!(said, Act(_) | Restart { .. } | SwitchBranch { .. } | Undo | Redo) {
+        if matches!(request, Act(_) | Restart { .. } | SwitchBranch { .. } | Undo | Redo) {
             self.interventions = self.interventions.wrapping_add(1);
             self.before_change = Default::default();
         }
         if matches!(
-            said,
+            request,
             Act(_) | Restart { .. } | SwitchBranch { .. } | Undo | Redo | Redraw { .. } | Redesign { .. }
         ) {
             self.redrawn_at = Some(route::hash());
         }
-        self.faults_begun += u32::from(matches!(said, Act(Command::Begin { .. })));
-        self.player.send_to_worker(said);
+        self.faults_begun += u32::from(matches!(request, Act(Command::Begin { .. })));
+        self.player.send_to_worker(request);
         false
     }
 

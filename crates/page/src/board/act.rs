@@ -258,8 +258,12 @@ impl Editor {
             Act::Fetched(Ok(text)) => {
                 self.replace(props, as_on_board(&parse_tree(&text).unwrap_or_default()), String::new());
             }
-            Act::Proposed(text, said) => {
-                self.replace(props, as_on_board(&parse_tree(&text).unwrap_or_default()), said.to_string());
+            Act::Proposed(text, announcement) => {
+                self.replace(
+                    props,
+                    as_on_board(&parse_tree(&text).unwrap_or_default()),
+                    announcement.to_string(),
+                );
             }
             Act::Fetched(Err(why)) => self.toast = Some(Toast::refusal(self.touched, "", why)),
             Act::KeptElsewhere => return self.follow_other_tab(all).is_some(),

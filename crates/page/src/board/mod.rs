@@ -75,7 +75,7 @@ pub struct Boards {
     /// A changed scenario (JSON) that the board applies as its next undoable edit.
     pub proposed: Option<AttrValue>,
     /// What the board says about that edit.
-    pub said: AttrValue,
+    pub announcement: AttrValue,
 }
 
 impl Boards {
@@ -87,7 +87,7 @@ impl Boards {
             are_beside: false,
             sought,
             proposed: None,
-            said: AttrValue::default(),
+            announcement: AttrValue::default(),
         }
     }
 
@@ -101,7 +101,7 @@ impl Boards {
             are_beside,
             sought,
             proposed: None,
-            said: AttrValue::default(),
+            announcement: AttrValue::default(),
         }
     }
 

@@ -40,7 +40,7 @@ enum LastAction {
     Nothing,
     /// The storage key of a design whose deletion awaits confirmation.
     ConfirmingDelete(String),
-    Said(String),
+    Status(String),
     Refused(String),
 }
 
@@ -77,7 +77,7 @@ fn SavedDesigns(props: &Designs) -> Html {
             let last = last.clone();
             move |_: MouseEvent| {
                 last.set(persistence::save_design(&scenario).map_or_else(LastAction::Refused, |()| {
-                    LastAction::Said(text!("designs.kept").to_string())
+                    LastAction::Status(text!("designs.kept").to_string())
                 }))
             }
         });
@@ -99,7 +99,7 @@ fn SavedDesigns(props: &Designs) -> Html {
                 persistence::forget(&doomed);
             }
             last.set(if is_doubted {
-                LastAction::Said(text!("designs.deleted", name))
+                LastAction::Status(text!("designs.deleted", name))
             } else {
                 LastAction::ConfirmingDelete(doomed.clone())
             });
@@ -120,7 +120,7 @@ fn SavedDesigns(props: &Designs) -> Html {
                 if let Some(onclick) = keep { <button {onclick}>{ text!("designs.keep") }</button> }
             </div>
             { match &*last {
-                LastAction::Said(words) => html! { <p role="status">{ words.clone() }</p> },
+                LastAction::Status(words) => html! { <p role="status">{ words.clone() }</p> },
                 LastAction::Refused(why) => html! { <p role="alert" class="refusal">{ why.clone() }</p> },
                 _ => html! { <p class="hint">{ text!("designs.about") }</p> },
             } }

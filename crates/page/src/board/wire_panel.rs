@@ -63,10 +63,10 @@ impl Editor {
         } else {
             Operations::Both
         };
-        let said = drawing.said_on(wire, "on");
+        let stated = drawing.said_on(wire, "on");
         let chosen = Operations::ALL
             .into_iter()
-            .find(|on| said.is_some_and(|said| said == on.name()))
+            .find(|on| stated.is_some_and(|stated| stated == on.name()))
             .unwrap_or(usual);
         let (from, to) = (wire.0.to_string(), wire.1.to_string());
         let onchange = self.act.reform(move |event: Event| {

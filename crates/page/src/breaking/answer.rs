@@ -78,7 +78,10 @@ pub fn answer(
 
 pub fn opens(address: &str, send: &Callback<Message>) -> Callback<MouseEvent> {
     let hash = address.trim_start_matches('#').to_string();
-    send.reform(move |_| Message::GoTo { hash: hash.clone(), said: text!("break.opened").to_string() })
+    send.reform(move |_| Message::GoTo {
+        hash: hash.clone(),
+        arrival_notice: text!("break.opened").to_string(),
+    })
 }
 
 fn open_at_moment(broken: &Break, send: &Callback<Message>) -> Html {

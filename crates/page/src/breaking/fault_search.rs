@@ -72,11 +72,11 @@ impl FaultSearch {
         self.search.cancel();
     }
 
-    pub fn receive(&mut self, WorkerEvent(worker, said): WorkerEvent) {
+    pub fn receive(&mut self, WorkerEvent(worker, message): WorkerEvent) {
         if !self.workers.contains(worker) {
             return;
         }
-        let done = match said {
+        let done = match message {
             Ok(FromWorker::Told(bytes)) => done_in(&bytes),
             Ok(FromWorker::Refused(why)) | Err(why) => return self.fail(why),
             Ok(_) => return,

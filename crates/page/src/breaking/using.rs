@@ -14,7 +14,7 @@ pub fn apply(inquiry: &Inquiry, repair: usize, BreakPanel { running, send, .. }:
     let (request, changes) = (inquiry.request(), inquiry.chosen(repair));
     let fixed = request.scenario_with(&changes).without_draft();
     let are_beside = fixed.clusters.iter().all(|cluster| cluster.kind() == "design");
-    let said = text!("harden.used", count = changes.len());
+    let announcement = text!("harden.used", count = changes.len());
     let mut tree = json!(fixed);
     if let Some(kept) = parse_tree(&running.kept).ok().filter(|_| running.has_draft()) {
         let ran = json!(request.scenario);
@@ -32,7 +32,7 @@ pub fn apply(inquiry: &Inquiry, repair: usize, BreakPanel { running, send, .. }:
     let boards = Boards::one(Some(request.cluster as u8), None);
     send.emit(Message::ShowBoards(Boards {
         proposed: Some(tree.to_string().into()),
-        said: said.into(),
+        announcement: announcement.into(),
         are_beside,
         ..boards
     }));
@@ -68,7 +68,7 @@ pub fn compare(inquiry: &Inquiry, repair: usize, send: &yew::Callback<Message>) 
     let scenario = inquiry.request().side_by_side(&chosen, unticked.chain(table));
     let link = ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None };
     send.emit(match link.encode() {
-        Ok(hash) => Message::GoTo { hash, said: text!("break.opened").to_string() },
+        Ok(hash) => Message::GoTo { hash, arrival_notice: text!("break.opened").to_string() },
         Err(why) => Message::Refuse(why.to_string()),
     });
 }

@@ -137,7 +137,7 @@ impl Component for Panel {
                 </div>
                 <div role="status">
                     if running.has_draft() { <p class="hint">{ text!("room.board-refused") }</p> }
-                    if let Some(verdict) = &self.verdict { { said(verdict) } }
+                    if let Some(verdict) = &self.verdict { { outcome_view(verdict) } }
                     if has_changed { <p class="hint">{ text!("challenge.changed-since") }</p> }
                 </div>
                 if let Some(why) = &self.failure { <p class="refusal" role="alert">{ why.clone() }</p> }
@@ -197,7 +197,7 @@ fn measured(judged: &Judged) -> Html {
 }
 
 /// Renders the verdict on a challenge attempt: the key idea if it was won, or else the missed goals.
-fn said(verdict: &AttemptResult) -> Html {
+fn outcome_view(verdict: &AttemptResult) -> Html {
     if let Some(idea) = &verdict.idea {
         return html! { <><p><b>{ text!("challenge.is-won") }</b></p><p>{ idea.clone() }</p></> };
     }

@@ -81,10 +81,10 @@ impl SettingRows {
         let Design { as_opened, running, draft, .. } = &*self.design;
         let mut notes = String::new();
         let mut known = vec![switch.words(switch.value(draft))];
-        let mut note = |said: fn(&str) -> String, value: &Value| {
+        let mut note = |describe: fn(&str) -> String, value: &Value| {
             let words = switch.words(value);
             if !known.contains(&words) {
-                notes = format!("{notes}{} ", said(words.trim_end()));
+                notes = format!("{notes}{} ", describe(words.trim_end()));
                 known.push(words);
             }
         };

@@ -202,14 +202,14 @@ impl Design {
         with.change(Change::Defaults(scope, Rc::clone(system)));
         let Ok(new) = faultline_scenario::parse::from_tree(&with.draft, None) else { return Vec::new() };
         let new = parse_tree(&serde_json::to_string(&new).unwrap_or_default()).unwrap_or_default();
-        let said = |switch: Switch| {
+        let describe = |switch: Switch| {
             let [old, new] = [&*self.draft, &new].map(|scenario| switch.words(switch.value(scenario)));
             format!("{}: {old} → {new}", switch.text("label"))
         };
         self.switches(scope)
             .into_iter()
             .filter(|switch| differs(switch, &self.draft, &new))
-            .map(said)
+            .map(describe)
             .collect()
     }
 

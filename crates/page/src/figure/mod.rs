@@ -241,7 +241,7 @@ impl Component for WithTraffic {
             FigureMessage::Seen(is_seen) => self.see(props, is_seen),
             FigureMessage::Forgotten => self.player.stop(),
             FigureMessage::Read(scenario) => self.open(props, *scenario),
-            FigureMessage::WorkerEvent(said) => self.receive(props, said),
+            FigureMessage::WorkerEvent(incoming) => self.receive(props, incoming),
             FigureMessage::Failed(details) => {
                 self.player.stop();
                 self.problem = Some(text!("figure.broke", details));
@@ -373,8 +373,8 @@ impl WithTraffic {
         }
     }
 
-    fn receive(&mut self, props: &Props, said: FromWorker) {
-        match said {
+    fn receive(&mut self, props: &Props, incoming: FromWorker) {
+        match incoming {
             FromWorker::Opened(layout) => self.opened(props, *layout),
             FromWorker::Scenario { running, as_opened, .. } => {
                 // A resumed run opens with the reader's changes, so keep the original.
@@ -485,7 +485,7 @@ impl WithTraffic {
     fn carry_out(&mut self, message: Message) {
         self.problem = None;
         match message {
-            Message::Send(said) => self.player.send_to_worker(said),
+            Message::Send(request) => self.player.send_to_worker(request),
             Message::PlayOrPause => self.player.play_or_pause(),
             Message::StepEvent => self.player.step_event(),
             Message::SetSpeed(speed) => self.player.set_speed(speed),

@@ -104,7 +104,7 @@ impl Component for First {
                 return false;
             }
             Act::ThemeChanged => self.player.change_colours(),
-            Act::WorkerEvent(said) => return self.receive(said),
+            Act::WorkerEvent(incoming) => return self.receive(incoming),
             Act::Press => self.press(),
         }
         true
@@ -120,8 +120,8 @@ impl Component for First {
 }
 
 impl First {
-    fn receive(&mut self, said: FromWorker) -> bool {
-        match said {
+    fn receive(&mut self, incoming: FromWorker) -> bool {
+        match incoming {
             FromWorker::Opened(layout) => self.player.opened(self.named(*layout)),
             FromWorker::Frame(frame) => {
                 self.player.show(*frame);

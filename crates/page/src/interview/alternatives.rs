@@ -2,7 +2,7 @@
 
 use super::judging::Compared;
 use super::room::{Act, Room};
-use super::talk::{said, says};
+use super::talk::{candidate_says, says};
 use super::verdict::mark;
 use crate::design::Differences;
 use crate::figure::Beside;
@@ -50,7 +50,7 @@ impl Room {
             html! {
                 <div key={one.alternative.key.clone()} class="follow-up instead">
                     { says(one.alternative.ask.clone()) }
-                    if let Some(words) = attempt.reason(&one.alternative.key) { { said(words) } }
+                    if let Some(words) = attempt.reason(&one.alternative.key) { { candidate_says(words) } }
                     { answer }
                 </div>
             }

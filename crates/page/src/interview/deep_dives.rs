@@ -2,7 +2,7 @@
 
 use super::numbers::running;
 use super::room::{Act, Room};
-use super::talk::{said, says};
+use super::talk::{candidate_says, says};
 use super::verdict::points;
 use faultline_interview::attempt::{Attempt, DiveAnswers, DiveMove};
 use faultline_interview::deep_dive::DiveProgress;
@@ -49,7 +49,9 @@ impl Room {
         answers: &DiveAnswers,
         progress: Option<&DiveProgress>,
     ) -> Html {
-        let Some(progress) = progress else { return html! { <>{ said(&answers.answer) }{ running() }</> } };
+        let Some(progress) = progress else {
+            return html! { <>{ candidate_says(&answers.answer) }{ running() }</> };
+        };
         let is_over = attempt.phase == Phase::Verdict;
         let run = |(place, exam): (usize, &Exam)| {
             let all =
@@ -64,7 +66,7 @@ impl Room {
         let step =
             |words: &'static str, class, step| self.button(words, class, Act::Dive(dive.name.clone(), step));
         let next = match (&progress.next, &answers.follow_up) {
-            (Some(next), Some(words)) => html! { <>{ says(next.clone()) }{ said(words) }</> },
+            (Some(next), Some(words)) => html! { <>{ says(next.clone()) }{ candidate_says(words) }</> },
             _ if is_over || progress.is_done => Html::default(),
             (Some(next), None) => html! { <>{ says(next.clone()) }{ self.dive_form(dive, "next") }</> },
             (None, _) => html! {
@@ -79,7 +81,7 @@ impl Room {
         };
         html! {
             <>
-                { said(&answers.answer) }
+                { candidate_says(&answers.answer) }
                 if !progress.runs.is_empty() { { says(progress.says.clone()) } }
                 <>{ for progress.runs.iter().enumerate().map(run) }</>
                 { next }

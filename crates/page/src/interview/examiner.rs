@@ -57,7 +57,7 @@ impl Component for Running {
     fn create(context: &Context<Self>) -> Running {
         let Props { scenario, on_done } = context.props();
         let done = on_done.clone();
-        let heard = Callback::from(move |said| match said {
+        let heard = Callback::from(move |reply| match reply {
             FromWorker::Reported(outcome) => done.emit(Ok(outcome)),
             FromWorker::Refused(why) => done.emit(Err(why)),
             _ => {}

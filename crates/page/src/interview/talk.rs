@@ -16,7 +16,7 @@ pub fn says(words: impl Into<AttrValue>) -> Html {
 }
 
 /// Renders what the candidate has answered as a speech bubble.
-pub fn said(words: &str) -> Html {
+pub fn candidate_says(words: &str) -> Html {
     let words = if words.is_empty() { text!("room.no-reason") } else { words };
     html! { <p class="bubble own"><span class="hidden">{ text!("room.you") }</span>{ words.to_string() }</p> }
 }
@@ -70,7 +70,7 @@ impl Room {
             let whys = topics.filter(|topic| !attempt.is_mock && !topic.why.is_empty());
             html! {
                 <>
-                    { said(&one.typed) }
+                    { candidate_says(&one.typed) }
                     { says(one.answer(&self.hearing, &brief)) }
                     if one.is_useless(&self.hearing) { <p class="hint">{ text!("room.shrug") }</p> }
                     { for whys.map(|topic| html! { <p class="hint">{ topic.why.clone() }</p> }) }

@@ -60,8 +60,8 @@ impl Room {
     pub fn verdict(&self, attempt: &Attempt, verdict: &Assessment, comparison: &Comparison) -> Html {
         let question = &*self.question;
         let twist = attempt.twist(question).map(|twist| {
-            let said = says(Brief::new(question, Some(twist)).say(&twist.says));
-            html! { <>{ said }<p><b>{ text!("room.strong") }{ ": " }</b>{ twist.strong.clone() }</p></> }
+            let prompt = says(Brief::new(question, Some(twist)).say(&twist.says));
+            html! { <>{ prompt }<p><b>{ text!("room.strong") }{ ": " }</b>{ twist.strong.clone() }</p></> }
         });
         let skills = verdict
             .skills()

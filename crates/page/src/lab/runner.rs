@@ -14,9 +14,9 @@ use yew::Callback;
 const WORKERS_MAX: usize = 32;
 
 /// What a worker has said, with its number. The runner's owner hands it to [`Runner::hear`].
-pub struct Heard(u32, Said);
+pub struct Heard(u32, WorkerReply);
 
-enum Said {
+enum WorkerReply {
     Outcome(String),
     /// The task has no outcome, for this reason, and the worker cannot be used again.
     GaveUp(String),
@@ -107,18 +107,20 @@ impl Runner {
         self.workers.truncate(1);
     }
 
-    pub fn hear(&mut self, Heard(number, said): Heard) -> Option<News> {
+    pub fn hear(&mut self, Heard(number, reply): Heard) -> Option<News> {
         let place = self.workers.iter().position(|worker| worker.number == number);
-        let outcome = match said {
+        let outcome = match reply {
             // A worker that could not even be created has the latest number.
-            Said::NoInterpreter if place.is_some() || number == self.started => {
+            WorkerReply::NoInterpreter if place.is_some() || number == self.started => {
                 self.workers.clear();
                 self.stop();
                 return Some(News::NoInterpreter);
             }
-            Said::NoInterpreter => return None,
-            Said::Outcome(json) => serde_json::from_str(&json).map_err(|why| text!("labs.trapped", why)),
-            Said::GaveUp(why) => Err(why),
+            WorkerReply::NoInterpreter => return None,
+            WorkerReply::Outcome(json) => {
+                serde_json::from_str(&json).map_err(|why| text!("labs.trapped", why))
+            }
+            WorkerReply::GaveUp(why) => Err(why),
         };
         let (duty, _) = self.workers[place?].duty.take()?;
         if outcome.is_err() {
@@ -156,10 +158,11 @@ impl Runner {
             let Some(place) =
                 self.workers.iter().position(|worker| worker.duty.is_none()).or_else(|| self.start())
             else {
-                return self.heard.emit(Heard(self.started, Said::NoInterpreter));
+                return self.heard.emit(Heard(self.started, WorkerReply::NoInterpreter));
             };
             let (worker, heard) = (&mut self.workers[place], self.heard.clone());
-            let stuck = Heard(worker.number, Said::GaveUp(text!("lab.stuck", seconds = TASK_SECONDS_MAX)));
+            let stuck =
+                Heard(worker.number, WorkerReply::GaveUp(text!("lab.stuck", seconds = TASK_SECONDS_MAX)));
             worker.duty = Some((duty, Timeout::new(TASK_SECONDS_MAX * 1_000, move || heard.emit(stuck))));
             let _ = worker.link.post_message(&order.into());
         }
@@ -173,7 +176,9 @@ impl Runner {
         let link = web_sys::Worker::new_with_options(&site::address("lab-worker.js"), &options).ok()?;
         let listen = |event: &'static str| {
             let heard = self.heard.clone();
-            EventListener::new(&link, event, move |event| heard.emit(Heard(number, said(event.dyn_ref()))))
+            EventListener::new(&link, event, move |event| {
+                heard.emit(Heard(number, read_reply(event.dyn_ref())))
+            })
         };
         let texts = language::translation().unwrap_or_default();
         let texts = Vec::from_iter(
@@ -190,11 +195,11 @@ fn order(lab: &Lab, task: &Task) -> String {
     serde_json::to_string(&Order::Work(Box::new((lab.clone(), task.clone())))).expect("an order is JSON")
 }
 
-fn said(event: Option<&MessageEvent>) -> Said {
-    let Some(pair) = event.map(|event| Array::from(&event.data())) else { return Said::NoInterpreter };
+fn read_reply(event: Option<&MessageEvent>) -> WorkerReply {
+    let Some(pair) = event.map(|event| Array::from(&event.data())) else { return WorkerReply::NoInterpreter };
     match (pair.get(0).as_string().as_deref(), pair.get(1).as_string()) {
-        (Some("outcome"), Some(json)) => Said::Outcome(json),
-        (Some("trap"), Some(why)) => Said::GaveUp(text!("labs.trapped", why)),
-        _ => Said::NoInterpreter,
+        (Some("outcome"), Some(json)) => WorkerReply::Outcome(json),
+        (Some("trap"), Some(why)) => WorkerReply::GaveUp(text!("labs.trapped", why)),
+        _ => WorkerReply::NoInterpreter,
     }
 }

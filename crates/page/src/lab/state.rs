@@ -53,7 +53,7 @@ pub enum Tab {
 }
 
 pub enum Notice {
-    Said(String),
+    Status(String),
     /// A link that could not be put on the clipboard.
     ToCopy(String),
 }
@@ -139,18 +139,18 @@ impl Component for StepPage {
             Message::Replace(source) => {
                 self.edit(source);
                 self.revision += 1;
-                self.notice = Some(Notice::Said(text!("labs.replaced").to_string()));
+                self.notice = Some(Notice::Status(text!("labs.replaced").to_string()));
             }
             Message::Open(file) => {
                 let check = self.step().check.clone();
-                let said = |why| Message::Say(Notice::Said(why));
+                let show = |why| Message::Say(Notice::Status(why));
                 context.link().send_future(async move {
-                    read(&file, &check).await.map_or_else(said, Message::Replace)
+                    read(&file, &check).await.map_or_else(show, Message::Replace)
                 });
             }
             Message::Save => {
                 let is_saved = download(&format!("{}.js", self.lab.name), self.source()).is_some();
-                self.notice = (!is_saved).then(|| Notice::Said(text!("learn.not_saved").to_string()));
+                self.notice = (!is_saved).then(|| Notice::Status(text!("learn.not_saved").to_string()));
             }
             Message::Share => {
                 let link = link_to(&self.lab.name, &self.step().id, self.source())
@@ -158,10 +158,10 @@ impl Component for StepPage {
                 context.link().send_future(async move {
                     Message::Say(match link {
                         Ok(link) if clipboard::write(&link).await => {
-                            Notice::Said(text!("labs.copied").to_string())
+                            Notice::Status(text!("labs.copied").to_string())
                         }
                         Ok(link) => Notice::ToCopy(link),
-                        Err(_) => Notice::Said(text!("labs.too-long").to_string()),
+                        Err(_) => Notice::Status(text!("labs.too-long").to_string()),
                     })
                 });
             }
@@ -250,7 +250,7 @@ impl StepPage {
     /// Clears the result, and returns the check of the current program.
     fn begin(&mut self, is_by_hand: bool) -> Option<Lab> {
         let lab = self.step().check.with_source(self.source());
-        self.notice = lab.as_ref().err().cloned().map(Notice::Said);
+        self.notice = lab.as_ref().err().cloned().map(Notice::Status);
         self.checked = Some(lab.ok()?);
         (self.judgement, self.replay, self.awaited_ns) = (None, None, None);
         (self.tab, self.is_by_hand) = (Tab::Result, is_by_hand);

@@ -121,7 +121,7 @@ impl StepPage {
             <div class="lab-notices" role="status">
                 if !self.is_kept { <p class="refusal">{ text!("labs.not-kept") }</p> }
                 { match &self.notice {
-                    Some(Notice::Said(said)) => html! { <p>{ said.clone() }</p> },
+                    Some(Notice::Status(message)) => html! { <p>{ message.clone() }</p> },
                     Some(Notice::ToCopy(link)) => html! { <ToCopy label={text!("copy.link")} text={link.clone()} /> },
                     None => Html::default(),
                 } }

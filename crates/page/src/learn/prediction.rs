@@ -119,28 +119,28 @@ fn number(
 }
 
 fn outcome(open: &Open, asked: &Prediction, answered: &Answered, send: &Callback<Message>) -> Html {
-    let said = said(asked, answered.predicted);
+    let written = in_words(asked, answered.predicted);
     let Some(PredictionGrade { is_right, truth }) = answered.graded else {
         let with_traffic = open.live(&asked.figure).filter(|live| live.figure.script.is_none());
         let run = with_traffic.and_then(|live| live.run.as_ref());
         let waits = if let Some(attempt) = open.progress.attempts.shown(&asked.figure) {
             let has_switches = !attempt.changes.is_empty();
-            text!("learn.steps_were_changed", said, has_switches)
+            text!("learn.steps_were_changed", said = written, has_switches)
         } else if run.is_some_and(|run| !run.is_untouched || run.is_past_end) {
-            text!("learn.run_was_changed", said)
+            text!("learn.run_was_changed", said = written)
         } else {
-            text!("learn.it_runs", said)
+            text!("learn.it_runs", said = written)
         };
         return html! { <p>{ waits }</p> };
     };
     let answer = if is_right { &asked.right } else { &asked.wrong };
     let numbers = match truth {
         // Do not repeat a correct answer.
-        Some(truth) if truth == answered.predicted => text!("learn.said_so", said),
+        Some(truth) if truth == answered.predicted => text!("learn.said_so", said = written),
         Some(truth) => {
-            text!("learn.said_and_was", said, truth = self::said(asked, truth))
+            text!("learn.said_and_was", said = written, truth = in_words(asked, truth))
         }
-        None => text!("learn.said_and_none", said),
+        None => text!("learn.said_and_none", said = written),
     };
     html! {
         <>
@@ -155,7 +155,7 @@ fn outcome(open: &Open, asked: &Prediction, answered: &Answered, send: &Callback
 }
 
 /// Formats a predicted choice or number for display.
-pub fn said(asked: &Prediction, predicted: Predicted) -> String {
+pub fn in_words(asked: &Prediction, predicted: Predicted) -> String {
     match (&asked.ask, predicted) {
         (Ask::Choice(choices), Predicted::Choice(place)) => {
             let choice = choices.get((place as usize).wrapping_sub(1));

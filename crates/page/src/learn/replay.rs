@@ -85,7 +85,7 @@ async fn run_to_end(trial: &Trial) -> Result<RunStatus, String> {
     let receive = {
         let (finish, link, end_ns, has_asked) =
             (finish.clone(), link.clone(), trial.end().0, Cell::new(false));
-        move |said| match (said, &*link.borrow()) {
+        move |reply| match (reply, &*link.borrow()) {
             (FromWorker::Frame(frame), Some(worker)) => {
                 if (frame.finished || frame.time_ns >= end_ns) && !has_asked.replace(true) {
                     worker.send(ToWorker::Standing);

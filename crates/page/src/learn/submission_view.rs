@@ -2,7 +2,7 @@
 //!
 //! Nothing is graded here. The teacher's page and `faultline grade` rerun everything and detect forgeries.
 
-use super::prediction::said;
+use super::prediction::in_words;
 use crate::app::Message;
 use crate::dialog::Dialog;
 use crate::gallery;
@@ -85,7 +85,7 @@ fn show_task(task: &Task, run: Option<Result<String, String>>, is_puzzle: bool) 
 }
 
 fn show_prediction(asked: &Prediction, predicted: Option<&Predicted>) -> Html {
-    let answer = predicted.map(|predicted| text!("hand-in.said", answer = said(asked, *predicted)));
+    let answer = predicted.map(|predicted| text!("hand-in.said", answer = in_words(asked, *predicted)));
     let answer = answer.unwrap_or_else(|| text!("hand-in.not-predicted").to_string());
     html! { <li key={asked.id.clone()}><b>{ words(&asked.question) }</b><p>{ answer }</p></li> }
 }

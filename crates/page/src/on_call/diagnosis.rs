@@ -71,9 +71,9 @@ impl Desk<'_> {
 
     /// Renders the player's diagnosis, with the correct answer wherever it was wrong.
     pub fn verdict(&self, verdict: &GradedDiagnosis) -> Html {
-        let line = |is_right: bool, truth: String, said: String| {
+        let line = |is_right: bool, truth: String, claimed: String| {
             let more = if is_right { String::new() } else { text!("on_call.truth", truth) };
-            marked_line(is_right, said, more)
+            marked_line(is_right, claimed, more)
         };
         let causes = self.case.hidden.iter().zip(&verdict.causes).map(|(hidden, judged)| {
             line(judged.is_place_right && judged.is_kind_right, hidden.cause().label(), judged.said.label())

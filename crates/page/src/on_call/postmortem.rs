@@ -71,13 +71,13 @@ impl Desk<'_> {
         let line = |deed: &PlayerAction| {
             let time = clock(minutes);
             minutes += deed.minutes();
-            let said = match *deed {
+            let description = match *deed {
                 PlayerAction::Look(look) => {
                     text!("on_call.deed.look", name = self.case.monitoring.shown(look).0)
                 }
                 PlayerAction::Mend(at) => text!("on_call.deed.mend", mend = self.case.mends[at].label),
             };
-            html! { <li class="oc-own"><time>{ time }</time><span>{ said }</span></li> }
+            html! { <li class="oc-own"><time>{ time }</time><span>{ description }</span></li> }
         };
         self.play.shift.deeds().iter().map(line).collect()
     }

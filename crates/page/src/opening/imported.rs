@@ -14,7 +14,7 @@ pub fn panel(file: &str, compose: &str, send: &Callback<Message>) -> Result<Html
     let valid = from_tree(&scenario, None).map_err(|error| error.to_string())?;
     let hash = super::address_of(valid).map_err(|error| error.to_string())?;
     let kind = text!("open.a-compose-file");
-    let said = text!("open.opened", file, kind);
+    let arrival_notice = text!("open.opened", file, kind);
     let drawing = Drawing::new(scenario["clusters"][0]["design"].clone());
     let named = |part: faultline_board::Part| match (drawing.name(part.key), part.kind.title()) {
         (name, kind) if name == kind => name,
@@ -29,7 +29,8 @@ pub fn panel(file: &str, compose: &str, send: &Callback<Message>) -> Result<Html
             }
         }
     };
-    let onclick = send.reform(move |_| Message::GoTo { hash: hash.clone(), said: said.clone() });
+    let onclick =
+        send.reform(move |_| Message::GoTo { hash: hash.clone(), arrival_notice: arrival_notice.clone() });
     Ok(html! {
         <Dialog title={text!("import.panel", file)} class="imported" on_close={send.reform(|()| Message::ClosePanel)}>
             <p>{ text!("import.private") }</p>

@@ -120,17 +120,17 @@ async fn open(files: &[File], send: &Callback<Message>) -> Result<Message, Strin
     }
     let is_all = count == 0 || (lesson.is_some() && count == read_files.len());
     let mut message = open_by_kind(&file, opened, send).await?;
-    if let Message::GoTo { said, .. } = &mut message
+    if let Message::GoTo { arrival_notice, .. } = &mut message
         && !is_all
     {
-        said.push_str(&format!(" {}", text!("open.one")));
+        arrival_notice.push_str(&format!(" {}", text!("open.one")));
     }
     Ok(message)
 }
 
 async fn for_teacher(files: &[File]) -> Result<Message, String> {
     let files = inbox::add(files).await?;
-    Ok(Message::GoTo { hash: format!("/learn/{}", teach::PATH), said: text!("teach.read", files) })
+    Ok(Message::GoTo { hash: format!("/learn/{}", teach::PATH), arrival_notice: text!("teach.read", files) })
 }
 
 pub async fn read(file: &File) -> Result<Vec<u8>, String> {
@@ -154,7 +154,7 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
             let scenario =
                 with_readable_error(|| scenario::parse(&text)).map_err(|error| broken(kind, &error))?;
             let hash = address_of(scenario).map_err(|error| broken(kind, &error))?;
-            Message::GoTo { hash, said: text!("open.opened", file, kind) }
+            Message::GoTo { hash, arrival_notice: text!("open.opened", file, kind) }
         }
         Kind::Run => {
             let kind = text!("open.a-run");
@@ -162,7 +162,7 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
                 ShareLink::from_json(&text).and_then(|(run, behaviour)| run.encode_as_made(behaviour))
             });
             let hash = run.map_err(|error| broken(kind, &error))?;
-            Message::GoTo { hash, said: text!("open.opened", file, kind) }
+            Message::GoTo { hash, arrival_notice: text!("open.opened", file, kind) }
         }
         Kind::Address(hash) => {
             let kind = match hash.split('/').nth(1) {
@@ -170,23 +170,26 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
                 Some("interview") => text!("open.an-address-of-an-interview"),
                 Some(_) => text!("open.an-address"),
             };
-            Message::GoTo { hash, said: text!("open.opened", file, kind) }
+            Message::GoTo { hash, arrival_notice: text!("open.opened", file, kind) }
         }
         Kind::Lesson if lab::is_lab(&text) => {
             let kind = text!("open.a-lab");
             lab::LabFile::parse(&text).map_err(|mistake| broken(kind, &mistake))?;
             let name = free_name(lab::FOLDER, &name_of(file)).await;
             keep(&format!("{}/{name}.md", lab::FOLDER), file, &text)?;
-            Message::GoTo { hash: format!("/lab/{name}"), said: text!("open.kept", file, kind) }
+            Message::GoTo { hash: format!("/lab/{name}"), arrival_notice: text!("open.kept", file, kind) }
         }
         Kind::Lesson => {
             let kind = text!("open.a-lesson");
             let name = free_name(LESSONS, &name_of(file)).await;
             keep(&format!("{LESSONS}/{name}.md"), file, &text)?;
             // A lesson with mistakes gets no confirmation, which would cover the list of them.
-            let said = Lesson::parse(&text)
+            let arrival_notice = Lesson::parse(&text)
                 .map(|_| format!("{} {}", text!("open.kept", file, kind), text!("open.check")));
-            Message::GoTo { hash: format!("/learn/{name}"), said: said.unwrap_or_default() }
+            Message::GoTo {
+                hash: format!("/learn/{name}"),
+                arrival_notice: arrival_notice.unwrap_or_default(),
+            }
         }
         Kind::Interview => {
             let kind = text!("open.an-interview");
@@ -203,7 +206,10 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
             let mut tree = document::parse_tree(&text).unwrap_or_default();
             tree["name"] = name.as_str().into();
             keep(&format!("{INTERVIEWS}/{name}.json"), file, &tree.to_string())?;
-            Message::GoTo { hash: format!("/interview/{name}"), said: text!("open.kept", file, kind) }
+            Message::GoTo {
+                hash: format!("/interview/{name}"),
+                arrival_notice: text!("open.kept", file, kind),
+            }
         }
         Kind::History => Message::ShowPanel(draw(HistoryPanel {
             file_name: file.to_string(),
@@ -218,12 +224,13 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
             let is_editing = matches!(Route::current(), Route::Study(path) if path == "plan/new" || path.ends_with("/edit"));
             Message::GoTo {
                 hash: format!("/plan/{link}{}", if is_editing { "/edit" } else { "" }),
-                said: text!("open.opened", file, kind),
+                arrival_notice: text!("open.opened", file, kind),
             }
         }
-        Kind::HandIn if is_submission(&text) => {
-            Message::GoTo { hash: format!("/learn/{}", teach::PATH), said: text!("teach.read", files = 1) }
-        }
+        Kind::HandIn if is_submission(&text) => Message::GoTo {
+            hash: format!("/learn/{}", teach::PATH),
+            arrival_notice: text!("teach.read", files = 1),
+        },
         Kind::HandIn => {
             let panel = hand_in_panel(&text, send).await;
             Message::ShowPanel(panel.map_err(|why| broken(text!("open.a-hand-in"), &why))?)
@@ -245,7 +252,7 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
         }
         Kind::Progress => {
             super::progress_file::restore(&text)?;
-            Message::GoTo { hash: "/learn".to_string(), said: text!("progress.restored", file) }
+            Message::GoTo { hash: "/learn".to_string(), arrival_notice: text!("progress.restored", file) }
         }
         Kind::Other(other) => return Err(refusal(file, other)),
     })
@@ -280,7 +287,7 @@ async fn free_name(folder: &str, name: &str) -> String {
 
 /// Returns the error for an unsupported file: the detected type and the supported types.
 fn refusal(file: &str, other: Other) -> String {
-    let said = match other {
+    let arrival_notice = match other {
         Other::Empty => text!("open.is-empty", file),
         Other::Report => return text!("open.is-report", file),
         Other::Series => return text!("open.is-series", file),
@@ -294,5 +301,5 @@ fn refusal(file: &str, other: Other) -> String {
         Other::Encoding { line } => return text!("open.is-in-another-encoding", file, line),
         Other::Binary => text!("open.is-binary", file),
     };
-    format!("{said} {}", text!("open.kinds"))
+    format!("{arrival_notice} {}", text!("open.kinds"))
 }

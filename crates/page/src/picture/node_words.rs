@@ -30,27 +30,27 @@ pub fn describe(
 }
 
 fn of_node(fixed: &NodeLayout, now: &NodeFrame) -> Vec<String> {
-    let said = |is_so: bool, words: &str| is_so.then(|| words.to_string());
+    let words_if = |is_so: bool, words: &str| is_so.then(|| words.to_string());
     let tens = |share: f32| (share.clamp(0.0, 1.0) * 10.0).round() * 10.0;
     let (load, queue) = (tens(now.load), tens(now.queue as f32 / now.queue_limit.max(1) as f32));
     let owned: f32 = fixed.arcs.iter().map(|(_, length)| length).sum();
     let clauses = [
-        said(!now.up && now.state.is_empty(), text!("picture.down")),
-        said(now.paused, text!("picture.paused")),
-        said(now.slow, text!("picture.slow")),
+        words_if(!now.up && now.state.is_empty(), text!("picture.down")),
+        words_if(now.paused, text!("picture.paused")),
+        words_if(now.slow, text!("picture.slow")),
         now.skew().map(|skew| text!("picture.skew", skew)),
         Some(now.state.clone()),
         now.lease.map(|(token, is_over)| text!("picture.lease", token, is_over)),
         (fixed.role == RING_NODE).then(|| text!("picture.owns", percent = (owned * 100.0).round())),
         sign_of(now.condition)
-            .and_then(|sign| said(now.up && now.condition != Condition::Stalled, sign.words)),
-        said(now.is_cause, text!("part.cause")),
-        said(now.conflict, text!("picture.conflict")),
+            .and_then(|sign| words_if(now.up && now.condition != Condition::Stalled, sign.words)),
+        words_if(now.is_cause, text!("part.cause")),
+        words_if(now.conflict, text!("picture.conflict")),
         (load > 0.0).then(|| text!("picture.load", percent = load)),
         (queue > 10.0).then(|| text!("picture.queue", percent = queue)),
         now.arc.and_then(|(share, kind)| match kind {
-            ArcKind::HealthCheck => said(true, text!("picture.misses")),
-            ArcKind::Suspicion => said(share > 1.0 / 3.0, text!("picture.suspected")),
+            ArcKind::HealthCheck => words_if(true, text!("picture.misses")),
+            ArcKind::Suspicion => words_if(share > 1.0 / 3.0, text!("picture.suspected")),
             ArcKind::Checkpoint => None,
         }),
     ];

@@ -114,7 +114,7 @@ fn row(
     tick: &Callback<String>,
 ) -> Element<Html> {
     let (title, key) = (open.catalogue.title(&item.work), state.key.clone());
-    let said = match state.right_of {
+    let status = match state.right_of {
         Some((right, tried)) if state.is_finished && right < tried => text!("plan.fully-right", right, tried),
         Some((right, tried)) if state.is_finished => text!("exercises.so-far", right, tried),
         Some((right, tried)) => text!("plan.unfinished", right, tried),
@@ -126,6 +126,6 @@ fn row(
     };
     let link = html! { <a href={open.address_of(index, item)} onclick={open.follow()}>{ title }</a> };
     let about = html! { <>{ item.work.label() }if open.catalogue.lacks(&item.work) { <b class="refusal">{ " · " }{ text!("plan.not-on-site") }</b> }</> };
-    outline::row(Node::Slot(checkbox), Node::Slot(link), Node::Slot(about), &said)
+    outline::row(Node::Slot(checkbox), Node::Slot(link), Node::Slot(about), &status)
         .class_if(state.is_done(), "done")
 }

@@ -20,7 +20,7 @@ pub struct Props {
 
 #[component]
 pub fn Share(Props { plan, on_share }: &Props) -> Html {
-    let said = use_state(String::new);
+    let status = use_state(String::new);
     let pass_mark = use_state(|| None::<u8>);
     let link = match plan.to_link() {
         _ if plan.title.trim().is_empty() || plan.items().next().is_none() => {
@@ -36,34 +36,34 @@ pub fn Share(Props { plan, on_share }: &Props) -> Html {
     };
     let address = language::link_to(&hash);
     let copy = {
-        let (address, said) = (address.clone(), said.setter());
+        let (address, status) = (address.clone(), status.setter());
         move |_| {
-            let (address, said) = (address.clone(), said.clone());
+            let (address, status) = (address.clone(), status.clone());
             yew::platform::spawn_local(async move {
                 let is_copied = clipboard::write(&address).await;
-                said.set(
+                status.set(
                     if is_copied { text!("editor.copied") } else { text!("editor.not-copied") }.to_string(),
                 );
             });
         }
     };
     let save = {
-        let (plan, said) = (plan.clone(), said.setter());
+        let (plan, status) = (plan.clone(), status.setter());
         move |_| {
             let file = format!("{}.json", plan.name);
-            said.set(
+            status.set(
                 download(&file, &plan.to_text())
                     .map_or(text!("learn.not_saved").to_string(), |()| text!("editor.saved", file)),
             );
         }
     };
     let pack = {
-        let (plan, said, pass_mark) = (plan.clone(), said.setter(), *pass_mark);
+        let (plan, status, pass_mark) = (plan.clone(), status.setter(), *pass_mark);
         move |_| {
-            said.set(text!("teach.packing").to_string());
-            let (plan, said) = (plan.clone(), said.clone());
+            status.set(text!("teach.packing").to_string());
+            let (plan, status) = (plan.clone(), status.clone());
             yew::platform::spawn_local(async move {
-                said.set(match save_plan(&plan, pass_mark).await {
+                status.set(match save_plan(&plan, pass_mark).await {
                     Ok(()) => text!("teach.packed-as", file = scorm::file_name(&plan.name)),
                     Err(why) => text!("teach.not-packed", why),
                 });
@@ -100,7 +100,7 @@ pub fn Share(Props { plan, on_share }: &Props) -> Html {
                     </select>
                 </label>
             </div>
-            <p role="status">{ (*said).clone() }</p>
+            <p role="status">{ (*status).clone() }</p>
             <p class="hint">{ text!("editor.grading") }{ " " }<a href="#/learn/for-teachers">{ text!("teach.link") }</a></p>
         </section>
     }

@@ -177,7 +177,7 @@ pub struct AnnouncerProps {
 
 /// A live region that periodically announces the most important new events to screen readers.
 pub struct Announcer {
-    said: String,
+    announcement: String,
     heard_ns: u64,
     timer: Option<Timeout>,
 }
@@ -187,7 +187,7 @@ impl Component for Announcer {
     type Properties = AnnouncerProps;
 
     fn create(_: &Context<Self>) -> Self {
-        Announcer { said: String::new(), heard_ns: 0, timer: None }
+        Announcer { announcement: String::new(), heard_ns: 0, timer: None }
     }
 
     fn changed(&mut self, context: &Context<Self>, _: &AnnouncerProps) -> bool {
@@ -214,14 +214,14 @@ impl Component for Announcer {
             });
         }
         let sentences: Vec<String> = new.iter().map(|line| line.text.replace("**", "")).collect();
-        self.said = sentences.join(" ");
+        self.announcement = sentences.join(" ");
         // Counts keep growing, so the next announcement must replace this one even if it is empty.
-        self.timer = (!self.said.is_empty()).then(|| next_announcement(context));
+        self.timer = (!self.announcement.is_empty()).then(|| next_announcement(context));
         true
     }
 
     fn view(&self, _: &Context<Self>) -> Html {
-        html! { <div class="hidden" aria-live="polite">{ self.said.clone() }</div> }
+        html! { <div class="hidden" aria-live="polite">{ self.announcement.clone() }</div> }
     }
 }
 

@@ -258,7 +258,7 @@ impl AnySizing for Sizing {
                 return true;
             }
             Act::WorkerEvent(WorkerEvent(worker, _)) if !self.workers.contains(worker) => return false,
-            Act::WorkerEvent(WorkerEvent(worker, said)) => match said {
+            Act::WorkerEvent(WorkerEvent(worker, reply)) => match reply {
                 Ok(FromWorker::Measured(measured)) => {
                     let (Some(work), Some(task)) = (&mut self.work, self.workers.finish(worker)) else {
                         return false;

@@ -135,12 +135,12 @@ fn answer(part: &Part, wording: &Wording) -> Html {
 fn expected(part: &Part, wording: &Wording) -> Option<Html> {
     let (answer, lang) =
         shown(part, part.expected.as_ref().filter(|_| part.expected != part.answer)?, wording);
-    let said = match part.kind {
+    let sentence = match part.kind {
         PartKind::Question => text!("teach.model", answer),
         PartKind::Exercise => text!("teach.right-answer", answer),
         _ => text!("teach.truth", answer),
     };
-    let (before, after) = said.rsplit_once(&answer).unwrap_or_default();
+    let (before, after) = sentence.rsplit_once(&answer).unwrap_or_default();
     Some(
         html! { <p class="hint">{ before.to_string() }<span {lang}>{ answer.clone() }</span>{ after.to_string() }</p> },
     )

@@ -31,13 +31,13 @@ impl Teach {
     /// Renders the status of a lesson's SCORM package, if it was the last one requested.
     fn packed(&self, name: &str, file: &str) -> Html {
         let packing = self.packing.as_ref().filter(|packing| packing.name == name && packing.file == file);
-        let (class, said) = match packing.map(|packing| &packing.outcome) {
+        let (class, status) = match packing.map(|packing| &packing.outcome) {
             None => return Html::default(),
             Some(None) => ("hint", text!("teach.packing").to_string()),
             Some(Some(Ok(()))) => ("hint", text!("teach.packed-as", file = scorm::file_name(name))),
             Some(Some(Err(why))) => ("refusal", text!("teach.not-packed", why)),
         };
-        html! { <p {class} role="alert">{ said }</p> }
+        html! { <p {class} role="alert">{ status }</p> }
     }
 
     pub fn lessons(&self, inbox: &Inbox) -> Html {

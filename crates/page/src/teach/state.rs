@@ -282,8 +282,8 @@ impl Teach {
         self.workers.submit(path, ToWorker::Ask(Question::Teach(job).to_bytes()));
     }
 
-    fn receive(&mut self, WorkerEvent(worker, said): WorkerEvent) {
-        let answer = match said {
+    fn receive(&mut self, WorkerEvent(worker, reply): WorkerEvent) {
+        let answer = match reply {
             Ok(FromWorker::Told(bytes)) => Ok(bytes),
             Ok(FromWorker::Refused(why)) | Err(why) => Err(why),
             Ok(_) => return,

@@ -58,7 +58,7 @@ impl Teach {
 
     fn status(&self, inbox: &Inbox) -> Html {
         let (done, files) = (inbox.graded(), inbox.hand_ins().count());
-        let said = match &self.book {
+        let status = match &self.book {
             Some(book) => {
                 let graded = book.sheets.iter().filter(|sheet| sheet.is_graded()).count();
                 text!("teach.graded", graded, files, students = book.students.len())
@@ -71,7 +71,7 @@ impl Teach {
             self.book.iter().flat_map(|book| &book.sheets).filter(|sheet| sheet.lacks_lesson).count();
         html! {
             <div class="standing">
-                <p role="status">{ said }</p>
+                <p role="status">{ status }</p>
                 if done < files {
                     <p class="progress">
                         <progress max={files.to_string()} value={done.to_string()} aria-label={text!("teach.grading")}></progress>

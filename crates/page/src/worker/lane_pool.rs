@@ -107,9 +107,9 @@ impl LanePool {
                 let lane = &mut self.lanes[lane];
                 lane.unsent.take().into_iter().flatten().all(|bytes| lane.send(bytes).is_some())
             }
-            Ok(said) => {
+            Ok(reply) => {
                 self.owed = self.owed.saturating_sub(1);
-                self.leader.hear_lane(driver, lane, said, &mut clock(&self.scope))
+                self.leader.hear_lane(driver, lane, reply, &mut clock(&self.scope))
             }
             Err(_) => false,
         }

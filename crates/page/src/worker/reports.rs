@@ -126,9 +126,10 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
             return Ok(Reply::Begun(Box::new(answers)));
         }
         Question::Attempt { challenge, design } => {
-            let said = |error: ScenarioError| error.to_string();
-            let challenge = Challenge::parse(&challenge).map_err(said)?;
-            let mut attempt = Attempt::new(challenge, &design_in(&design).map_err(said)?).map_err(said)?;
+            let describe = |error: ScenarioError| error.to_string();
+            let challenge = Challenge::parse(&challenge).map_err(describe)?;
+            let mut attempt =
+                Attempt::new(challenge, &design_in(&design).map_err(describe)?).map_err(describe)?;
             return Ok(Reply::Begun(Box::new(move || {
                 let verdict = match attempt.run_next() {
                     Ok(None) => None,
@@ -172,13 +173,13 @@ fn work(request: String, job: &str) -> Result<String, String> {
     thread_local! {
         static RIG: RefCell<Option<(String, Rig)>> = const { RefCell::new(None) };
     }
-    let said = |error: ScenarioError| error.to_string();
+    let describe = |error: ScenarioError| error.to_string();
     let mut rig = match RIG.take() {
         Some((known, rig)) if known == request => rig,
-        _ => Rig::new(&read_file(&request, |_| Vec::new()).map_err(said)?)
+        _ => Rig::new(&read_file(&request, |_| Vec::new()).map_err(describe)?)
             .map_err(|error| error.to_string())?,
     };
-    let done = rig.work(&read_file(job, |_| Vec::new()).map_err(said)?);
+    let done = rig.work(&read_file(job, |_| Vec::new()).map_err(describe)?);
     RIG.set(Some((request, rig)));
     serde_json::to_string(&done).map_err(|error| error.to_string())
 }

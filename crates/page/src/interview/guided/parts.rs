@@ -15,7 +15,7 @@ use yew::prelude::*;
 impl Interview {
     pub fn part(&self, walk: &Walk, part: &Part) -> Html {
         match part {
-            Part::Say(said) => html! { <div class="said">{ paragraphs(said) }</div> },
+            Part::Say(speech) => html! { <div class="said">{ paragraphs(speech) }</div> },
             Part::Requirements => requirements(walk),
             Part::Ask(inquiries) => {
                 html! { <ul class="inquiries">{ for inquiries.iter().map(|inquiry| self.inquiry(walk, inquiry)) }</ul> }

@@ -123,7 +123,7 @@ impl Component for Interview {
                     self.failed.insert(name, text!("interview.stopped").to_string());
                 }
             }
-            Message::WorkerEvent(WorkerEvent(worker, Ok(said))) => self.receive(worker, said),
+            Message::WorkerEvent(WorkerEvent(worker, Ok(reply))) => self.receive(worker, reply),
             Message::WorkerEvent(WorkerEvent(worker, Err(why))) => {
                 if let Some(job) = self.queue.broke(worker) {
                     self.failed.insert(job.experiment, why);
@@ -258,12 +258,12 @@ impl Interview {
         }
     }
 
-    fn receive(&mut self, worker: WorkerId, said: FromWorker) {
+    fn receive(&mut self, worker: WorkerId, reply: FromWorker) {
         let Some(job) = self.queue.done(worker) else { return };
         let is_wanted =
             matches!(self.plans.get(&job.experiment), Some(Ok(plan)) if plan.json == job.scenario);
         let Some(walk) = self.walk.as_ref().filter(|_| is_wanted) else { return };
-        let came = match said {
+        let came = match reply {
             FromWorker::Reported(json) => Evidence::read(&json, &walk.question().asked()),
             FromWorker::Refused(why) => Err(why),
             _ => return,
