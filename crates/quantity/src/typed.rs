@@ -21,7 +21,7 @@ pub struct Field {
     /// The field's unit as written after a number.
     name: String,
     /// The field's label in lower case. Its words are ignored after a number, as in `3 million views`.
-    said: String,
+    label: String,
     /// Whether the field takes only integers, so that a separator between digits is read as a thousands
     /// separator.
     is_whole: bool,
@@ -178,7 +178,7 @@ impl Field {
         Field {
             own: found.map(|(_, own)| own),
             name: found.map_or(unit, |(name, _)| name).to_string(),
-            said: unit.to_ascii_lowercase(),
+            label: unit.to_ascii_lowercase(),
             is_whole: found.is_none() && !unit.is_empty() && unit.chars().all(char::is_alphabetic),
             doubted_at: None,
             least: f64::NEG_INFINITY,
@@ -186,10 +186,10 @@ impl Field {
         }
     }
 
-    /// Creates a field for a display unit. `said` is the field's label.
-    pub fn of(unit: Unit, said: &str) -> Field {
+    /// Creates a field with this label for a display unit.
+    pub fn of(unit: Unit, label: &str) -> Field {
         let field = Field::called(unit.of_field().trim_start_matches('('));
-        let field = Field { said: said.to_ascii_lowercase(), ..field };
+        let field = Field { label: label.to_ascii_lowercase(), ..field };
         if unit == Unit::Share { field.within(0.0, 1.0) } else { field }
     }
 
@@ -306,9 +306,9 @@ impl Field {
         let (word, rest) = name.split_at(end);
         let is_said = !word.is_empty()
             && self
-                .said
+                .label
                 .split(|letter: char| !letter.is_alphanumeric())
-                .any(|said| said == word.to_ascii_lowercase());
+                .any(|label| label == word.to_ascii_lowercase());
         // A rate can name whatever it counts: `250 req/s`, `250 payments a second`.
         let is_counted = self.own.is_some_and(|own| own.dimension == Dimension::Frequency)
             && word.len() > 2
