@@ -41,16 +41,16 @@ pub fn first_broken(session: &Session, only: Option<usize>) -> Option<BrokenProm
         let mut statuses =
             fitting.map(|promise| (*promise, PromiseStatus::of(*promise, run, session.script())));
         let (promise, status) = statuses.find(|(_, status)| status.is_broken)?;
-        let mut said =
+        let mut sentence =
             text!("explain.broken", design = run.name(), promise = promise.describe(), found = status.said);
         let blamed: Option<&Blamed> = match promise {
             Promise::P99Below { .. } => run.most_blamed().or(run.blamed().first()),
             _ => run.most_blamed().filter(|_| promise.is_about_answers()),
         };
         if let Some(blamed) = blamed {
-            said += &text!("ending.cause", cause = describe(run, &blamed.cause)).replace("**", "");
+            sentence += &text!("ending.cause", cause = describe(run, &blamed.cause)).replace("**", "");
         }
-        Some(BrokenPromise { cluster, promise, said })
+        Some(BrokenPromise { cluster, promise, said: sentence })
     })
 }
 

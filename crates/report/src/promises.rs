@@ -329,8 +329,8 @@ impl PromiseStatus {
             Promise::NeverNegative => match recorder.transactions.as_ref().and_then(|ledger| ledger.lowest) {
                 None => unobserved(),
                 Some((number, key)) => {
-                    let said = text!("promise.found.lowest", row = row_name(run, key), number);
-                    measured((-f64::from(number)).max(0.0), number < 0, said)
+                    let measurement = text!("promise.found.lowest", row = row_name(run, key), number);
+                    measured((-f64::from(number)).max(0.0), number < 0, measurement)
                 }
             },
             Promise::EachEffectOnce => {
@@ -472,8 +472,15 @@ pub fn answered_percent(run: &ClusterRun) -> Option<f64> {
     (ended > 0).then(|| counts.ok as f64 * 100.0 / ended as f64)
 }
 
-fn measured(amount: f64, is_broken: bool, said: String) -> PromiseStatus {
-    PromiseStatus { is_broken, is_decided: true, amount, said, at: None, unjudged_parts: Vec::new() }
+fn measured(amount: f64, is_broken: bool, measurement: String) -> PromiseStatus {
+    PromiseStatus {
+        is_broken,
+        is_decided: true,
+        amount,
+        said: measurement,
+        at: None,
+        unjudged_parts: Vec::new(),
+    }
 }
 
 fn counted(exceptions: u64, say: impl Fn(String) -> String) -> PromiseStatus {
@@ -482,7 +489,7 @@ fn counted(exceptions: u64, say: impl Fn(String) -> String) -> PromiseStatus {
 
 fn of_views(exceptions: Exceptions) -> PromiseStatus {
     match exceptions {
-        Ok((views, said)) => measured(views as f64, views > 0, said),
+        Ok((views, measurement)) => measured(views as f64, views > 0, measurement),
         Err(reason) => undecided(Unjudged::because(reason)),
     }
 }

@@ -177,7 +177,7 @@ pub fn check(
     let notes = told
         .notes
         .iter()
-        .map(|note| note.rsplit_once(" (").map_or(note.trim_end_matches('.'), |(said, _)| said));
+        .map(|note| note.rsplit_once(" (").map_or(note.trim_end_matches('.'), |(head, _)| head));
     let sentence = notes.fold(sentence.to_string(), |all, note| format!("{all} {note}."));
     let steps = history_check::text(&told).lines().map(|line| (String::new(), line.to_string())).collect();
     let diagram = of_history::diagram(&calls, &checked);

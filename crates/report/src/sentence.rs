@@ -23,17 +23,17 @@ pub enum SentenceError {
 
 /// Fills in a sentence template from a report. A null metric is shown as a dash.
 pub fn say(text: &str, facts: &Value) -> Result<String, SentenceError> {
-    let mut said = String::new();
+    let mut result = String::new();
     let mut rest = text;
     while let Some((before, after)) = rest.split_once('{') {
         let (inside, after) =
             after.split_once('}').ok_or_else(|| SentenceError::Open(after.chars().take(40).collect()))?;
-        said.push_str(before);
-        said.push_str(&figure(inside, facts)?);
+        result.push_str(before);
+        result.push_str(&figure(inside, facts)?);
         rest = after;
     }
-    said.push_str(rest);
-    Ok(said)
+    result.push_str(rest);
+    Ok(result)
 }
 
 fn figure(inside: &str, facts: &Value) -> Result<String, SentenceError> {

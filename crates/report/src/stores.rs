@@ -197,7 +197,7 @@ pub(crate) fn ownership(run: &ClusterRun, part: usize) -> Option<OwnershipReport
 
 impl OperationReport {
     fn of(run: &ClusterRun, operation: &Operation) -> OperationReport {
-        let (state, said) = match (&operation.failure, &operation.wait) {
+        let (state, explanation) = match (&operation.failure, &operation.wait) {
             (Some(failure), _) => ("failed", Some(reason(run, failure))),
             (_, Some(wait)) => ("waiting", Some(waiting(run, wait))),
             _ if operation.ended.is_some() => ("succeeded", None),
@@ -214,7 +214,7 @@ impl OperationReport {
             begin_ms: operation.began.as_ms_f64(),
             end_ms: operation.ended.map(|ended| ended.as_ms_f64()),
             state,
-            reason: said.map(|said| said.replace("**", "")),
+            reason: explanation.map(|explanation| explanation.replace("**", "")),
             waits_for: awaited.iter().map(|node| name(run, *node)).collect(),
         }
     }

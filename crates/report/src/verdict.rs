@@ -51,14 +51,14 @@ pub struct Check {
     pub reason: Option<String>,
     /// The guarantee being checked, and a description of the measurement.
     #[serde(skip)]
-    said: Option<(Promise, String)>,
+    measurement: Option<(Promise, String)>,
 }
 
 impl fmt::Display for Check {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Check { cluster, check, limit, found, kept, verdict, reason, said, .. } = self;
-        let name = said.as_ref().map_or(check.to_string(), |(promise, _)| promise.to_string());
-        f.write_str(&match (reason, said) {
+        let Check { cluster, check, limit, found, kept, verdict, reason, measurement, .. } = self;
+        let name = measurement.as_ref().map_or(check.to_string(), |(promise, _)| promise.to_string());
+        f.write_str(&match (reason, measurement) {
             (Some(reason), _) if *verdict == Verdict::Undecided => {
                 text!("report.check.undecided", cluster, check = name, reason)
             }
@@ -90,7 +90,7 @@ impl Check {
             verdict,
             parts: Vec::new(),
             reason: None,
-            said: None,
+            measurement: None,
         }
     }
 
@@ -111,13 +111,13 @@ pub fn judge(session: &Session, clusters: &[ClusterReport]) -> Vec<Check> {
         for promise in checks.promised() {
             let (status, is_measured) = checked(promise, run, session.scenario(), session.script());
             let (name, limit) = (promise.name(), promise.limit().map_or(0.0, |(limit, _)| limit));
-            let said = Some((promise, status.said.clone()));
+            let measurement = Some((promise, status.said.clone()));
             let check = if is_measured && status.is_decided {
                 Check { found: Some(status.amount), ..Check::new(cluster, name, limit, status.verdict()) }
             } else {
                 Check::unmeasured(cluster, name, limit, status)
             };
-            judged.push(Check { said, ..check });
+            judged.push(Check { measurement, ..check });
         }
     }
     judged

@@ -42,17 +42,17 @@ pub(crate) fn lost_views(run: &ClusterRun) -> Exceptions {
         lost if outcome.maybe_lost == 0 => lost,
         lost => text!("promise.found.lost-and-maybe", lost, count = whole(outcome.maybe_lost)),
     };
-    let said = match outcome.waiting {
+    let measurement = match outcome.waiting {
         0 => lost,
         waiting => text!("promise.found.lost-and-waiting", lost, count = whole(waiting)),
     };
-    Ok((outcome.lost, with_malformed(run, said)))
+    Ok((outcome.lost, with_malformed(run, measurement)))
 }
 
-fn with_malformed(run: &ClusterRun, said: String) -> String {
+fn with_malformed(run: &ClusterRun, measurement: String) -> String {
     match run.malformed_views() {
-        0 => said,
-        count => text!("promise.found.and-malformed", said, count = whole(count)),
+        0 => measurement,
+        count => text!("promise.found.and-malformed", said = measurement, count = whole(count)),
     }
 }
 
@@ -63,7 +63,7 @@ pub(crate) fn miscounted_views(run: &ClusterRun) -> Exceptions {
     let uncounted = (outcome.lost + outcome.waiting).max(compared.overdue);
     let all = uncounted + outcome.counted_twice;
     let count = whole(all);
-    let said = match (uncounted, outcome.counted_twice) {
+    let measurement = match (uncounted, outcome.counted_twice) {
         (0, 0) if outcome.is_undecided => return Err(why_undecided(outcome)),
         (0, 0) if outcome.may_repeat => return Err(text!("promise.unjudged.repeats")),
         (0, 0) if run.has_short_sums() => return Err(text!("promise.unjudged.short-sums")),
@@ -78,5 +78,5 @@ pub(crate) fn miscounted_views(run: &ClusterRun) -> Exceptions {
         (0, _) => text!("promise.found.twice", count),
         _ => text!("promise.found.miscounted", count),
     };
-    Ok((all, with_malformed(run, said)))
+    Ok((all, with_malformed(run, measurement)))
 }

@@ -240,7 +240,7 @@ impl<'a> Layout<'a> {
         labels: impl Iterator<Item = Option<&'l str>>,
         times_max: usize,
     ) {
-        let (mut taken, mut said) = (Vec::<[f64; 4]>::new(), Vec::new());
+        let (mut taken, mut written) = (Vec::<[f64; 4]>::new(), Vec::new());
         for (arrow, label) in self.diagram.arrows.iter().zip(labels) {
             let Some(label) = label else { continue };
             let middle = (self.axis.x(arrow.sent_ns) + self.axis.x(arrow.ended_ns)) / 2.0;
@@ -252,12 +252,12 @@ impl<'a> Layout<'a> {
             let meets = |other: &[f64; 4]| {
                 place[0] < other[1] && other[0] < place[1] && place[2] < other[3] && other[2] < place[3]
             };
-            let times = said.iter().filter(|other| **other == label).count();
+            let times = written.iter().filter(|other| **other == label).count();
             if times == times_max || left < self.left || taken.iter().any(meets) {
                 continue;
             }
             taken.push(place);
-            said.push(label);
+            written.push(label);
             let _ =
                 write!(out, "<text class=\"st-says\" x=\"{left:.1}\" y=\"{y:.1}\">{}</text>", escape(label));
         }
