@@ -377,7 +377,7 @@ pub struct WireSection {
 /// Serializes a wire as a pair `[from, to]` if it has no other field, and otherwise as an object.
 impl Serialize for WireSection {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let said = [
+        let stated = [
             self.cache.is_some(),
             !self.data.is_empty(),
             self.meaning.is_some(),
@@ -386,7 +386,7 @@ impl Serialize for WireSection {
             self.on.is_some(),
             self.share.is_some(),
         ];
-        let further = said.into_iter().filter(|is_said| *is_said).count();
+        let further = stated.into_iter().filter(|is_stated| *is_stated).count();
         if further == 0 {
             return [&self.from, &self.to].serialize(serializer);
         }

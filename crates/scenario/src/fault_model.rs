@@ -192,17 +192,18 @@ impl FaultModel {
         let kinds: Vec<&str> = self.kinds.iter().map(|kind| kind.describe()).collect();
         let (kinds, least, seconds) =
             (kinds.join(separator()), self.shortest_ms / 1e3, self.longest_ms / 1e3);
-        let mut said = vec![match self.in_all {
+        let mut sentences = vec![match self.in_all {
             1 => text!("model.allows-one", kinds, least, seconds),
             in_all => {
                 text!("model.allows", kinds, at_a_time = self.at_a_time.min(in_all), in_all, least, seconds)
             }
         }];
-        said.extend(self.zones.then(|| text!("model.zones").to_string()));
-        said.extend((!self.only.is_empty()).then(|| text!("model.only", names = in_words(&self.only))));
-        said.extend((!self.spare.is_empty()).then(|| text!("model.spare", names = in_words(&self.spare))));
-        said.extend((!self.kinds.contains(&DiskLost)).then(|| text!("model.disks").to_string()));
-        said.join(" ")
+        sentences.extend(self.zones.then(|| text!("model.zones").to_string()));
+        sentences.extend((!self.only.is_empty()).then(|| text!("model.only", names = in_words(&self.only))));
+        sentences
+            .extend((!self.spare.is_empty()).then(|| text!("model.spare", names = in_words(&self.spare))));
+        sentences.extend((!self.kinds.contains(&DiskLost)).then(|| text!("model.disks").to_string()));
+        sentences.join(" ")
     }
 }
 

@@ -234,8 +234,8 @@ impl Section {
 
     fn control(&self, path: &str, when: &str, label: &str, widget: Widget, help: &str) -> Control {
         let when = Some(("when", json!(when))).filter(|_| !when.is_empty());
-        let said = [("label", json!(self.label(label))), ("control", json!(widget.control))];
-        let fields = when.into_iter().chain(said).chain(widget.fields).chain([("help", json!(help))]);
+        let described = [("label", json!(self.label(label))), ("control", json!(widget.control))];
+        let fields = when.into_iter().chain(described).chain(widget.fields).chain([("help", json!(help))]);
         Control { cluster: self.cluster, part: "", path: path.to_string(), fields: fields.collect() }
     }
 
