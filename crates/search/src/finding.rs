@@ -133,10 +133,10 @@ impl Finding {
     }
 
     /// Appends to a sentence what the search's initial phase of single faults covered.
-    fn with_pass(&self, said: String) -> String {
+    fn with_pass(&self, sentence: String) -> String {
         match self.single_faults.as_ref().filter(|pass| !pass.sentence.is_empty()) {
-            Some(pass) => format!("{said} {}", pass.sentence),
-            None => said,
+            Some(pass) => format!("{sentence} {}", pass.sentence),
+            None => sentence,
         }
     }
 
@@ -147,7 +147,7 @@ impl Finding {
             None => self
                 .doubt
                 .iter()
-                .fold(text!("search.no-proof").to_string(), |said, doubt| format!("{said} {doubt}")),
+                .fold(text!("search.no-proof").to_string(), |sentence, doubt| format!("{sentence} {doubt}")),
             Some(broken) if broken.faults.is_empty() => text!("search.calm").to_string(),
             Some(broken) if broken.is_smallest => self.with_pass(text!(
                 "search.smallest",

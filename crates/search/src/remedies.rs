@@ -97,14 +97,14 @@ pub fn difference(before: &Design, after: &Design) -> String {
             _ => found.push(format!("{path} = {new}")),
         }
     }
-    let mut said = Vec::new();
+    let mut differences = Vec::new();
     for (key, part) in &after.drawn().parts {
         let (kind, mut found) = (part.kind().name(), Vec::new());
         match before.drawn().parts.get(key).filter(|old| old.kind() == part.kind()) {
             Some(old) => settings("", &json!(old)[kind], &json!(part)[kind], &mut found),
             None => found.push(kind.to_string()),
         }
-        said.extend((!found.is_empty()).then(|| format!("{key}: {}", found.join(", "))));
+        differences.extend((!found.is_empty()).then(|| format!("{key}: {}", found.join(", "))));
     }
     let wires = |design: &Design| {
         let wire = |wire: &faultline_scenario::design::Wire| {
@@ -121,9 +121,9 @@ pub fn difference(before: &Design, after: &Design) -> String {
         Vec::from_iter(design.wires.iter().map(wire))
     };
     let (old, new) = (wires(before), wires(after));
-    said.extend(new.iter().filter(|wire| !old.contains(wire)).map(|wire| format!("+ {wire}")));
-    said.extend(old.iter().filter(|wire| !new.contains(wire)).map(|wire| format!("− {wire}")));
-    said.join(", ")
+    differences.extend(new.iter().filter(|wire| !old.contains(wire)).map(|wire| format!("+ {wire}")));
+    differences.extend(old.iter().filter(|wire| !new.contains(wire)).map(|wire| format!("− {wire}")));
+    differences.join(", ")
 }
 
 /// Returns the remedy that makes read-modify-write requests use locking reads in a transaction, if

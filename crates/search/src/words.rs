@@ -10,15 +10,15 @@ use faultline_texts::text;
 
 /// Describes all faults of a schedule in order, as one clause.
 pub fn steps(setup: &SearchSetup, faults: &Schedule) -> String {
-    let mut said = faults.first().map_or(String::new(), |first| step(setup, first, true));
+    let mut story = faults.first().map_or(String::new(), |first| step(setup, first, true));
     for pair in faults.windows(2) {
         let (step, after_ms) = (step(setup, &pair[1], false), libm::round(pair[1].at_ms - pair[0].at_ms));
-        said = match after_ms {
-            0.0 => text!("search.step.and", before = said, step),
-            _ => text!("search.step.then", before = said, time = Unit::Ms.written(after_ms), step),
+        story = match after_ms {
+            0.0 => text!("search.step.and", before = story, step),
+            _ => text!("search.step.then", before = story, time = Unit::Ms.written(after_ms), step),
         };
     }
-    said
+    story
 }
 
 fn step(setup: &SearchSetup, scheduled: &ScheduledFault, is_first: bool) -> String {
