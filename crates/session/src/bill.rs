@@ -68,20 +68,20 @@ fn advice(forecast: &Forecast) -> String {
     let ten = &forecast.at[0];
     let steps =
         forecast.sooner.iter().map(|step| (step.factor, &step.changes)).chain([(ten.factor, &ten.changes)]);
-    let mut said = Vec::new();
+    let mut sentences = Vec::new();
     for (factor, changes) in steps.filter(|(_, changes)| !changes.is_empty()) {
         let changes = changes.iter().map(change).collect::<Vec<_>>().join("; ");
-        said.push(if factor == 1.0 {
+        sentences.push(if factor == 1.0 {
             text!("bill.advice.now", changes)
         } else {
             text!("bill.advice", factor, changes)
         });
     }
-    if said.is_empty() {
-        said.push(text!("bill.advice.none", factor = ten.factor));
+    if sentences.is_empty() {
+        sentences.push(text!("bill.advice.none", factor = ten.factor));
     }
-    said.extend_from_slice(&ten.obstacles);
-    said.join(" ")
+    sentences.extend_from_slice(&ten.obstacles);
+    sentences.join(" ")
 }
 
 /// Returns the monthly cost in USD of each role that costs anything.

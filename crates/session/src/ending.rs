@@ -177,13 +177,16 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
     let was_old = || text!("ending.was-old", reads = whole(figures.stale_reads));
     // The cause that follows is that of the failures, so they have to be named.
     let failed_too = || if is_answered(figures) { String::new() } else { text!("ending.failed-too", share) };
-    let mut said = match wrong {
+    let mut summary = match wrong {
         Wrong::Lost | Wrong::Inconsistent => {
             let writes =
                 figures.views.as_ref().map_or(figures.lost_acknowledged_writes, |views| views.lost_rows);
             let of_rows = (writes > 0).then(|| text!("ending.lost-writes", writes = whole(writes)));
-            let of_views =
-                figures.views.as_ref().map(|views| views.sentences()).filter(|said| !said.is_empty());
+            let of_views = figures
+                .views
+                .as_ref()
+                .map(|views| views.sentences())
+                .filter(|sentences| !sentences.is_empty());
             Vec::from_iter(of_rows.into_iter().chain(of_views).chain(inconsistencies(figures))).join(" ")
                 + &failed_too()
         }
@@ -199,25 +202,25 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
     if let Some((cause, _)) =
         figures.root_cause.as_ref().filter(|(cause, _)| !is_answered(figures) && !cause.is_empty())
     {
-        said += &match wrong {
+        summary += &match wrong {
             Wrong::Lost | Wrong::Inconsistent => text!("ending.cause-of-failures", cause),
             _ => text!("ending.cause", cause),
         };
     }
     if figures.checked != Checked::All {
-        said += &text!("ending.unchecked", is_part = figures.checked == Checked::Part);
+        summary += &text!("ending.unchecked", is_part = figures.checked == Checked::Part);
     }
     if figures.rejected > 0 {
-        said += &text!("ending.rejected", share = self::share(figures.rejected, ended(figures)));
+        summary += &text!("ending.rejected", share = self::share(figures.rejected, ended(figures)));
     }
     let if_behind =
         |waiting: Option<u64>| waiting.filter(|waiting| figures.has_backlog && *waiting > 0).map(whole);
     if let Some(writes) = if_behind(figures.writes_waiting) {
-        said += &text!("ending.waiting", writes);
+        summary += &text!("ending.waiting", writes);
     } else if let Some(writes) = if_behind(figures.copies.map(|copies| copies.waiting)) {
-        said += &text!("ending.waiting-for-copies", writes);
+        summary += &text!("ending.waiting-for-copies", writes);
     }
-    said
+    summary
 }
 
 fn good(failed: u64) -> String {

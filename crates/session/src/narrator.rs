@@ -302,11 +302,11 @@ impl Narrator {
                     let raft = run.node(**node).server().and_then(|server| server.raft);
                     !run.world().body(**node).is_down() && raft.is_some_and(|raft| raft.is_candidate())
                 };
-                let said = match server.servers.iter().filter(stands).count() {
+                let warning = match server.servers.iter().filter(stands).count() {
                     candidates if candidates > voters / 2 => text!("said.split_vote", shard, candidates),
                     _ => text!("said.no_leader", shard, majority = voters / 2 + 1, voters),
                 };
-                (Severity::Warning, said)
+                (Severity::Warning, warning)
             }
             Notable::StillAsked { node, by } => {
                 (Severity::Warning, text!("said.still_asked", node = name(run, *node), by = name(run, *by)))

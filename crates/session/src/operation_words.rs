@@ -90,8 +90,8 @@ pub(super) fn labelled(
 
 /// Returns a sentence for each operation of a run that has failed, or that still waits.
 pub(super) fn unfinished(run: &ClusterRun) -> impl Iterator<Item = String> + '_ {
-    let said = run.operations().filter_map(|operation| narrate(run, operation));
-    said.filter(|(severity, _)| *severity == Severity::Warning).map(|(_, sentence)| sentence)
+    let narrated = run.operations().filter_map(|operation| narrate(run, operation));
+    narrated.filter(|(severity, _)| *severity == Severity::Warning).map(|(_, sentence)| sentence)
 }
 
 /// Says what an operation waits for, as a clause.

@@ -53,7 +53,7 @@ impl Driver {
         let recording =
             (self.read_traffic)(text, time_scale, key).map_err(|error| format!("{file_name}: {error}"))?;
         let idle = note_on_idle_faults(session.scenario());
-        let said = FromWorker::Recorded {
+        let answer = FromWorker::Recorded {
             taken: recording.taken,
             skipped: recording.skipped,
             first_skipped: recording.account.reasons.iter().map(ToString::to_string).collect(),
@@ -68,7 +68,7 @@ impl Driver {
         self.recorded_in =
             RecordedIn { file_name: file_name.to_string(), text: text.to_string(), time_scale, key };
         let mut answers = self.open(session, true);
-        answers.push(said);
+        answers.push(answer);
         Ok(answers)
     }
 }

@@ -85,7 +85,7 @@ pub(super) fn describe(names: &Names, causes: &[&Cause], is_over: bool) -> Strin
                     is_end.then_some((*node, started))
                 };
                 let restarted = own.iter().flat_map(|cause| &cause.nodes).find_map(restart);
-                let mut said = match last.since(ended) {
+                let mut sentence = match last.since(ended) {
                     _ if is_instant => text!("explanation.end.settled", at),
                     lag if lag >= WITH_THE_FAULT
                         && let Some((node, started)) = restarted =>
@@ -98,10 +98,10 @@ pub(super) fn describe(names: &Names, causes: &[&Cause], is_over: bool) -> Strin
                     }
                     _ => text!("explanation.end.after-fault", harm, is_operation, ended = seconds(ended), at),
                 };
-                said.extend(
+                sentence.extend(
                     futile.map(|failover| text!("explanation.end.futile", at = seconds(failover.at))),
                 );
-                said
+                sentence
             }
             (Effect::Failures, _)
                 if own.iter().all(|cause| {

@@ -187,9 +187,9 @@ impl Leader {
     /// Handles a message from a parallel worker. Returns `false` if that worker has failed; the caller must
     /// then [give up](Self::give_up).
     #[must_use]
-    pub fn hear_lane(&mut self, driver: &mut Driver, lane: usize, said: FromWorker, clock: Clock) -> bool {
-        let FromWorker::Followed(progress) = said else {
-            self.outbox.push(Outgoing::Page(said));
+    pub fn hear_lane(&mut self, driver: &mut Driver, lane: usize, message: FromWorker, clock: Clock) -> bool {
+        let FromWorker::Followed(progress) = message else {
+            self.outbox.push(Outgoing::Page(message));
             return true;
         };
         let (Ok(progress), Some(round)) = (postcard::from_bytes(&progress), &mut self.round) else {
