@@ -136,7 +136,7 @@ pub struct Words {
 }
 
 /// Defines a builder method for each key of `#[setting(…)]` that just sets a field.
-macro_rules! said {
+macro_rules! described_as {
     ($($name:ident: $value:ty)*) => {
         $(pub fn $name(mut self, $name: $value) -> Words {
             self.$name = $name;
@@ -152,7 +152,7 @@ impl Words {
         Words { help: documentation[..end].to_string(), ..Words::default() }
     }
 
-    said! {
+    described_as! {
         label: &'static str
         unit: &'static str
         step: f64
