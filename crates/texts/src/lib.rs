@@ -78,21 +78,21 @@ pub fn said(number: u32, english: &'static str, names: &str, values: &[&dyn Disp
 /// Fills in the placeholders of a text that is chosen at run time. `names` is a comma-separated list, and
 /// `values` has their values in the same order.
 pub fn filled(text: &str, names: &str, values: &[&dyn Display]) -> String {
-    let mut said = String::new();
+    let mut result = String::new();
     let mut rest = text;
     while let Some((before, after)) = rest.split_once('{') {
         let Some((place, after)) = after.split_once('}') else { break };
-        said.push_str(before);
+        result.push_str(before);
         let (name, forms) = place.split_once(':').unwrap_or((place, ""));
         let value = names.split(',').position(|known| known == name).and_then(|at| values.get(at));
         match value.map(ToString::to_string) {
-            Some(value) if forms.contains('|') => said.push_str(numbers::form(forms, &value)),
-            Some(value) => said.push_str(&numbers::with_decimal_mark(value)),
+            Some(value) if forms.contains('|') => result.push_str(numbers::form(forms, &value)),
+            Some(value) => result.push_str(&numbers::with_decimal_mark(value)),
             // An unknown placeholder fails a test; users see its name.
-            None => said.push_str(name),
+            None => result.push_str(name),
         }
         rest = after;
     }
-    said.push_str(rest);
-    said
+    result.push_str(rest);
+    result
 }

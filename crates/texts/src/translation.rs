@@ -41,11 +41,11 @@ impl Translation {
         };
         let entries: &[Entry] =
             texts.into_iter().filter(|(_, text)| !text.is_empty()).map(entry).collect::<Vec<Entry>>().leak();
-        let said = |key: &str| {
+        let value_of = |key: &str| {
             entries.iter().find(|entry| entry.key == number(key)).map(|entry| entry.text.as_str())
         };
-        let marks = said(MARKS).and_then(|marks| marks.chars().next().zip(marks.chars().nth(1)));
-        Translation { entries, tag: said(TAG), marks }
+        let marks = value_of(MARKS).and_then(|marks| marks.chars().next().zip(marks.chars().nth(1)));
+        Translation { entries, tag: value_of(TAG), marks }
     }
 
     /// Makes this translation the active one on the current thread.
@@ -67,9 +67,9 @@ pub fn language() -> &'static str {
 /// Runs `say` with English active, for a message that would otherwise be translated only in part.
 pub fn in_english(say: impl FnOnce() -> String) -> String {
     let active = ACTIVE.take();
-    let said = say();
+    let result = say();
     ACTIVE.set(active);
-    said
+    result
 }
 
 /// Returns the current language's separator between the items of a displayed list. Text fields and files
