@@ -66,7 +66,9 @@ impl<'a> Explanation<'a> {
             return Self::of_violation(session, cluster, place);
         }
         let untold = Self::untold(session, cluster);
-        let Some(BrokenPromise { cluster: broken_in, promise, said }) = first_broken(session, cluster) else {
+        let Some(BrokenPromise { cluster: broken_in, promise, said: sentence }) =
+            first_broken(session, cluster)
+        else {
             let failures =
                 || clusters(session, cluster).find_map(|cluster| look_at_failures(session, cluster));
             return match untold.marks.is_empty() {
@@ -83,7 +85,7 @@ impl<'a> Explanation<'a> {
             }
             None => untold,
         };
-        Explanation { promise: Some(said), ..explanation }
+        Explanation { promise: Some(sentence), ..explanation }
     }
 
     fn of_violation(session: &'a Session, cluster: Option<usize>, place: usize) -> Self {

@@ -353,14 +353,14 @@ fn counts(Scores { predictions, tasks, exercises, total }: Scores, has_exercises
 }
 
 fn answer(part: &Part, points: f64) -> String {
-    let said = |given: &Given| printable(&given.with_unit(&part.unit));
-    let Some(answer) = part.answer.as_ref().map(said) else { return format!("{}: no answer", part.id) };
+    let written = |given: &Given| printable(&given.with_unit(&part.unit));
+    let Some(answer) = part.answer.as_ref().map(written) else { return format!("{}: no answer", part.id) };
     let verdict = match (part.is_right, &part.expected) {
         (Some(true), _) => "right".to_string(),
         (Some(false), Some(expected)) if points > 0.0 => {
-            format!("partly right, {points} points, it was {}", said(expected))
+            format!("partly right, {points} points, it was {}", written(expected))
         }
-        (Some(false), Some(expected)) => format!("wrong, it was {}", said(expected)),
+        (Some(false), Some(expected)) => format!("wrong, it was {}", written(expected)),
         (Some(false), None) if part.kind == PartKind::Task => "tried, not reached".to_string(),
         (Some(false), None) => "wrong".to_string(),
         (None, _) => format!("for you to judge, weight {}", part.weight),

@@ -138,7 +138,9 @@ fn as_text(hardening: &Hardening) -> String {
             out += "What still breaks:\n";
             write_rows(&mut out, &Vec::from_iter(&repair.left));
         }
-        out.extend(repair.searches.iter().map(|(promise, said)| format!("{}: {said}\n", promise.describe())));
+        out.extend(
+            repair.searches.iter().map(|(promise, summary)| format!("{}: {summary}\n", promise.describe())),
+        );
     }
     out.replace("**", "")
 }

@@ -90,7 +90,7 @@ fn check(files: &[PathBuf], schedules: Option<u32>, mut answers: Answers) -> Res
         };
         let good = mistakes
             .iter()
-            .fold(format!("good, {runs} runs"), |said, mistake| format!("{said}\n  {mistake}"));
+            .fold(format!("good, {runs} runs"), |summary, mistake| format!("{summary}\n  {mistake}"));
         answers.add_checked(file, &problems, &good, json!({"runs": runs, "mistakes": mistakes}))?;
         is_good &= problems.is_empty();
     }

@@ -189,10 +189,10 @@ fn check(names: &[String], seeds: u32, mut answers: Answers) -> Result<ExitCode,
         match incident(name) {
             Ok(incident) => {
                 for seed in 1..=seeds {
-                    let (is_good, said) =
+                    let (is_good, summary) =
                         checked(&incident, seed).unwrap_or_else(|error| (false, error.to_string()));
-                    let entry = json!({"name": name, "seed": seed, "is_good": is_good, "said": said});
-                    answers.add(&format!("{name}, seed {seed}: {said}\n"), entry)?;
+                    let entry = json!({"name": name, "seed": seed, "is_good": is_good, "said": summary});
+                    answers.add(&format!("{name}, seed {seed}: {summary}\n"), entry)?;
                     worst = worst.max(if is_good { 0 } else { VIOLATED });
                 }
             }

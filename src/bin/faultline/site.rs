@@ -84,8 +84,9 @@ pub fn play(options: &PlayOptions) -> Result<ExitCode, CommandError> {
     };
     let server = Server::listen(Box::new(read), options.port)
         .map_err(|error| CommandError::Site(error.to_string()))?;
-    let said = if options.json { json!({ "url": server.is_ready() }).to_string() } else { server.greeting() };
-    print(&format!("{said}\n"))?;
+    let greeting_line =
+        if options.json { json!({ "url": server.is_ready() }).to_string() } else { server.greeting() };
+    print(&format!("{greeting_line}\n"))?;
     server.serve(options.open)
 }
 
