@@ -47,6 +47,28 @@ async function saved(page, button) {
   return download.path();
 }
 
+test("a new note goes if nothing is typed, and an older one stays whatever it says", async () => {
+  const { page } = await open("#/build");
+  await addParts(page, "Users", "Database");
+  const [notes, field] = [page.locator(".board-note"), page.locator("input[aria-label='Note 1']:focus")];
+  const enter = async (text) => {
+    await field.waitFor();
+    if (text) await field.fill(text);
+    await page.keyboard.press("Enter");
+    await page.locator(".board-in-place").waitFor({ state: "detached" });
+  };
+  await fromDesignMenu(page, "My design", "Add a note");
+  await enter();
+  await notes.waitFor({ state: "detached" });
+
+  await fromDesignMenu(page, "My design", "Add a note");
+  await enter("Ask about backups");
+  await notes.press("Enter");
+  await enter("New note");
+  await notes.filter({ hasText: "New note" }).waitFor();
+  await isKept(page, "faultline-board", '"text":"New note"');
+});
+
 test("an unfinished drawing comes back after a reload, from its link and from its files", long, async () => {
   const opened = await open("#/build");
   const { page } = opened;

@@ -103,6 +103,22 @@ fn a_lesson_written_in_german_has_german_labels_and_links() {
 }
 
 #[test]
+fn the_list_has_each_chapter_once_and_one_for_lessons_without_a_chapter() {
+    let site = teachers_site("plain-chapters");
+    let lessons = [("a", "Copies"), ("b", ""), ("c", "Copies")].map(|(name, chapter)| {
+        site.file(&format!("static/lessons/{name}.md"), HOSTILE);
+        serde_json::json!({"file": format!("{name}.md"), "title": name, "chapter": chapter})
+    });
+    site.file("static/lessons/index.json", serde_json::to_string(&lessons).unwrap());
+    let read = |name: &str| fs::read(site.0.join(name)).ok();
+    let html = String::from_utf8(Site::new(&read).generate_file("learn/index.html").unwrap()).unwrap();
+    let order =
+        ["<span>1</span>Copies</h2>", ">a</a>", ">c</a>", "<span>2</span>More lessons</h2>", ">b</a>"];
+    assert!(order.map(|part| html.find(part).expect(part)).is_sorted(), "{html}");
+    assert_eq!(html.matches("class=\"chapter\"").count(), 2);
+}
+
+#[test]
 fn a_figure_whose_caption_points_to_the_primary_shows_its_crown() {
     let read = |name: &str| fs::read(root().join(name)).ok();
     let page = Site::new(&read).generate_file("learn/failover-and-lost-writes.html").unwrap();
