@@ -233,7 +233,8 @@ pub struct ErrantReport {
     pub epoch: u32,
     pub sequence: u64,
     pub key: String,
-    /// Whether the transaction was acknowledged to a client.
+    /// Whether the transaction was acknowledged to a client. The writes of a counting service's workers are not: its
+    /// clients are answered by the log.
     pub acknowledged: bool,
 }
 
@@ -503,7 +504,7 @@ fn errant_report(run: &ClusterRun, errant: Errant) -> ErrantReport {
         shard: u16::from(errant.shard) + 1,
         epoch: errant.position.epoch,
         sequence: errant.position.sequence,
-        key: run.blueprint().traffic.keys.name(errant.key).to_string(),
+        key: run.blueprint().database_keys().name(errant.key),
         acknowledged: errant.acknowledged,
     }
 }

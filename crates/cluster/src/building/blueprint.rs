@@ -3,7 +3,7 @@
 use super::aggregation::{Aggregation, with_sums};
 use super::directory::Directory;
 use super::records::Records;
-use super::world::{Built, build, data_of};
+use super::world::{Built, build, data_of, database_keys};
 use crate::role::Role;
 use faultline_engine::{NodeId, World};
 use faultline_measure::cost::Tariff;
@@ -16,6 +16,7 @@ use faultline_scenario::schema::{ClusterSection, DiskSection, MachineSection, Sc
 use faultline_service::settings::ServiceSettings;
 use faultline_sql::shard_map::ShardMap;
 use faultline_workload::generator::Traffic;
+use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 use std::rc::Rc;
 
@@ -108,6 +109,11 @@ impl Blueprint {
     /// about writes or reads.
     pub fn counts_writes(&self) -> bool {
         self.service.is_some() || self.audited().is_some_and(|audited| self.design.is_writer(audited.workers))
+    }
+
+    /// Returns the key space that the events of a database's servers refer to.
+    pub fn database_keys(&self) -> &KeySpace {
+        database_keys(&self.design, self.service.as_deref(), &self.traffic)
     }
 
     /// Returns the part indexes of the databases and the rings.

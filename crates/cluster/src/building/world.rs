@@ -270,6 +270,20 @@ pub(crate) fn data_of(design: &Design, traffic: &Traffic) -> Kinds {
     }
 }
 
+/// Returns the keys of a database's rows. Those of a counting service's database are not the keys that users ask for.
+pub(super) fn database_keys<'a>(
+    design: &Design,
+    counting: Option<&'a ServiceSettings>,
+    traffic: &'a Traffic,
+) -> &'a KeySpace {
+    match counting {
+        // With a ring, the counts are stored there and only the titles in the database.
+        Some(service) if design.ring_of_counts().is_some() => service.metadata_tables.keys(),
+        Some(service) => service.tables.keys(),
+        None => &traffic.keys,
+    }
+}
+
 /// Builds the world of one cluster from its design.
 pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: u64) -> Built {
     let slots = seats(design, &scenario.workload);
@@ -320,14 +334,7 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
     let counting = plan.design.service().map(|service| Rc::new(service_settings(plan, service)));
     let store = |(part, content): (usize, &Content)| match content {
         Content::Database(sql) => {
-            let keys = match &counting {
-                // With a ring, the counts are stored there and only the titles in this database.
-                Some(service) if plan.design.ring_of_counts().is_some() => {
-                    service.metadata_tables.keys().clone()
-                }
-                Some(service) => service.tables.keys().clone(),
-                None => plan.traffic.keys.clone(),
-            };
+            let keys = database_keys(plan.design, counting.as_deref(), plan.traffic).clone();
             Some(Setup::Database(Rc::new(sql_settings(plan, part, sql, keys))))
         }
         Content::Ring(ring) => {

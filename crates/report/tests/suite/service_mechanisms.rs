@@ -1,5 +1,6 @@
 //! Checks that each mechanism of the counting service has its intended, measurable effect.
 
+use faultline_report::run_report::RunReport;
 use faultline_report::service::ServiceReport;
 use faultline_session::Session;
 use faultline_test_runs::{merge, run, scenario};
@@ -57,6 +58,20 @@ fn what_is_sent_twice_counts_once_if_the_log_or_the_workers_recognise_it() {
     assert!(twice[1] * 20 < twice[0], "a slot can be taken by another view: {twice:?}");
     assert_eq!(twice[2], 0);
     assert!(reports.iter().all(|report| report.views.missing == 0), "{reports:?}");
+}
+
+#[test]
+fn errant_transactions_are_named_by_the_rows_of_the_service() {
+    // The primary goes on taking sums while it is cut off from its replica, crashes, and returns as a replica.
+    let groups = json!([{"nodes": ["mysql-1-1"]}, {"nodes": ["mysql-1-2"]}]);
+    let faults = vec![
+        json!({"at_ms": 3_000, "for_ms": 2_500, "do": {"partition": {"groups": groups}}}),
+        json!({"at_ms": 5_000, "for_ms": 8_000, "do": {"crash": {"nodes": {"nodes": ["mysql-1-1"]}}}}),
+    ];
+    let (session, _) = compare(json!({}), &[json!({})], faults);
+    let report = RunReport::of(&session, None, None);
+    let rows = Vec::from_iter(report.clusters[0].errant.iter().map(|errant| &errant.key));
+    assert!(!rows.is_empty() && rows.iter().all(|row| row.contains("/counts.")), "{rows:?}");
 }
 
 #[test]
