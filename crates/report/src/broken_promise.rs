@@ -4,6 +4,7 @@ use super::promises::{PromiseStatus, applies};
 use super::space_time::of_run::Explanation;
 use super::space_time::of_turn;
 use faultline_cluster::blame::Blamed;
+use faultline_cluster::run::ClusterRun;
 use faultline_scenario::promise::Promise;
 use faultline_session::Session;
 use faultline_session::frame::{Evidence, Line};
@@ -54,16 +55,26 @@ pub fn first_broken(session: &Session, only: Option<usize>) -> Option<BrokenProm
     })
 }
 
-/// Returns a diagram of the first requests that failed for the main root cause, or `None` if the narration
-/// reports no failures.
+/// Returns a diagram of the first requests that failed for the main root cause, which its sentence names, or `None` if the
+/// narration reports no failures.
 pub fn look_at_failures(session: &Session, cluster: usize) -> Option<Explanation> {
-    let run = &session.clusters()[cluster];
+    let mut told = first_failures(session, cluster)?;
+    told.sentence.extend(main_cause(&session.clusters()[cluster]));
+    Some(told)
+}
+
+/// Like [`look_at_failures`], for a reader who has already been told the cause.
+#[doc(hidden)]
+pub fn first_failures(session: &Session, cluster: usize) -> Option<Explanation> {
     let of_failures =
         |line: &&Line| line.cluster == Some(cluster as u8) && line.evidence == Some(Evidence::Failures);
-    let since_ns = run.most_blamed().map_or(0, |blamed| blamed.since.0);
+    let since_ns = session.clusters()[cluster].most_blamed().map_or(0, |blamed| blamed.since.0);
     let line = session.narration().filter(of_failures).find(|line| line.at_ns >= since_ns);
-    let mut told = of_turn::look(session, line.or_else(|| session.narration().find(of_failures))?)?;
-    told.sentence
-        .extend(run.most_blamed().map(|blamed| text!("ending.cause", cause = describe(run, &blamed.cause))));
-    Some(told)
+    of_turn::look(session, line.or_else(|| session.narration().find(of_failures))?)
+}
+
+/// Returns the sentence about the root cause of most failed requests, with a space before it.
+#[doc(hidden)]
+pub fn main_cause(run: &ClusterRun) -> Option<String> {
+    run.most_blamed().map(|blamed| text!("ending.cause", cause = describe(run, &blamed.cause)))
 }

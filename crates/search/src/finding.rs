@@ -7,6 +7,7 @@ use super::words::steps;
 use super::{Schedule, SingleFaults};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_quantity::Unit;
+use faultline_report::broken_promise::main_cause;
 use faultline_report::coverage::Unjudged;
 use faultline_report::promises::{PromiseStatus, is_shown_by};
 use faultline_report::questions::look;
@@ -189,6 +190,8 @@ impl Break {
         let told = session.narration().filter(|line| line.at_ns <= until);
         let mut story: Vec<(f64, String)> =
             told.map(|line| (line.at_ns as f64 / 1e6, line.text.clone())).collect();
+        let cause = main_cause(&session.clusters()[0]).filter(|_| setup.promise.is_about_answers());
+        story.extend(cause.map(|cause| (until as f64 / 1e6, cause.trim_start().to_string())));
         story.drain(..story.len().saturating_sub(STORY_MAX));
         let harm = status.said;
         let sentence = match faults.len() {

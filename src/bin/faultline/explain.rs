@@ -5,7 +5,9 @@ use super::error::CommandError;
 use super::input;
 use super::{ExplainOptions, output};
 use faultline::engine::SimTime;
-use faultline::report::broken_promise::{BrokenPromise, clusters, first_broken, look_at_failures};
+use faultline::report::broken_promise::{
+    BrokenPromise, clusters, first_broken, first_failures, look_at_failures,
+};
 use faultline::report::promises::is_shown_by;
 use faultline::report::space_time::of_run;
 use faultline::report::space_time::svg;
@@ -81,7 +83,7 @@ impl<'a> Explanation<'a> {
         let explanation = match untold.marks.iter().position(shows) {
             Some(place) => Self::of_violation(session, cluster, place),
             None if promise.is_about_answers() => {
-                Explanation { told: look_at_failures(session, broken_in), ..untold }
+                Explanation { told: first_failures(session, broken_in), ..untold }
             }
             None => untold,
         };
