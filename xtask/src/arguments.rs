@@ -282,8 +282,8 @@ mod tests {
         assert_eq!(parsed("play --open --port 9000"), Ok(Command::Play { open: true, port: 9000 }));
         assert_eq!(parsed("test"), Ok(Command::Test { browser: true }));
         assert_eq!(parsed("test --long"), Ok(Command::LongTest(PARTS.iter().collect())));
-        assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[4], &PARTS[0]])));
-        let without_browser = PARTS[..4].iter().chain(&PARTS[10..]).collect();
+        assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[5], &PARTS[0]])));
+        let without_browser = PARTS[..5].iter().chain(&PARTS[11..]).collect();
         assert_eq!(parsed("test --long --no-browser"), Ok(Command::LongTest(without_browser)));
         assert_eq!(parsed("test --page learn"), Ok(Command::PageTest(vec!["learn".to_owned()])));
         assert_eq!(
@@ -307,7 +307,7 @@ mod tests {
             ("play --port 0", "a port from 1 to 65535"),
             ("play --port 70000", "a port from 1 to 65535"),
             ("test browser", "--no-browser"),
-            ("test --long seed", "content, seeds, twins, library, site"),
+            ("test --long seed", "content, seeds, calibration, twins, library, site"),
             ("build --fast", "--quick"),
             ("build=1", "play, test, build, swarm"),
             ("test --no-browser=yes", "yes"),

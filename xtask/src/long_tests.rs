@@ -17,6 +17,9 @@ use crate::{
 /// Name filters for the tests that play all bundled content, or check a bundled scenario's claims.
 const CONTENT: [&str; 2] = ["all_content_", "_scenarios::"];
 
+/// The name filter for the tests that run thousands of fault schedules on bundled designs.
+const CALIBRATION: &str = "::calibration_";
+
 /// One named suite of the long tests.
 #[derive(Debug)]
 pub struct Part {
@@ -32,8 +35,8 @@ impl PartialEq for Part {
     }
 }
 
-/// The suites of the long tests. The first two together cover all native tests, so that none is left out.
-pub static PARTS: [Part; 12] = [
+/// The suites of the long tests. The first three together cover all native tests, so that none is left out.
+pub static PARTS: [Part; 13] = [
     Part {
         name: "content",
         about: "every lesson, challenge, incident, interview and scenario is played",
@@ -45,9 +48,15 @@ pub static PARTS: [Part; 12] = [
         about: "all other native tests, the slow ones too, with many seeds",
         needs_browser: false,
         run: || {
-            let skipped = CONTENT.into_iter().flat_map(|name| ["--skip", name]);
+            let skipped = CONTENT.into_iter().chain([CALIBRATION]).flat_map(|name| ["--skip", name]);
             process::run(long_native_tests().args(skipped))
         },
+    },
+    Part {
+        name: "calibration",
+        about: "model answers, earlier editions of questions and good designs hold against thousands of schedules (hours)",
+        needs_browser: false,
+        run: || process::run(long_native_tests().arg(CALIBRATION)),
     },
     Part {
         name: "twins",

@@ -50,8 +50,8 @@ fn every_question_asks_for_api_tables_and_key_and_keeps_its_earlier_editions_and
 }
 
 #[test]
-#[ignore = "cargo xtask test --long content"]
-fn all_content_earlier_editions_still_tell_three_candidates_apart() {
+#[ignore = "cargo xtask test --long calibration"]
+fn calibration_earlier_editions_still_tell_three_candidates_apart() {
     for (_, file) in all().iter().flat_map(former) {
         assert_eq!(disproved(&question(&file), &text(&file), &mut Results::default()), [], "{file}");
     }

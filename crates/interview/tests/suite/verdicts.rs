@@ -241,8 +241,8 @@ fn a_model_answer_that_breaks_its_own_requirement_is_reported() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long content"]
-fn all_content_model_answers_hold_against_1000_schedules_and_classic_mistakes_are_caught() {
+#[ignore = "cargo xtask test --long calibration"]
+fn calibration_model_answers_hold_against_1000_schedules_and_classic_mistakes_are_caught() {
     // This takes hours of processor time, and goes on long after the other tests have left the cores.
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     for question in all() {

@@ -73,8 +73,8 @@ fn good_designs_hold_against_guesses_changes_and_chance() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
-fn good_designs_hold_against_ten_thousand_schedules() {
+#[ignore = "cargo xtask test --long calibration"]
+fn calibration_good_designs_hold_against_ten_thousand_schedules() {
     good_designs_hold(Pass::Whole, 10_000);
 }
 
