@@ -71,7 +71,9 @@ fn errant_transactions_are_named_by_the_rows_of_the_service() {
     let (session, _) = compare(json!({}), &[json!({})], faults);
     let report = RunReport::of(&session, None, None);
     let rows = Vec::from_iter(report.clusters[0].errant.iter().map(|errant| &errant.key));
-    assert!(!rows.is_empty() && rows.iter().all(|row| row.contains("/counts.")), "{rows:?}");
+    let [counts, top] =
+        ["/counts.", "/top."].map(|table| rows.iter().filter(|row| row.contains(table)).count());
+    assert!(counts > 0 && top > 0 && counts + top == rows.len(), "{rows:?}");
 }
 
 #[test]
