@@ -27,6 +27,11 @@ impl Entry {
         self.file.trim_end_matches(".md").trim_end_matches(".json")
     }
 
+    /// Returns how many minutes the entry takes, if the index says so.
+    pub fn stated_minutes(&self) -> Option<u32> {
+        Some(self.minutes).filter(|minutes| *minutes > 0)
+    }
+
     /// Returns the entry's heading: its topic, or else its title, or else its name.
     pub fn heading(&self) -> &str {
         [&self.topic, &self.title]

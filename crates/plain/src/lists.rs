@@ -32,10 +32,6 @@ fn content(title: &str, description: &str, back: Option<(&str, String)>, body: M
     }
 }
 
-fn stated_minutes(entry: &Entry) -> Option<u32> {
-    Some(entry.minutes).filter(|minutes| *minutes > 0)
-}
-
 /// Lists the lessons by chapter. It also links to all plans and walkthroughs, so that a crawler finds every page.
 pub fn lessons(site: &Site, page: &Page, all: &[Page]) -> Content {
     let entries = site.index("lessons");
@@ -44,7 +40,7 @@ pub fn lessons(site: &Site, page: &Page, all: &[Page]) -> Content {
     };
     let address_of = |name: &str| page.link(all, Subject::Lesson(name.to_string()));
     let row = |entry: &Entry| {
-        let minutes = stated_minutes(entry).map(duration).unwrap_or_default();
+        let minutes = entry.stated_minutes().map(duration).unwrap_or_default();
         outline::lesson_row(entry, &address_of, outline::mark(), &minutes)
     };
     let body = html! {
@@ -83,7 +79,7 @@ pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Conten
         let (folder, name) = work.file()?;
         listed.iter().find(|(own, _)| *own == folder)?.1.iter().find(|entry| entry.name() == name)
     };
-    let minutes = |item: &Item| item.minutes(entry(&item.work).and_then(stated_minutes));
+    let minutes = |item: &Item| item.minutes(entry(&item.work).and_then(Entry::stated_minutes));
     let item = |item: &Item| {
         let href = match &item.work {
             Work::Lesson(name) => page.link(all, Subject::Lesson(name.clone())),

@@ -49,7 +49,7 @@ pub fn first_broken(session: &Session, only: Option<usize>) -> Option<BrokenProm
             _ => run.most_blamed().filter(|_| promise.is_about_answers()),
         };
         if let Some(blamed) = blamed {
-            sentence += &text!("ending.cause", cause = describe(run, &blamed.cause)).replace("**", "");
+            sentence += &cause_sentence(run, blamed).replace("**", "");
         }
         Some(BrokenPromise { cluster, promise, said: sentence })
     })
@@ -76,5 +76,9 @@ pub fn first_failures(session: &Session, cluster: usize) -> Option<Explanation> 
 /// Returns the sentence about the root cause of most failed requests, with a space before it.
 #[doc(hidden)]
 pub fn main_cause(run: &ClusterRun) -> Option<String> {
-    run.most_blamed().map(|blamed| text!("ending.cause", cause = describe(run, &blamed.cause)))
+    run.most_blamed().map(|blamed| cause_sentence(run, blamed))
+}
+
+fn cause_sentence(run: &ClusterRun, blamed: &Blamed) -> String {
+    text!("ending.cause", cause = describe(run, &blamed.cause))
 }

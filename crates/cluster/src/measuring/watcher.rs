@@ -408,7 +408,7 @@ impl Watcher {
             }
             SqlEvent::RangeMoved { source, range, .. } => {
                 if let Some(map) = &self.blueprint.maps[part] {
-                    let keys = &self.blueprint.traffic.keys;
+                    let keys = self.blueprint.database_keys();
                     let moves = |key| range.contains(map.sharding.point(keys, key));
                     self.recorder.moved(counted(source), moves);
                 }

@@ -57,6 +57,6 @@ impl Catalogue {
     }
 
     pub fn minutes(&self, item: &Item) -> u32 {
-        item.minutes(self.entry(&item.work).map(|entry| entry.minutes).filter(|minutes| *minutes > 0))
+        item.minutes(self.entry(&item.work).and_then(Entry::stated_minutes))
     }
 }
