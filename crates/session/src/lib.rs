@@ -44,6 +44,7 @@ pub mod lookback;
 #[doc(hidden)]
 pub mod loss_words;
 pub mod measured;
+mod naming;
 pub mod narrator;
 #[doc(hidden)]
 pub mod operation_words;

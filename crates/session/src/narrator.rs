@@ -9,6 +9,7 @@
 
 use super::frame::Severity;
 use super::loss_words;
+use super::naming::{in_store, name};
 use super::service_words::narrate as narrate_service;
 use super::sql_words::Shards;
 use super::story::{PendingLine, Topic};
@@ -627,30 +628,12 @@ fn narrate_overlay(run: &ClusterRun, parts: u16, part_of: &[Option<u16>]) -> (Se
     )
 }
 
-pub(super) fn name(run: &ClusterRun, node: NodeId) -> &str {
-    run.world().body(node).name()
-}
-
 /// Returns the store for which an event is counted, if each store has its own count of such events.
 pub(super) fn counted_store(event: &Event) -> Option<usize> {
     use Happening::WritesOfDeposed;
     event.part.filter(|_| {
         matches!(event.what, Happening::Notable(Notable::Sql(_) | Notable::Ring(_)) | WritesOfDeposed(_))
     })
-}
-
-/// Returns the key of a store, if its design has others of its kind.
-pub(super) fn key_among_several(run: &ClusterRun, store: usize) -> Option<&str> {
-    let design = &run.blueprint().design;
-    design.parts_of(design.kind_of(store)).nth(1).map(|_| design.parts[store].key.as_str())
-}
-
-/// Adds the store to a sentence that names none of its nodes, if the design has several of its kind.
-fn in_store(run: &ClusterRun, store: Option<usize>, sentence: String) -> String {
-    match store.and_then(|store| key_among_several(run, store)) {
-        Some(store) => text!("said.in_store", store, sentence),
-        None => sentence,
-    }
 }
 
 fn ranges(run: &ClusterRun) -> Vec<Vec<Option<KeyRange>>> {

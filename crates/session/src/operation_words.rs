@@ -3,7 +3,7 @@
 
 use super::active::BegunFault;
 use super::frame::Severity;
-use super::narrator::{key_among_several, name};
+use super::naming::{key_among_several, name};
 use faultline_cluster::operations::Operation;
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::operation::{Failure, Wait};

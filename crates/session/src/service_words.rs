@@ -1,7 +1,7 @@
 //! Turns the events of event logs and of the counting service into sentences.
 
 use super::frame::Severity;
-use super::narrator::name;
+use super::naming::name;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::NodeId;
 use faultline_event_log::message::LogEvent;

@@ -1,7 +1,7 @@
 //! Turns the events of a sharded database into sentences.
 
 use super::frame::Severity;
-use super::narrator::{key_among_several, name};
+use super::naming::{key_among_several, name};
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::status::RaftStatus;
 use faultline_raft::{Election, Raft, Role};

@@ -2,7 +2,7 @@
 //! has counted twice.
 
 use super::frame::Severity;
-use super::narrator::name;
+use super::naming::name;
 use super::story::Topic;
 use faultline_cluster::counted::{Obstacle, ViewFinding};
 use faultline_cluster::run::ClusterRun;
