@@ -204,7 +204,8 @@ test("a challenge keeps an unfinished drawing, does not judge it, and can be sta
   const first = await partNames(page);
   await addAlone(page, "Service");
   await page.reload();
-  await shows(page, [...first, "Service"].sort(), 1);
+  // Beside a second unnamed service, the challenge's own is called by its key.
+  await shows(page, [...first, "Shop"].sort(), 1);
   assert.ok(await page.getByRole("button", { name: "Judge my design" }).isDisabled());
   await opened.takeScreenshot("keeping-challenge");
   await press(page, "Start over");

@@ -207,7 +207,11 @@ test("every lesson of the site has its figures, and fits a phone, also with text
     await opened.page.getByRole("heading", { name: topic, level: 1 }).waitFor();
     for (const figure of await opened.page.getByRole("figure").filter({ hasText: " assumes: " }).all()) {
       // A script that waits for a prediction has no link yet, which would give the answer away.
-      const sign = figure.getByRole("link", { name: "Open in Faultline" }).or(figure.getByText("Say what you expect first"));
+      // A figure that runs a program has no scenario to open, and is stepped through.
+      const sign = figure
+        .getByRole("link", { name: "Open in Faultline" })
+        .or(figure.getByText("Say what you expect first"))
+        .or(figure.getByRole("button", { name: "Next step" }));
       await seeFigure(figure, sign.first());
     }
     await assertFits(opened);
